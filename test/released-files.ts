@@ -20,9 +20,12 @@ export const lines = (name: string): unknown[] => readFileSync(join(home, name),
 export const listed = (name: string): unknown => JSON.parse(readFileSync(join(released, name), 'utf8'));
 
 export interface Ran { readonly code: number; readonly stdout: string; readonly stderr: string }
-export const node = (...args: readonly string[]): Promise<Ran> => new Promise((resolve) => {
-  execFile(process.execPath, args, { cwd: home, maxBuffer: 1 << 28 }, (error, stdout, stderr) => { resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr }); });
+const nodeIn = (cwd: string, args: readonly string[]): Promise<Ran> => new Promise((resolve) => {
+  execFile(process.execPath, args, { cwd, maxBuffer: 1 << 28 }, (error, stdout, stderr) => { resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr }); });
 });
+export const node = (...args: readonly string[]): Promise<Ran> => nodeIn(home, args);
+/** Runs the text of a program that imports `cutcheck/…`. */
+export const ofThisPackage = (text: string): Promise<Ran> => nodeIn(root, ['--input-type=module', '--eval', text]);
 export const cutcheck = (...args: readonly string[]): Promise<Ran> => node(join(root, 'dist/conformance/cli/main.js'), ...args);
 
 /** As a user has it: a project of its own that finds cutcheck in its node_modules. */

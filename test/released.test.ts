@@ -13,14 +13,29 @@ import { GroupClient } from '../src/server/group-client.js';
 import type { Address } from '../src/server/listen.js';
 import { startNode } from '../src/server/running-node.js';
 import { keyValueService } from '../src/server/services.js';
-import { compiled, cutcheck, home, json, LATER, lines, listed, node } from './released-files.js';
+import { compiled, cutcheck, home, json, LATER, lines, listed, node, ofThisPackage } from './released-files.js';
 
-const PROGRAMS = ['values', 'solo', 'group', 'declared', 'calls', 'calls-of-cutover', 'replaced', 'members'];
+const PROGRAMS = ['values', 'solo', 'group', 'declared', 'calls', 'calls-of-cutover', 'replaced', 'literal-kek', 'members'];
 
 test('the programs of the releases compile against the declarations of today, and run', async (t) => {
   const { code, stdout } = await compiled();
   t.is(code, 0, stdout);
   for (const program of PROGRAMS) t.deepEqual(await node(`program/dist/${program}.js`), { code: 0, stdout: `${program}: done\n`, stderr: '' }, program);
+});
+
+const HELPERS = `
+import { encodeEnvelope } from 'cutcheck/base/aead-envelope';
+import { composeOperations } from 'cutcheck/node/compose';
+import { nodeAead } from 'cutcheck/ports/aead-node';
+const ops = composeOperations(nodeAead, { crc32c: () => 7 });
+const envelope = { version: 1, flag: 0, keyId: 1, nonce: new Uint8Array(12), body: new Uint8Array(16) };
+for (const record of [ops, { ...ops }, { ...ops, envelopeHead: () => new Uint8Array() }]) encodeEnvelope(record, envelope);
+console.log(ops.crc32c());`;
+
+test('a program that replaces an inner helper runs on, and one warning names the helper', async (t) => {
+  const { code, stdout, stderr } = await ofThisPackage(HELPERS);
+  t.deepEqual([code, stdout], [0, '7\n']);
+  t.deepEqual([...stderr.matchAll(/only direct calls see the "(\w+)"/g)].map(([, name]) => name), ['crc32c', 'envelopeHead']);
 });
 
 /** Prints the flags of every command, as the commands are put together. */

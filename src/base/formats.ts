@@ -1,9 +1,10 @@
 /**
- * Formats: how a store writes its log entries and its values, and reads them again.
+ * Formats: how a store writes its log entries, its values and its wrapped keys, and reads them again.
  *
  * The functions are in the files of their formats. This object has them together, because a store can have its own forms of entries and values. Then
  * it passes another object, and the node uses that one everywhere.
  */
+import { Kek, type GivenKek } from './kek.js';
 import { NonceFactory, type NoncePin } from './nonce.js';
 import { decodeProposal, encodeProposal } from './proposal-envelope.js';
 import { raftUnwrap, raftWrap } from './raft-envelope.js';
@@ -20,6 +21,13 @@ export interface Formats {
   readonly readValue: typeof readValue;
   /** @param consumed the count that was used last */
   readonly nonceFactory: (pin: NoncePin, consumed: WriteCount) => Pick<NonceFactory, 'next'>;
+  /** The KEK that opens the data keys of a node. A store that wraps its keys in another form returns one of its own. */
+  readonly loadKek: (given: GivenKek) => Kek;
+}
+
+function loadKek(given: GivenKek): Kek {
+  if (given instanceof Kek) return given;
+  throw new TypeError(`kek: expected a Kek, got another object for "${given.provider}"; make it with new Kek(aead, name, bytes)`);
 }
 
 /**
@@ -28,5 +36,6 @@ export interface Formats {
  * @clause base/proposal-layout base/proposal-decode base/raft-wrap base/raft-unwrap base/write-decision base/read-sealed base/nonce-counter
  */
 export const specFormats: Formats = {
-  encodeProposal, decodeProposal, raftWrap, raftUnwrap, writeValue, readValue, nonceFactory: (pin, consumed) => new NonceFactory(pin, consumed),
+  encodeProposal, decodeProposal, raftWrap, raftUnwrap, writeValue, readValue, loadKek,
+  nonceFactory: (pin, consumed) => new NonceFactory(pin, consumed),
 };

@@ -12,6 +12,9 @@ import { refuse } from './errors.js';
 const WRAPPED_LENGTH = NONCE_LENGTH + KEY_LENGTH + TAG_LENGTH; // 60
 const NO_AAD = new Uint8Array();
 
+/** A KEK as a program hands it to a node. `Formats.loadKek` makes a {@link Kek} of it. */
+export type GivenKek = Pick<Kek, 'provider' | 'key'>;
+
 /**
  * A KEK that is loaded, over the provider that the data keys use too.
  *

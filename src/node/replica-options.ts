@@ -1,5 +1,5 @@
 /** What a replica is opened with: the ports of its machine, and whose replica it is. */
-import type { Kek } from '../base/kek.js';
+import type { GivenKek } from '../base/kek.js';
 import type { Clock } from '../ports/clock.js';
 import type { Files } from '../ports/files.js';
 import type { RandomBytes } from '../ports/random.js';
@@ -25,7 +25,7 @@ export interface ReplicaOptions<Of extends Requests = Requests> {
   /** The id of the node; one that never leads needs none. */
   readonly raftId?: string;
   /** Null where the node has none: then it has no cipher either. A function is called when the start comes to the KEK, and may refuse. */
-  readonly kek: Kek | null | (() => Kek);
+  readonly kek: GivenKek | null | (() => GivenKek);
   /** Is encryption switched on? Left out: where there is a KEK. */
   readonly encryption?: boolean;
   /** The raft ids of all members, as far as they are known. */

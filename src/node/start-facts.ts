@@ -32,15 +32,16 @@ export interface OpenedStores {
  * @param sidecar the one that counts at the moment
  */
 export function startFacts(
-  { files, random }: ReplicaPorts, { directory, kek: source, encryption = source !== null, members = [], groups = 1, raftId = '' }: ReplicaOptions,
+  { formats }: Pick<Design, 'formats'>, { files, random }: ReplicaPorts,
+  { directory, kek: source, encryption = source !== null, members = [], groups = 1, raftId = '' }: ReplicaOptions,
   { machine, epochs }: OpenedStores, sidecar: () => SidecarState | null,
 ): StartUp {
   const paths = replicaPaths(directory);
-  let kek: Kek | null | undefined;
+  let kek: Kek | undefined;
   return {
     encryption, sidecar, groups, epochs,
     kekConfigured: source !== null,
-    kek: () => kek ??= typeof source === 'function' ? source() : source,
+    kek: () => source === null ? null : kek ??= formats.loadKek(typeof source === 'function' ? source() : source),
     sidecarThere: () => sidecarThere(files, paths.sidecar),
     newestSnapshot: () => machine.newestSnapshot,
     probeFilesystem: () => probeFilesystem(files, paths.sidecar, random),

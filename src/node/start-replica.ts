@@ -82,7 +82,7 @@ async function start(design: Design, ports: ReplicaPorts, options: ReplicaOption
   const sidecar = sidecarAtPath(files, paths.sidecar);
   const epochs: Record<Purpose, LocalEpoch> = { storage: 0 as LocalEpoch, raft: 0 as LocalEpoch };
   const opening = { log, machine, epochs };
-  const asked = startFacts(ports, options, opening, () => sidecar.read());
+  const asked = startFacts(design, ports, options, opening, () => sidecar.read());
   await runGuards(design, asked, 1, 3);
   const kek = asked.encryption ? asked.kek() : null;
   // 3. The sidecar: none, or one that can be read. Where a crash cut the install of a snapshot short, the start looks at the directory that it leaves.

@@ -1,5 +1,5 @@
 /** `cutcheck/base/kek-file` as released: what it took first made the KEK. */
-import type { Kek } from '../../../src/base/kek.js';
+import type { GivenKek as Kek } from '../../../src/base/kek.js';
 import * as now from '../../../src/base/kek-file.js';
 import type { Files } from '../../../src/ports/files.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';

@@ -4,6 +4,6 @@ import { afterParts } from '../after-parts.js';
 
 export * from '../../../src/base/storage-read.js';
 export type { ReadParts, ValueOpenParts, GuardParts } from '../parts.js';
-export const readValue = afterParts(now.readValue);
+export { readValue } from '../values.js';
 export const openValue = afterParts(now.openValue);
 export const guardRebadged = afterParts(now.guardRebadged);

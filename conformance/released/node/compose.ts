@@ -11,10 +11,10 @@ import { checkMembershipEntry } from '../../../src/6E-2/membership-entry.js';
 import { coldStart } from '../../../src/6E-2/cold-start.js';
 import { checkInstall, ProposalWrapper } from '../../../src/6E-2/wrap-on-propose.js';
 import { mayWrap } from '../6E-2/wrap-on-propose.js';
-import { applyBootstrap, checkSecondBootstrap } from '../../../src/base/apply-bootstrap.js';
+import { applyBootstrap, checkSecondBootstrap } from '../base/apply-bootstrap.js';
 import { applyRegistration } from '../../../src/base/apply-registration.js';
-import { applyRotation } from '../../../src/base/apply-rotation.js';
-import { applyStorageCutover } from '../../../src/base/apply-storage-cutover.js';
+import { applyRotation } from '../base/apply-rotation.js';
+import { applyStorageCutover } from '../base/apply-storage-cutover.js';
 import { cipherKey, open, seal } from '../../../src/base/cipher.js';
 import { crc32c } from '../../../src/base/crc32c.js';
 import { decodeConfChangeContext, decodeReadContext, encodeConfChangeContext, encodeReadContext } from '../../../src/base/contexts.js';
@@ -28,13 +28,13 @@ import {
 } from '../../../src/base/fsm-entries.js';
 import { deriveNodeId, narrowNodeId, type RaftIndex, type WriteCount } from '../../../src/base/ids.js';
 import { readKekFile } from '../../../src/base/kek-file.js';
-import { Kek } from '../../../src/base/kek.js';
+import { Kek, type GivenKek } from '../../../src/base/kek.js';
 import { KeyStore } from '../../../src/base/key-store.js';
 import { decodeLease, encodeLease, raiseCeiling } from '../../../src/base/lease.js';
 import { encodeNonce, type NoncePin } from '../../../src/base/nonce.js';
 import { bumpSidecarEpoch } from '../../../src/base/sidecar-epochs.js';
 import {
-  checkSidecarActive, checkSidecarEntries, checkSidecarPurpose, checkSidecarVersion, readSidecar, sidecarKeyId,
+  checkSidecarActive, checkSidecarEntries, checkSidecarPurpose, checkSidecarVersion, readSidecar, sidecarKeyId, type SidecarState,
 } from '../../../src/base/sidecar.js';
 import {
   checkValueSize, clearValue, decodeValue, deletion, encodeValue, encodeValueHeader, sealValue, storageAad, storeKey,
@@ -54,7 +54,7 @@ import {
   encodeSnapshotHeaderV1, encodeSnapshotHeaderV2, readSnapshotHeader, restoreSnapshotHeader, writeSnapshotHeader,
 } from '../../../src/base/snapshot-header.js';
 import { guardRebadged, isVisible, openValue } from '../../../src/base/storage-read.js';
-import { hydrateKeyStore } from '../../../src/base/sidecar-hydrate.js';
+import { hydrateKeyStore } from '../base/sidecar-hydrate.js';
 import { parseSidecarJson } from '../../../src/base/sidecar-json.js';
 import { preRegistrations } from '../../../src/base/pre-registration.js';
 import { raftAad } from '../../../src/base/raft-envelope.js';
@@ -78,25 +78,30 @@ import { NonceFactory } from '../base/nonce.js';
 import type { Bound } from './bound.js';
 import { addMember } from '../../../src/6E-1/member-join.js';
 import { adoptIdentity, findIdentity, prepareIdentity, publishIdentity, storeIdentity } from '../../../src/repair/log-identity-places.js';
-import { applyCutoverEntry } from '../../../src/6E-1/apply-cutover-entry.js';
+import { applyCutoverEntry } from '../6E-1/apply-cutover-entry.js';
 import { askMembers, capabilityOf, checkMember } from '../../../src/6E-1/capability-fan-out.js';
 import { bootstrapEncryption, enableStorageEnvelope, registerEncryptionWriter, rotateDek } from '../../../src/6E-1/admin-entries.js';
 import { changesKeys, missedChange, scanGap } from '../../../src/6E-3/sidecar-behind-log.js';
 import { checkBootstrap, checkProposer, checkRegistration, checkRotation } from '../../../src/6E-1/admin-requests.js';
+import { checkWrappedKeys } from '../../../src/6E-3/kek-mismatch.js';
 import { checkEarlyIndex } from '../../../src/repair/no-early-index.js';
 import { checkSingleGroup, enableRaftEnvelope } from '../../../src/6E-1/enable-raft-envelope.js';
 import { checkWriterRegistration, isRegistered } from '../../../src/6E-3/local-epoch.js';
 import { cutoverOfSnapshot } from '../../../src/6E-3/cutover-divergence.js';
-import { entryHandlers } from '../../../src/6E-1/apply-entries.js';
+import { entryHandlers } from '../base/apply-entries.js';
 import { memberIds } from '../../../src/6E-3/node-id-collision.js';
 import { refusalCode } from '../../../src/6E-1/admin-answers.js';
-import { rejectedEntry, tryEntry } from '../../../src/repair/refuse-before-append.js';
+import { rejectedEntry, tryEntry } from '../repair/refuse-before-append.js';
 import { resyncSidecar, sidecarState } from '../../../src/6E-1/admin-reads.js';
 import { runGuards, startUpGuards } from '../../../src/6E-3/start-up-order.js';
 import { sidecarInLog } from '../../../src/repair/log-identity.js';
-import { takeKeys } from '../../../src/repair/keys-first.js';
+import { takeKeys } from '../repair/keys-first.js';
 import type { Wrapping } from '../6E-2/wrap-on-propose.js';
-import { STEPS, valuesBy } from '../values.js';
+import { raftUnwrap, raftWrap } from '../base/raft-envelope.js';
+import { kekUnwrap, kekWrap } from '../base/kek.js';
+import { composed, warnOfHelper } from '../after-parts.js';
+import { kekBy } from '../given-kek.js';
+import { readValue, STEPS, writeValue } from '../values.js';
 
 /** Functions that call each other. */
 const plain = {
@@ -111,8 +116,8 @@ const plain = {
   checkProposer, checkRotation, checkRegistration, checkSingleGroup, refusalCode, refuseHalted, movedCommit, syncStoreNames, encodeEnvelope,
   decodeEnvelope, seal, open, encodeValue, storageAad, sealValue, clearValue, deletion, openValue, guardRebadged, encodeRegistration,
   decodeRegistration, encodeBootstrap, decodeBootstrap, encodeRotation, decodeRotation, isVolatilePayload, dispatchPayload, checkSidecarEntries,
-  readSidecar, serialiseSidecar, hydrateKeyStore, readSidecarFile, writeSidecarFile, sidecarAtPath, bumpSidecarEpoch, writeSnapshotHeader,
-  restoreSnapshotHeader, decodeSnapshotToken, sealPayloadFile, openPayloadFile, encodeRegistryKey, preRegistrations, takeKeys, cutoverOfSnapshot,
+  readSidecar, serialiseSidecar, readSidecarFile, writeSidecarFile, sidecarAtPath, bumpSidecarEpoch, writeSnapshotHeader,
+  restoreSnapshotHeader, decodeSnapshotToken, sealPayloadFile, openPayloadFile, encodeRegistryKey, preRegistrations, cutoverOfSnapshot,
   memberIds, checkWriterRegistration, isRegistered, adoptIdentity, checkBootstrap, sidecarState, resyncSidecar, decodeSnapshotBody, readSnapshot,
 };
 
@@ -121,42 +126,43 @@ const designed = {
   applyRegistration, applyBootstrap, bootstrapEncryption, rotateDek, registerEncryptionWriter, enableStorageEnvelope, applyCutoverEntry,
   enableRaftEnvelope, addMember, coldStart, changesKeys, scanGap, entryHandlers, applyRotation, applyStorageCutover, checkEarlyIndex, tryEntry,
   rejectedEntry, raiseEpochs, takeSnapshot, compactLog, checkSnapshot, finishInstall, installSnapshot, unfinishedInstall, startReplica, askMembers,
-  checkMember, runGuards,
+  checkMember, runGuards, hydrateKeyStore, takeKeys,
 };
 
 /** Functions that hang on the provider, or on what replaces them. */
 interface OfProvider extends Omit<Formats, 'nonceFactory'> {
   readonly aead: Aead;
   readonly keyStore: () => KeyStore;
-  readonly importKek: (provider: string, bytes: Uint8Array) => Kek;
-  readonly readKekFile: (files: Pick<Files, 'openToRead'>, path: string) => Kek;
-  readonly kekWrap: (kek: Kek, dek: Uint8Array, random: RandomBytes) => Uint8Array;
-  readonly kekUnwrap: (kek: Kek, wrapped: Uint8Array) => Uint8Array;
+  readonly importKek: (provider: string, bytes: Uint8Array) => GivenKek;
+  readonly readKekFile: (files: Pick<Files, 'openToRead'>, path: string) => GivenKek;
+  readonly kekWrap: (kek: GivenKek, dek: Uint8Array, random: RandomBytes) => Uint8Array;
+  readonly kekUnwrap: (kek: GivenKek, wrapped: Uint8Array) => Uint8Array;
+  readonly checkWrappedKeys: (kek: GivenKek, sidecar: Pick<SidecarState, 'keys'>) => void;
   readonly nonceFactory: (pin: NoncePin, consumed?: WriteCount) => NonceFactory;
   readonly proposalWrapper: (wrapping: Wrapping) => ProposalWrapper;
   readonly applyEntry: <Answer>(entry: CommittedEntry, applied: RaftIndex, dispatch: Dispatch, machine: StateMachine<Answer>) => AppliedEntry<Answer>;
   readonly openLeader: (replica: Replica, prefix?: string, end?: LogEnd) => Promise<Leader>;
 }
 
-export type Operations = Readonly<Design & Rules & OfProvider & typeof plain & { [Name in keyof typeof designed]: Bound<(typeof designed)[Name]> }>;
+export type Operations = Readonly<Omit<Design, 'checkWrappedKeys'> & Rules & OfProvider & typeof plain & { [Name in keyof typeof designed]: Bound<(typeof designed)[Name]> }>;
 
 /** What of `replaced` the reference goes by, beside design and formats. */
-const HEEDED = ['aead', 'encodeNonce', 'importKek', 'kekWrap', 'kekUnwrap', 'readKekFile', ...STEPS];
+const HEEDED = ['aead', 'encodeNonce', 'raftAad', 'importKek', 'kekWrap', 'kekUnwrap', 'readKekFile', ...STEPS];
 
 export function composeOperations(aead: Aead, replaced: Partial<Operations> = {}, rules: Rules = repairedRules): Operations {
-  /** The same KEK, which wraps and opens keys by the functions of the record. */
-  const own = (kek: Kek): Kek => {
-    const same = Object.assign(Object.create(Kek.prototype) as Kek, kek, {
-      wrap: (dek: Uint8Array, random: RandomBytes) => operations.kekWrap(same, dek, random), unwrap: (wrapped: Uint8Array) => operations.kekUnwrap(same, wrapped),
-    });
-    return same;
-  };
-  const { importKek = (provider: string, bytes: Uint8Array) => new Kek(aead, provider, bytes), readKekFile: readFile = (files: Pick<Files, 'openToRead'>, path: string) => readKekFile(aead, files, path) } = replaced;
-  const ofProvider: Omit<OfProvider, 'importKek' | 'readKekFile'> = {
-    ...specFormats, ...valuesBy(() => operations), aead,
-    keyStore: () => new KeyStore(aead),
-    kekWrap: (kek, dek, random) => Kek.prototype.wrap.call(kek, dek, random),
-    kekUnwrap: (kek, wrapped) => Kek.prototype.unwrap.call(kek, wrapped),
+  const ofProvider: OfProvider = {
+    ...specFormats, aead,
+    raftWrap: (...of) => raftWrap({ raftAad: operations.raftAad, envelopeHead, seal }, ...of),
+    raftUnwrap: (...of) => raftUnwrap({ raftAad: operations.raftAad, viewEnvelope, open }, ...of),
+    writeValue: (...of) => writeValue(operations, ...of),
+    readValue: (...of) => readValue(operations, ...of),
+    keyStore: () => new KeyStore(operations.aead),
+    importKek: (provider, bytes) => new Kek(operations.aead, provider, bytes),
+    readKekFile: (files, path) => readKekFile(operations.aead, files, path),
+    loadKek: (given) => kekBy(operations, given),
+    kekWrap: (...of) => kekWrap(operations, ...of),
+    kekUnwrap: (...of) => kekUnwrap(operations, ...of),
+    checkWrappedKeys: (kek, sidecar) => checkWrappedKeys(kekBy(operations, kek), sidecar),
     nonceFactory: (pin, consumed = 0n as WriteCount) => new NonceFactory(operations, pin, consumed),
     proposalWrapper: (wrapping) => new ProposalWrapper(operations.formats, wrapping),
     applyEntry: (entry, applied, dispatch, machine) => applyEntry(operations, entry, applied, dispatch, machine),
@@ -167,13 +173,11 @@ export function composeOperations(aead: Aead, replaced: Partial<Operations> = {}
   const ofToday: Pick<Design, 'checkMembers' | 'checkNewWriter'> = {
     checkMembers: (...of) => operations.checkVoters(operations, ...of), checkNewWriter: (...of) => operations.checkWriter(operations, ...of),
   };
-  const ofKek = { importKek: (...of: Parameters<typeof importKek>) => own(importKek(...of)), readKekFile: (...of: Parameters<typeof readFile>) => own(readFile(...of)) };
-  const operations = designOf({ ...rules, ...ofToday }, { ...ofProvider, ...plain, ...bound, ...replaced, ...ofKek }) as Operations;
+  const operations = designOf({ ...rules, ...ofToday }, { ...ofProvider, ...plain, ...bound, ...replaced }) as Operations;
   const formats = Object.fromEntries(Object.keys(specFormats).map((name) => [name, operations[name as keyof Formats]])) as unknown as Formats;
   Object.assign(operations, { formats });
   const heeded = new Set([...Object.keys(rules), ...Object.keys(designOf()), ...Object.keys(specFormats), ...HEEDED]);
-  for (const name of Object.keys(replaced).filter((each) => !heeded.has(each))) {
-    process.emitWarning(`composeOperations: only direct calls see the "${name}" of this program; the reference calls its own`);
-  }
+  for (const name of Object.keys(replaced).filter((each) => !heeded.has(each))) warnOfHelper(name);
+  composed(operations);
   return operations;
 }

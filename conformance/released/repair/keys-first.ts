@@ -1,7 +1,7 @@
 /** `cutcheck/repair/keys-first` as released: its functions took the record of operations first. */
 import * as now from '../../../src/repair/keys-first.js';
-import { afterParts } from '../after-parts.js';
+import { withGivenKek } from '../given-kek.js';
 
 export * from '../../../src/repair/keys-first.js';
 export type { KeyTakers } from '../parts.js';
-export const takeKeys = afterParts(now.takeKeys);
+export const takeKeys = withGivenKek((_record: unknown, ...args: Parameters<typeof now.takeKeys>) => now.takeKeys(...args));

@@ -1,4 +1,8 @@
 /** `cutcheck/repair/refuse-before-append` as released. */
+import * as now from '../../../src/repair/refuse-before-append.js';
+import { withGivenKek } from '../given-kek.js';
 
 export * from '../../../src/repair/refuse-before-append.js';
 export type { TrialParts } from '../parts.js';
+export const tryEntry = withGivenKek(now.tryEntry);
+export const rejectedEntry = withGivenKek(now.rejectedEntry);

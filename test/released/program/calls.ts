@@ -51,6 +51,10 @@ assert.deepEqual([nonceFactory(ops, pin).next(), new NonceFactory(ops, pin, writ
 ]);
 assert.equal(hex(raftWrap(ops, keys, RAFT, NONCE, bytes('hello'))), '010000000002000102030405060708090a0b216d8e96be17ec90b0a163ba2de4d4a39663b36fb6');
 assert.equal(text(raftUnwrap(ops, keys, raftWrap(ops, keys, RAFT, NONCE, bytes('hello')))), 'hello');
+// What a function builds on is looked up in the record that it is given.
+const otherAad = { ...ops, raftAad: () => AAD };
+assert.equal(text(raftUnwrap(otherAad, keys, raftWrap(otherAad, keys, RAFT, NONCE, bytes('hello')))), 'hello');
+assert.throws(() => raftUnwrap(ops, keys, raftWrap(otherAad, keys, RAFT, NONCE, bytes('hello'))), refused('authentication-failed'));
 
 // The KEK.
 assert.equal(importKek(ops, 'own', new Uint8Array(32)).provider, 'own');

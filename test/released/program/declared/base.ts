@@ -154,7 +154,7 @@ await module(import('cutcheck/base/kek'), {
   kekUnwrap: as<(ops: Operations, kek: Kek, wrapped: Uint8Array) => Uint8Array>,
   kekWrap: as<(ops: Operations, kek: Kek, dek: Uint8Array, random: RandomBytes) => Uint8Array>,
 });
-members(as<Kek>, { provider: as<string>, key: as<AeadKey> });
+built(as<Kek>, { provider: as<string>, key: as<AeadKey> });
 await module(import('cutcheck/base/key-store'), { KeyStore: as<new (aead: Aead) => KeyStore>, keyStore: as<(ops: Operations) => KeyStore> });
 members(as<KeyStore>, {
   set: as<(id: KeyId, bytes: Uint8Array) => void>, get: as<(id: KeyId) => Uint8Array | null>, aeadKey: as<(id: KeyId) => AeadKey | null>,
