@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import type { RaftIndex } from '../src/base/ids.js';
 import { LogTerms } from '../src/group/log-terms.js';
-import type { LogPoint } from '../src/ports/raft-core-message.js';
+import { leaderMessage, type LogPoint } from '../src/ports/raft-core-message.js';
 import type { StoreChange } from '../src/ports/store.js';
 import { TestGroup } from './groups.js';
 
@@ -65,6 +65,39 @@ test('a member with an older disk stops when its leader knows of more that it ha
   group.restore(other, older);
   const { message } = await group.during((await group.open(other)).halted);
   t.regex(message, /^state-differs: log: expected all that this member has confirmed, got less .*join anew with an empty directory/);
+  await group.close();
+});
+
+test('a member that differs answers no read, also while no entries of its leader reach it', async (t) => {
+  const group = await withLostWrites(t);
+  await group.put(await group.leader(), 'all', 'newer');
+  group.loses('n1', (message) => (leaderMessage(message)?.entries().length ?? 0) > 0);
+  const back = await group.open('n1');
+  const why = await t.throwsAsync(group.read('n1', 'all'));
+  t.regex(why?.message ?? '', /^state-differs: term of the entry at \d+/);
+  t.is((await back.halted).message, why?.message ?? '');
+  await group.close();
+});
+
+test('a member with an older disk applies none of its entries that the leader has replaced', async (t) => {
+  const group = await TestGroup.start();
+  const first = await group.leader();
+  await group.put(first, 'k', 'confirmed');
+  group.cut(first, true);
+  for (let nth = 0; nth < 6; nth += 1) group.node(first).put({ key: Buffer.from('k'), value: Buffer.from('never confirmed') }).catch(() => {});
+  await group.until(() => group.node(first).standing.role !== 'leader');
+  await group.stop(first);
+  const older = group.disks(first);
+  group.cut(first, false);
+  await group.open(first);
+  await group.put(await group.leader(), 'other', 'v');
+  t.is(await group.read(first, 'k'), 'confirmed');
+  await group.stop(first);
+  group.restore(first, older);
+  const back = await group.open(first);
+  const before = back.standing.applied;
+  const why = await Promise.race([back.halted, group.until(() => back.standing.applied > before).then(() => null)]);
+  t.regex(why?.message ?? 'it has applied them', /^state-differs: log: expected all that this member has confirmed, got less/);
   await group.close();
 });
 

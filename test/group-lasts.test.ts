@@ -26,6 +26,18 @@ test('the last voter stays, and so does one without whom no majority would be th
   await group.close();
 });
 
+test('a new leader removes no member until it knows who answers', async (t) => {
+  const group = await TestGroup.start();
+  const gone = await group.leader();
+  group.kill(gone);
+  const leader = await group.leader();
+  const other = group.names.find((name) => name !== leader && name !== gone) ?? '';
+  const refused = await t.throwsAsync(group.change(leader, 'remove', other), { instanceOf: Refusal });
+  t.regex(refused?.message ?? '', new RegExp(`^no-majority: .*${gone} cannot be reached`));
+  await group.put(leader, 'k', 'v');
+  await group.close();
+});
+
 test('a transfer to a member that does not answer ends, and the leader goes on', async (t) => {
   const group = await TestGroup.start();
   const leader = await group.leader();

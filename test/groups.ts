@@ -80,6 +80,12 @@ export class TestGroup {
     else this.#group.heal();
   }
 
+  /** From now on, these messages of the raft core do not reach a member. */
+  loses(name: string, lost: (message: Uint8Array) => boolean): void {
+    const member = this.#group.members.get(name);
+    if (member !== undefined) member.loses = lost;
+  }
+
   /** The process dies; what its stores have stays. */
   kill(name: string): void {
     this.#group.kill(name, 'process');

@@ -12,7 +12,7 @@ test('what is confirmed after the disk is back stays, also when members come bac
   let [confirmed, stopped, removed, led] = [0, 0, 0, 0];
   for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
     const report = await simulateOlderDisk(seed);
-    t.deepEqual([report.failed, report.lost], [null, []], `seed ${seed}`);
+    t.deepEqual([report.failed, report.lost, report.stale], [null, [], []], `seed ${seed}`);
     confirmed += report.confirmed;
     stopped += report.stopped.length;
     removed += Number(report.removed !== null);

@@ -51,7 +51,7 @@ export async function changeMember(ways: MemberWays, change: GroupChange, raftId
   const done = { add: known !== undefined, promote: known?.learner === false, remove: known === undefined }[change];
   if (done) return 0n as RaftIndex;
   if (change === 'promote' && known === undefined) stranger(raftId);
-  if (change === 'remove') checkMajority(ways, id);
+  if (change === 'remove') await checkMajority(ways, id);
   if (change !== 'remove') {
     const answer = await ways.join({ raftId, fullNodeId: id, learner: change === 'add' });
     if (answer.is === 'refusal') throw answer.refusal ?? new Refusal('call-expired', { clause: CLAUSE, field: 'rows of the member', expected: 'ones that are applied', got: 'nobody knows' });
@@ -63,7 +63,8 @@ export async function changeMember(ways: MemberWays, change: GroupChange, raftId
 const storageKey = ({ replica }: OpenNode): number => replica.applier.sidecar?.read()?.active.storage ?? 0;
 
 /** Without the member that goes, the group has to go on: of the voters that are left most are there. */
-function checkMajority({ log, members }: MemberWays, gone: bigint): void {
+async function checkMajority({ log, members, until }: MemberWays, gone: bigint): Promise<void> {
+  await until(() => log.progress.known);
   const left = members().filter(({ learner, fullNodeId }) => !learner && fullNodeId !== gone);
   const silent = new Set(log.progress.members.flatMap(({ id, active }) => active ? [] : [id]));
   const there = left.filter(({ fullNodeId }) => !silent.has(fullNodeId));

@@ -14,6 +14,8 @@ export class GroupProgress {
   #ticks = 0;
   /** When each has answered last, in ticks. A new leader begins with all of them. */
   #answered = new Map<bigint, number>();
+  /** Those that have answered this leader. */
+  #heard = new Set<bigint>();
 
   constructor(core: Pick<RaftCore, 'progress'>) {
     this.#core = core;
@@ -21,12 +23,19 @@ export class GroupProgress {
 
   tick(): void {
     this.#ticks += 1;
-    this.#answered = new Map(this.#all().map(({ id, active }) => [id, active ? this.#ticks : this.#answered.get(id) ?? this.#ticks]));
+    const all = this.#all();
+    this.#heard = new Set(all.flatMap(({ id, active }) => active || this.#heard.has(id) ? [id] : []));
+    this.#answered = new Map(all.map(({ id, active }) => [id, active ? this.#ticks : this.#answered.get(id) ?? this.#ticks]));
   }
 
   /** All members, the leader among them; `active` says whether it reaches them. None where this one does not lead. */
   get members(): readonly CoreProgress[] {
     return this.#all().map((member) => ({ ...member, active: member.active || this.#ticks - (this.#answered.get(member.id) ?? this.#ticks) < SILENT_TICKS }));
+  }
+
+  /** Has each member answered this leader, or been silent for too long? Until then, a member that is gone counts as reached. */
+  get known(): boolean {
+    return this.members.every(({ id, active }) => !active || this.#heard.has(id));
   }
 
   #all(): readonly CoreProgress[] {

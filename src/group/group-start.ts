@@ -10,6 +10,7 @@ import { encodeMembers } from '../ports/raft-core-members.js';
 import type { KeptMembers } from './core-start.js';
 import type { GroupOptions } from './group-options.js';
 import type { Replica, ReplicaPorts } from '../node/replica.js';
+import { confirmedAndLost } from './log-terms.js';
 
 /** With whom a node begins whose directory does not say it. @clause base/leader-role */
 export async function firstMembers(replica: Replica, { raftId, joins }: GroupOptions, voters: readonly string[], tell: ReplicaPorts['tell']): Promise<KeptMembers> {
@@ -25,5 +26,5 @@ const LOST = /to_commit \d+ is out of range/;
 
 /** @clause base/halted-replica base/log-append */
 export const notGoingOn = (said: string, error: unknown): Refusal => LOST.test(said)
-  ? withRemedy(new Refusal('state-differs', { clause: 'base/log-append', field: 'log', expected: 'all that this member has confirmed', got: 'less' }))
+  ? withRemedy(confirmedAndLost())
   : new Refusal('replica-halted', { clause: 'base/halted-replica', field: 'raft core', expected: 'one that goes on', got: said === '' && error instanceof Error ? error.message : said });

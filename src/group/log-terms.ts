@@ -3,7 +3,7 @@
  * its leader.
  *
  * The raft core does not: it compares nothing up to its commit index, and answers "I have these entries". The leader counts that for entries that this member
- * never got, and confirms writes that only the leader has.
+ * never got, and confirms writes that only the leader has. The core also takes the index of a read from the leader without a look at its term.
  *
  * Uses base/log-append (spec/base/replica.md) and base/leader-role (spec/base/leader.md).
  */
@@ -66,6 +66,10 @@ export class LogTerms {
     return this.#first.findLast(({ index }) => index <= at)?.term ?? null;
   }
 }
+
+/** Why a member stops whose leader knows of entries that it had confirmed and has no more. @clause base/log-append */
+export const confirmedAndLost = (): Refusal =>
+  new Refusal('state-differs', { clause: 'base/log-append', field: 'log', expected: 'all that this member has confirmed', got: 'less' });
 
 /** The terms of the part that was cut off; null: a released version has cut off more since, or a snapshot came. */
 function keptTerms(replica: Pick<Replica, 'base' | 'baseTerm' | 'beside'>): readonly LogPoint[] | null {

@@ -5,13 +5,13 @@
  * Uses base/leader-role (spec/base/leader.md): who leads, what is committed and who belongs to the group, the core decides.
  */
 import { withRemedy } from '../6E-3/remedies.js';
-import { refuse } from '../base/errors.js';
+import { refuse, type Refusal } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { Snapshot } from '../node/kept-state.js';
 import type { Leader } from '../node/leader.js';
 import type { LogEnd } from '../node/log-end.js';
-import { leaderMessage } from '../ports/raft-core-message.js';
+import { leaderMessage, termOfConfirmation } from '../ports/raft-core-message.js';
 import type { CoreMessage, CoreWork, MemberChange, RaftCore } from '../ports/raft-core.js';
 import { coreEntry } from './core-start.js';
 import type { LogLevel } from './group-log.js';
@@ -20,7 +20,7 @@ import { GroupProgress } from './group-progress.js';
 import { GroupReads } from './group-reads.js';
 import { GroupSnapshots } from './group-snapshots.js';
 import type { LogSize } from './log-size.js';
-import type { LogTerms } from './log-terms.js';
+import { confirmedAndLost, type LogTerms } from './log-terms.js';
 import type { Membership } from './membership.js';
 import type { NodeQueue } from './node-queue.js';
 
@@ -154,22 +154,29 @@ export class MemberCore {
     if (this.agrees(message)) this.tell((core) => { core.step(message); });
   }
 
-  /** Has this member the committed entries that a message of its leader names? If not, the node ends, and the message must not come to the core (log-terms.ts). */
+  /** Does a message of the leader fit the log of this member? If not, the node ends, and the core must not get the message (log-terms.ts). */
   agrees(message: Uint8Array): boolean {
-    const said = leaderMessage(message);
     let agrees = true;
-    if (said !== null) this.#guarded(() => {
-      const { core, membership, terms } = this.#parts;
-      const { term, commit } = core.status;
-      // A leader that was replaced may rightly have other entries. The core passes over its message.
-      if (said.term < term || said.after.index > commit) return;
-      // The core may have taken entries since, and committed them.
-      if (this.#taking !== null) this.sendAndCollect();
-      const differs = terms.differing(said, commit, membership.nameOf(said.from) ?? `${said.from}`);
+    this.#guarded(() => {
+      const differs = this.#difference(message);
       agrees = differs === null;
       if (differs !== null) this.#loop.end(withRemedy(differs));
     });
     return agrees;
+  }
+
+  #difference(message: Uint8Array): Refusal | null {
+    const { core, membership, terms } = this.#parts;
+    const [said, confirmedIn] = [leaderMessage(message), termOfConfirmation(message)];
+    if (said === null && confirmedIn === 0n) return null;
+    const { term, commit } = core.status;
+    // A member stores a term before it confirms entries in it. So this one has an older disk, and the core would commit entries that were replaced since.
+    if (confirmedIn > term) return confirmedAndLost();
+    // A leader that was replaced may rightly have other entries. The core passes over its message.
+    if (said === null || said.term < term || said.after.index > commit) return null;
+    // The core may have taken entries since, and committed them.
+    if (this.#taking !== null) this.sendAndCollect();
+    return terms.differing(said, commit, membership.nameOf(said.from) ?? `${said.from}`);
   }
 
   tick(): void {

@@ -38,6 +38,8 @@ export interface Member {
   readonly id: bigint;
   readonly machine: SimulatedMachine;
   readonly trouble: Record<Trouble, number>;
+  /** Messages of the raft core that do not reach it. */
+  loses?: (message: Uint8Array) => boolean;
   /** The process that runs; null: it is down. */
   process: { readonly life: Life; node: GroupNode | null } | null;
 }
@@ -229,7 +231,10 @@ export class SimulatedGroup {
   #network(from: Member, life: Life): Network {
     return {
       // A process that died in the middle of something has still come to its end.
-      send: (to, message) => { if (!life.over) this.#carry(from, this.#byId(to), (node) => node.receive(message), message.length); },
+      send: (to, message) => {
+        const member = this.#byId(to);
+        if (!life.over && member?.loses?.(message) !== true) this.#carry(from, member, (node) => node.receive(message), message.length);
+      },
       sendSnapshot: (to, message, snapshot) => this.#ask(from, life, this.#byId(to), (node) => node.receiveSnapshot(message, snapshot), false),
     };
   }

@@ -15,6 +15,8 @@ import { GROUPS, planRun, type RunPlan } from './plan.js';
 import { simulate } from './run.js';
 
 const EVERY = 500;
+/** For so many groups with a cutover, one more group gets an older disk back that loses entries. */
+const WITH_OLDER_DISK = 5;
 
 const whole = (given: string): number => {
   if (!/^\d{1,9}$/.test(given)) throw new InvalidArgumentError('A whole number was expected.');
@@ -33,7 +35,7 @@ const command = new Command('npm run simulate --')
   .option('--from <seed>', 'the first seed', whole, 1)
   .option('--groups <n>', 'so many groups share the three members of a run; some faults are for the messages of one group alone', groupsOf, 1)
   .addOption(compositionOption())
-  .option('--older-disks', 'instead, one member of each group gets an older disk back, and every write that is confirmed afterwards has to stay; a single group prints what happens')
+  .option('--older-disks', 'only groups in which a member gets an older disk back: every write that is confirmed afterwards has to stay; a single group prints what happens')
   .option('--digests <file>', 'write a digest of each run: two versions do the same when their files are equal')
   .option('--replay <file>', 'run the group of a file again, and print what happens')
   .addHelpText('after', `
@@ -48,8 +50,12 @@ const { from, groups, composition, olderDisks = false, digests, replay } = comma
 }>();
 
 if (replay !== undefined) await again(replay);
-else if (olderDisks) await searchOlderDisks();
-else await search();
+else if (olderDisks) await searchOlderDisks(seeds);
+else {
+  await search();
+  // Where an older disk loses entries, the invariants of a cutover do not hold. So these groups are judged by their writes and reads alone.
+  if (composition === 'repaired') await searchOlderDisks(Math.floor(seeds / WITH_OLDER_DISK));
+}
 
 async function again(file: string): Promise<void> {
   try {
@@ -84,19 +90,20 @@ async function search(): Promise<void> {
   process.exitCode = failed.length === 0 ? 0 : 1;
 }
 
-async function searchOlderDisks(): Promise<void> {
+async function searchOlderDisks(seeds: number): Promise<void> {
+  if (seeds === 0) return;
   let [confirmed, stopped, unled, wrong] = [0, 0, 0, 0];
   for (let seed = from; seed < from + seeds; seed += 1) {
-    const report = await simulateOlderDisk(seed, undefined, seeds === 1 ? console.log : undefined);
+    const report = await simulateOlderDisk(seed, undefined, olderDisks && seeds === 1 ? console.log : undefined);
     confirmed += report.confirmed;
     stopped += report.stopped.length;
     unled += Number(!report.led);
-    if (report.failed === null && report.lost.length === 0) continue;
+    if (report.failed === null && report.lost.length === 0 && report.stale.length === 0) continue;
     wrong += 1;
-    console.log(`seed ${seed}: ${report.failed ?? `these writes are lost: ${report.lost.join(', ')}`}\nnpm run simulate -- 1 --older-disks --from ${seed}`);
+    console.log(`seed ${seed}: ${report.failed ?? `lost writes: ${report.lost.join(', ') || 'none'}; stale reads: ${report.stale.join(', ') || 'none'}`}\nnpm run simulate -- 1 --older-disks --from ${seed}`);
   }
-  console.log(`${seeds} groups: ${confirmed} writes confirmed after the older disk was back, ${stopped} members stopped, ${unled} groups without a leader in the end, ${wrong} groups failed`);
-  process.exitCode = wrong === 0 ? 0 : 1;
+  console.log(`${seeds} groups with an older disk: ${confirmed} writes confirmed after it was back, ${stopped} members stopped, ${unled} groups without a leader in the end, ${wrong} groups failed`);
+  if (wrong > 0) process.exitCode = 1;
 }
 
 /** The first run of each kind. */

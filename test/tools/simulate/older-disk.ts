@@ -1,6 +1,6 @@
 /**
  * A simulated group in which one member gets an older disk back, with its last vote. Raft may lose what was confirmed before. What is confirmed afterwards has
- * to stay, also when members come back that have the lost entries.
+ * to stay, and each read has to return it, also when members come back that have the lost entries.
  */
 import { Draws } from '../../../conformance/faults/draws.js';
 import { Kek } from '../../../src/base/kek.js';
@@ -9,6 +9,7 @@ import { designOf } from '../../../src/node/design.js';
 import { replicaPaths } from '../../../src/node/replica-paths.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';
+import { leaderMessage } from '../../../src/ports/raft-core-message.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { StartCore } from '../../../src/ports/raft-core.js';
 import { SimulatedGroup } from './group.js';
@@ -28,11 +29,16 @@ const AWAY = 70;
 /** In so many of 100 groups, a member is removed while no other member reaches it. It goes on as if it belonged to the group. */
 const REMOVED = 60;
 
+/** In so many of 100 groups, no entries reach the member that comes back, for a while. Heartbeats and answers to reads do. */
+const NO_ENTRIES = 30;
+
 export interface OlderDiskReport {
   /** So many writes were confirmed after the disk was back. */
   readonly confirmed: number;
   /** Those of them that are lost. */
   readonly lost: readonly string[];
+  /** Reads that did not return a write which was confirmed before them. */
+  readonly stale: readonly string[];
   /** Members that stopped because they differ from their leader. */
   readonly stopped: readonly string[];
   /** A member that failed in another way; null: none did. */
@@ -45,7 +51,7 @@ export interface OlderDiskReport {
 
 /** @param tell takes what happens, line by line */
 export async function simulateOlderDisk(seed: number, startCore: StartCore = bundledCore, tell: (line: string) => void = () => {}): Promise<OlderDiskReport> {
-  const [world, draws] = [new World(), new Draws(seed, 'older disk')];
+  const [world, draws, reads] = [new World(), new Draws(seed, 'older disk'), new Draws(seed, 'reads')];
   const say = (line: string): void => tell(`${(world.now / 1000).toFixed(3).padStart(8)} s  ${line}`);
   const stopped = new Set<string>();
   let failed: string | null = null;
@@ -80,12 +86,22 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   };
 
   let [writes, isBack, over] = [0, false, false];
-  const confirmed: string[] = [];
+  const [confirmed, stale]: [string[], string[]] = [[], []];
   const write = (): void => {
     if (over) return;
     const key = `k${writes += 1}`;
     group.leader?.put({ key: Buffer.from(key), value: Buffer.from(key) }).then(() => { if (isBack) confirmed.push(key); }, () => {}); // Only what is confirmed counts.
     world.after(draws.between(...WRITE_MS), write);
+  };
+  /** Any member that answers a read has the last write that was confirmed. */
+  const read = (): void => {
+    if (over) return;
+    const [name, key] = [reads.pick(VOTERS), confirmed.at(-1)];
+    if (key !== undefined) {
+      const answered = (value: Uint8Array | null): void => { if (value === null) stale.push(`${key} at ${name}`); };
+      group.node(name)?.read(Buffer.from(key)).then(answered, () => {}); // A member may refuse, or never answer.
+    }
+    world.after(reads.between(...WRITE_MS), read);
   };
   /** Members that the plan below has stopped; faults leave them alone. */
   const away = new Set<string>();
@@ -107,6 +123,7 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   for (const name of VOTERS) group.start(name);
   await until(() => group.leader !== null);
   write();
+  read();
   await goOn(BEFORE_MS);
   // 1. A copy of the disks of one member. One lags from here on, and the third has everything.
   const [older = '', lags = '', whole = ''] = draws.pick([['n1', 'n2', 'n3'], ['n2', 'n3', 'n1'], ['n3', 'n1', 'n2']]);
@@ -134,6 +151,11 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   await goOn(WITHOUT_MS);
   // 3. The member with the lost entries comes back, and all go through faults.
   away.clear();
+  const returning = group.members.get(whole);
+  const entriesFrom = world.now + reads.between(...WITHOUT_MS);
+  if (returning !== undefined && reads.percent(NO_ENTRIES)) {
+    returning.loses = (message) => world.now < entriesFrom && (leaderMessage(message)?.entries().length ?? 0) > 0;
+  }
   group.start(whole);
   const removal = new Draws(seed, 'removal');
   let removed: string | null = null;
@@ -168,7 +190,7 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   look();
   await until(() => lost !== null);
   for (const name of VOTERS) group.kill(name, 'process');
-  return { confirmed: confirmed.length, lost: lost ?? [], stopped: [...stopped], removed, failed, led: lost !== null };
+  return { confirmed: confirmed.length, lost: lost ?? [], stale, stopped: [...stopped], removed, failed, led: lost !== null };
 }
 
 /** Puts older disks back under a member that is down. It still knows for whom it has voted: otherwise it could vote twice. */
