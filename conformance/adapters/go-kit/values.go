@@ -1,12 +1,12 @@
 package cutcheck
 
 import (
+	"encoding"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"strconv"
-	"strings"
 )
 
 // U64 is a 64-bit integer. The protocol writes it as decimal text, since JSON numbers lose their last digits.
@@ -61,18 +61,28 @@ func (n *Nullable[T]) UnmarshalJSON(raw []byte) error { return json.Unmarshal(ra
 type encoder struct{ reasons func(error) []string }
 
 // plain differs from encoding/json in two points that the protocol cares about: a list that was never made is [] and not null, and an empty
-// list that may be left out stays. In outputs a map that was never made is null.
+// list that may be left out stays. Bytes are hexadecimal, as everywhere in the protocol. In outputs a map that was never made is null.
 func (e encoder) plain(value reflect.Value) any {
 	if !value.IsValid() {
 		return nil
 	}
-	if _, own := value.Interface().(json.Marshaler); own && !(value.Kind() == reflect.Pointer && value.IsNil()) {
-		return value.Interface()
+	if value.CanInterface() && !(value.Kind() == reflect.Pointer && value.IsNil()) {
+		switch value.Interface().(type) {
+		case json.Marshaler, encoding.TextMarshaler:
+			return value.Interface()
+		}
 	}
 	switch value.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		return e.plain(value.Elem())
-	case reflect.Slice:
+	case reflect.Slice, reflect.Array:
+		if value.Type().Elem().Kind() == reflect.Uint8 {
+			bytes := make(Hex, value.Len())
+			for at := range bytes {
+				bytes[at] = byte(value.Index(at).Uint())
+			}
+			return bytes
+		}
 		if errs, is := value.Interface().([]error); is && e.reasons != nil {
 			reasons := []string{}
 			for _, err := range errs {
@@ -96,10 +106,13 @@ func (e encoder) plain(value reflect.Value) any {
 		return object
 	case reflect.Struct:
 		object := map[string]any{}
-		for at := 0; at < value.NumField(); at++ {
-			name, options, _ := strings.Cut(value.Type().Field(at).Tag.Get("json"), ",")
-			if member := value.Field(at); name != "" && !(options == "omitempty" && isLeftOut(member)) {
-				object[name] = e.plain(member)
+		for _, field := range fieldsOf(value.Type()) {
+			// An embedded pointer that is nil has no fields.
+			if member, err := value.FieldByIndexErr(field.index); err == nil && !(field.omitEmpty && isLeftOut(member)) {
+				object[field.name] = e.plain(member)
+				if field.quoted {
+					object[field.name] = quoted(object[field.name])
+				}
 			}
 		}
 		return object
