@@ -11,7 +11,7 @@ import { Replica, type ReplicaPorts } from '../src/node/replica.js';
 import { proposalRules } from '../conformance/designs/proposal.js';
 import { repairedRules, type Rules } from '../src/node/rules.js';
 import { systemRandom } from '../src/ports/random.js';
-import { usedAtRandom } from '../src/repair/fresh-epoch.js';
+import { usedAtFirst } from '../src/repair/fresh-epoch.js';
 import { applied, bootstrap, cutover, kek, logOf, machine, operations, refused, request } from './replica-logs.js';
 
 const LAST = writeCount(2n ** 64n - 1n);
@@ -59,7 +59,7 @@ test('copies of one directory count apart, for the log and for values', async (t
 });
 
 test('a load has at least 2^63 counts left', (t) => {
-  const drawn = (byte: number): bigint => usedAtRandom((length) => new Uint8Array(length).fill(byte));
+  const drawn = (byte: number): bigint => usedAtFirst((length) => new Uint8Array(length).fill(byte));
   t.deepEqual([drawn(0x00), drawn(0xff)], [0n, 2n ** 63n - 1n]);
 });
 

@@ -7,7 +7,7 @@
 import type { Composition } from '../../spec/rules.js';
 import type { BusyGate } from '../../src/6E-1/enable-raft-envelope.js';
 import type { SourceTag } from '../../src/6E-2/caller-classes.js';
-import { confirmsSwitch, type HoldEvent } from '../../src/6E-2/quiescence-barrier.js';
+import { switchAtStep5, type HoldEvent } from '../../src/6E-2/quiescence-barrier.js';
 import { setsSwitch } from './as-proposed.js';
 import { always, never, ownTermApplied } from './departures.js';
 import { repairedRules, type Rules } from '../../src/node/rules.js';
@@ -17,7 +17,7 @@ import { proposalRules, upstreamRules } from './proposal.js';
 const recordsAlone: Rules = {
   ...proposalRules,
   mustUnwrap: never,
-  switchAtStart: never, switchAtStep5: confirmsSwitch,
+  switchAtStart: never, switchAtStep5,
   holdStops: never, drained: always,
 };
 

@@ -9,7 +9,7 @@ import {
   namedByRequest, neverDoneBefore, noneUsed, saysYes, setsSwitch, switchStays,
 } from './as-proposed.js';
 import { repairedRules, type Rules } from '../../src/node/rules.js';
-import { switchByApply } from '../../src/repair/switch-by-apply.js';
+import { switchAfterApply } from '../../src/repair/switch-by-apply.js';
 
 /**
  * The proposal to the letter, in the readings that the spec fixes.
@@ -91,7 +91,7 @@ export const proposalRules: Rules = {
 export const upstreamRules: Rules = {
   ...proposalRules,
   movesApplied: ordinaryEntriesMoveApplied,
-  switchAfterApply: switchByApply,
+  switchAfterApply,
   cutoverAfterInstall: headerIgnored,
   sourceTag: upstreamTag, mayTakeInTerm: takenAfterReadIndex, mayBeginInTerm: ownTermApplied,
   mayBegin: notWhileAnotherWaits, holdReleased: returnReleasesUnlessUnknown,

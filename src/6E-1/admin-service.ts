@@ -227,4 +227,4 @@ const trailers = (outcome: AdminOutcome, proposer?: string): AdminTrailers => ({
  *
  * @clause 6E-1/follower-call
  */
-export const forwardsCall = (forwarded: boolean): 'forward' | 'refuse' => forwarded ? 'refuse' : 'forward';
+export const followerCall = (forwarded: boolean): 'forward' | 'refuse' => forwarded ? 'refuse' : 'forward';

@@ -25,28 +25,28 @@ export interface Standing {
  *
  * @clause 6E-2/barrier-2-drain 6E-2/intake
  */
-export const countedFromAcceptance = (): 'acceptance' => 'acceptance';
+export const countedFrom = (): 'acceptance' => 'acceptance';
 
 /**
  * A user proposal counts as in flight until it is appended. Then its entry is below the cutover entry.
  *
  * @clause 6E-2/barrier-2-drain repair/gate
  */
-export const countedUntilAppended = (): 'append' => 'append';
+export const countedUntil = (): 'append' => 'append';
 
 /**
  * When a proposal is accepted, the wrap switch decides its form. The form never changes afterwards.
  *
  * @clause 6E-2/wrap-switch 6E-2/intake
  */
-export const formBySwitch = (wrap: boolean): 'plain' | 'sealed' => wrap ? 'sealed' : 'plain';
+export const formAtAcceptance = (wrap: boolean): 'plain' | 'sealed' => wrap ? 'sealed' : 'plain';
 
 /**
  * A proposal does not outlive its term: if it was accepted in one term, no later one appends it.
  *
  * @clause 6E-2/intake repair/append-rule
  */
-export const diesWithTerm = (): boolean => false;
+export const outlivesTerm = (): boolean => false;
 
 /**
  * An applied entry belongs to a proposal if both have the same index and the same term. The proposal id does not decide, because every
@@ -54,7 +54,7 @@ export const diesWithTerm = (): boolean => false;
  *
  * @clause 6E-2/proposal-resolved-once
  */
-export const standsWhereAppended = (appended: Standing, applied: Standing): boolean => appended.index === applied.index && appended.term === applied.term;
+export const isOwnEntry = (appended: Standing, applied: Standing): boolean => appended.index === applied.index && appended.term === applied.term;
 
 /**
  * The state of a ticket. `accepted`: not appended yet. `admitted`: given to the log. `done`: applied. `refused`: by the append rule.

@@ -181,7 +181,7 @@ export function endCall(
  *
  * @clause 6E-2/barrier-1-block 6E-2/admin-exempt
  */
-export const holdStopsUsers = (tag: SourceTag): boolean => tag === 'user';
+export const holdStops = (tag: SourceTag): boolean => tag === 'user';
 
 /**
  * Step 2: the drain ends when no user proposal is in flight.
@@ -195,7 +195,7 @@ export const drained = (inFlight: number): boolean => inFlight === 0;
  *
  * @clause 6E-2/barrier-3-propose repair/append-rule
  */
-export const keyAtAppend = (_atBegin: KeyId, now: KeyId): KeyId => now;
+export const cutoverKey = (_atBegin: KeyId, now: KeyId): KeyId => now;
 
 /**
  * Step 3: the cutover entry is plaintext.
@@ -216,4 +216,4 @@ export const awaited = (entry: RaftIndex, applied: RaftIndex): boolean => applie
  *
  * @clause 6E-2/barrier-5-switch repair/switch-by-apply
  */
-export const confirmsSwitch = (before: boolean): boolean => before;
+export const switchAtStep5 = (before: boolean): boolean => before;

@@ -1,6 +1,6 @@
 /**
- * The decisions: everything that a design of the cutover can decide otherwise, one member a decision, each a function that names its clause where it is
- * written.
+ * The decisions: everything that a design of the cutover can decide otherwise. Each decision is one member. The function of the reference has
+ * the same name, and stands in the file of its clause.
  *
  * The names of the members are the seams of the rule table (spec/rules.ts) and the switches of the models.
  */
@@ -8,15 +8,15 @@ import { cutoverVerdict, type CutoverFacts, type CutoverVerdict, type JudgedKey 
 import type { GrpcCode } from '../6E-1/admin-answers.js';
 import type { AdminMessage } from '../6E-1/admin-messages.js';
 import type { AdminNode, Configuration } from '../6E-1/admin-node.js';
-import { forwardsCall } from '../6E-1/admin-service.js';
+import { followerCall } from '../6E-1/admin-service.js';
 import type { Needed } from '../6E-1/capability-fan-out.js';
 import { alreadyActive, type BusyGate } from '../6E-1/enable-raft-envelope.js';
 import { dispatchBoundary, mustUnwrap, onOrdinaryError, onUndecodable, onUnwrapFailure } from '../6E-2/apply-hook.js';
 import { sourceTag, type CallerClass, type SourceTag } from '../6E-2/caller-classes.js';
 import { onDuplicate } from '../6E-2/cold-start.js';
-import { countedFromAcceptance, countedUntilAppended, diesWithTerm, formBySwitch, standsWhereAppended, type Standing } from '../6E-2/intake.js';
+import { countedFrom, countedUntil, outlivesTerm, formAtAcceptance, isOwnEntry, type Standing } from '../6E-2/intake.js';
 import {
-  awaited, confirmsSwitch, cutoverForm, drained, holdStopsUsers, keyAtAppend, type CallEnd, type HoldEvent,
+  awaited, switchAtStep5, cutoverForm, drained, holdStops, cutoverKey, type CallEnd, type HoldEvent,
 } from '../6E-2/quiescence-barrier.js';
 import { switchAtStart } from '../6E-2/start-up.js';
 import { durableOrder, movesApplied } from '../base/applied-index.js';
@@ -26,25 +26,27 @@ import type { KeyId, LocalEpoch, RaftIndex, WriteCount } from '../base/ids.js';
 import type { Purpose, SidecarState } from '../base/sidecar.js';
 import type { RandomBytes } from '../ports/random.js';
 import type { EpochMoment, RowFault } from '../6E-3/local-epoch.js';
-import { behindNone, whileNoneRecorded, wrappedWhenRecorded, type DueForm } from '../repair/append-rule.js';
+import { mayAppendBehind, mayAppendCutover, formIsDue, type DueForm } from '../repair/append-rule.js';
 import { holdRunsOut, waitRunsOut } from '../repair/bounded-hold.js';
-import { afterOwnTerm, epochIsRaisedAbove, epochsAtEveryStart, keepEpoch, raisedByForeignRow, registersAfterComparison, usedAtRandom, type EpochMeeting } from '../repair/fresh-epoch.js';
-import { everyEventReleases, mayBeginAlone, pendingStopsAll, releasesOwn } from '../repair/gate.js';
-import { attests, derivedByServer, everyMemberCanWrap, sameConfiguration, writerOfARequest } from '../repair/bound-evidence.js';
-import { fateByAppend, unknownIsUnknown } from '../repair/honest-outcomes.js';
-import { completeThrough, opensFirst } from '../repair/keys-first.js';
+import {
+  bootstrapEpoch, countsAsRegistered, epochsRaisedAtStart, mayWrapInTerm, raisesEpoch, rowRefusesStart, usedAtFirst, type EpochMeeting,
+} from '../repair/fresh-epoch.js';
+import { holdReleased, mayBegin, pendingStops, mayRelease } from '../repair/gate.js';
+import { isCapable, proposerFrom, checkMembers, evidenceHolds, checkNewWriter } from '../repair/bound-evidence.js';
+import { fateOfCall, codeOfUnknown } from '../repair/honest-outcomes.js';
+import { sidecarBeforeCut, opensBeforeClassifying } from '../repair/keys-first.js';
 import { checkSidecarPlace, logIdentity, type PlacedSidecar, type SidecarBounds } from '../repair/log-identity.js';
 import type { FoundIdentity } from '../repair/log-identity-places.js';
 import { cutoverOfGroup, type GroupCutover } from '../repair/groups.js';
 import { refusesEarlyIndex } from '../repair/no-early-index.js';
-import { transferWhenApplied } from '../repair/no-transfer.js';
-import { asTried, oneAtATime, valueRefused, type KeysInFlight, type Trial } from '../repair/refuse-before-append.js';
+import { mayTransfer } from '../repair/no-transfer.js';
+import { faultAtAppend, mayAppendKeyEntry, rejectsAtApply, type KeysInFlight, type Trial } from '../repair/refuse-before-append.js';
 import { doneBefore } from '../repair/replay.js';
-import { keyOfLog } from '../repair/replicated-verdict.js';
+import { judgedKey } from '../repair/replicated-verdict.js';
 import {
-  checkSnapshotCutover, checkSnapshotKeys, cutoverAdopted, cutoverReached, sidecarAdopted, switchAdopted, type Brought, type CutoverMeeting,
+  checkSnapshotCutover, checkSnapshotKeys, cutoverAfterInstall, snapshotCutover, sidecarAfterInstall, switchAfterInstall, type Brought, type CutoverMeeting,
 } from '../repair/snapshot-adoption.js';
-import { switchByApply } from '../repair/switch-by-apply.js';
+import { switchAfterApply } from '../repair/switch-by-apply.js';
 
 export interface Rules {
   // 6E-2, the apply hook
@@ -222,33 +224,33 @@ export const repairedRules: Rules = {
   onDuplicate,
   // 6E-1, the cutover entry
   cutoverVerdict,
-  judgedKey: keyOfLog,
+  judgedKey,
   // Several groups
   cutoverOfGroup,
   // The order of durable effects (base/applied-index)
   durableOrder,
   movesApplied,
   // The wrap switch
-  switchAfterApply: switchByApply,
+  switchAfterApply,
   switchAtStart,
   // Snapshots
-  snapshotCutover: cutoverReached,
+  snapshotCutover,
   checkSnapshotCutover,
   checkSnapshotKeys,
-  cutoverAfterInstall: cutoverAdopted,
-  switchAfterInstall: switchAdopted,
-  sidecarAfterInstall: sidecarAdopted,
+  cutoverAfterInstall,
+  switchAfterInstall,
+  sidecarAfterInstall,
   // Epochs
-  epochsRaisedAtStart: epochsAtEveryStart,
-  bootstrapEpoch: keepEpoch,
-  mayWrapInTerm: afterOwnTerm,
-  raisesEpoch: raisedByForeignRow,
-  countsAsRegistered: registersAfterComparison,
-  usedAtFirst: usedAtRandom,
+  epochsRaisedAtStart,
+  bootstrapEpoch,
+  mayWrapInTerm,
+  raisesEpoch,
+  countsAsRegistered,
+  usedAtFirst,
   // 6E-3, the guards of a start
-  rowRefusesStart: epochIsRaisedAbove,
-  opensBeforeClassifying: opensFirst,
-  sidecarBeforeCut: completeThrough,
+  rowRefusesStart,
+  opensBeforeClassifying,
+  sidecarBeforeCut,
   // Replay
   doneBefore,
   // Identity of the log
@@ -257,49 +259,49 @@ export const repairedRules: Rules = {
   refusesEarlyIndex,
   // 6E-2, intake
   sourceTag,
-  countedFrom: countedFromAcceptance,
-  countedUntil: countedUntilAppended,
-  formAtAcceptance: formBySwitch,
+  countedFrom,
+  countedUntil,
+  formAtAcceptance,
   mayTakeInTerm: always,
-  outlivesTerm: diesWithTerm,
-  isOwnEntry: standsWhereAppended,
+  outlivesTerm,
+  isOwnEntry,
   // The append rule
-  mayAppendBehind: behindNone,
-  mayAppendCutover: whileNoneRecorded,
-  formIsDue: wrappedWhenRecorded,
+  mayAppendBehind,
+  mayAppendCutover,
+  formIsDue,
   // 6E-1, the checks of the call
-  mayBegin: mayBeginAlone,
+  mayBegin,
   alreadyActive,
   mayRecord: always,
   mayBeginInTerm: always,
   // 6E-2, the barrier
-  holdStops: holdStopsUsers,
+  holdStops,
   drained,
-  cutoverKey: keyAtAppend,
+  cutoverKey,
   cutoverForm,
   awaited,
-  switchAtStep5: confirmsSwitch,
+  switchAtStep5,
   // The gate
-  pendingStops: pendingStopsAll,
-  holdReleased: everyEventReleases,
-  mayRelease: releasesOwn,
+  pendingStops,
+  holdReleased,
+  mayRelease,
   holdRunsOut,
   waitRunsOut,
-  fateOfCall: fateByAppend,
-  mayTransfer: transferWhenApplied,
-  mayAppendKeyEntry: oneAtATime,
-  faultAtAppend: asTried,
-  rejectsAtApply: valueRefused,
+  fateOfCall,
+  mayTransfer,
+  mayAppendKeyEntry,
+  faultAtAppend,
+  rejectsAtApply,
   // 6E-1, the admin calls
-  followerCall: forwardsCall,
-  codeOfUnknown: unknownIsUnknown,
-  isCapable: attests,
+  followerCall,
+  codeOfUnknown,
+  isCapable,
   keepsYes: always,
   bootstrapAsks: always,
   joinAsks: always,
-  evidenceHolds: sameConfiguration,
+  evidenceHolds,
   checksAgain: always,
-  proposerFrom: derivedByServer,
-  checkMembers: everyMemberCanWrap,
-  checkNewWriter: writerOfARequest,
+  proposerFrom,
+  checkMembers,
+  checkNewWriter,
 };

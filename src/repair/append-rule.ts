@@ -66,18 +66,18 @@ export interface AppendRules {
  *
  * @clause repair/append-rule repair/append-behind-none
  */
-export const behindNone = (pending: RaftIndex | null): boolean => pending === null;
+export const mayAppendBehind = (pending: RaftIndex | null): boolean => pending === null;
 
 /**
  * Step 2: the leader appends a cutover entry only while no cutover is recorded.
  *
  * @clause repair/append-rule repair/one-cutover-entry
  */
-export const whileNoneRecorded = (recorded: RaftIndex): boolean => recorded === 0n;
+export const mayAppendCutover = (recorded: RaftIndex): boolean => recorded === 0n;
 
 /**
  * Step 3: while no cutover is recorded, any other entry must be plaintext. Afterwards it must be wrapped under the active key.
  *
  * @clause repair/append-rule repair/seal-matches-index
  */
-export const wrappedWhenRecorded = (key: KeyId | null, { recorded, raftKey }: DueForm): boolean => recorded === 0n ? key === null : key === raftKey;
+export const formIsDue = (key: KeyId | null, { recorded, raftKey }: DueForm): boolean => recorded === 0n ? key === null : key === raftKey;

@@ -21,7 +21,7 @@ const U16_MAX = 0xffff;
  *
  * @clause repair/bound-evidence
  */
-export const attests = (report: AdminMessage<'CapabilityReport'>, { raftKey, through }: Needed): boolean =>
+export const isCapable = (report: AdminMessage<'CapabilityReport'>, { raftKey, through }: Needed): boolean =>
   report.encryptionCapable && report.protocolVersion >= PROTOCOL && report.kekOpened && report.groupCount === 1
   && (report.raftDekLoaded || !raftKey) && report.appliedIndex >= through;
 
@@ -30,14 +30,14 @@ export const attests = (report: AdminMessage<'CapabilityReport'>, { raftKey, thr
  *
  * @clause repair/bound-evidence
  */
-export const sameConfiguration = (asked: Configuration, now: Configuration | null): boolean => now !== null && now.index === asked.index && !now.pending;
+export const evidenceHolds = (asked: Configuration, now: Configuration | null): boolean => now !== null && now.index === asked.index && !now.pending;
 
 /**
  * The leader registers itself, with its own epoch, and not the proposer that a request names.
  *
  * @clause repair/derived-identity
  */
-export const derivedByServer = (): 'server' => 'server';
+export const proposerFrom = (): 'server' => 'server';
 
 /**
  * Checks that every member could register after the cutover. Its registry row must be free of other nodes, and no other member may need the same row.
@@ -45,7 +45,7 @@ export const derivedByServer = (): 'server' => 'server';
  * @clause repair/derived-identity
  * @throws Refusal `node-id16-taken`
  */
-export function everyMemberCanWrap(node: AdminNode, { members }: Configuration): void {
+export function checkMembers(node: AdminNode, { members }: Configuration): void {
   const raftKey = node.sidecar.read()?.active.raft ?? 0 as KeyId;
   const taken = new Map(members.map(({ fullNodeId }) => [narrowNodeId(fullNodeId), fullNodeId]));
   for (const { raftId, fullNodeId } of members) {
@@ -64,7 +64,7 @@ export function everyMemberCanWrap(node: AdminNode, { members }: Configuration):
  * @clause repair/derived-identity repair/refuse-before-append
  * @throws Refusal `key-not-in-sidecar`, `local-epoch-exhausted`, `node-id16-taken`
  */
-export function writerOfARequest({ members }: Pick<Configuration, 'members'>, { dekId, fullNodeId, localEpoch }: WriterRow, known: boolean): void {
+export function checkNewWriter({ members }: Pick<Configuration, 'members'>, { dekId, fullNodeId, localEpoch }: WriterRow, known: boolean): void {
   const clause = 'repair/refuse-before-append';
   if (!known) refuse('key-not-in-sidecar', { clause, field: 'dek_id', expected: 'a key that there is', got: `${dekId}` });
   if (localEpoch === U16_MAX) refuse('local-epoch-exhausted', { clause, field: `epoch of writer ${fullNodeId}`, expected: `below ${U16_MAX}`, got: `${localEpoch}` });

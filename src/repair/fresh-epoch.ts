@@ -21,7 +21,7 @@ import type { RandomBytes } from '../ports/random.js';
  * @clause repair/fresh-epoch-at-start base/start-raises-epochs
  * @throws Refusal `local-epoch-exhausted`
  */
-export function epochsAtEveryStart({ active, keys }: Pick<SidecarState, 'active' | 'keys'>): readonly Purpose[] {
+export function epochsRaisedAtStart({ active, keys }: Pick<SidecarState, 'active' | 'keys'>): readonly Purpose[] {
   const raised = (['storage', 'raft'] as const).filter((purpose) => active[purpose] !== 0);
   for (const purpose of raised) {
     const name = `${active[purpose]}`;
@@ -37,21 +37,21 @@ export function epochsAtEveryStart({ active, keys }: Pick<SidecarState, 'active'
  *
  * @clause repair/fresh-epoch-at-start
  */
-export const epochIsRaisedAbove = (fault: RowFault, moment: EpochMoment): boolean => moment !== 'before-raise' && fault !== 'missing';
+export const rowRefusesStart = (fault: RowFault, moment: EpochMoment): boolean => moment !== 'before-raise' && fault !== 'missing';
 
 /**
  * 2. The epoch that a bootstrap writes for a key. If the key has an epoch, it stays.
  *
  * @clause repair/fresh-epoch-at-start
  */
-export const keepEpoch = (before: LocalEpoch | null): LocalEpoch => before ?? (0 as LocalEpoch);
+export const bootstrapEpoch = (before: LocalEpoch | null): LocalEpoch => before ?? (0 as LocalEpoch);
 
 /**
  * 1. A leader wraps nothing, and names its epoch in no entry, before it has applied the first entry of its own term.
  *
  * @clause repair/fresh-epoch
  */
-export const afterOwnTerm = (ownTermApplied: boolean): boolean => ownTermApplied;
+export const mayWrapInTerm = (ownTermApplied: boolean): boolean => ownTermApplied;
 
 /** The epoch of a run, and a registry row of its node. */
 export interface EpochMeeting {
@@ -67,7 +67,7 @@ export interface EpochMeeting {
  *
  * @clause repair/fresh-epoch
  */
-export const raisedByForeignRow = ({ row, epoch, own }: EpochMeeting): boolean => row >= epoch && !own;
+export const raisesEpoch = ({ row, epoch, own }: EpochMeeting): boolean => row >= epoch && !own;
 
 /**
  * 3. A registry row with exactly the epoch of this run registers it only after the comparison of step 2. An earlier row may come from
@@ -75,7 +75,7 @@ export const raisedByForeignRow = ({ row, epoch, own }: EpochMeeting): boolean =
  *
  * @clause repair/fresh-epoch
  */
-export const registersAfterComparison = (compared: boolean): boolean => compared;
+export const countsAsRegistered = (compared: boolean): boolean => compared;
 
 /**
  * Raises the epoch of a key above a registry row. The sidecar with the new epoch is durable when this returns.
@@ -99,4 +99,4 @@ export function raiseEpochAbove(sidecar: SidecarAtPath, id: KeyId, row: LocalEpo
  *
  * @clause repair/copies-apart repair/nonce-once
  */
-export const usedAtRandom = (random: RandomBytes): WriteCount => (view(random(8)).getBigUint64(0) >> 1n) as WriteCount;
+export const usedAtFirst = (random: RandomBytes): WriteCount => (view(random(8)).getBigUint64(0) >> 1n) as WriteCount;

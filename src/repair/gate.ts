@@ -69,25 +69,25 @@ export interface GateRules {
  *
  * @clause repair/gate
  */
-export const mayBeginAlone = ({ held, pending }: BusyGate): boolean => !held && pending === null;
+export const mayBegin = ({ held, pending }: BusyGate): boolean => !held && pending === null;
 
 /**
  * Every event of a call releases its block. After the append the unapplied entry keeps the gate closed.
  *
  * @clause repair/gate 6E-2/barrier-6-open
  */
-export const everyEventReleases = (_event: HoldEvent): boolean => true;
+export const holdReleased = (_event: HoldEvent): boolean => true;
 
 /**
  * A call releases only its own block.
  *
  * @clause repair/gate
  */
-export const releasesOwn = (own: boolean): boolean => own;
+export const mayRelease = (own: boolean): boolean => own;
 
 /**
  * While its log has an unapplied cutover entry, a leader accepts no proposal, with any source tag.
  *
  * @clause repair/gate repair/append-rule
  */
-export const pendingStopsAll = (_tag: SourceTag): boolean => true;
+export const pendingStops = (_tag: SourceTag): boolean => true;

@@ -11,11 +11,11 @@ import type { CallEnd } from '../6E-2/quiescence-barrier.js';
  *
  * @clause repair/honest-outcomes repair/no-means-never
  */
-export const fateByAppend = (_end: CallEnd, appended: boolean): 'not-appended' | 'unknown' => appended ? 'unknown' : 'not-appended';
+export const fateOfCall = (_end: CallEnd, appended: boolean): 'not-appended' | 'unknown' => appended ? 'unknown' : 'not-appended';
 
 /**
  * The gRPC code of the answer "unknown". It needs its own code, because the other codes say that nothing was appended.
  *
  * @clause repair/honest-outcomes
  */
-export const unknownIsUnknown = (): Exclude<GrpcCode, 'OK'> => 'UNKNOWN';
+export const codeOfUnknown = (): Exclude<GrpcCode, 'OK'> => 'UNKNOWN';

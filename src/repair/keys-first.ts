@@ -42,7 +42,7 @@ export function takeKeys(
  *
  * @clause repair/watermark
  */
-export const completeThrough = (state: SidecarState, cutTo: RaftIndex): SidecarState =>
+export const sidecarBeforeCut = (state: SidecarState, cutTo: RaftIndex): SidecarState =>
   state.raftAppliedIndex >= cutTo ? state : { ...state, raftAppliedIndex: cutTo };
 
 /**
@@ -50,4 +50,4 @@ export const completeThrough = (state: SidecarState, cutTo: RaftIndex): SidecarS
  *
  * @clause repair/open-then-classify
  */
-export const opensFirst = (): boolean => true;
+export const opensBeforeClassifying = (): boolean => true;

@@ -11,7 +11,7 @@ import type { RaftIndex } from '../base/ids.js';
  *
  * @clause repair/no-transfer
  */
-export const transferWhenApplied = (pending: RaftIndex | null): boolean => pending === null;
+export const mayTransfer = (pending: RaftIndex | null): boolean => pending === null;
 
 /**
  * Refuses a transfer.

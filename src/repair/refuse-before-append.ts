@@ -33,7 +33,7 @@ export interface KeysInFlight {
  *
  * @clause repair/refuse-before-append
  */
-export const oneAtATime = ({ ownTermApplied, unapplied }: KeysInFlight): boolean => ownTermApplied && unapplied === 0;
+export const mayAppendKeyEntry = ({ ownTermApplied, unapplied }: KeysInFlight): boolean => ownTermApplied && unapplied === 0;
 
 /** Applies the entry to a copy of the state. Returns the refusal, or null. */
 export type Trial = () => Refusal | null;
@@ -43,7 +43,7 @@ export type Trial = () => Refusal | null;
  *
  * @clause repair/refuse-before-append
  */
-export const asTried = (trial: Trial): Refusal | null => trial();
+export const faultAtAppend = (trial: Trial): Refusal | null => trial();
 
 /** The decisions at the append of an entry that changes keys. */
 export interface KeyEntryRules {
@@ -123,7 +123,7 @@ const REPLICATED: ReadonlySet<Reason> = new Set<Reason>(['apply-refused', 'key-i
  * @clause repair/refuse-before-append
  * @param asWritten true if purpose, wrapped key and registry row of the entry have the form that every leader writes
  */
-export const valueRefused = (fault: Refusal, asWritten: boolean): boolean => asWritten && REPLICATED.has(fault.reason);
+export const rejectsAtApply = (fault: Refusal, asWritten: boolean): boolean => asWritten && REPLICATED.has(fault.reason);
 
 /** What `rejectedEntry` needs of the design. */
 export interface RejectionParts extends ApplierRules {

@@ -11,4 +11,4 @@ import type { KeyId } from '../base/ids.js';
  *
  * @clause repair/replicated-verdict
  */
-export const keyOfLog = (inSidecar: KeyId, replicated: KeyId | null): JudgedKey => ({ key: replicated ?? inSidecar, replicated: replicated !== null });
+export const judgedKey = (inSidecar: KeyId, replicated: KeyId | null): JudgedKey => ({ key: replicated ?? inSidecar, replicated: replicated !== null });

@@ -20,7 +20,7 @@ const CLAUSE = 'repair/snapshot-adoption';
  *
  * @clause repair/snapshot-carries-cutover
  */
-export const cutoverReached = (recorded: RaftIndex, applied: RaftIndex): RaftIndex => recorded <= applied ? recorded : 0n as RaftIndex;
+export const snapshotCutover = (recorded: RaftIndex, applied: RaftIndex): RaftIndex => recorded <= applied ? recorded : 0n as RaftIndex;
 
 /** The cutover index of the replica and that of the snapshot; 0 if there is none. */
 export interface CutoverMeeting {
@@ -70,14 +70,14 @@ export function checkSnapshotKeys(active: Readonly<Record<Purpose, KeyId>>, load
  *
  * @clause repair/snapshot-adoption repair/same-mode
  */
-export const cutoverAdopted = (recorded: RaftIndex, carried: RaftIndex): RaftIndex => (carried === 0n ? recorded : carried);
+export const cutoverAfterInstall = (recorded: RaftIndex, carried: RaftIndex): RaftIndex => (carried === 0n ? recorded : carried);
 
 /**
  * 8. The wrap switch after an install. If a cutover is recorded, the switch is on, as after applying the cutover entry.
  *
  * @clause repair/snapshot-adoption repair/applied-means-sealing
  */
-export const switchAdopted = (before: boolean, cutover: RaftIndex): boolean => before || cutover !== 0n;
+export const switchAfterInstall = (before: boolean, cutover: RaftIndex): boolean => before || cutover !== 0n;
 
 /**
  * The sidecar with another cutover index, and nothing else changed. In the proposal, an install changes nothing else.
@@ -110,7 +110,7 @@ export interface Brought {
  * @returns null if the snapshot needs no sidecar
  * @throws Refusal `local-epoch-exhausted`
  */
-export function sidecarAdopted(before: SidecarState | null, { cutover, keys, mark, epochs }: Brought): SidecarState | null {
+export function sidecarAfterInstall(before: SidecarState | null, { cutover, keys, mark, epochs }: Brought): SidecarState | null {
   const recorded = cutoverRecorded(before, cutover);
   // No entry in the snapshot writes a sidecar, or this sidecar covers them all.
   if (mark === 0n || (before !== null && before.raftAppliedIndex >= mark)) return recorded;

@@ -9,4 +9,4 @@
  *
  * @clause repair/switch-by-apply repair/applied-means-sealing
  */
-export const switchByApply = (): boolean => true;
+export const switchAfterApply = (): boolean => true;

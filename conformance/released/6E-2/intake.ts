@@ -41,3 +41,7 @@ export class Intake extends List {
     super.halted();
   }
 }
+export {
+  countedFrom as countedFromAcceptance, countedUntil as countedUntilAppended, formAtAcceptance as formBySwitch, outlivesTerm as diesWithTerm,
+  isOwnEntry as standsWhereAppended,
+} from '../../../src/6E-2/intake.js';

@@ -3,5 +3,6 @@ import * as now from '../../../src/repair/bound-evidence.js';
 import { afterParts } from '../after-parts.js';
 
 export * from '../../../src/repair/bound-evidence.js';
-export const everyMemberCanWrap = afterParts(now.everyMemberCanWrap);
-export const writerOfARequest = afterParts(now.writerOfARequest);
+export const everyMemberCanWrap = afterParts(now.checkMembers);
+export const writerOfARequest = afterParts(now.checkNewWriter);
+export { isCapable as attests, evidenceHolds as sameConfiguration, proposerFrom as derivedByServer } from '../../../src/repair/bound-evidence.js';

@@ -6,3 +6,6 @@ export * from '../../../src/repair/refuse-before-append.js';
 export type { TrialParts } from '../parts.js';
 export const tryEntry = withGivenKek(now.tryEntry);
 export const rejectedEntry = withGivenKek(now.rejectedEntry);
+export {
+  mayAppendKeyEntry as oneAtATime, faultAtAppend as asTried, rejectsAtApply as valueRefused,
+} from '../../../src/repair/refuse-before-append.js';

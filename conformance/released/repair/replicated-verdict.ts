@@ -1,0 +1,3 @@
+/** `cutcheck/repair/replicated-verdict` as released. */
+export * from '../../../src/repair/replicated-verdict.js';
+export { judgedKey as keyOfLog } from '../../../src/repair/replicated-verdict.js';
