@@ -2,6 +2,8 @@
 import { edited, type EditedMutant } from './edit.js';
 
 const format = 'scenarios';
+/** In a start: has the log lost entries that the sidecar has not seen? */
+const BEFORE_THE_LOG = 'log.base.index > 0n && (sidecar.read()?.raftAppliedIndex ?? log.base.index) < log.base.index';
 
 export const incidentMutants: readonly EditedMutant[] = [
   ...edited({ format }, [
@@ -33,6 +35,10 @@ export const incidentMutants: readonly EditedMutant[] = [
       ['node/start-replica', 'if (unfinished === null && log.base.index > machine.standsFor) {', 'if (unfinished === null && log.base.index > machine.standsFor && damage !== null) {'],
       ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
         'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
+    ['trusts-a-sidecar-before-the-log', 'base/older-state', 'compares its sidecar with nothing if the log begins after it',
+      ['node/start-replica', 'await runGuards(design, asked, 1, 3);', `await runGuards(design, asked, ${BEFORE_THE_LOG} ? 2 : 1, 3);`],
+      ['node/start-replica', 'design.checkSidecarPlace(found, {', `if (!(${BEFORE_THE_LOG})) design.checkSidecarPlace(found, {`],
+      ['node/start-replica', 'await runGuards(design, { ...asked, group:', `if (!(${BEFORE_THE_LOG})) await runGuards(design, { ...asked, group:`]],
     ['keeps-requests-readable', 'repair/nothing-readable', 'also writes each request of a client into its store as it came',
       ['node/state-machine', 'this.#requested = this.#requests?.take(request) ?? [];',
         "this.#requested = [...this.#requests?.take(request) ?? [], { key: new TextEncoder().encode(`trace|${this.#index}`), value: Uint8Array.from(request) }];"]],

@@ -69,7 +69,7 @@ const HEADER = Buffer.from('EKVTHLC2').toString('hex');
 const AT = 18;
 
 /** An index; or bytes that may begin with the header of a snapshot. */
-function inHeader(value: string, move: (index: bigint) => bigint): string {
+export function inHeader(value: string, move: (index: bigint) => bigint): string {
   if (!value.startsWith(HEADER)) return /^\d{1,20}$/.test(value) ? `${move(BigInt(value))}` : value;
   const bytes = Buffer.from(value, 'hex');
   if (bytes.length >= AT + 8) bytes.writeBigUInt64BE(move(bytes.readBigUInt64BE(AT)), AT);

@@ -12,6 +12,7 @@ import type { Given, Ticket } from '../scenarios/log-book.js';
 import type { LeaderOp, Step } from '../scenarios/schema.js';
 import { readings, type Maker, type Standing } from '../scenarios/standing.js';
 import { neverCame, unknownIndex, type Cluster } from './cluster.js';
+import { inHeader } from './first-index.js';
 import type { Stop, Told } from './nodes.js';
 import type { Done, Performed } from './played.js';
 
@@ -119,7 +120,8 @@ export class Leading implements Names {
       case 'snapshot.install': {
         const snapshot = cluster.book.snapshots.get(at.snapshot);
         if (snapshot === undefined) return { stop: neverCame('snapshot', at.snapshot) };
-        const { data, ...point } = snapshot.message;
+        const { data: taken, ...point } = snapshot.message;
+        const data = inHeader(taken, (cutover) => BigInt(at.cutover ?? cutover));
         const told = await ask({ ...point, data: data.slice(0, data.length - 2 * (at.shorten ?? 0)) });
         if (okOf(told) !== null) this.installed(at);
         return one(told);

@@ -48,7 +48,8 @@ export const leaderStepShapes = {
   'tick': z.strictObject({ on: replica, op: z.literal('tick'), ms: u32, ...around }),
   'snapshot.take': z.strictObject({ on: replica, op: z.literal('snapshot.take'), snapshot: makes('the snapshot'), ...around }),
   'snapshot.install': z.strictObject({
-    on: replica, op: z.literal('snapshot.install'), snapshot, shorten: z.int().min(1).optional().describe('The node gets it without so many bytes at its end.'), ...around,
+    on: replica, op: z.literal('snapshot.install'), snapshot, shorten: z.int().min(1).optional().describe('The node gets it without so many bytes at its end.'),
+    cutover: u64.optional().describe('The node gets it with this cutover index in the header, if the header has one.'), ...around,
   }),
   'replicate': z.strictObject({
     on: nodes, op: z.literal('replicate'), from: replica.describe('The node whose log is copied.'), to: indexOf.optional().describe('An index in the log of that node. Default: its last.'),
