@@ -39,6 +39,27 @@ export const incidentMutants: readonly EditedMutant[] = [
       ['node/start-replica', 'await runGuards(design, asked, 1, 3);', `await runGuards(design, asked, ${BEFORE_THE_LOG} ? 2 : 1, 3);`],
       ['node/start-replica', 'design.checkSidecarPlace(found, {', `if (!(${BEFORE_THE_LOG})) design.checkSidecarPlace(found, {`],
       ['node/start-replica', 'await runGuards(design, { ...asked, group:', `if (!(${BEFORE_THE_LOG})) await runGuards(design, { ...asked, group:`]],
+    // Four of these again, each in another form.
+    ['refused-rotation-keeps-its-id', '6E-1/admin-entries', 'refuses a rotation to a key id that a refused one has named',
+      ['6E-1/admin-entries', 'const named = checkRotation(request);', `const ids = $use.keptFor(node, () => new Set());
+  const taken = ids.has(request.newDekId);
+  ids.add(request.newDekId);
+  if (taken && !node.isLoaded(request.newDekId)) refuse('key-id-rebound', { clause: '6E-1/admin-entries', field: 'key id', expected: 'a new one', got: 'another' });
+  const named = checkRotation(request);`]],
+    ['epochs-left-from-another', '6E-1/sidecar-reports', 'keeps the higher epoch of the member that asked before',
+      ['6E-1/admin-reads', 'leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: epochsOf(node, sidecar, caller),',
+        `leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: new Map([...epochsOf(node, sidecar, caller)].reduce(
+      (kept, [id, epoch]) => kept.set(id, Math.max(epoch, kept.get(id) ?? 0)), $use.keptFor(node, () => new Map()))),`]],
+    ['starts-empty-after-a-gap', 'base/older-state', 'starts without a state beside a log that was cut off, and continues where the log begins',
+      ['node/start-replica', 'if (unfinished === null && log.base.index > machine.standsFor) {',
+        'if (unfinished === null && log.base.index > machine.standsFor && (damage !== null || machine.applied > 0n)) {'],
+      ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
+        'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
+    ['leaves-its-last-request', 'repair/nothing-readable', 'writes the last request into a file of its own when it stops',
+      ['node/state-machine', 'this.#requested = this.#requests?.take(request) ?? [];',
+        'this.last = Uint8Array.from(request); this.#requested = this.#requests?.take(request) ?? [];'],
+      ['node/start-replica', 'return { ...await start(design, ports, options, opened), close };',
+        'return $use.leavesLastRequest(ports, options, { ...await start(design, ports, options, opened), close });']],
     ['keeps-requests-readable', 'repair/nothing-readable', 'also writes each request of a client into its store as it came',
       ['node/state-machine', 'this.#requested = this.#requests?.take(request) ?? [];',
         "this.#requested = [...this.#requests?.take(request) ?? [], { key: new TextEncoder().encode(`trace|${this.#index}`), value: Uint8Array.from(request) }];"]],

@@ -78,6 +78,31 @@ export function madeOnce<Of>(start: object, at: bigint, make: () => Of): Of {
   return what;
 }
 
+/** What a mutant keeps for as long as a start of its node lives. */
+const kept = new WeakMap<object, unknown>();
+export function keptFor<Of>(start: object, first: () => Of): Of {
+  if (!kept.has(start)) kept.set(start, first());
+  return kept.get(start) as Of;
+}
+
+/** A stop writes the last request into a file that has none of the roles. */
+export const leavesLastRequest = ({ files }: ReplicaPorts, { directory }: ReplicaOptions, started: Started): Started => ({
+  ...started,
+  close: async () => {
+    const [{ last }, path] = [started.machine as { readonly last?: Uint8Array }, join(directory, 'last-request')];
+    await started.close();
+    if (last === undefined) return;
+    try {
+      if (standing(files, path) !== null) files.remove(path);
+      const file = files.create(path, 0o600);
+      file.write(last);
+      file.close();
+    } catch {
+      // A disk that fails is not what this mutant is about.
+    }
+  },
+});
+
 const refused = (reason: Reason, field: string): never => refuse(reason, { clause: 'repair/no-halt', field, expected: 'another', got: 'this one' });
 
 // A start
