@@ -18,12 +18,10 @@ import { parsePage, registry } from '../spec/registry.js';
 import { tagsOfFile, traceability } from '../docs/book/code/traceability.js';
 import { titleOf } from '../docs/book/pages/markdown.js';
 import { anchorOf } from '../docs/book/pages/anchors.js';
+import { blocksOf, documents, hasCommands, isRun, testOf } from './page-blocks.js';
 
 const root = packageRoot();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-/** The Markdown files of the repository. */
-const documents = ['.', 'spec', 'src', 'conformance', 'docs', 'tla'].flatMap((folder) =>
-  readdirSync(join(root, folder), { recursive: folder !== '.', encoding: 'utf8' }).filter((name) => name.endsWith('.md')).sort().map((name) => normalize(join(folder, name))));
 const pages = documents.filter((name) => /^spec\/[^/]+\/[^/]+\.md$/.test(name));
 
 /** A document without its fenced blocks. */
@@ -195,7 +193,7 @@ test('the scenarios that the guide shows are read, and the reference holds them'
   const main = fileURLToPath(new URL('../conformance/cli/main.js', import.meta.url));
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-shown-'));
   t.teardown(() => rmSync(home, { recursive: true, force: true }));
-  const shown = [...read('docs/scenarios.md').matchAll(/^```json\n(\{.+?)^```/gms)].map(([, text = '']) => text);
+  const shown = [...read('docs/scenarios.md').matchAll(/^```json\n(\{.+?)^```/gms)].map(([, text = '']) => text).filter((text) => text.includes('"steps"'));
   const checks = shown.map((text) => {
     const { id, steps } = JSON.parse(text) as { id: string; steps: { checks?: unknown[] }[] };
     mkdirSync(join(home, 'own', dirname(id)), { recursive: true });
@@ -219,6 +217,30 @@ test('the guides name only commands that exist', (t) => {
       .flatMap(([, name = '', direct = name]) => Object.hasOwn(scripts, direct) ? [] : [`${document}: npm ${direct}`]),
     ...[...read(document).matchAll(/`(?:npx )?cutcheck ([a-z]+)/g)].flatMap(([, name = '']) => commands.includes(name) ? [] : [`${document}: cutcheck ${name}`]),
   ]), []);
+});
+
+test('a test runs every block of commands, except those that say why not', (t) => {
+  const blocks = documents.flatMap((page) => blocksOf(page).map((block) => ({ page, block })));
+  t.deepEqual(blocks.filter(({ page, block }) => isRun(block) && testOf(page, block) === null).map(({ page }) => page), []);
+  t.deepEqual(blocks.filter(({ block }) => /^(bash|shell|zsh)$/.test(block.kind)).map(({ page }) => page), [], 'write "sh"');
+  t.deepEqual(blocks.filter(({ block }) => hasCommands(block) && !isRun(block)).map(({ page, block }) => `${page}: ${block.mark}`), [
+    'docs/explore.md: not run: needs a store of your own, and takes many minutes',
+    'docs/explore.md: not run: needs a finding in a store of your own',
+    'docs/go.md: not run: needs the functions of your own store',
+    ...Array.from({ length: 4 }, () => 'docs/group.md: not run: needs machines of your own'),
+    'docs/rehearse.md: not run: needs a cluster of your own',
+    'docs/tlc.md: not run: needs specs of your own',
+  ]);
+});
+
+test('a page says how to get cutcheck before its first command, and the install command stands once', (t) => {
+  // The command itself writes the pages of templates and examples into the directory of their reader.
+  const guides = documents.filter((page) => !/^conformance\/(adapters\/templates|rehearse\/examples\/(nats|etcd|zookeeper))\//.test(page));
+  t.deepEqual(guides.filter((page) => {
+    const first = blocksOf(page).find((block) => hasCommands(block) && /^(\$ )?(npx )?cutcheck |&& cutcheck /m.test(block.text));
+    return first !== undefined && !/README\.md#install\)|^## Install$/m.test(first.before);
+  }), []);
+  t.deepEqual(documents.filter((page) => blocksOf(page).some(({ text }) => text.includes('npm link'))), ['README.md']);
 });
 
 test('nothing in the documents points outside of the repository', (t) => {

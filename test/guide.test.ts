@@ -8,6 +8,8 @@ import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
 import { packageRoot } from '../spec/common/package-root.js';
 import { freePorts } from '../src/server/free-ports.js';
+import { blocksOf } from './page-blocks.js';
+import { terminal } from './terminal.js';
 
 const root = packageRoot();
 const PATIENCE_MS = 60_000;
@@ -24,10 +26,6 @@ const stepsOf = (markdown: string): readonly Step[] => [...markdown.matchAll(/^`
     const end = step.indexOf('\n');
     return { command: step.slice(0, end), says: step.slice(end + 1) };
   }));
-
-/** What it has a reader do first, in the clone. It is built already. */
-const preparation = (markdown: string): readonly string[] => (/^```sh\n([\s\S]*?)^```$/m.exec(markdown)?.[1] ?? '').split('\n').filter((line) => line !== '' && !line.startsWith('npm '));
-
 
 /** Without the counts of nonces: where a load begins to count is random. In a group an election may come between two commands. */
 const uncounted = (text: string): string => text.replace(/(nonce \w{4} \w{4}) \w{16}/g, '$1 …');
@@ -54,15 +52,15 @@ const page = (name: string): string => readFileSync(join(root, 'docs', `${name}.
 
 for (const [name, least, settled] of [['first-cutover', 15, uncounted], ['backup', 20, uncounted], ['group', 12, unelected]] as const) test(`the commands of docs/${name}.md say what it says`, async (t) => {
   // What the first page has a reader do at the beginning the other asks for.
-  const [steps, before] = [stepsOf(page(name)), preparation(page('first-cutover'))];
+  const [steps, before] = [stepsOf(page(name)), blocksOf('docs/first-cutover.md').filter(({ kind }) => kind === 'sh').map(({ text }) => text)];
   t.true(steps.length > least);
-  t.is(before.length, 2);
+  t.is(before.length, 1);
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-guide-'));
   const written = [...new Set(['127.0.0.1:50051', ...page(name).match(ADDRESS) ?? []])];
   const taken = (await portsFor(written.length)).map((port) => `127.0.0.1:${port}`);
   const inPlace = (text: string, from: readonly string[], to: readonly string[]): string => from.reduce((all, one, at) => all.replaceAll(one, to[at] ?? one), text);
   const shell = spawn('bash', ['--noprofile', '--norc'], {
-    cwd: root, stdio: 'pipe', detached: true, env: { ...process.env, TMPDIR: home, CUTCHECK_ADDRESS: taken[0] },
+    cwd: home, stdio: 'pipe', detached: true, env: { ...terminal(join(home, 'npm')), TMPDIR: home, CUTCHECK_ADDRESS: taken[0] },
   });
   try {
     let said = '';

@@ -7,8 +7,10 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../spec/common/package-root.js';
+import { blocksOf } from './page-blocks.js';
 import { derivedFiles } from './tools/derived-files.js';
 import { withTlc } from './with-tlc.js';
 
@@ -147,4 +149,12 @@ test.serial('from git the same is installed; without the compiler a clone instal
 
   await says(t, repository, 'npm', ['ci', '--omit=dev']);
   t.deepEqual([existsSync(join(repository, 'node_modules/zod')), existsSync(join(repository, 'dist'))], [true, false]);
+});
+
+test.serial('the install command of the README makes cutcheck a command everywhere', async (t) => {
+  const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
+  mkdirSync(join(prefix, 'lib'), { recursive: true });
+  const install = blocksOf('README.md').find(({ kind }) => kind === 'sh')?.text ?? '';
+  await promisify(execFile)('sh', ['-c', install], { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 });
+  t.regex(await says(t, home, join(prefix, 'bin/cutcheck'), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
 });

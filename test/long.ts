@@ -4,6 +4,7 @@
  */
 export const LONG: Readonly<Record<string, string>> = {
   'commands-end': 'every command ends where what it waits for never comes',
+  'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
   'operate': 'members of a group come, go and come back while clients write',
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',

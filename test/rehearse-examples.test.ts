@@ -3,19 +3,19 @@
  *
  * Where a store is not installed, the test says so and is skipped; with CUTCHECK_REQUIRE_STORES set it fails instead.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { COMMAND } from './tools/kills/process.js';
+import { follow, terminal } from './terminal.js';
 import type { CheckVerdict } from '../conformance/rehearse/judge.js';
 import type { Rehearsal } from '../conformance/rehearse/report.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` };
+const env = terminal(join(home, 'npm'));
 
 /** @param program what has to be installed: a command that ends with 0 then @param shown what the check says that sees the new configuration @param leads whether each node has led */
 function example(name: string, program: string, shown: string, leads: CheckVerdict = 'passed'): void {
@@ -27,13 +27,9 @@ function example(name: string, program: string, shown: string, leads: CheckVerdi
   }
   test(title, async (t) => {
     const directory = join(home, name);
-    const written = spawnSync(process.execPath, [COMMAND, 'rehearse', '--example', name, directory], { encoding: 'utf8' });
+    const written = spawnSync('cutcheck', ['rehearse', '--example', name, directory], { env, encoding: 'utf8' });
     t.is(written.status, 0, written.stderr);
-    const child = spawn(process.execPath, [COMMAND, 'rehearse', '--faults', 'none', '--seed', '1', '--no-repeat'], { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] });
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text: string) => { said += text; });
-    const code = await new Promise((resolve) => { child.once('close', resolve); });
-    t.is(code, 0, said);
+    await follow(t, `conformance/rehearse/examples/${name}/README.md`, directory, env);
     const { rounds: [round] } = JSON.parse(readFileSync(join(directory, 'cutcheck-rehearsal/report.json'), 'utf8')) as Rehearsal;
     t.is(round?.checks.find(({ check }) => check === 'cutover-effect')?.what, shown);
     t.is(round?.checks.find(({ check }) => check === 'each-node-leads')?.verdict, leads);
