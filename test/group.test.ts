@@ -123,8 +123,9 @@ test('a node that joins after the cutover gets keys, cutover and values, and can
   await group.put('n4', 'k0', 'by the new member');
   await group.change('n4', 'remove', first);
   const [other = ''] = ['n1', 'n2', 'n3'].filter((name) => name !== first);
-  t.deepEqual(group.node(other).members.members.map(({ raftId }) => raftId).sort(), ['n1', 'n2', 'n3', 'n4'].filter((name) => name !== first));
+  // After a read, this follower has applied the removal too.
   t.is(await group.read(other, 'k0'), 'by the new member');
+  t.deepEqual(group.node(other).members.members.map(({ raftId }) => raftId).sort(), ['n1', 'n2', 'n3', 'n4'].filter((name) => name !== first));
   await group.close();
 });
 

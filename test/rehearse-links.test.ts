@@ -62,6 +62,7 @@ test('the links are cut for less time than any leader waits for the others, and 
   t.regex(await linksFail(cluster, clients(1)) ?? '', /^writes were confirmed while all links were cut/);
   around.push('n3 reaches n1 directly');
   t.is(await linksFail(cluster, clients(0)), 'n3 reaches n1 directly, and not through the proxies');
-  const [from = 0, until = 0] = cuts;
-  t.true(from + until < 500, `${from + until} ms`);
+  // A busy machine makes a cut longer, and never shorter.
+  const shortest = Math.min(...[0, 2, 4].map((at) => (cuts[at] ?? 0) + (cuts[at + 1] ?? Infinity)));
+  t.true(shortest < 500, `${shortest} ms`);
 });

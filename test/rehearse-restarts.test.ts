@@ -7,6 +7,7 @@ import { stepsFor } from '../conformance/rehearse/faults.js';
 import { stagesOf, type How } from '../conformance/rehearse/plans.js';
 import { Printed, tellingLine } from '../conformance/rehearse/printed.js';
 import { longestGap } from '../conformance/rehearse/timeline.js';
+import { waitFor } from '../conformance/rehearse/waits.js';
 import { start, TOY, type Ran } from './toy-cluster.js';
 
 const { cutover: _cutover, log: _log, log_files: _files, ...STORE } = TOY;
@@ -114,6 +115,12 @@ test('an error that a node repeats for half a minute is a reason, unless nodes p
   // A fault was the reason until a moment ago, or another node says it.
   t.deepEqual([printed.repeated('n2', now - 20_000), printed.repeated('n1', 0)], [null, null]);
   t.deepEqual(printed.unusual(), ['n2: 70000 Received fatal alert: certificate_unknown']);
+});
+
+test('a node that has had its time is broken, and one that the machine held up is not', async (t) => {
+  const wait = { what: 'n1 to be ready', ask: () => Promise.resolve('refused'), tell: () => {} };
+  t.like(await waitFor({ ...wait, ms: 60_000, overdue: (waited) => waited > 50 }), { broken: true });
+  t.like(await waitFor({ ...wait, ms: 50, overdue: () => false }), { broken: false });
 });
 
 test('of an output that line is shown which names a cause', (t) => {

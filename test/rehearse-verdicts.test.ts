@@ -38,7 +38,7 @@ test('a cutover that deletes old keys fails, and so does one that changes nothin
   t.deepEqual([plain.code, failed(plain)], [1, ['encrypted-after']], plain.output);
   t.regex(plain.output, /n1 has a plaintext entry at \d+, and the cutover was confirmed when the logs ended at \d+/);
   t.deepEqual([same.code, failed(same)], [1, ['cutover-effect']], same.output);
-  t.regex(same.output, /not in the new way: n1 \(still plain\)/);
+  t.regex(same.output, /"took_effect" fails for n1 \(still plain\)/);
   t.is(nobody.code, 0, nobody.output);
   t.regex(nobody.output, /not tested: cutover-effect, no-plaintext, log/);
 });

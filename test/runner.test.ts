@@ -75,6 +75,8 @@ test.serial('an adapter that declares nothing has passed nothing', async (t) => 
   const { report: notes } = await judged(puppet('well', { choices: { 'base/sidecar-json': 'sideways', 'base/nothing': 'x' } }), troubled());
   // A busy machine adds a note on slow answers.
   t.is(notes.notes.filter((note) => !note.includes('took longer than')).length, 3, 'a format and two choices that mean nothing here');
+  const { report: files } = await judged(puppet('well', { level: 'L1', caps: [], files: { log: 'log/**' } }), troubled());
+  t.true(files.notes.some((note) => note.includes('"files" without the capability "disk.dir"')));
 });
 
 test.serial('the files of a report are made from the log, and replace those of the run before', async (t) => {

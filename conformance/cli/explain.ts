@@ -119,12 +119,12 @@ function page(found: Explained): string[] {
     ...(found.choices.length === 0 ? [] : ['', `An implementation declares its choice: ${found.choices.join(' or ')}.`]),
     ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),
+    ...list('Implemented in', found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
     ...list('Reasons', found.reasons.map(({ reason, what }) => `${reason}: ${what}`), 'none'),
     ...list('Checks', found.checks.map((check) => `${check.id} (${casesOf(check)})`), 'none yet'),
     ...found.checks.length === 0 ? [] : ['', `To run exactly these: ${commandOf(found)}`],
     ...(found.notJudged.length === 0 ? [] : list('Vectors not judged yet', found.notJudged, '')),
     ...list('Mutants that its checks catch', found.mutants, 'none recorded'),
-    ...list('Implemented in', found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
   ];
 }
 

@@ -22,7 +22,7 @@ export const intakeMutants = edited({ format: 'scenarios' }, [
       entry = this.#place(ticket);
     } catch (error) {
       if (error.reason !== 'form-not-due') throw error;
-      entry = this.#place(this.#accept('client-write', this.#design.formats.decodeProposal(ticket.data).payload));
+      entry = this.#place(this.#ticketOf(this.#accept('client-write', this.#design.formats.decodeProposal(ticket.data).payload)));
     }`]],
   ['revives-lost-proposals', '6E-2/proposal-resolved-once', 'appends proposals in a later term that were lost with an earlier one',
     ended("if (ticket.state !== 'lost') refuseEnded(ticket);"), ['6E-2/intake', 'data: NO_DATA', "data: state === 'lost' ? ticket.data : NO_DATA"]],

@@ -32,7 +32,7 @@ export const replicaMutants: readonly EditedMutant[] = [
     ['halted-goes-on', 'base/halted-replica', 'skips the entry at which it halted when it is asked to apply again',
       ['node/replica', 'this.#halted = refuseHalted(this.#halted);', `if (this.#halted !== null) {
       await this.#machine.move({ index: this.#halted.index, payload: null }, true);
-      this.#walk.cut(this.#halted.index);
+      this.#logApplier.cut(this.#halted.index);
       this.#halted = null;
     }`]],
   ]),

@@ -45,6 +45,10 @@ export class Cluster {
   onEnded: (ended: Ended) => void = () => {};
   /** Told what the cluster waits for. */
   tell: (sentence: string) => void;
+  /** How much of the last milliseconds the machine took from the nodes; null: that is not measured. */
+  lostOfLast: ((ms: number) => number) | null = null;
+  /** What "ready_command" has answered last, for each node. */
+  readonly #notReady = new WeakMap<Member, string>();
   readonly #processes: Processes;
   readonly #placeholders: Placeholders<Member>;
   /** What the nodes print is kept there; null: nowhere. */
@@ -103,8 +107,11 @@ export class Cluster {
       const { code, output } = await this.run(command, member);
       return code === 0 ? null : this.reason(output);
     };
-    return waitFor({ what: `"${name}"`, ms, ask, tell: this.tell, ...broken && { broken } });
+    return waitFor({ what: `"${name}"`, ms, ask, tell: this.tell, ...broken && { broken, overdue: this.#overdue } });
   }
+
+  /** A node has had its time, without the part that the machine took. */
+  readonly #overdue = (waitedMs: number): boolean => this.lostOfLast !== null && waitedMs - this.lostOfLast(waitedMs) > READY_MS;
 
   /** Starts a node. False: it is not ready in time, or has ended. */
   async startNode(member: Member, command?: string, isReady?: (member: Member) => Promise<boolean>): Promise<boolean> {
@@ -127,16 +134,22 @@ export class Cluster {
     return roundsOf(this.file)[round - 1] ?? this.file.start;
   }
 
-  readonly #isReady = async (member: Member): Promise<boolean> => this.file.ready_text === undefined
-    ? (await this.run(this.file.ready_command ?? '', member)).code === 0 : member.running?.output.includes(this.file.ready_text) === true;
+  readonly #isReady = async (member: Member): Promise<boolean> => {
+    const { ready_text: text, ready_command: command = '' } = this.file;
+    if (text !== undefined) return member.running?.output.includes(text) === true;
+    const { code, output } = await this.run(command, member);
+    this.#notReady.set(member, `"ready_command" fails (${this.reason(output)}), and the node says: `);
+    return code === 0;
+  };
 
   async #until(member: Member, holds: (member: Member) => Promise<boolean>, broken: () => string | null = () => null): Promise<Unanswered | null> {
     const { id, running } = member;
     const ended = (): string | null => running?.exit == null ? null : `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${this.reason(running.output)}`;
-    const failed = await waitFor({
-      what: `${id} to be ready`, ms: patient(READY_MS), tell: this.tell, ask: async () => running?.exit === null && await holds(member) ? null : this.reason(running?.output ?? ''), broken: () => ended() ?? broken(),
+    const ask = async (): Promise<string | null> =>
+      running?.exit === null && await holds(member) ? null : `${this.#notReady.get(member) ?? ''}${this.reason(running?.output ?? '')}`;
+    return await waitFor({
+      what: `${id} to be ready`, ms: patient(READY_MS), tell: this.tell, ask, broken: () => ended() ?? broken(), overdue: this.#overdue,
     });
-    return failed === null || failed.broken ? failed : { ...failed, why: `${id} was not ready in time: ${this.reason(running?.output ?? '')}` };
   }
 
   /** All nodes that have ended by themselves so far were reported. */

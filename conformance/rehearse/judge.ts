@@ -145,7 +145,7 @@ function cutoverAnswer(seen: Seen): Told {
 function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: readonly Check[]): Told {
   if (!answers.some(({ done }) => done)) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
   if (back && unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: 'all nodes work in the old way again' } : { verdict: 'failed', what: `still in the new way: ${unchanged.join(', ')}` };
-  if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `all nodes work in the new way${leftOut.length === 0 ? '' : `, but for ${leftOut.join(' and ')}, which had no restart`}` } : { verdict: 'failed', what: `not in the new way: ${unchanged.join(', ')}` };
+  if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `all nodes work in the new way${leftOut.length === 0 ? '' : `, but for ${leftOut.join(' and ')}, which had no restart`}` } : { verdict: 'failed', what: `"took_effect" fails for ${unchanged.join(', ')}` };
   const by = shown.find(({ check, verdict }) => verdict === 'passed' && (check === 'no-plaintext' || check === 'encrypted-after'));
   if (by !== undefined) return { verdict: 'passed', what: `${by.check} shows it` };
   return { verdict: 'not-tested', what: 'nothing shows whether the cutover took effect: the cluster file has no "took_effect", and no "log" or "log_files" with readable values' };

@@ -80,10 +80,12 @@ export class Rehearsals {
   /** Does it fail again, in how few steps, and without the cutover too? */
   async #worth(steps: readonly Step[], seed: number, failed: readonly string[], took: number, say: (what: string) => void): Promise<Pick<Round, 'repeats' | 'fewest' | 'without_cutover'>> {
     const failsIn = async (fewer: readonly Step[], instead: number | null): Promise<readonly string[]> => failedOf((await this.#play(fewer, seed, { instead, tell: say }).catch(notDriven))?.checks ?? []);
-    say('it is run again, with fewer and fewer faults');
+    say(steps.length > 1 ? 'it is run again, with fewer and fewer faults' : 'it is run again');
     const reduced = await reduce(steps, failed, (fewer) => failsIn(fewer, null));
-    say('it is run without the cutover');
-    const compared = await withoutCutover(failed, () => failsIn(steps, took));
+    const compared = await withoutCutover(failed, () => {
+      say('it is run without the cutover');
+      return failsIn(steps, took);
+    });
     return { repeats: reduced.repeats, ...reduced.repeats && { fewest: [...reduced.steps] }, ...compared !== null && { without_cutover: compared } };
   }
 

@@ -14,7 +14,7 @@ export interface Halt {
   readonly nodes: readonly string[];
   readonly round: number;
   readonly why: string;
-  /** More time would not have helped: it has ended, or repeated an error. */
+  /** More time would not have helped: it has ended, repeated an error, or had its time. */
   readonly certain: boolean;
   /** What the nodes have said since that restart, and do not say when all is well. */
   readonly quotes: readonly string[];

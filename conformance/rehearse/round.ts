@@ -116,6 +116,7 @@ export async function rehearse(file: ClusterFile, steps: readonly Step[], option
   const store = storeOf(cluster, (said) => refusals.add(cluster.named(said)));
   const clients = new Clients(store, new Draws(options.seed, 'clients'));
   const load = new Load(() => clients.now, () => cluster.members.flatMap(({ running }) => running?.child.pid ?? []));
+  cluster.lostOfLast = (ms) => load.lost(clients.now - ms, clients.now);
   const events: Happened[] = [];
   const happened = (said: string): void => {
     const what = cluster.named(said);

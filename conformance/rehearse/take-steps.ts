@@ -190,7 +190,7 @@ export class Steps {
     const start = clients.now;
     const { done, said } = await this.#cutOver(step);
     answers.push({ start, end: clients.now, done, said });
-    happened(`the request is answered: ${said}`);
+    happened(`${file.restart !== undefined && file.cutover === undefined ? 'the restarts are over' : 'the request is answered'}: ${said}`);
     if (step !== undefined && step.lasts > 0) this.#effect(step, done ? 'each client had its answer before it left' : null);
     else if (step !== undefined && step !== this.#first) this.#effect(step, before === undefined ? null : 'the cutover was over before it was requested again');
     return done;

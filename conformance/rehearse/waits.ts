@@ -13,6 +13,8 @@ interface Waiting {
   readonly ask: () => Promise<string | null>;
   /** Why it cannot happen any more; null: it still can. */
   readonly broken?: () => string | null;
+  /** After waiting so long: would it have happened by now, however slow the machine was? */
+  readonly overdue?: (waitedMs: number) => boolean;
   readonly tell: (sentence: string) => void;
 }
 
@@ -20,11 +22,11 @@ interface Waiting {
 export interface Unanswered { readonly why: string; /** More time would not help. */ readonly broken: boolean }
 
 /** Asks again and again. @returns null when it has happened */
-export async function waitFor({ what, ms, ask, broken = () => null, tell }: Waiting): Promise<Unanswered | null> {
+export async function waitFor({ what, ms, ask, broken = () => null, overdue = () => false, tell }: Waiting): Promise<Unanswered | null> {
   const begun = performance.now();
   const waited = (): number => Math.round((performance.now() - begun) / 1000);
   let said = 'nothing yet';
-  const timers = [setInterval(() => { tell(`waiting for ${what} for ${waited()} s; the last answer: ${said}`); }, TELL_MS)];
+  const timers = [setInterval(() => { tell(`waiting for ${what} for ${waited()} s, of at most ${Math.round(ms / 1000)}; the last answer: ${said}`); }, TELL_MS)];
   // An answer may take long when all is lost already.
   const lost = new Promise<Unanswered>((resolve) => {
     timers.push(setInterval(() => {
@@ -39,7 +41,9 @@ export async function waitFor({ what, ms, ask, broken = () => null, tell }: Wait
       said = answer;
       const why = broken();
       if (why !== null) return { why, broken: true };
-      if (performance.now() - begun > ms) return { why: `${what} did not succeed within ${waited()} s: ${said}`, broken: false };
+      const waitedMs = performance.now() - begun;
+      const late = overdue(waitedMs);
+      if (late || waitedMs > ms) return { why: `waited ${waited()} s in vain for ${what}: ${said}`, broken: late };
       await after(AGAIN_MS);
     }
   } finally {

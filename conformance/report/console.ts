@@ -28,7 +28,7 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
   const causes = causesOf(failing);
   const hidden = causes.slice(SHOWN_CAUSES);
   const rest = hidden.length === 0 ? [] : [`${count(hidden.length, 'more cause')} failed ${count(hidden.reduce((sum, one) => sum + sizeOf(one), 0), 'check')}; report.json has all of them`];
-  const like = causes.length === 0 ? null : looksLike(answersOf(failing), known());
+  const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());
   const guess = like === null ? [] : [`looks like: ${like.wrong} (${like.clause}; "cutcheck explain ${like.id}" has more)`];
   return [...causes.slice(0, SHOWN_CAUSES).map((one) => told(one, tallied, colors)), ...rest, ...guess, closing(tallied, report, out, colors, { records, figures })].join('\n\n') + '\n';
 }

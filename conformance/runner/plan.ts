@@ -195,5 +195,7 @@ function notes(library: Library, hello: HelloReply): string[] {
     }),
     ...hello.level === 'L0' || Object.keys(hello.files).length > 0 || !hello.caps.some((cap) => cap.startsWith('disk.')) ? []
       : ['the adapter declares a disk without "files", so the suite cannot find the files on it'],
+    ...hello.level === 'L0' || Object.keys(hello.files).length === 0 || hello.caps.some((cap) => cap.startsWith('disk.')) ? []
+      : ['the adapter declares "files" without the capability "disk.dir", so the suite damages and restores none of them'],
   ];
 }

@@ -104,6 +104,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     for (const write of this.#nextWrites()) this.#placeWrite(leader, write);
     // 2. Send: a leader sends its entries to the others before it has stored them.
     core.sendAndCollect();
+    // Each work is one batch of the raft core: what to store, what to send, and what is committed.
     const works = core.collected();
     if (works.length > 0) {
       // 3. Store: all entries in one batch, with term and vote.
@@ -128,7 +129,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     return this.#writes.splice(0, end === -1 ? this.#writes.length : end);
   }
 
-  /** 1. */
+  /** Step 1 of a turn: accepts a write, and appends its entry. */
   #placeWrite(leader: Leader, { caller, data, gone, resolve, reject }: Write): void {
     try {
       if (this.#over?.why instanceof NodeClosed) throw this.#over.why;
@@ -139,7 +140,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     }
   }
 
-  /** 3. */
+  /** Step 3 of a turn: stores the snapshots, entries, term and vote that the raft core has handed out. */
   async #store(replica: Replica, works: readonly Asked[]): Promise<readonly LogEntry[]> {
     const { size, membership } = this.#parts;
     for (const { snapshot, arrived } of works) {
@@ -160,7 +161,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     return entries;
   }
 
-  /** 5. and 6. */
+  /** Steps 5 and 6 of a turn: commits and applies. Then it cuts the log off, if that has become long. */
   async #apply(replica: Replica, to: RaftIndex): Promise<void> {
     replica.commit(to);
     const { halted } = await replica.apply();
@@ -184,7 +185,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     this.#goOnUnless(this.#digests.applied({ index: entry.index, digest: replica.chain }));
   }
 
-  /** 7. */
+  /** Step 7 of a turn: answers the caller of a write. */
   #answer(ticket: Ticket, resolve: Write['resolve'], reject: Write['reject']): void {
     const fate = fateOfTicket(ticket);
     if (fate.is === 'applied') return resolve(fate.index);
@@ -280,6 +281,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
   async #turns(): Promise<void> {
     while (this.#woken || this.#writes.length > 0 || this.core.asks) {
       this.#woken = false;
+      // Lets the other callers of this moment add their writes first.
       await this.#parts.others();
       if (this.#over === null) await this.run((node) => this.#turn(node)).catch((error: unknown) => this.end(error));
       else for (const write of this.#writes.splice(0)) this.#placeWrite(this.#parts.node.leader, write);

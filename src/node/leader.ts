@@ -157,6 +157,8 @@ export class Leader implements LogWatcher {
   /**
    * Takes a proposal: from here on it is counted, and has its form. Nothing is appended; where it refuses, nothing is counted.
    *
+   * The suite and the calls of an operator use this and `admit`. The write of a client takes both steps at once, in `place`.
+   *
    * @param caller who proposes, which gives the source tag
    * @param data the plain payload; null: the registration of this load
    * @param atAppend asked in one step with the append; it throws a Refusal, and nothing is appended
@@ -168,7 +170,8 @@ export class Leader implements LogWatcher {
   }
 
   /**
-   * Both steps at once, for a node that runs: takes a proposal and gives its entry the next place in the log. `store` puts it there. The caller must not append or apply before that.
+   * `propose` and `admit` at once: takes a proposal, and gives its entry the next place in the log. The writes of clients come this way.
+   * With a raft core, `MemberLoop.#store` then stores the entry. Without one, the caller calls `store` before any other append or apply.
    *
    * @param ended told once, when the proposal has ended; left out: its caller does not wait
    * @throws Refusal as `propose` and of the rule of the append: nothing is appended

@@ -74,7 +74,7 @@ export class Replica<Of extends Requests = Requests> {
   /** While the replica is open, only it writes the file. */
   readonly #sidecar: SidecarAtPath;
   readonly #sidecarFile: SidecarAtPath;
-  readonly #walk: LogApplier;
+  readonly #logApplier: LogApplier;
   readonly #close: () => Promise<void>;
   #commit = 0n as RaftIndex;
   #halted: { readonly index: RaftIndex; readonly refusal: Refusal } | null = null;
@@ -97,7 +97,7 @@ export class Replica<Of extends Requests = Requests> {
       installer: (index, raftKey) => sealing.install(index, raftKey), keepView: (view) => requests.keepView(view),
     };
     machine.wire(entryHandlers(design, applier), (payload, index) => rejectedEntry(design, applier, payload, index));
-    this.#walk = new LogApplier(design, {
+    this.#logApplier = new LogApplier(design, {
       log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync,
       applied: (entry, refused) => this.#watcher?.applied(entry, refused), halt: (index, refusal) => this.#halt(index, refusal),
     }, cutover);
@@ -129,7 +129,7 @@ export class Replica<Of extends Requests = Requests> {
         return last;
       });
     } catch (error) {
-      if (error instanceof Refusal && error.reason === 'store-failure') this.#halt(this.#walk.next, error);
+      if (error instanceof Refusal && error.reason === 'store-failure') this.#halt(this.#logApplier.next, error);
       throw error;
     }
   }
@@ -152,7 +152,7 @@ export class Replica<Of extends Requests = Requests> {
    */
   async apply({ to, step = false }: { readonly to?: RaftIndex; readonly step?: boolean } = {}): Promise<ApplyOutcome> {
     this.#halted = refuseHalted(this.#halted);
-    const results = await this.#alone(() => this.#walk.upTo(to !== undefined && to < this.#commit ? to : this.#commit, step));
+    const results = await this.#alone(() => this.#logApplier.upTo(to !== undefined && to < this.#commit ? to : this.#commit, step));
     return { results, applied: this.#machine.applied, halted: this.#halted };
   }
 
@@ -212,7 +212,7 @@ export class Replica<Of extends Requests = Requests> {
 
   /** The recorded cutover by which it dispatches; 0: none. */
   get recorded(): RaftIndex {
-    return this.#walk.cutover;
+    return this.#logApplier.cutover;
   }
 
   get halted(): { readonly index: RaftIndex; readonly refusal: Refusal } | null {
@@ -223,7 +223,7 @@ export class Replica<Of extends Requests = Requests> {
   state(): ReplicaState {
     return replicaState({
       log: this.#log, machine: this.#machine, keys: this.#keys, sidecar: this.#sidecarFile, epochs: this.sealing.epochs,
-      cutover: this.#walk.cutover, wrap: this.sealing.on, commit: this.#commit, halted: this.#halted && this.#halted.refusal,
+      cutover: this.#logApplier.cutover, wrap: this.sealing.on, commit: this.#commit, halted: this.#halted && this.#halted.refusal,
     });
   }
 
@@ -235,7 +235,7 @@ export class Replica<Of extends Requests = Requests> {
    */
   snapshotHeader(): Uint8Array {
     refuseHalted(this.#halted);
-    return headerNow(this.#design, this.#machine, this.#walk.cutover);
+    return headerNow(this.#design, this.#machine, this.#logApplier.cutover);
   }
 
   /**
@@ -245,7 +245,7 @@ export class Replica<Of extends Requests = Requests> {
    */
   takeSnapshot(): Snapshot {
     refuseHalted(this.#halted);
-    return takeSnapshot(this.#design, { log: this.#log, machine: this.#machine }, this.#walk.cutover);
+    return takeSnapshot(this.#design, { log: this.#log, machine: this.#machine }, this.#logApplier.cutover);
   }
 
   /** The same with the values of clients, for another member. @throws Refusal as `takeSnapshot`, `store-failure` */
@@ -283,12 +283,12 @@ export class Replica<Of extends Requests = Requests> {
   async compact(keeps = 0n): Promise<RaftIndex> {
     refuseHalted(this.#halted);
     try {
-      await this.#alone(() => compactLog(this.#design, { log: this.#log, machine: this.#machine, sidecar: this.#sidecar, sync: this.#ports.sync }, this.#walk.cutover, keeps));
+      await this.#alone(() => compactLog(this.#design, { log: this.#log, machine: this.#machine, sidecar: this.#sidecar, sync: this.#ports.sync }, this.#logApplier.cutover, keeps));
     } catch (error) {
-      if (error instanceof Refusal) this.#halt(this.#walk.next, error);
+      if (error instanceof Refusal) this.#halt(this.#logApplier.next, error);
       throw error;
     }
-    this.#walk.cut(this.#log.base.index);
+    this.#logApplier.cut(this.#log.base.index);
     return this.#log.base.index;
   }
 
@@ -316,7 +316,7 @@ export class Replica<Of extends Requests = Requests> {
     try {
       const adopted = await this.#alone(() => installSnapshot(this.#design, parts, snapshot, read));
       // 8. What lives in memory.
-      this.#walk.installed(snapshot.index, adopted.cutover);
+      this.#logApplier.installed(snapshot.index, adopted.cutover);
       this.sealing.adopted(adopted);
       this.requests.keepView(storageView(this.#sidecar.read()));
       this.#commit = greater(snapshot.index, this.#commit);
@@ -324,7 +324,7 @@ export class Replica<Of extends Requests = Requests> {
       // Nothing hangs on the parts any more, and to remove them takes a while.
       await this.#machine.aside.clear();
     } catch (error) {
-      if (error instanceof Refusal) this.#halt(this.#walk.next, error);
+      if (error instanceof Refusal) this.#halt(this.#logApplier.next, error);
       throw error;
     }
     return this.#machine.applied;

@@ -1,6 +1,7 @@
 /** The admin service of a node. One handler serves all its calls, and makes gRPC answers of theirs. The steps of each call are in `CALLS` (6E-1/admin-service.ts). */
 import { GRPC_CODES, type AdminAnswer } from '../6E-1/admin-answers.js';
 import { ADMIN_RPCS, type AdminRequest, type AdminRpc } from '../6E-1/admin-messages.js';
+import { deriveNodeId } from '../base/ids.js';
 import type { GroupNode } from '../group/group-node.js';
 import { unlessItFails } from './failures.js';
 import { CallError, type Answered, type Handlers } from './server.js';
@@ -16,7 +17,9 @@ export const adminHandlers = (node: GroupNode, members: Whereabouts, tell: (line
     const answer = await unlessItFails(() => node.admin(rpc, request, gone));
     const proposer = answer.trailers['cutcheck-proposer'];
     // Only another node is reported. Another epoch is not, because an operator cannot know it for certain.
-    if (proposer !== undefined && 'proposerNodeId' in request && !proposer.startsWith(`${request.proposerNodeId}/`)) {
+    // Neither is this node: `cutcheck admin` names the node that it calls, which may pass the call on to the leader.
+    const own = deriveNodeId(node.name);
+    if (proposer !== undefined && 'proposerNodeId' in request && request.proposerNodeId !== own && !proposer.startsWith(`${request.proposerNodeId}/`)) {
       tell(`${rpc}: the request names ${request.proposerNodeId} as proposer, and ${proposer} was registered`);
     }
     const { leader } = node.standing;

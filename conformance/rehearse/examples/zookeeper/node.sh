@@ -8,6 +8,7 @@ case $mode in
   accept-both) send=false both=true ;;
   send-tls) send=true both=true ;;
   only-tls) send=true both=false ;;
+  *) echo "node.sh: invalid mode $mode: expected plaintext, accept-both, send-tls or only-tls" >&2; exit 2 ;;
 esac
 echo "${id#n}" > "$dir/myid"
 {
