@@ -186,7 +186,7 @@ export class Steps {
     const { cluster: { file }, clients, answers, happened } = this.#ways;
     const lone = step && this.#clients.get(step);
     const before = answers.find((answer) => answer.done);
-    happened(this.#ways.instead !== null ? 'now the cutover would come' : file.restart !== undefined ? 'the nodes are restarted, one after the other' : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
+    happened(this.#ways.instead !== null ? 'now the cutover would come' : file.restart !== undefined ? `the nodes are restarted, ${file.downtime === true ? 'all at once' : 'one after the other'}` : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
     const start = clients.now;
     const { done, said } = await this.#cutOver(step);
     answers.push({ start, end: clients.now, done, said });

@@ -4,6 +4,8 @@ import { setTimeout as after } from 'node:timers/promises';
 /** So often an operator hears of a wait. */
 export const TELL_MS = 10_000;
 const [AGAIN_MS, LOOK_MS] = [100, 500];
+/** A question that starts a program takes the processors from the nodes. So the pause is some times as long as the question took, up to a limit. */
+const [PAUSES, LONGEST_PAUSE_MS] = [3, 1_000];
 
 interface Waiting {
   /** What has to happen. */
@@ -36,6 +38,7 @@ export async function waitFor({ what, ms, ask, broken = () => null, overdue = ()
   });
   try {
     for (;;) {
+      const asked = performance.now();
       const answer = await Promise.race([ask(), lost]);
       if (answer === null || typeof answer === 'object') return answer;
       said = answer;
@@ -44,7 +47,7 @@ export async function waitFor({ what, ms, ask, broken = () => null, overdue = ()
       const waitedMs = performance.now() - begun;
       const late = overdue(waitedMs);
       if (late || waitedMs > ms) return { why: `waited ${waited()} s in vain for ${what}: ${said}`, broken: late };
-      await after(AGAIN_MS);
+      await after(Math.min(Math.max(AGAIN_MS, PAUSES * (performance.now() - asked)), LONGEST_PAUSE_MS));
     }
   } finally {
     for (const timer of timers) clearInterval(timer);
