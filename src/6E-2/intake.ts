@@ -76,7 +76,7 @@ export interface Accepted {
   readonly keyEntry: Uint8Array | null;
   /** A further check, in one step with the append. @throws Refusal: then nothing is appended */
   readonly atAppend?: (() => void) | undefined;
-  /** Told once, when the proposal has ended. A caller that waits here needs no answer at the end of the term: it hears when its entry is applied, whoever leads then. */
+  /** Called once, when the proposal has ended. If the term ends first, the caller still hears of its entry when a later leader has committed it. */
   readonly ended?: ((ticket: Ticket) => void) | undefined;
 }
 
