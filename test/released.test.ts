@@ -57,6 +57,11 @@ test('every command of the releases is there, with its flags', async (t) => {
   for (const [command, flags] of Object.entries(listed('commands.json') as typeof today)) {
     t.deepEqual(flags.filter((flag) => today[command]?.includes(flag) !== true), [], `cutcheck ${command}: these are gone`);
   }
+  for (const [command, flags] of Object.entries((listed('surface-67fc15a.json') as { flags: typeof today }).flags)) {
+    // The list was read from the help texts, and that of `admin` names an option of its subcommands.
+    const offered = ['--help', ...today[command] ?? [], ...command === 'admin' ? today['admin put'] ?? [] : []];
+    t.deepEqual(flags.filter((flag) => !offered.includes(flag)), [], `cutcheck ${command}: these are gone`);
+  }
 });
 
 type Values = Readonly<Record<string, string>>;

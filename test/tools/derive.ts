@@ -13,7 +13,12 @@ if (!isFresh) {
   const { derivedFiles } = await import('./derived-files.js');
   const { editedFiles } = await import('./edited-files.js');
   const edited = editedFiles(root);
-  for (const problem of edited.problems) console.error(`left out: ${problem}`);
+  // A mutant without its edit is the reference itself, so the self-test would get weaker unseen.
+  if (edited.problems.length > 0) {
+    for (const problem of edited.problems) console.error(`the edit of a mutant does not apply: ${problem}`);
+    console.error('Correct the row of each mutant, so that its text occurs once in the source, inside a function.');
+    process.exit(1);
+  }
   const files = new Map([...derivedFiles(), ...edited.files]);
   for (const folder of FOLDERS.filter((one) => existsSync(join(root, one)))) {
     for (const name of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })) {
