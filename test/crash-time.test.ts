@@ -8,7 +8,7 @@ import type { CrashProgress } from '../conformance/runner/crash-clock.js';
 import { CrashClock } from '../conformance/runner/crash-clock.js';
 import type { ScenarioBatch } from '../conformance/runner/plan.js';
 import { run, type RunOptions } from '../conformance/runner/run.js';
-import { Interrupted } from '../conformance/runner/sessions.js';
+import { Interrupted } from '../conformance/processes.js';
 import { loadSuite } from '../conformance/scenarios/library.js';
 import { packageRoot } from '../spec/common/package-root.js';
 

@@ -5,7 +5,8 @@ import { switches } from '../conformance/mutants/switches.js';
 import { loadSuite } from '../conformance/scenarios/library.js';
 import { drive, vectorsAlone } from '../conformance/selftest/drive.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
-import { baseCommand, mutantCommand, servedInProcess } from '../conformance/selftest/mutants.js';
+import { mutantCommand } from '../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../conformance/runner/bundled.js';
 import { editedFiles } from './tools/edited-files.js';
 import { withEdits } from './tools/with-edits.js';
 

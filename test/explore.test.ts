@@ -19,7 +19,8 @@ import { invariantChecks, scenarioChecks } from '../conformance/scenarios/librar
 import { readScenario } from '../conformance/scenarios/load.js';
 import { verdictsOf } from '../conformance/selftest/drive.js';
 import { startsInProcess, startsServed } from '../conformance/selftest/in-process.js';
-import { baseCommand, mutantCommand, servedInProcess } from '../conformance/selftest/mutants.js';
+import { mutantCommand } from '../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../conformance/runner/bundled.js';
 import { aeadProvider } from '../src/ports/aead-provider.js';
 import { manyCommands } from './many-commands.js';
 import { designOf } from '../src/node/design.js';

@@ -11,7 +11,8 @@ import { loadSuite } from '../conformance/scenarios/library.js';
 import { verdictsOf } from '../conformance/selftest/drive.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
 import type { JudgedSuite } from '../conformance/selftest/judged.js';
-import { baseCommand, listMutants, mutantCommand, servedInProcess } from '../conformance/selftest/mutants.js';
+import { listMutants, mutantCommand } from '../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../conformance/runner/bundled.js';
 import { rules, type RuleId } from '../spec/rules.js';
 
 const suite = loadSuite();

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { packageRoot } from '../spec/common/package-root.js';
-import type { Rehearsal } from '../conformance/rehearse/report.js';
+import type { Rehearsal } from '../conformance/rehearse/report-schema.js';
 
 const source = join(packageRoot(), 'conformance/rehearse/examples/go-store');
 const cli = fileURLToPath(new URL('../conformance/cli/main.js', import.meta.url));

@@ -4,7 +4,7 @@ import { ownRun } from '../docs/book/player/own.js';
 import { runsOf } from '../docs/book/player/play.js';
 import { readScenario } from '../conformance/scenarios/load.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
-import { servedInProcess } from '../conformance/selftest/mutants.js';
+import { servedInProcess } from '../conformance/runner/bundled.js';
 import { needsOf } from '../conformance/scenarios/library.js';
 
 /** A new leader renews its lease with the unapplied cutover entry in its log. */

@@ -10,7 +10,7 @@ import { runsOf, type Run } from '../docs/book/player/play.js';
 import { packageRoot } from '../spec/common/package-root.js';
 import type { LoadedScenario } from '../conformance/scenarios/load.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
-import { servedInProcess } from '../conformance/selftest/mutants.js';
+import { servedInProcess } from '../conformance/runner/bundled.js';
 import type { Composition } from '../spec/rules.js';
 
 /** As the build has written it. */

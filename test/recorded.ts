@@ -2,7 +2,7 @@
 import { run } from '../conformance/runner/run.js';
 import { loadSuite } from '../conformance/scenarios/library.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
-import { servedInProcess } from '../conformance/selftest/mutants.js';
+import { servedInProcess } from '../conformance/runner/bundled.js';
 
 const suite = loadSuite();
 export const known = suite.scenarios.map(({ scenario }) => scenario);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { rehearsalPage } from '../conformance/rehearse/page.js';
-import type { Rehearsal } from '../conformance/rehearse/report.js';
+import type { Rehearsal } from '../conformance/rehearse/report-schema.js';
 import type { Timeline } from '../conformance/rehearse/timeline.js';
 import { barriers, open, overhang, withBrowser } from './browser.js';
 

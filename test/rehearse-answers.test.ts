@@ -9,8 +9,8 @@ import type { Cluster } from '../conformance/rehearse/cluster.js';
 import { judge } from '../conformance/rehearse/judge.js';
 import { leadInTurn } from '../conformance/rehearse/leaders.js';
 import { OldKeys } from '../conformance/rehearse/old-keys.js';
-import type { Seen } from '../conformance/rehearse/round.js';
-import type { Store } from '../conformance/rehearse/store.js';
+import type { Seen } from '../conformance/rehearse/observations.js';
+import type { Store } from '../conformance/rehearse/store-calls.js';
 
 const write = (value: string, start: number, end: number | null): ClientCall => ({ key: 'k', does: 'write', value, start, end });
 const read = (value: string | null, start: number, end: number): ClientCall => ({ key: 'k', does: 'read', value, start, end });

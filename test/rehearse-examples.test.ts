@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { follow, terminal } from './terminal.js';
-import type { CheckVerdict } from '../conformance/rehearse/judge.js';
-import type { Rehearsal } from '../conformance/rehearse/report.js';
+import type { CheckVerdict } from '../conformance/rehearse/check.js';
+import type { Rehearsal } from '../conformance/rehearse/report-schema.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));

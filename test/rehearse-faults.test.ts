@@ -8,7 +8,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
 import { Draws } from '../conformance/faults/draws.js';
 import { packageRoot } from '../spec/common/package-root.js';
-import type { ClusterFile } from '../conformance/rehearse/cluster-file.js';
+import type { ClusterFile } from '../conformance/rehearse/cluster-schema.js';
 import type { Cluster } from '../conformance/rehearse/cluster.js';
 import { Clients } from '../conformance/rehearse/clients.js';
 import { FAULTS, faultNames, inOrder, stepsFor, stepsOf, withinOf } from '../conformance/rehearse/faults.js';
@@ -16,7 +16,7 @@ import { Printed } from '../conformance/rehearse/printed.js';
 import { reduce } from '../conformance/rehearse/reduce.js';
 import { Restarts } from '../conformance/rehearse/restarts.js';
 import { lacks, stepsText, type Step } from '../conformance/rehearse/steps.js';
-import type { Store } from '../conformance/rehearse/store.js';
+import type { Store } from '../conformance/rehearse/store-calls.js';
 import { Steps } from '../conformance/rehearse/take-steps.js';
 
 test('each fault requests the cutover, comes in the order of its times, is the same for the same seed and time, and names a page that exists', (t) => {

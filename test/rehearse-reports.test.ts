@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { Cluster } from '../conformance/rehearse/cluster.js';
 import { Processes } from '../conformance/rehearse/processes.js';
-import { writeReports, type Rehearsal } from '../conformance/rehearse/report.js';
+import { writeReports } from '../conformance/rehearse/report.js';
+import type { Rehearsal } from '../conformance/rehearse/report-schema.js';
 import { storeOf } from '../conformance/rehearse/store.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));

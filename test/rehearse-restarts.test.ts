@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { Draws } from '../conformance/faults/draws.js';
-import type { ClusterFile } from '../conformance/rehearse/cluster-file.js';
+import type { ClusterFile } from '../conformance/rehearse/cluster-schema.js';
 import { stepsFor } from '../conformance/rehearse/faults.js';
 import { stagesOf, type How } from '../conformance/rehearse/plans.js';
 import { Printed, tellingLine } from '../conformance/rehearse/printed.js';

@@ -13,7 +13,7 @@ import { junitOf } from '../conformance/report/junit.js';
 import { reportOf } from '../conformance/report/report-json.js';
 import { tally } from '../conformance/report/tally.js';
 import { STDERR_LIMIT } from '../conformance/runner/limits.js';
-import { Interrupted } from '../conformance/runner/sessions.js';
+import { Interrupted } from '../conformance/processes.js';
 import { StderrLog } from '../conformance/runner/stderr.js';
 import { puppetCase, puppetCheck } from '../conformance/selftest/trial-suites.js';
 import { alive, home, judged, kinds, libraryOf, marker, puppet, troubled } from './puppet-run.js';

@@ -9,7 +9,7 @@ import { run } from '../conformance/runner/run.js';
 import { invariantChecks, loadSuite } from '../conformance/scenarios/library.js';
 import type { LoadedScenario } from '../conformance/scenarios/load.js';
 import { startsInProcess } from '../conformance/selftest/in-process.js';
-import { baseCommand, servedInProcess } from '../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../conformance/runner/bundled.js';
 
 const suite = loadSuite();
 

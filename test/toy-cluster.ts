@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { COMMAND } from './tools/kills/process.js';
-import type { Rehearsal } from '../conformance/rehearse/report.js';
+import type { Rehearsal } from '../conformance/rehearse/report-schema.js';
 
 export const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true }));

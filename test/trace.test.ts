@@ -2,7 +2,7 @@
 import test from 'ava';
 import { readRecording, seenIn, verifyRecording } from '../conformance/models/recording.js';
 import { verifyTraces, type Seen } from '../conformance/models/trace.js';
-import { baseCommand } from '../conformance/selftest/mutants.js';
+import { baseCommand } from '../conformance/runner/bundled.js';
 import { known, played } from './recorded.js';
 import { withTlc } from './with-tlc.js';
 

@@ -1,12 +1,8 @@
 /** Which adapter a command drives: the one behind `--`, or the bundled reference. */
-import { fileURLToPath } from 'node:url';
 import { Option, type Command } from 'commander';
-import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
-import type { Profile } from '../protocol/messages.js';
+import { COMPOSITIONS } from '../../spec/rules.js';
+import type { ReferenceFlags } from '../runner/bundled.js';
 import { UsageError } from '../../spec/common/errors.js';
-
-/** What is said of the bundled reference. */
-export interface ReferenceFlags { readonly aead?: 'node' | 'noble'; readonly composition?: Composition }
 
 export const referenceOptions = (command: Command): Command => command
   .addOption(new Option('--aead <provider>', 'cipher of the bundled reference').choices(['node', 'noble']))
@@ -23,12 +19,6 @@ export function commandOf(operands: readonly string[], flags: ReferenceFlags): r
     if (flags[flag] !== undefined) throw new UsageError(`--${flag} is an option of the bundled reference; leave it out with a command`);
   }
   return behind;
-}
-
-export function referenceCommand({ aead = 'node', composition }: ReferenceFlags, profile: Profile): readonly string[] {
-  // By its place beside this file: nothing of the reference is loaded into the runner.
-  return [process.execPath, fileURLToPath(new URL('../adapters/reference/main.js', import.meta.url)), '--aead', aead, '--profile', profile,
-    ...(composition === undefined ? [] : ['--composition', composition])];
 }
 
 const MOST_SLOW = 1_000;

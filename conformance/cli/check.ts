@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { newJunit } from '../report/junit-builder.js';
-import { withSignals } from '../runner/signals.js';
+import { withSignals } from '../processes.js';
 import { SetUpError } from '../tlc/errors.js';
 import { differenceOf, expectedFile, gaveResult, recordedRow, wordsOfResult, type ExpectedFile, type ExpectedRow } from '../tlc/expected.js';
 import { toItf } from '../tlc/itf.js';

@@ -4,7 +4,7 @@ import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import { verifyRecording, type Outside } from '../models/recording.js';
 import type { Verified } from '../models/trace.js';
 import { printable } from '../../spec/common/text.js';
-import { withSignals } from '../runner/signals.js';
+import { withSignals } from '../processes.js';
 import { loadSuite } from '../scenarios/library.js';
 import { SetUpError } from '../tlc/errors.js';
 import { eventsOf, explain } from '../tlc/own-trace.js';

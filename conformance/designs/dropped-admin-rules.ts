@@ -3,7 +3,6 @@
  * Nothing here implements a clause.
  */
 import { adminRules } from '../../spec/rules-admin.js';
-import { asProposed } from './dropped-as-proposed.js';
-import type { Dropped } from './dropped-leader-rules.js';
+import { asProposed, type Dropped } from './dropped-as-proposed.js';
 
 export const droppedAdminRules: Readonly<Record<keyof typeof adminRules, Dropped>> = asProposed(adminRules);

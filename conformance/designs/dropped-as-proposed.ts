@@ -3,8 +3,10 @@
  */
 import type { RuleRow } from '../../spec/rules.js';
 import type { Design } from '../../src/node/design.js';
-import type { Dropped } from './dropped-leader-rules.js';
 import { proposalRules } from './proposal.js';
+
+/** What stands in the place of a rule, given the operations and decisions of its base. */
+export type Dropped = (base: Design) => Partial<Design>;
 
 /** Each of these rows, dropped so. A row that governs an operation, or that the proposal has too, needs a function of its own instead. */
 export function asProposed<Id extends string>(rows: Readonly<Record<Id, RuleRow>>): Readonly<Record<Id, Dropped>> {

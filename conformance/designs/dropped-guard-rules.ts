@@ -3,8 +3,7 @@
  * implements a clause.
  */
 import { guardRules } from '../../spec/rules-guards.js';
-import { asProposed } from './dropped-as-proposed.js';
-import type { Dropped } from './dropped-leader-rules.js';
+import { asProposed, type Dropped } from './dropped-as-proposed.js';
 
 const passes = (): void => {};
 

@@ -4,11 +4,7 @@
  */
 import { leaderRules } from '../../spec/rules-leader.js';
 import { always, never } from './departures.js';
-import type { Design } from '../../src/node/design.js';
-import { asProposed } from './dropped-as-proposed.js';
-
-/** What stands in the place of a rule, given the operations and decisions of its base. */
-export type Dropped = (base: Design) => Partial<Design>;
+import { asProposed, type Dropped } from './dropped-as-proposed.js';
 
 export const droppedLeaderRules: Readonly<Record<keyof typeof leaderRules, Dropped>> = {
   ...asProposed(leaderRules),

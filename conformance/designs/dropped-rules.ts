@@ -12,7 +12,8 @@ import type { Design } from '../../src/node/design.js';
 import { asProposed } from './dropped-as-proposed.js';
 import { droppedGuardRules } from './dropped-guard-rules.js';
 import { droppedAdminRules } from './dropped-admin-rules.js';
-import { droppedLeaderRules, type Dropped } from './dropped-leader-rules.js';
+import { droppedLeaderRules } from './dropped-leader-rules.js';
+import type { Dropped } from './dropped-as-proposed.js';
 import { proposalRules } from './proposal.js';
 
 /** The data as it stands is unwrapped, and the proposal is looked for inside. */

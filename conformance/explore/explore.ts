@@ -8,7 +8,7 @@ import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
 import type { StartAdapter } from '../runner/process.js';
 import { startsInProcess } from '../selftest/in-process.js';
-import { baseCommand, servedInProcess } from '../selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../runner/bundled.js';
 import { Able } from './able.js';
 import { wordsOf } from './differences.js';
 import { findingOf, type Finding } from './findings.js';

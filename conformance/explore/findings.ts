@@ -1,5 +1,5 @@
 /** What was found in a history: where a store breaks an invariant that the reference keeps, or else where it first differs from the reference. */
-import type { Broken } from '../runner/invariants.js';
+import type { Broken } from '../runner/violation.js';
 import { brokeDown } from '../runner/scenario-run.js';
 import type { Invariant } from '../scenarios/schema.js';
 import { differences, type Difference } from './differences.js';

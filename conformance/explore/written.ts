@@ -1,6 +1,6 @@
 /** A history with what was found in it, as a scenario that every user can run: the reference passes it, and the store fails. */
 import { InputError } from '../../spec/common/errors.js';
-import { scenarioText } from '../models/to-scenario.js';
+import { scenarioText } from '../scenarios/text.js';
 import { needsOf } from '../scenarios/library.js';
 import { readScenario } from '../scenarios/load.js';
 import type { ScenarioCheckSpec, ScenarioFile, Step, WrittenStep } from '../scenarios/schema.js';

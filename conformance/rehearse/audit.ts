@@ -6,8 +6,10 @@ import { z } from 'zod';
 import { InputError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
 import { parsed, valuesIn, type Exported } from './exported.js';
-import { history, type Check } from './judge.js';
-import { cutoversIn, groupName, inGroup, joined, judgeLogs, logEntry, u64, word, type Entry, type Logs } from './logs.js';
+import { history } from './judge.js';
+import type { Check } from './check.js';
+import { cutoversIn, joined, judgeLogs } from './logs.js';
+import { groupName, inGroup, logEntry, u64, word, type Entry, type Logs } from './log-entry.js';
 
 /** A call of a client (conformance/faults/history.ts). */
 const clientCall = z.object({ key: z.string(), does: word.pipe(z.enum(['write', 'read'])), value: z.string().nullable(), start: z.number(), end: z.number().nullable() })

@@ -2,7 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Draws } from '../faults/draws.js';
 import type { ClientCall } from '../faults/history.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 const PAUSE_MS = 50;
 /** A call that takes longer goes on, and its client makes the next one; more than so many do not wait at a time. */

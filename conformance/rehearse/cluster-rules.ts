@@ -2,7 +2,7 @@
 import { greatest } from '../faults/extremes.js';
 import { nearest } from '../nearest.js';
 import { isLoopback } from '../../src/server/listen.js';
-import type { ClusterFile } from './cluster-file.js';
+import type { ClusterFile } from './cluster-schema.js';
 
 export interface Mistake { readonly entry: string; readonly what: string }
 

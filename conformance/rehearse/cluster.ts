@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { greatest } from '../faults/extremes.js';
 import { freePorts } from '../../src/server/free-ports.js';
-import { roundsOf, type ClusterFile } from './cluster-file.js';
+import { roundsOf, type ClusterFile } from './cluster-schema.js';
 import { portsOf } from './cluster-rules.js';
 import { Links } from './links.js';
 import { patient } from './patience.js';

@@ -4,7 +4,7 @@
  * Of all logs the newest has every committed entry: the one with the highest last term, and of these the longest. A higher term alone says nothing: the lower one may
  * have been committed, and the entry with the higher one never (the Raft paper, figure 8).
  */
-import type { Entry, Logs } from './logs.js';
+import type { Entry, Logs } from './log-entry.js';
 
 type Log = readonly Entry[];
 const termOf = ({ term = 0n }: Entry): bigint => term;

@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { Clients } from './clients.js';
 import type { Cluster, Member } from './cluster.js';
 import { patient } from './patience.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 /** The others have so long to elect a leader. */
 const [ELECTION_MS, LOOK_MS, UNDER_WAY_MS] = [30_000, 50, 200];

@@ -1,6 +1,6 @@
 /** The faults by their names: what each does around the cutover, why it matters, and which finding it is about. */
 import { Draws } from '../faults/draws.js';
-import { roundsOf, type ClusterFile } from './cluster-file.js';
+import { roundsOf, type ClusterFile } from './cluster-schema.js';
 import { lacks, type Does, type Step } from './steps.js';
 
 /** The links between the nodes while the cutover is requested. */

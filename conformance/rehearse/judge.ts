@@ -2,15 +2,11 @@
 import type { ClientCall } from '../faults/history.js';
 import { count } from '../../spec/common/text.js';
 import { forgiven, wrongAnswer } from './answers.js';
-import type { ClusterFile } from './cluster-file.js';
+import type { ClusterFile } from './cluster-schema.js';
 import { judgeLogs } from './logs.js';
-import type { Seen } from './round.js';
-
-/** Writes have to succeed again so soon after the last fault. */
-export const RECOVERY_MS = 10_000;
-
-export type CheckVerdict = 'passed' | 'failed' | 'undecided' | 'not-tested';
-export interface Check { readonly check: string; readonly verdict: CheckVerdict; readonly what: string }
+import type { Seen } from './observations.js';
+import type { Check } from './check.js';
+import { RECOVERY_MS } from './patience.js';
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 

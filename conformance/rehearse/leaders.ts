@@ -5,7 +5,7 @@ import type { Clients } from './clients.js';
 import type { Cluster, Member } from './cluster.js';
 import type { OldKeys } from './old-keys.js';
 import { patient } from './patience.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 const [LEAD_MS, AGAIN_MS, SETTLE_MS] = [20_000, 300, 1_000];
 

@@ -10,7 +10,8 @@ import { FAULTS, faultNames, pageOf, stepsFor, usualFaults, type FaultName } fro
 import { FAULT } from './judge.js';
 import { processorTime } from './proc.js';
 import { Rehearsals, type Rehearsed } from './rehearsals.js';
-import { exitCodeOf, verdictOf, writeReports, type RehearsalVerdict } from './report.js';
+import { exitCodeOf, verdictOf, writeReports } from './report.js';
+import type { RehearsalVerdict } from './report-schema.js';
 import { linesOf } from './round-lines.js';
 import { impossible } from './steps.js';
 import { unusedEntries } from './unused.js';

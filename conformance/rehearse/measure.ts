@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { Draws } from '../faults/draws.js';
 import { Clients } from './clients.js';
 import { Cluster, NotDriven } from './cluster.js';
-import type { ClusterFile } from './cluster-file.js';
+import type { ClusterFile } from './cluster-schema.js';
 import { SLOW_MS, withinOf, type FaultName, type LinksThen } from './faults.js';
 import { patient } from './patience.js';
 import type { RoundOptions } from './round.js';

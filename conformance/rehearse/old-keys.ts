@@ -2,7 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Draws } from '../faults/draws.js';
 import { newValue } from './clients.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 const [MOST, WRITE_MS, AT_ONCE] = [5_000, 3_000, 8];
 /** A wrong or missing answer is asked for again, for so long: a node that leads since a moment ago may refuse calls. */

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
+import { exitOn, onEndingSignal } from '../processes.js';
 import { copyDirectory } from './copy.js';
 import { Processes } from './processes.js';
 
-const SIGNALS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 /** Processes that were killed are gone by then. */
 const GONE_MS = 200;
 
@@ -24,12 +24,11 @@ export async function inOwnDirectory<T>(work: (home: string, processes: Processe
     processes.end();
     rmSync(home, { recursive: true, force: true, maxRetries: 20, retryDelay: 50 });
   };
-  const interrupted = (signal: NodeJS.Signals): void => {
-    onSignal(signal);
-    process.exit(SIGNALS[signal as 'SIGINT']);
-  };
   process.once('exit', end);
-  for (const signal of Object.keys(SIGNALS) as NodeJS.Signals[]) process.on(signal, interrupted);
+  const removeHandler = onEndingSignal((signal) => {
+    onSignal(signal);
+    exitOn(signal);
+  });
   try {
     const result = await work(home, processes);
     const path = keepAt(result);
@@ -43,6 +42,6 @@ export async function inOwnDirectory<T>(work: (home: string, processes: Processe
   } finally {
     end();
     process.off('exit', end);
-    for (const signal of Object.keys(SIGNALS) as NodeJS.Signals[]) process.off(signal, interrupted);
+    removeHandler();
   }
 }

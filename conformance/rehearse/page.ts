@@ -7,7 +7,7 @@ import type { ClientCall } from '../faults/history.js';
 import { pageHead, text } from '../report/html.js';
 import { count, printable } from '../../spec/common/text.js';
 import { FAULTS } from './faults.js';
-import type { Rehearsal } from './report.js';
+import type { Rehearsal } from './report-schema.js';
 import { slownessText } from './round-lines.js';
 import type { Span, Timeline } from './timeline.js';
 

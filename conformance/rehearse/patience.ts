@@ -26,3 +26,6 @@ export function waited(before: string, now: string): number {
 
 /** A time limit, up to four times as long on a busy machine. It is a whole number, since some timers of Node accept no other. */
 export const patient = (ms: number, at = load()): number => Math.ceil(ms * Math.min(4, Math.max(1, at)));
+
+/** Writes have to succeed again so soon after the last fault. */
+export const RECOVERY_MS = 10_000;

@@ -1,7 +1,7 @@
 /** Fills in the placeholders of commands: addresses of the nodes, their directories, and what belongs to the run. */
 import { fileURLToPath } from 'node:url';
 import { shellQuote } from '../../spec/common/text.js';
-import type { ClusterFile } from './cluster-file.js';
+import type { ClusterFile } from './cluster-schema.js';
 import { PLACEHOLDER, portsOf } from './cluster-rules.js';
 
 const main = fileURLToPath(new URL('../cli/main.js', import.meta.url));

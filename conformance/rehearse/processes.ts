@@ -1,15 +1,15 @@
 /** The processes of a rehearsal: each with a group of its own, and none outlives the run. */
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
+import { Child, type Exit } from '../processes.js';
 
 /** So much of the end of what a process prints is kept. */
 const KEPT = 20_000;
 const LAST_WORDS_MS = 1_000;
 
-export interface Exit { readonly code: number | null; readonly signal: NodeJS.Signals | null }
-
 /** A shell command that runs, with all that it has started. */
 export class Running {
+  readonly #group: Child;
   readonly child: ChildProcess;
   readonly ended: Promise<Exit>;
   /** The end of what it has printed. */
@@ -20,7 +20,8 @@ export class Running {
 
   /** @param path all that it prints is added to this file; null: to none @param heard told all that it prints */
   constructor(command: string, cwd: string, path: string | null = null, heard: (text: string) => void = () => {}) {
-    this.child = spawn('/bin/sh', ['-c', command], { cwd, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+    this.#group = Child.group('/bin/sh', ['-c', command], { cwd });
+    this.child = this.#group.process;
     this.child.stdin?.on('error', () => {});
     const keep = (text: string): void => {
       this.output = (this.output + text).slice(-KEPT);
@@ -35,22 +36,16 @@ export class Running {
         // What it has said last may arrive after its end. What it has left behind ends with it.
         this.child.once('close', end);
         setTimeout(end, LAST_WORDS_MS).unref();
-        this.#send('SIGKILL');
+        this.#group.signal('SIGKILL');
       });
     });
+    void this.ended.then(() => this.#group.release());
   }
 
   /** Sends a signal to it and to all that it has started. */
   signal(signal: NodeJS.Signals): void {
     if (this.child.exitCode === null && this.child.signalCode === null && (signal === 'SIGKILL' || signal === 'SIGTERM')) this.told = true;
-    this.#send(signal);
-  }
-
-  #send(signal: NodeJS.Signals): void {
-    if (this.child.pid === undefined) return;
-    try {
-      process.kill(-this.child.pid, signal);
-    } catch { /* All of them have ended. */ }
+    this.#group.signal(signal);
   }
 }
 

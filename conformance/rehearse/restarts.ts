@@ -1,7 +1,7 @@
 /** A change that restarts the nodes: in each round all of them get the configuration of that round. Faults come between two restarts. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Cluster, Member } from './cluster.js';
-import { roundsOf } from './cluster-file.js';
+import { roundsOf } from './cluster-schema.js';
 import { inRounds, type Stage } from './plans.js';
 import type { Span } from './timeline.js';
 import type { Unanswered } from './waits.js';

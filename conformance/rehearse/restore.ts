@@ -4,9 +4,9 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { Clients } from './clients.js';
 import type { Cluster, Member } from './cluster.js';
 import { copyDirectory } from './copy.js';
-import { RECOVERY_MS } from './judge.js';
+import { RECOVERY_MS } from './patience.js';
 import { patient } from './patience.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 const [WRITES, LOOK_MS] = [10, 50];
 

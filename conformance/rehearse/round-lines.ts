@@ -1,6 +1,6 @@
 /** What the terminal shows of a finished rehearsal. */
-import type { ClusterFile } from './cluster-file.js';
-import type { Rehearsal } from './report.js';
+import type { ClusterFile } from './cluster-schema.js';
+import type { Rehearsal } from './report-schema.js';
 import { stepsText, type Step } from './steps.js';
 
 type Round = Rehearsal['rounds'][number];

@@ -7,26 +7,29 @@ import { greatest } from '../faults/extremes.js';
 import { firstUnexplained } from '../faults/history.js';
 import { Clients } from './clients.js';
 import { Cluster, NotDriven, type Ended } from './cluster.js';
-import { roundsOf, type ClusterFile } from './cluster-file.js';
-import { judge, judgedCalls, RECOVERY_MS, type Check } from './judge.js';
-import { lagging, leadInTurn, readInTheEnd, type Led } from './leaders.js';
+import { roundsOf, type ClusterFile } from './cluster-schema.js';
+import { judge, judgedCalls } from './judge.js';
+import type { Check } from './check.js';
+import { lagging, leadInTurn, readInTheEnd } from './leaders.js';
 import { linksFail } from './link-check.js';
 import { Load, type Slowness } from './load.js';
-import { exportLogs, lastIndexes, type Indexes, type Logs } from './logs.js';
+import { exportLogs, lastIndexes } from './logs.js';
 import { OldKeys } from './old-keys.js';
-import { answerAlone, askLeaders, ownAnswers, type OwnAnswers } from './own-answers.js';
-import { patient } from './patience.js';
-import { Search, type Searched } from './plaintext.js';
+import { answerAlone, askLeaders, ownAnswers } from './own-answers.js';
+import { patient, RECOVERY_MS } from './patience.js';
+import { Search } from './plaintext.js';
 import { goesBack } from './plans.js';
 import { tellingLine } from './printed.js';
 import type { Processes } from './processes.js';
 import { Refusals, type Refusal } from './refusals.js';
 import type { Halt } from './restarts.js';
 import { needsLinks, type Step } from './steps.js';
-import { storeOf, type Store } from './store.js';
-import { Steps } from './take-steps.js';
+import { storeOf } from './store.js';
+import type { Store } from './store-calls.js';
+import { Steps, type Answered } from './take-steps.js';
 import { TELL_MS } from './waits.js';
-import { longestGap, watchLeaders, type Gap, type Span, type Timeline } from './timeline.js';
+import { longestGap, watchLeaders, type Span, type Timeline } from './timeline.js';
+import type { Seen } from './observations.js';
 
 /** So many writes are confirmed before the steps begin, and again after the cutover. */
 const WRITES = 20;
@@ -36,53 +39,8 @@ const GAP_BEGINS_MS = 500;
 /** After the change, clients whose calls have all failed for so long are locked out: a slow machine answers late, and does not refuse everything. */
 const [LOCKED_OUT_MS, REFUSED] = [30_000, 3];
 
-/** An answer to a request for the cutover. */
-export interface Answered { readonly start: number; readonly end: number; readonly done: boolean; readonly said: string }
-
 /** What happened, in milliseconds since the clients began. */
 export interface Happened { readonly at: number; readonly what: string }
-
-/** All that the judges look at. */
-export interface Seen {
-  readonly clients: Clients;
-  readonly nodes: number;
-  readonly ended: readonly Ended[];
-  readonly answers: readonly Answered[];
-  /** A node did not come back from a restart; null: all did. */
-  readonly halt: Halt | null;
-  /** So long all calls of the clients had failed when the run was broken off, and what they were answered; null: some succeeded. */
-  readonly lockedOut: { readonly ms: number; readonly said: string } | null;
-  /** Why the run ended before its end; null: it did not. */
-  readonly brokenOff: string | null;
-  readonly gap: Gap | null;
-  /** When the last fault was over, and the first confirmed write came to its end after it; null: none did. */
-  readonly lastFault: number;
-  readonly recovered: number | null;
-  readonly led: Led;
-  /** What each node answers by itself; null: the run did not ask. */
-  readonly own: OwnAnswers | null;
-  /** A node that does not catch up; null: all have, or the run did not ask. */
-  readonly lags: string | null;
-  readonly searched: Searched | null;
-  readonly old: OldKeys;
-  /** Nodes that do not work as they should in the end; null: the run did not ask them. */
-  readonly unchanged: readonly string[] | null;
-  /** The nodes have the old configuration again. */
-  readonly back: boolean;
-  /** Nodes that were left out on purpose. */
-  readonly leftOut: readonly string[];
-  /** Entries above these indexes were written after the cutover was confirmed; null: the indexes are not known. */
-  readonly confirmedAt: Indexes | null;
-  /** Why faults had no effect, and nodes that elected no leader. */
-  readonly missed: readonly string[];
-  readonly unled: readonly string[];
-  /** What the nodes have printed of their logs, or why they have not. */
-  readonly logs: Logs | string;
-  /** Why no link between the nodes can be cut; null: it can, or no step needs it. */
-  readonly links: string | null;
-  /** At most so many milliseconds of a time were lost to the machine. */
-  readonly lost: (from: number, until: number) => number;
-}
 
 /** A finished rehearsal. */
 export interface Round {

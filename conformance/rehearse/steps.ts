@@ -1,6 +1,6 @@
 /** The steps of a timetable: what each is called, what it needs, and how a person does it by hand. */
 import type { TimedStep } from '../faults/timetable.js';
-import { roundsOf, type ClusterFile } from './cluster-file.js';
+import { roundsOf, type ClusterFile } from './cluster-schema.js';
 import { needsRounds, type How } from './plans.js';
 
 export type Does = 'cutover' | 'kill' | 'freeze' | 'isolate' | 'slow' | 'rotate' | 'encrypt-storage' | 'compact' | 'join' | 'copy' | 'restore';

@@ -3,41 +3,15 @@ import { setTimeout as after } from 'node:timers/promises';
 import { shellQuote } from '../../spec/common/text.js';
 import { ClientProgram, type Answer } from './client-program.js';
 import type { Cluster, Member } from './cluster.js';
-import type { Call } from './cluster-file.js';
+import type { Call } from './cluster-schema.js';
 import { patient } from './patience.js';
 import type { Values } from './placeholders.js';
 import { tellingLine } from './printed.js';
 import { urlClient } from './url-client.js';
+import type { Store, Told } from './store-calls.js';
 
 /** A call without an answer by then has none. */
 const ANSWER_MS = { value: 15_000, operator: 30_000 };
-
-export interface Told { readonly done: boolean; readonly said: string }
-
-/** Requests the cutover. @param leaves it is killed so many milliseconds later; 0: it waits for the answer */
-export type LoneClient = (leaves: number) => Promise<Told>;
-
-/** Asks some nodes who leads, as often as it is told to. */
-export interface Witness { readonly ask: () => Promise<string | null>; readonly end: () => void }
-
-export interface Store {
-  /** False: the value may be stored or not. */
-  write(key: string, value: string): Promise<boolean>;
-  /** Undefined: no answer. */
-  read(key: string): Promise<string | null | undefined>;
-  cutover(): Promise<Told>;
-  /** A client of its own for one request, which it makes when it is told to. @param at the only node that it knows */
-  loneClient(at: Member | null): Promise<LoneClient>;
-  /** The id of the node that leads; null: the store did not name one. */
-  leader(): Promise<string | null>;
-  /** The same, from these nodes alone. */
-  witness(members: readonly Member[]): Witness;
-  encryptStorage(): Promise<Told>;
-  /** Hands the leadership over. */
-  lead(id: string): Promise<Told>;
-  /** Ends its programs. */
-  end(): void;
-}
 
 /** @param refused told what the store has said to a write or a read that has failed @param at the only node that writes and reads know; null: all, in turn */
 export function storeOf(cluster: Cluster, refused: (said: string) => void = () => {}, at: Member | null = null): Store {

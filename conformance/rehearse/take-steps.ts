@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { Draws } from '../faults/draws.js';
 import type { Clients } from './clients.js';
 import type { Cluster, Member } from './cluster.js';
-import { roundsOf } from './cluster-file.js';
+import { roundsOf } from './cluster-schema.js';
 import { copyDirectory } from './copy.js';
 import { notReplaced } from './election.js';
 import type { Load } from './load.js';
@@ -11,9 +11,8 @@ import { stagesOf } from './plans.js';
 import { tellingLine } from './printed.js';
 import { restore, type Fault } from './restore.js';
 import { Restarts, type Halt } from './restarts.js';
-import type { Answered } from './round.js';
 import { KINDS, needsLinks, needsOwnClient, type Does, type Step } from './steps.js';
-import type { LoneClient, Store, Told } from './store.js';
+import type { LoneClient, Store, Told } from './store-calls.js';
 import type { Span } from './timeline.js';
 
 const LOOK_MS = 50;
@@ -265,3 +264,6 @@ export class Steps {
     this.#effect(step, said === null ? null : `${id} has not joined: ${said}`);
   }
 }
+
+/** An answer to a request for the cutover. */
+export interface Answered { readonly start: number; readonly end: number; readonly done: boolean; readonly said: string }

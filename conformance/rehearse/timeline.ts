@@ -2,7 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClientCall } from '../faults/history.js';
 import type { Clients } from './clients.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 /** Times are milliseconds since the clients began. */
 export interface Span { readonly what: string; readonly from: number; readonly until: number }

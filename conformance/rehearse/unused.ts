@@ -1,5 +1,5 @@
 /** Finds the entries of a cluster file that have no effect because of other entries, so that the user can be told. */
-import type { Call, ClusterFile } from './cluster-file.js';
+import type { Call, ClusterFile } from './cluster-schema.js';
 
 /** A sentence for each reason; none where every entry is used. */
 export function unusedEntries(file: ClusterFile): readonly string[] {

@@ -10,7 +10,7 @@
 import { connect } from 'node:net';
 import type { Cluster, Member } from './cluster.js';
 import { patient } from './patience.js';
-import type { Store } from './store.js';
+import type { Store } from './store-calls.js';
 
 const ANSWER_MS = 3_000;
 /** A node that has not answered a read is passed over so many times. */

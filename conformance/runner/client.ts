@@ -11,7 +11,8 @@ import { jsonLine, printable } from '../../spec/common/text.js';
 import { limitsFor, STDERR_LIMIT, type Limits } from './limits.js';
 import { LineSplitter, readLine, type Line } from './lines.js';
 import type { Asked } from './plan.js';
-import { AdapterProcess, type Exit, type RunningAdapter, type StartAdapter } from './process.js';
+import { AdapterProcess, type RunningAdapter, type StartAdapter } from './process.js';
+import type { Exit } from '../processes.js';
 import { StderrLog } from './stderr.js';
 
 export type BreakdownKind = Extract<FailureKind, 'timed-out' | 'exited' | 'closed-stdout' | 'closed-stdin' | 'garbage' | 'line-too-long' | 'wrong-id' | 'stderr-flood'>;

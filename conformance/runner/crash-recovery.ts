@@ -11,7 +11,7 @@ import type { Outcome } from '../scenarios/match.js';
 import { isLeaderOp, type ScenarioCheckSpec, type Step } from '../scenarios/schema.js';
 import type { Cluster } from './cluster.js';
 import { afterCrash, epochsAside, logAfterCrash } from './crash-compare.js';
-import type { Broken } from './invariants.js';
+import type { Broken } from './violation.js';
 import { kindOf, stopUnlessOk, type Armed, type Stop } from './nodes.js';
 import { opOf, type Moment, type Played } from './played.js';
 import type { Recovery } from './scenario.js';

@@ -15,9 +15,8 @@ import { ReplicaWatch } from './invariants-replica.js';
 import { ResultWatch } from './invariants-results.js';
 import type { Moment, Played } from './played.js';
 import { resultsOf, type Found, type Watched, type Watcher } from './watched.js';
+import type { Broken } from './violation.js';
 
-/** Where an invariant is broken, and how. */
-export interface Broken { readonly step: number; readonly node: string; readonly op: string; readonly expected: string; readonly got: string }
 export type BrokenInvariants = ReadonlyMap<Invariant, Broken>;
 
 /** The first break of each invariant. An invariant that the scenario suspends is watched too: who reads this decides. */

@@ -11,12 +11,9 @@ import { groupOf } from '../scenarios/payloads.js';
 import type { Scenario } from '../scenarios/schema.js';
 import type { Standing } from '../scenarios/standing.js';
 import type { Cluster } from './cluster.js';
-import type { Broken } from './invariants.js';
+import type { Broken, Searched } from './violation.js';
 import type { Moment, Played } from './played.js';
 import { filesOf } from './scenario-files.js';
-
-/** The result of the search. If no text of a scenario has to be encrypted, its disks are not searched, and there is no result. */
-export interface Searched { readonly broken: Broken | null }
 
 /** A text that has to be encrypted on a node, with its entry. */
 interface Due { readonly text: string; readonly entry: Standing }

@@ -5,7 +5,7 @@ import type { Outcome } from '../scenarios/match.js';
 import type { Step } from '../scenarios/schema.js';
 import type { Standing } from '../scenarios/standing.js';
 import type { Stop, Told } from './nodes.js';
-import type { Searched } from './plaintext.js';
+import type { Searched } from './violation.js';
 
 /** One step as it went on one node; one that appends, commits and applies is a moment for each. */
 export interface Moment {

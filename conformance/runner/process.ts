@@ -1,16 +1,13 @@
 /**
- * Owns a child process and its group: started without a shell in a session of its own, ended as a whole.
+ * The process group of an adapter.
  *
  * Input: a command. Output: bytes of its stdout and stderr, and how it ended. What the bytes mean is not known here.
- * A process that calls setsid itself leaves the group; only the group can be promised.
  */
 import { existsSync } from 'node:fs';
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { setTimeout as after } from 'node:timers/promises';
+import { Child, type Exit } from '../processes.js';
 import { processorWait } from './processor-wait.js';
-
-export interface Exit { readonly code: number | null; readonly signal: NodeJS.Signals | null }
 
 /** Where the bytes go. All are called in the order in which things happened. */
 export interface ProcessListener {
@@ -50,10 +47,9 @@ const REAP_GRACE_MS = 500;
 // On a busy machine 180 kB came whole in that time; a reply that is lost all the same is reported as silence, never as a wrong answer.
 const DRAIN_MS = 250;
 
-const running = new Set<AdapterProcess>();
-
 export class AdapterProcess implements RunningAdapter {
-  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #group: Child;
+  readonly #child: ChildProcessWithoutNullStreams;
   readonly #listener: ProcessListener;
   readonly pid: number;
   /** Resolves when the leader of the group has ended. */
@@ -63,11 +59,11 @@ export class AdapterProcess implements RunningAdapter {
   readonly #stderrOver: Promise<void>;
   #tellStdoutRead: () => void = () => undefined;
   #stdoutOver = false;
-  #gone = false;
   #ending: Promise<void> | undefined;
 
-  private constructor(child: ChildProcessByStdio<Writable, Readable, Readable>, pid: number, listener: ProcessListener) {
-    this.#child = child;
+  private constructor(group: Child, pid: number, listener: ProcessListener) {
+    this.#group = group;
+    const child = this.#child = group.process;
     this.#listener = listener;
     this.pid = pid;
     const exit = new Promise<Exit>((resolve) => { child.once('exit', (code, signal) => resolve({ code, signal })); });
@@ -81,26 +77,26 @@ export class AdapterProcess implements RunningAdapter {
     child.stderr.on('error', () => undefined);
     this.#stderrOver = new Promise((resolve) => { child.stderr.once('close', resolve); });
     this.stdoutRead = new Promise((resolve) => { this.#tellStdoutRead = resolve; });
-    running.add(this);
   }
 
   /** @throws SpawnError when there is nothing to start */
   static async start(command: readonly string[], listener: ProcessListener, env: NodeJS.ProcessEnv = process.env): Promise<AdapterProcess> {
     const [file, ...args] = command;
     if (file === undefined || file === '') throw new SpawnError('no command was given');
-    let child: ChildProcessByStdio<Writable, Readable, Readable>;
+    let group: Child;
     try {
-      child = spawn(file, args, { detached: true, shell: false, stdio: ['pipe', 'pipe', 'pipe'], env });
+      group = Child.group(file, args, { env });
     } catch (error) {
       throw new SpawnError(spawnProblem(file, error));
     }
-    const { pid } = child;
+    const { process: child, process: { pid } } = group;
     if (pid === undefined) {
+      group.release();
       const error = await new Promise<Error>((resolve) => { child.once('error', resolve); });
       throw new SpawnError(spawnProblem(file, error));
     }
     child.on('error', () => undefined);
-    return new AdapterProcess(child, pid, listener);
+    return new AdapterProcess(group, pid, listener);
   }
 
   write(bytes: string): void {
@@ -118,21 +114,13 @@ export class AdapterProcess implements RunningAdapter {
   }
 
   async #end(graceMs: number): Promise<void> {
-    if (this.#signal('SIGTERM')) {
+    if (this.#group.signal('SIGTERM')) {
       await this.#groupGone(graceMs);
-      if (this.#signal('SIGKILL')) {
-        await this.#groupGone(REAP_GRACE_MS);
-        this.#gone = true;
-      }
+      if (this.#group.signal('SIGKILL')) await this.#groupGone(REAP_GRACE_MS);
     }
-    running.delete(this);
+    this.#group.release();
     for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) stream.destroy();
     this.#child.unref();
-  }
-
-  /** At once and without waiting: for the last moment of the runner itself. */
-  killNow(): void {
-    this.#signal('SIGKILL');
   }
 
   /** Waits for the leader, at most so long. */
@@ -152,25 +140,9 @@ export class AdapterProcess implements RunningAdapter {
     await Promise.race([this.#stderrOver, after(DRAIN_MS, undefined, { ref: false })]);
   }
 
-  /**
-   * False when no process of the group is left. A group that was seen gone is never signalled again: its id may be another's. Between the end of the whole
-   * group and this call the system would have to give out all other ids first.
-   */
-  #signal(signal: NodeJS.Signals | 0): boolean {
-    if (this.#gone) return false;
-    try {
-      return process.kill(-this.pid, signal);
-    } catch (error) {
-      // EPERM: there is something, and it is not ours to signal.
-      if ((error as NodeJS.ErrnoException).code === 'EPERM') return true;
-      this.#gone = true;
-      return false;
-    }
-  }
-
   async #groupGone(ms: number): Promise<void> {
     const until = performance.now() + ms;
-    for (let pause = 2; performance.now() < until && this.#signal(0); pause = Math.min(pause * 2, 25)) await after(pause);
+    for (let pause = 2; performance.now() < until && this.#group.signal(0); pause = Math.min(pause * 2, 25)) await after(pause);
   }
 
   #endStdout(): void {
@@ -189,10 +161,3 @@ function spawnProblem(file: string, error: unknown): string {
   };
   return `the command "${file}" could not be started: ${why[code] ?? (error instanceof Error ? error.message : code)} (${code})`;
 }
-
-/** Kills every group that still runs, at once: for an exit handler, where nothing can be awaited. */
-export function killAllGroups(): void {
-  for (const each of running) each.killNow();
-}
-
-process.on('exit', killAllGroups);

@@ -11,17 +11,11 @@ import { HandshakeError, openSession, type Session, type SessionOptions } from '
 import { FAILED_STARTS } from './limits.js';
 import type { Asked } from './plan.js';
 import { SpawnError } from './process.js';
+import { Interrupted } from '../processes.js';
 
 /** The adapter cannot be driven; the message says what it did and which page helps. */
 export class NotDriven extends Error {
   override readonly name = 'NotDriven';
-}
-
-/** A signal ended the run. */
-export class Interrupted extends Error {
-  override readonly name = 'Interrupted';
-  /** The path of the report on what was judged until then; null: nothing was judged, or the user asked for no report. */
-  report: string | null = null;
 }
 
 export interface SessionsOptions extends Omit<SessionOptions, 'number' | 'onAnsweredTwice' | 'onEvent'> {

@@ -9,7 +9,7 @@
  */
 import type { RunEvent } from '../report/events.js';
 import type { ScenarioBatch, Batch } from './plan.js';
-import { Interrupted } from './sessions.js';
+import { Interrupted } from '../processes.js';
 
 /** Tells where it belongs: `at` the number of the piece, from 0. */
 export type Telling = (event: RunEvent, at: number) => void;

@@ -14,10 +14,10 @@ import { level, type Level } from '../protocol/messages.js';
 import { CAPABILITIES, DISK_FAULTS, FILE_ROLES, startOptions, WRITTEN, type Capability, type FileRole } from '../protocol/operations.js';
 import { positiveU64, u32 } from '../protocol/values.js';
 import { adminStepShapes } from './admin-steps.js';
-import { beginning } from './beginning.js';
 import { checks, may, save } from './expectations.js';
 import { indexOf, leaderStepShapes, onlyIf } from './leader-steps.js';
 import { entry, keyName, named, node, nodes, replica, slug, type NodeName } from './payloads.js';
+import { bootstrapOf } from './beginning.js';
 
 export { check, expected, type Expected, type Pattern, type ScenarioCheckSpec } from './expectations.js';
 export { isAdminOp, type AdminOp } from './admin-steps.js';
@@ -143,3 +143,20 @@ export const scenario = z.strictObject({
 export type Scenario = z.infer<typeof scenario>;
 /** As a file holds it: what has a default may be left out. */
 export type ScenarioFile = z.input<typeof scenario>;
+
+/** The steps that `begins` stands for, as a file has them. */
+export function beginning(nodes: readonly NodeName[]): StepFile[] {
+  const [leader = 'n1', ...others] = nodes;
+  const on = others.length === 0 ? leader : [...nodes];
+  return [
+    { on, op: 'open' },
+    { on: leader, op: 'role', is: 'leader', entry: 'term-1' },
+    { on: leader, op: 'commit', to: 'last' },
+    { on: leader, op: 'apply' },
+    { on: leader, op: 'propose', source: 'bootstrap', ticket: 't-boot', payload: bootstrapOf(nodes) },
+    { on: leader, op: 'admit', ticket: 't-boot', entry: 'boot' },
+    ...others.length === 0 ? [] : [{ on: others.length === 1 ? others[0] ?? leader : others, op: 'replicate', from: leader } as const],
+    { on, op: 'commit', to: 'last' },
+    { on, op: 'apply' },
+  ];
+}

@@ -6,7 +6,8 @@
  */
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { setTimeout as after } from 'node:timers/promises';
-import type { Exit, StartAdapter } from '../runner/process.js';
+import type { StartAdapter } from '../runner/process.js';
+import type { Exit } from '../processes.js';
 
 /** What the module exports: an adapter as its command line names it, over two streams, until its good-bye. */
 export interface ServedInProcess {

@@ -33,14 +33,9 @@ export type ListedMutant = z.infer<typeof listedMutant>;
 
 // Nodes on virtual disks: hundreds of runs need not wait for real ones, and come to the same each time.
 const built = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const referenceCommand: readonly string[] = [process.execPath, built('../adapters/reference/main.js')];
-export const baseCommand = (base: Composition): readonly string[] => [...referenceCommand, '--virtual', '--composition', base];
 /** @param from what it is made from, where that is not its own composition */
 export const mutantCommand = (id: string, from?: Composition): readonly string[] =>
   [process.execPath, built('../mutants/main.js'), '--virtual', '--mutant', id, ...from === undefined ? [] : ['--composition', from]];
-
-/** The module that serves mutants and compositions without processes. */
-export const servedInProcess = new URL('../mutants/serve.js', import.meta.url).href;
 
 /** All mutants, in the order of their table. */
 export async function listMutants(): Promise<ListedMutant[]> {

@@ -6,7 +6,7 @@ import { parentPort } from 'node:worker_threads';
 import { loadSuite } from '../scenarios/library.js';
 import { drive } from './drive.js';
 import { startsServed, type ServedInProcess } from './in-process.js';
-import { servedInProcess } from './mutants.js';
+import { servedInProcess } from '../runner/bundled.js';
 import type { Ordered } from './pool.js';
 
 // The self-test makes millions of refusals, and does not read their stacks.

@@ -1,5 +1,4 @@
 /** Runs one of the tools in the jar as if it were a program of its own: arguments, output and exit code are the tool's. */
-import { spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -10,7 +9,7 @@ import { findJar } from './jar.js';
 import { collectorOf, findJava } from './java.js';
 import { chosenJar, COMMUNITY, fetched, librariesOf } from './libraries.js';
 import { LINKAGE } from './read.js';
-import { withParent } from './with-parent.js';
+import { Child, onEndingSignal } from '../processes.js';
 import { HELP, splitArguments } from './wrapper-arguments.js';
 
 /** The parser's own exit code, where it says by word of mouth alone that it found errors. */
@@ -54,22 +53,22 @@ export async function handThrough(name: string, mainClass: string, args: readonl
 
 /** @param onLine gets each line that the tool prints; null: the tool prints straight to this process's output */
 async function run(java: string, args: readonly string[], onLine: ((line: string) => void) | null): Promise<number> {
-  const child = spawn(...withParent(java, args), { stdio: onLine === null ? 'inherit' : ['inherit', 'pipe', 'pipe'] });
+  const owned = Child.single(java, args, { stdio: onLine === null ? 'inherit' : ['inherit', 'pipe', 'pipe'] });
+  const child = owned.process;
   if (onLine !== null) {
     handOn(child.stdout, process.stdout, onLine);
     handOn(child.stderr, process.stderr, onLine);
   }
   // The terminal sends Ctrl-C to both processes. A signal to this process alone is meant for the tool, so it is passed on.
-  const signalOn = (signal: NodeJS.Signals): void => { child.kill(signal); };
-  const signals = ['SIGTERM', 'SIGHUP', 'SIGINT', 'SIGQUIT'] as const;
-  for (const signal of signals) process.on(signal, signalOn);
+  const removeHandler = onEndingSignal((signal) => owned.signal(signal));
   try {
     return await new Promise<number>((resolve, reject) => {
       child.once('error', reject);
       child.once('close', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']));
     });
   } finally {
-    for (const signal of signals) process.off(signal, signalOn);
+    removeHandler();
+    owned.release();
   }
 }
 

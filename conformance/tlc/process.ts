@@ -4,13 +4,9 @@
  * When a signal ends this process, Node calls no exit handler. On Linux the kernel then ends the child (`withParent`). Elsewhere the caller has to pass
  * `signal`, or to handle the signals.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { withParent } from './with-parent.js';
-
-const running = new Set<ChildProcess>();
-process.on('exit', () => { for (const child of running) child.kill('SIGKILL'); });
+import { Child } from '../processes.js';
 
 export interface Lines {
   readonly args: readonly string[];
@@ -28,8 +24,8 @@ export interface End { readonly exitCode: number | null; readonly milliseconds: 
 export async function runLines(command: string, { args, onLine, cwd, input, deadlineMs, signal }: Lines): Promise<End> {
   signal?.throwIfAborted();
   const started = performance.now();
-  const child = spawn(...withParent(command, args), { cwd, stdio: 'pipe' });
-  running.add(child);
+  const owned = Child.single(command, args, { cwd });
+  const child = owned.process;
   const kill = (): void => { child.kill('SIGKILL'); };
   let late = false;
   const deadline = deadlineMs === undefined ? undefined : setTimeout(() => { late = true; kill(); }, deadlineMs);
@@ -51,6 +47,6 @@ export async function runLines(command: string, { args, onLine, cwd, input, dead
   } finally {
     clearTimeout(deadline);
     signal?.removeEventListener('abort', kill);
-    running.delete(child);
+    owned.release();
   }
 }

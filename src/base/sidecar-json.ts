@@ -8,7 +8,7 @@
 import type { ObjectNode, ValueNode } from '@humanwhocodes/momoa';
 import { refuse } from './errors.js';
 import type { KeyId, LocalEpoch, RaftIndex } from './ids.js';
-import type { SidecarEntry, SidecarState } from './sidecar.js';
+import type { SidecarEntry, SidecarState } from './sidecar-state.js';
 import { nameOf, parseStrictJson } from './strict-json.js';
 
 const I64 = { min: -(2n ** 63n), max: 2n ** 63n - 1n };

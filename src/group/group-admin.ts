@@ -13,14 +13,9 @@ import type { Admin } from '../node/admin-node.js';
 import { changeMember, type GroupChange } from './group-members.js';
 import type { MemberLoop } from './member-loop.js';
 import type { Membership } from './membership.js';
+import type { Peers } from './group-options.js';
 
-/** The other members, for the calls of an operator. */
-export interface Peers {
-  /** What a member says of itself; null: it does not answer. */
-  capability(member: string): Promise<AdminMessage<'CapabilityReport'> | null>;
-  /** Makes a call at another node, marked as forwarded, and gives its answer. */
-  forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>>;
-}
+export type { Peers } from './group-options.js';
 
 /** What it works with. */
 export interface GroupAdminParts {

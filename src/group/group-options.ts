@@ -3,12 +3,13 @@
  *
  * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the group to the core.
  */
+import type { AdminAnswer } from '../6E-1/admin-answers.js';
+import type { AdminMessage, AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { Network } from '../ports/network.js';
 import type { StartCore } from '../ports/raft-core.js';
 import type { AdminOptions } from '../node/admin-node.js';
 import type { KeptMembers } from './core-start.js';
-import type { Peers } from './group-admin.js';
 import type { LogLevel } from './group-log.js';
 import type { ReplicaOptions, ReplicaPorts } from '../node/replica.js';
 
@@ -58,4 +59,12 @@ export interface GroupStanding {
   /** The raft id of the leader; null: none is known. */
   readonly leader: string | null;
   readonly applied: RaftIndex;
+}
+
+/** The other members, for the calls of an operator. */
+export interface Peers {
+  /** What a member says of itself; null: it does not answer. */
+  capability(member: string): Promise<AdminMessage<'CapabilityReport'> | null>;
+  /** Makes a call at another node, marked as forwarded, and gives its answer. */
+  forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>>;
 }

@@ -8,18 +8,20 @@ import { join } from '../base/bytes.js';
 import { Refusal } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { Network } from '../ports/network.js';
-import type { CoreMessage } from '../ports/raft-core.js';
+import type { CoreMessage, RaftCore } from '../ports/raft-core.js';
 import { ArrivingSnapshot, type SnapshotPart } from './arriving-snapshot.js';
 import type { LogLevel } from './group-log.js';
 import type { Snapshot } from '../node/kept-state.js';
-import type { MemberCore } from './member-core.js';
 import type { OpenNode } from './node-queue.js';
 import { encodeInParts, type ValuePages } from '../node/value-rows.js';
 
 /** What it works with. */
 export interface SnapshotWays {
   readonly run: <T>(operation: (node: OpenNode) => T | Promise<T>) => Promise<T>;
-  readonly log: () => Pick<MemberCore, 'offer' | 'tell'>;
+  readonly log: () => {
+    offer(index: RaftIndex, term: bigint): void;
+    tell(something: (core: RaftCore) => void, snapshot?: Snapshot | null): boolean;
+  };
   readonly network: Network;
   readonly nameOf: (id: bigint) => string;
   readonly say: (level: LogLevel, line: string) => void;

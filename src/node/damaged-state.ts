@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import { Refusal } from '../base/errors.js';
 import type { ReplicaLog } from '../base/replica-log.js';
 import { DamagedStore, type Store, type StoreDamage } from '../ports/store.js';
-import type { ReplicaPorts } from './replica.js';
+import type { ReplicaPorts } from './replica-options.js';
 
 /** The store of the state, and what was damaged in it. */
 export interface OpenedState {

@@ -9,7 +9,9 @@ import { Refusal, refuse, refusingSystem } from '../base/errors.js';
 import type { Millis, RaftIndex } from '../base/ids.js';
 import { decodeReplicatedKeys, encodeReplicatedKeys, NO_KEYS, REPLICATED_KEYS_LENGTH, type ReplicatedKeys } from '../base/replicated-keys.js';
 import type { Store, StoreChange } from '../ports/store.js';
-import { decodeValues, type ValueRows } from './value-rows.js';
+import { decodeValues, type Snapshot } from './value-rows.js';
+
+export type { Snapshot } from './value-rows.js';
 
 /** The state as of one entry. */
 export interface KeptState {
@@ -29,17 +31,6 @@ export interface KeptState {
   readonly headerAt: RaftIndex;
   /** The lease ceiling that this snapshot left. */
   readonly ceiling: Millis;
-}
-
-/** A snapshot as the raft core hands it over: index and term of the last entry in it, and its bytes. */
-export interface Snapshot {
-  readonly index: RaftIndex;
-  readonly term: bigint;
-  readonly data: Uint8Array;
-  /** The values of clients; left out: the snapshot says nothing of them, and those that are there stay. */
-  readonly values?: ValueRows;
-  /** They came in parts, which the store has put aside already (values-aside.ts). */
-  readonly inParts?: boolean;
 }
 
 const CHAIN_LENGTH = 32;

@@ -14,7 +14,7 @@ import type { ReplicaLog } from '../base/replica-log.js';
 import type { GroupCutover } from '../repair/groups.js';
 import type { Design } from './design.js';
 import type { EntrySidecar } from './entry-sidecar.js';
-import type { Replica } from './replica.js';
+import type { OtherGroup } from './replica-options.js';
 import type { Sealing } from './sealing.js';
 import type { ReplicaStateMachine } from './state-machine.js';
 
@@ -34,7 +34,7 @@ export interface LogApplierParts {
   readonly sidecar: EntrySidecar;
   readonly sealing: Sealing;
   /** The replicas of the other Raft groups of this process. */
-  readonly others: () => readonly Pick<Replica, 'recorded' | 'sealing'>[];
+  readonly others: () => readonly OtherGroup[];
   readonly sync: boolean;
   /** Told of each entry that counts as applied from now on. */
   readonly applied: (entry: LogEntry, refused: Refusal | null) => void;

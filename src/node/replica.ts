@@ -18,7 +18,7 @@ import type { Design } from './design.js';
 import { EntrySidecar } from './entry-sidecar.js';
 import { LogApplier, type EntryResult } from './log-applier.js';
 import { movedCommit, refuseHalted } from './replica-checks.js';
-import type { ReplicaOptions, ReplicaPorts } from './replica-options.js';
+import type { ReplicaPorts, StartOptions } from './replica-options.js';
 import { replicaState, type ReplicaState } from './replica-state.js';
 import { opaqueRequests, type OpenRequests, type Requests } from './requests.js';
 import { Sealing } from './sealing.js';
@@ -30,7 +30,12 @@ import type { ValuesAside } from './values-aside.js';
 import { rejectedEntry } from '../repair/refuse-before-append.js';
 
 export type { EntryResult } from './log-applier.js';
-export type { ReplicaOptions, ReplicaPorts } from './replica-options.js';
+export type { ReplicaPorts } from './replica-options.js';
+
+/** Whose replica it is, and where. */
+export interface ReplicaOptions<Of extends Requests = Requests> extends StartOptions<Of> {
+  readonly others?: () => readonly Replica[];
+}
 
 /** The results of a call of `apply`. */
 export interface ApplyOutcome {

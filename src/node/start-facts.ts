@@ -14,7 +14,7 @@ import { memberIds } from '../6E-3/node-id-collision.js';
 import type { OpenedGroup, StartUp } from '../6E-3/start-up-order.js';
 import type { Design } from './design.js';
 import { replicaPaths } from './replica-paths.js';
-import type { ReplicaOptions, ReplicaPorts } from './replica.js';
+import type { StartOptions, ReplicaPorts } from './replica-options.js';
 import type { ReplicaStateMachine } from './state-machine.js';
 
 /** What of a replica is open when the first guard asks. */
@@ -33,7 +33,7 @@ export interface OpenedStores {
  */
 export function startFacts(
   { formats }: Pick<Design, 'formats'>, { files, random }: ReplicaPorts,
-  { directory, kek: source, encryption = source !== null, members = [], groups = 1, raftId = '' }: ReplicaOptions,
+  { directory, kek: source, encryption = source !== null, members = [], groups = 1, raftId = '' }: StartOptions,
   { machine, epochs }: OpenedStores, sidecar: () => SidecarState | null,
 ): StartUp {
   const paths = replicaPaths(directory);

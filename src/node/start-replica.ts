@@ -21,7 +21,7 @@ import type { Design } from './design.js';
 import { openState, refusalOfDamage } from './damaged-state.js';
 import { raiseEpochs } from './load-epochs.js';
 import { replicaPaths } from './replica-paths.js';
-import type { ReplicaOptions, ReplicaPorts } from './replica.js';
+import type { StartOptions, ReplicaPorts } from './replica-options.js';
 import { finishInstall, unfinishedInstall } from './snapshots.js';
 import { openedGroup, startFacts } from './start-facts.js';
 import { ReplicaStateMachine } from './state-machine.js';
@@ -53,7 +53,7 @@ export interface Started {
  *   repair/snapshot-adoption repair/no-early-index
  * @throws Refusal with a start-up reason; what was opened is closed again
  */
-export async function startReplica(design: Design, ports: ReplicaPorts, options: ReplicaOptions): Promise<Started> {
+export async function startReplica(design: Design, ports: ReplicaPorts, options: StartOptions): Promise<Started> {
   const opened: Store[] = [];
   const close = (): Promise<void> => closeAll(opened.splice(0).reverse());
   try {
@@ -65,7 +65,7 @@ export async function startReplica(design: Design, ports: ReplicaPorts, options:
   }
 }
 
-async function start(design: Design, ports: ReplicaPorts, options: ReplicaOptions, opened: Store[]): Promise<Omit<Started, 'close'>> {
+async function start(design: Design, ports: ReplicaPorts, options: StartOptions, opened: Store[]): Promise<Omit<Started, 'close'>> {
   const { files, random } = ports;
   const paths = replicaPaths(options.directory);
   // 1. The directories and the stores. What is not there is made, and its name is durable before anything is put into it.

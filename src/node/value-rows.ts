@@ -8,7 +8,6 @@ import { join, u32be, u64be, view } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { StoreRow } from '../ports/store.js';
-import type { Snapshot } from './kept-state.js';
 
 const HEAD_LENGTH = 20; // index, term, length of the data
 const LENGTH = 4;
@@ -145,4 +144,15 @@ export function splitSnapshot(bytes: Uint8Array): { readonly snapshot: Snapshot;
   if (bytes.length < HEAD_LENGTH || bytes.length < HEAD_LENGTH + view(bytes).getUint32(HEAD_LENGTH - 4)) return null;
   const parts = new Parts(bytes);
   return { snapshot: headOf(parts), values: parts.rest() };
+}
+
+/** A snapshot as the raft core hands it over: index and term of the last entry in it, and its bytes. */
+export interface Snapshot {
+  readonly index: RaftIndex;
+  readonly term: bigint;
+  readonly data: Uint8Array;
+  /** The values of clients; left out: the snapshot says nothing of them, and those that are there stay. */
+  readonly values?: ValueRows;
+  /** They came in parts, which the store has put aside already (values-aside.ts). */
+  readonly inParts?: boolean;
 }

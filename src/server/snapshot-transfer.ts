@@ -1,6 +1,6 @@
 /** Snapshots on their way from one member to another: in parts, since a call is limited. */
 import { NodeClient } from './client.js';
-import type { Peer } from './peers.js';
+import type { Peer } from './known-members.js';
 import { MESSAGE_LIMIT, type TlsMaterial } from './server.js';
 import { groupService } from './services.js';
 

@@ -5,7 +5,7 @@ import { configurations } from '../../conformance/models/configurations.js';
 import { mutants } from '../../conformance/mutants/index.js';
 import { published, publishedSchemas } from '../../conformance/publish/json-schema.js';
 import { ownVectorFiles } from '../../conformance/vectors/own-vectors.js';
-import { clusterFile } from '../../conformance/rehearse/cluster-file.js';
+import { clusterFile } from '../../conformance/rehearse/cluster-schema.js';
 
 /** A configuration beside each module, so that every tool for TLA+ opens and runs it: the first one of the whole design. */
 const modelConfigs = (): [string, string][] => {

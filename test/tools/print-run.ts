@@ -12,7 +12,7 @@ import { tally } from '../../conformance/report/tally.js';
 import { run } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/scenarios/library.js';
 import { startsInProcess } from '../../conformance/selftest/in-process.js';
-import { baseCommand, servedInProcess } from '../../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../../conformance/runner/bundled.js';
 
 Error.stackTraceLimit = 0;
 const { values } = parseArgs({

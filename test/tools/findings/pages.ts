@@ -20,7 +20,7 @@ import type { Suite } from '../../../conformance/scenarios/library.js';
 import { groupOf } from '../../../conformance/scenarios/payloads.js';
 import { INVARIANTS, type Scenario } from '../../../conformance/scenarios/schema.js';
 import { startsInProcess } from '../../../conformance/selftest/in-process.js';
-import { servedInProcess } from '../../../conformance/selftest/mutants.js';
+import { servedInProcess } from '../../../conformance/runner/bundled.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId, type RuleRow } from '../../../spec/rules.js';
 import { anchorOf } from '../../../docs/book/pages/anchors.js';

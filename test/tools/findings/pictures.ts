@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Suite } from '../../../conformance/scenarios/library.js';
 import { startsInProcess } from '../../../conformance/selftest/in-process.js';
-import { servedInProcess } from '../../../conformance/selftest/mutants.js';
+import { servedInProcess } from '../../../conformance/runner/bundled.js';
 import { framesOf } from '../../../docs/book/player/frames.js';
 import { picture } from '../../../docs/book/player/picture.js';
 import { runsOf } from '../../../docs/book/player/play.js';

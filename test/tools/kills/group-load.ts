@@ -3,7 +3,7 @@ import { status } from '@grpc/grpc-js';
 import { CallFailed, NodeClient } from '../../../src/server/client.js';
 import { GroupClient } from '../../../src/server/group-client.js';
 import type { Member } from '../../../conformance/rehearse/cluster.js';
-import type { Store } from '../../../conformance/rehearse/store.js';
+import type { Store } from '../../../conformance/rehearse/store-calls.js';
 import { keyValueService } from '../../../src/server/services.js';
 
 /** A client waits so long for a member that does not answer. */

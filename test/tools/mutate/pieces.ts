@@ -15,7 +15,8 @@ import { loadSuite } from '../../../conformance/scenarios/library.js';
 import { vectorsAlone } from '../../../conformance/selftest/drive.js';
 import { startsInProcess } from '../../../conformance/selftest/in-process.js';
 import { oneByOne, trialsOf, type JudgedSuite } from '../../../conformance/selftest/judged.js';
-import { baseCommand, SCENARIOS, servedInProcess } from '../../../conformance/selftest/mutants.js';
+import { SCENARIOS } from '../../../conformance/selftest/mutants.js';
+import { baseCommand, servedInProcess } from '../../../conformance/runner/bundled.js';
 import { mutations } from './awake.js';
 
 /** No piece asks so often for mutations, by far. */

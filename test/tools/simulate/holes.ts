@@ -1,5 +1,16 @@
 /** Which hole of the proposal an entry comes from that has the wrong form above the cutover index (spec/findings). */
-import type { Written } from './watch.js';
+import type { CoreEntry } from '../../../src/ports/raft-core.js';
+
+/** A normal entry with data, as one leader has appended it. */
+export interface Written {
+  readonly entry: CoreEntry;
+  readonly sealed: boolean;
+  /** The tag of the payload that is plain; of a wrapped one 1. */
+  readonly tag: number;
+  readonly cutover: boolean;
+  /** How its leader stood when it appended; null: not known. */
+  readonly author: Author | null;
+}
 
 /** How a leader stood when it appended an entry. */
 export interface Author {

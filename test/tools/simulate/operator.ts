@@ -7,7 +7,8 @@ import type { Kek } from '../../../src/base/kek.js';
 import type { GroupChange } from '../../../src/group/group-members.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';
 import type { SimulatedGroup } from './group.js';
-import type { Watch, Written } from './watch.js';
+import type { Watch } from './watch.js';
+import type { Written } from './holes.js';
 import type { World } from './world.js';
 import type { Design } from '../../../src/node/design.js';
 

@@ -10,7 +10,7 @@ import type { Leader } from '../../../src/node/leader.js';
 import type { Replica } from '../../../src/node/replica.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { CoreEntry, RaftCore, StartCore } from '../../../src/ports/raft-core.js';
-import { holeOf, type Author } from './holes.js';
+import { holeOf, type Written } from './holes.js';
 import { showing } from '../../shown-parts.js';
 
 /** What the watch can find broken: invariants by their numbers, what clients see, and a program that fails. */
@@ -21,17 +21,6 @@ export interface Finding {
   readonly what: string;
   /** The hole that it exposes; null: none that is known. */
   readonly hole: string | null;
-}
-
-/** A normal entry with data, as one leader has appended it. */
-export interface Written {
-  readonly entry: CoreEntry;
-  readonly sealed: boolean;
-  /** The tag of the payload that is plain; of a wrapped one 1. */
-  readonly tag: number;
-  readonly cutover: boolean;
-  /** How its leader stood when it appended; null: not known. */
-  readonly author: Author | null;
 }
 
 interface Watched {

@@ -1,0 +1,35 @@
+/** An entry of an exported log, as `cutcheck log --json` prints it. */
+import { z } from 'zod';
+
+const WHOLE = 'expected a whole number';
+
+export const u64 = z.union([z.int(WHOLE).nonnegative(WHOLE), z.string().regex(/^\d{1,20}$/, WHOLE)], WHOLE).transform(BigInt);
+
+/** In any case: programs differ in it. */
+export const word = z.string().transform((text) => text.trim().toLowerCase());
+
+/** Hex as programs print it: in capitals, with 0x in front, or in groups. Other text, such as base64, stays as it is. */
+const nonce = z.string().transform((text) => /^(0x)?[\da-f\s:-]+$/i.test(text) ? text.toLowerCase().replace(/^0x|[\s:-]/g, '') : text);
+
+/** The Raft group of an entry or a sidecar. A store with one group leaves it out. */
+export const groupName = z.union([z.string(), z.number()]).nullish().transform((name) => name == null ? '' : String(name));
+
+/** An entry. Other members are allowed, and not looked at. */
+export const logEntry = z.object({
+  index: u64,
+  /** Tells an entry that was never committed from one that was. */
+  term: u64.optional(),
+  form: word.pipe(z.enum(['plain', 'sealed', 'cutover'])),
+  /** `begin of term` and `conf-change` are entries of Raft itself: they are never encrypted. */
+  kind: word.nullish(),
+  keyId: z.union([z.string(), z.number()]).nullish(),
+  nonce: nonce.nullish(),
+  group: groupName,
+});
+
+export type Entry = Omit<z.infer<typeof logEntry>, 'group'> & { readonly group?: string };
+
+export const inGroup = ({ group = '' }: Entry): string => group;
+
+/** The log of each node, by its name. With several groups the entries of all are in it. */
+export type Logs = ReadonlyMap<string, readonly Entry[]>;

@@ -1,0 +1,2 @@
+/** `cutcheck/node/replica-options` as released. */
+export type { ReplicaOptions, ReplicaPorts } from '../../../src/node/replica.js';
