@@ -7,6 +7,6 @@ export default tseslint.config(tseslint.configs.recommended, {
   rules: { '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }] },
 }, {
   // A call takes some ten thousand arguments, and these lists grow with the data of users.
-  files: ['src/**/*.ts', 'conformance/{faults,rehearse,cli/node}/**/*.ts'],
+  files: ['src/**/*.ts', 'conformance/{shared/faults,rehearse,cli/node}/**/*.ts'],
   rules: { 'no-restricted-syntax': ['error', { selector: ':matches(CallExpression, NewExpression) > SpreadElement', message: 'Hand the list over as one argument, or go through it in a loop.' }] },
 });

@@ -2,7 +2,7 @@
  * The switches of the models: which rules of the table are in force in a composition, and the readings that go with it.
  *
  * A rule that a model knows is a constant there, under the name that `modelSwitch` gives it. What the reference decides in the same composition stands
- * in conformance/designs/compositions.ts; that the two say the same is found out by walking the state graphs of the models on the reference.
+ * in conformance/adapters/reference/designs/compositions.ts; that the two say the same is found out by walking the state graphs of the models on the reference.
  */
 import type { Composition } from './rule-row.js';
 import type { RuleId } from './rules.js';

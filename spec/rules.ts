@@ -3,7 +3,7 @@
  *
  * It holds names only, and is the one place that joins them: the clause, the seam of the reference that the decision is
  * made at, the switch of the models, and the check by which the reference without the rule is found out. What the rule
- * becomes when it is dropped stands in conformance/designs/dropped-rules.ts, under the same names; the mutants of the rules are made
+ * becomes when it is dropped stands in conformance/adapters/reference/designs/dropped-rules.ts, under the same names; the mutants of the rules are made
  * from the two. The rows are in rules-replica.ts, rules-guards.ts, rules-leader.ts and rules-admin.ts; what a row says, in rule-row.ts.
  */
 import { adminRules } from './rules-admin.js';

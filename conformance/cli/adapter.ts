@@ -1,8 +1,9 @@
 /** Which adapter a command drives: the one behind `--`, or the bundled reference. */
 import { Option, type Command } from 'commander';
 import { COMPOSITIONS } from '../../spec/rules.js';
-import type { ReferenceFlags } from '../runner/bundled.js';
+import type { ReferenceFlags } from '../runner/process/bundled.js';
 import { UsageError } from '../../spec/common/errors.js';
+import { MOST_SLOW } from '../runner/options.js';
 
 export const referenceOptions = (command: Command): Command => command
   .addOption(new Option('--aead <provider>', 'cipher of the bundled reference').choices(['node', 'noble']))
@@ -20,8 +21,6 @@ export function commandOf(operands: readonly string[], flags: ReferenceFlags): r
   }
   return behind;
 }
-
-const MOST_SLOW = 1_000;
 
 export const slowOf = (text: string): number => {
   const factor = /^\d+(\.\d+)?$/.test(text) ? Number(text) : 0;

@@ -8,8 +8,8 @@ import { clauses } from '../../spec/clauses.js';
 import { InputError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { clauseNamed } from './explain.js';
-import { tell } from '../exit.js';
-import { printLines } from '../print.js';
+import { tell } from '../shared/exit.js';
+import { printLines } from '../shared/print.js';
 
 /** `npm ci` in a clone leaves this to the first reader. @throws InputError where there is nothing to build it with */
 function build(book: string): void {

@@ -6,14 +6,14 @@ import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { reasons } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { OF_CLAUSE } from '../runner/patterns.js';
-import { loadSuite } from '../scenarios/library.js';
+import { loadSuite } from '../suite/scenarios/library.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
 import { referenceFiles } from '../../spec/common/reference-files.js';
-import { didYouMean } from '../nearest.js';
+import { didYouMean } from '../shared/nearest.js';
 import { knownFaults } from './known-faults.js';
 import { meaningOf, meanings } from './lookup.js';
-import { printJson, printLines } from '../print.js';
+import { printJson, printLines } from '../shared/print.js';
 import { show } from './show.js';
 
 /** A place in the reference that implements a clause. */

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import cliProgress from 'cli-progress';
 import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { explore, type Explored, type Kind } from '../explore/explore.js';
-import { FOLDER } from '../explore/drawn.js';
-import { counts, kindText, reachedText } from '../explore/told.js';
-import { makeDirectory } from '../make-directory.js';
+import { explore, type Explored, type Kind } from '../runner/explore/explore.js';
+import { FOLDER } from '../runner/explore/drawn.js';
+import { counts, kindText, reachedText } from '../runner/explore/told.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import { profile as profiles, type Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
-import { NotDriven } from '../runner/sessions.js';
-import { withSignals } from '../processes.js';
+import { NotDriven } from '../runner/process/sessions.js';
+import { withSignals } from '../shared/processes.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { referenceCommand, type ReferenceFlags } from '../runner/bundled.js';
+import { referenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
 import { directoryOf } from './directory.js';
-import { tell } from '../exit.js';
-import { printLines } from '../print.js';
+import { tell } from '../shared/exit.js';
+import { printLines } from '../shared/print.js';
 
 interface Flags extends ReferenceFlags { readonly profile: Profile; readonly seed: number; readonly histories: number; readonly out: string; readonly slow: number }
 

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { InputError } from '../../spec/common/errors.js';
-import { makeDirectory } from '../make-directory.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { printLines } from '../print.js';
+import { printLines } from '../shared/print.js';
 
 const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 

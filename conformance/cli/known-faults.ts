@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { packageRoot } from '../../spec/common/package-root.js';
-import type { KnownFault } from '../report/likeness.js';
+import type { KnownFault } from '../runner/report/likeness.js';
 
 const faults = z.record(z.string(), z.object({ wrong: z.string(), clause: z.string() }));
 /** What has no mutant is what a composition fails by itself. */
@@ -11,7 +11,7 @@ const kills = z.array(z.object({ mutant: z.string().optional(), check: z.string(
 
 /** None where the package does not have the files. */
 export function knownFaults(): readonly KnownFault[] {
-  const [list, record] = ['faults.json', 'kills.json'].map((name) => join(packageRoot(), 'conformance', 'mutants', name));
+  const [list, record] = ['faults.json', 'kills.json'].map((name) => join(packageRoot(), 'conformance', 'selftest', 'mutants', name));
   if (list === undefined || record === undefined || !existsSync(list) || !existsSync(record)) return [];
   const caught = new Map<string, Set<string>>();
   for (const { mutant, check, answers } of kills.parse(JSON.parse(readFileSync(record, 'utf8')))) {

@@ -2,10 +2,10 @@
 import type { Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
 import type { Level } from '../protocol/messages.js';
-import { loadSuite, type Suite } from '../scenarios/library.js';
-import type { Library } from '../vectors/library.js';
+import { loadSuite, type Suite } from '../suite/scenarios/library.js';
+import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
-import { columns, printJson, printLines } from '../print.js';
+import { columns, printJson, printLines } from '../shared/print.js';
 
 /** One line of the list. */
 export interface Listed {

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { INVARIANTS, type Invariant } from '../scenarios/schema.js';
+import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
 import { knownFaults } from './known-faults.js';
 
 /** Null: it is none of them. */

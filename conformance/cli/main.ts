@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The command `cutcheck`: which commands there are is decided by the first word, and every error becomes an exit code. */
 import { InputError } from '../../spec/common/errors.js';
-import { tellError } from '../exit.js';
+import { tellError } from '../shared/exit.js';
 import { isNodeCommand } from './node-commands.js';
 
 // If the reader of the output has gone away (`| head`), that is no error, and no message would reach it. A full disk is an error.

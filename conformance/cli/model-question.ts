@@ -6,7 +6,7 @@ import { UsageError } from '../../spec/common/errors.js';
 import type { Configuration } from '../models/configuration.js';
 import { configurations } from '../models/configurations.js';
 import { INVARIANTS, LIVENESS, MODEL_NAMES, models, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
-import { withoutComments } from '../tlc/flatten.js';
+import { withoutComments } from '../models/tlc/flatten.js';
 import { checkText } from './spec-file.js';
 
 const isIn = <K extends string>(record: Readonly<Record<K, unknown>>, key: string): key is K => Object.hasOwn(record, key);

@@ -2,7 +2,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { InputError } from '../../spec/common/errors.js';
-import { makeDirectory } from '../make-directory.js';
+import { makeDirectory } from '../shared/make-directory.js';
 
 /** Makes the directory of the file, where there is none. @throws InputError when the file cannot be written */
 export function checkOutputFile(flag: string, path: string | undefined): void {

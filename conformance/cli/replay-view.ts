@@ -3,12 +3,12 @@
  * that changed of what the node says of itself (~), and the checks. Values are cut to what fits; `--json` has them whole.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { EventOf, Failure } from '../report/events.js';
+import type { EventOf, Failure } from '../runner/report/events.js';
 import { count, printable, shellQuote } from '../../spec/common/text.js';
-import type { Palette } from '../print.js';
-import type { Change } from '../runner/changes.js';
-import type { ReplayEvent } from '../runner/replay.js';
-import { show } from '../scenarios/words.js';
+import type { Palette } from '../shared/print.js';
+import type { Change } from '../runner/replay/changes.js';
+import type { ReplayEvent } from '../runner/replay/replay.js';
+import { show } from '../suite/scenarios/words.js';
 
 const WIDTH = 320;
 const SHOWN_CHANGES = 12;

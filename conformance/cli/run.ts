@@ -1,30 +1,24 @@
 /** `cutcheck run`: judges an adapter, or the bundled reference. */
-import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { profile as profiles, type Profile } from '../protocol/messages.js';
-import { consoleOf } from '../report/console.js';
-import { isTranscript, type RunEvent } from '../report/events.js';
-import { recordedWords } from '../report/baseline.js';
-import { exitCodeOf } from '../report/report-json.js';
-import type { Report } from '../report/schema.js';
-import { tally } from '../report/tally.js';
-import { checkIds } from '../runner/plan.js';
-import { run } from '../runner/run.js';
-import { withSignals } from '../processes.js';
-import { tellFirst } from '../explore/first.js';
-import { TracedSyncs } from '../runner/traced-syncs.js';
-import { loadSuite } from '../scenarios/library.js';
-import { InputError, UsageError } from '../../spec/common/errors.js';
+import { consoleOf } from '../runner/report/console.js';
+import { isTranscript, type RunEvent } from '../runner/report/events.js';
+import { recordedWords } from '../runner/report/baseline.js';
+import { exitCodeOf } from '../runner/report/report-json.js';
+import { tally } from '../runner/report/tally.js';
+import { MOST_JOBS, SEED } from '../runner/options.js';
+import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
+import { withSignals } from '../shared/processes.js';
+import { TracedSyncs } from '../runner/process/traced-syncs.js';
+import { UsageError } from '../../spec/common/errors.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { referenceCommand, type ReferenceFlags } from '../runner/bundled.js';
-import { knownIn, readBaseline, writeBaseline, type BaselineFile } from './baseline-file.js';
+import { type ReferenceFlags } from '../runner/process/bundled.js';
 import { directoryOf } from './directory.js';
-import { EXIT_CODES, tell } from '../exit.js';
+import { EXIT_CODES, tell } from '../shared/exit.js';
 import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, progressBar } from './progress.js';
-import { palette, printJson, printText } from '../print.js';
+import { palette, printJson, printText } from '../shared/print.js';
 
 interface Flags extends ReferenceFlags {
   readonly profile: Profile;
@@ -48,11 +42,10 @@ interface Flags extends ReferenceFlags {
 }
 
 const seedOf = (text: string): string => {
-  if (!/^(?:[0-9a-fA-F]{2}){1,64}$/.test(text)) throw new UsageError(`--seed: expected 1 to 64 bytes in hex, got "${text}"`);
+  if (!SEED.test(text)) throw new UsageError(`--seed: expected 1 to 64 bytes in hex, got "${text}"`);
   return text.toLowerCase();
 };
 
-const MOST_JOBS = 64;
 const jobsOf = (text: string): number => {
   const jobs = /^[1-9]\d?$/.test(text) ? Number(text) : 0;
   if (jobs < 1 || jobs > MOST_JOBS) throw new UsageError(`--jobs: expected a number from 1 to ${MOST_JOBS}, got "${text}"`);
@@ -104,23 +97,20 @@ export function register(program: Command): void {
 }
 
 async function judge(command: readonly string[] | null, flags: Flags): Promise<number> {
-  const library = loadSuite({ ...(flags.vectors !== undefined && { vectors: flags.vectors }), ...(flags.scenarios !== undefined && { scenarios: flags.scenarios }) });
-  const baseline = baselineOf(flags, checkIds(library));
+  const { baseline, record = false, crashTime, aead, composition } = flags;
+  if (baseline === '') throw new UsageError('--baseline: expected a file, got nothing');
+  if (record) {
+    if (baseline === undefined) throw new UsageError('--record: expected --baseline FILE too, the list to write');
+    checkOutputFile('--baseline', baseline);
+  }
   const events: RunEvent[] = [];
   const traced = flags.strace === true ? new TracedSyncs() : null;
   const progress = progressBar();
   try {
-    const report = await withSignals((signal) => run({
-      library, signal, command: command ?? referenceCommand(flags, flags.profile),
-      profile: flags.profile, run: flags.run, skip: flags.skip, crash: flags.crash, data: flags.data ?? null, out: flags.out,
-      ...(flags.crashTime !== undefined && { crashMs: flags.crashTime }), onCrashProgress: crashProgress, ...(traced !== null && { traced }),
-      seed: flags.seed ?? randomBytes(8).toString('hex'), slow: flags.slow, jobs: flags.jobs, failFast: flags.failFast === true,
-      ...(baseline !== null && { baseline: { file: baseline.path, known: knownIn(baseline) } }),
-      again: { command, options: optionsAgain(flags) },
-      // The reference is compared with itself nowhere, and a part of a run stays one.
-      ...command !== null && flags.run.length + flags.skip.length === 0 && flags.failFast !== true && {
-        last: async (tell) => tellFirst(tell, { command, profile: flags.profile, slow: flags.slow, signal, checks: library.invariantChecks }),
-      },
+    const report = await withSignals((signal) => judgeAdapter({ ...flags, command: command ?? undefined, signal }, {
+      record, cache: true, onCrashProgress: crashProgress,
+      ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
+      ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {
         if (!isTranscript(event)) events.push(event);
         progress.onEvent(event);
@@ -129,41 +119,12 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     progress.stop();
     if (report.problem !== null) tell(report.problem);
     if (flags.json === true) printJson(report);
-    else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: flags.record === true, figures: flags.figures === true }));
-    return baseline !== null && flags.record === true ? recorded(baseline, report) : exitCodeOf(report.verdict, report.baseline);
+    else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
+    if (!record) return exitCodeOf(report.verdict, report.baseline);
+    tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);
+    return isRecordable(report) ? 0 : exitCodeOf(report.verdict);
   } finally {
     progress.stop();
     traced?.end();
   }
-}
-
-/** The list of known failures, before anything is run. */
-function baselineOf({ baseline: path, record = false, failFast = false }: Flags, checks: readonly string[]): BaselineFile | null {
-  if (path === undefined) {
-    if (record) throw new UsageError('--record: expected --baseline FILE too, the list to write');
-    return null;
-  }
-  if (path === '') throw new UsageError('--baseline: expected a file, got nothing');
-  if (failFast) throw new UsageError('--baseline: leave out --fail-fast, which ends the run at the first known failure');
-  if (record) checkOutputFile('--baseline', path);
-  else if (!existsSync(path)) throw new InputError(`--baseline: there is no file "${path}"; the same command with --record writes it`);
-  return readBaseline(path, existsSync(path), checks);
-}
-
-/** Writes the list of known failures. After a run without a verdict it stays as it is. */
-function recorded(baseline: BaselineFile, { verdict, baseline: compared }: Report): number {
-  const told = compared !== undefined && verdict !== 'nothing-ran';
-  if (told) writeBaseline(baseline, compared);
-  tell(told ? recordedWords(compared) : `${baseline.path} was not written, since the run has no verdict.`);
-  return told ? 0 : exitCodeOf(verdict);
-}
-
-/** The options that change what a check asks or how long it may take. */
-function optionsAgain({ profile, aead, composition, vectors, scenarios, crash, strace, seed, slow }: Flags): string[] {
-  return [
-    ...(profile === 'repaired' ? [] : ['--profile', profile]), ...(aead === undefined ? [] : ['--aead', aead]),
-    ...(composition === undefined ? [] : ['--composition', composition]),
-    ...(vectors === undefined ? [] : ['--vectors', vectors]), ...(scenarios === undefined ? [] : ['--scenarios', scenarios]),
-    ...(crash === 'none' ? [] : ['--crash', crash]), ...(strace === true ? ['--strace'] : []), ...(seed === undefined ? [] : ['--seed', seed]), ...(slow === 1 ? [] : ['--slow', String(slow)]),
-  ];
 }

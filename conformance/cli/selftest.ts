@@ -7,26 +7,26 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import cliProgress from 'cli-progress';
 import { Option, type Command } from 'commander';
-import { didYouMean } from '../nearest.js';
+import { didYouMean } from '../shared/nearest.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { Interrupted } from '../processes.js';
-import { withSignals } from '../processes.js';
-import { loadSuite } from '../scenarios/library.js';
+import { Interrupted } from '../shared/processes.js';
+import { withSignals } from '../shared/processes.js';
+import { loadSuite } from '../suite/scenarios/library.js';
 import { killMatrix, type KillMatrix } from '../selftest/kill-matrix.js';
 import { joined, parseRecord, recordText, type Finding, type KillRecord } from '../selftest/kills.js';
-import { listMutants } from '../selftest/mutants.js';
+import { listMutants } from '../selftest/listed-mutants.js';
 import { Pool } from '../selftest/pool.js';
 import { Reach } from '../selftest/reach.js';
-import { allKinds } from '../selftest/misbehaviours.js';
-import { trials } from '../selftest/trials.js';
+import { allKinds } from '../selftest/puppet/misbehaviours.js';
+import { trials } from '../selftest/puppet/trials.js';
 import { judgeWhole, parseWhole, wholeMinusEach, wholeText, WITHOUT, type WholeMinusOne } from '../selftest/whole.js';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { printJson, printLines } from '../print.js';
+import { printJson, printLines } from '../shared/print.js';
 
 interface Options { readonly only?: 'mutants' | 'rules' | 'puppet'; readonly mutant?: readonly string[]; readonly full?: boolean; readonly record?: boolean; readonly json?: boolean }
 
-const RECORD = 'conformance/mutants/kills.json';
-const WHOLE_RECORD = 'conformance/mutants/whole-minus-one.json';
+const RECORD = 'conformance/selftest/mutants/kills.json';
+const WHOLE_RECORD = 'conformance/selftest/mutants/whole-minus-one.json';
 const recordPath = (): string => join(packageRoot(), RECORD);
 
 function readRecord(): KillRecord {
@@ -51,7 +51,7 @@ export function register(program: Command): void {
     .addOption(new Option('--only <part>', 'run one part').choices(['mutants', 'rules', 'puppet']))
     .option('--mutant <id...>', 'run only these mutants')
     .option('--full', 'run every mutant through all checks, not only those that must catch it; and the reference without each rule')
-    .option('--record', 'write the results into conformance/mutants/kills.json and whole-minus-one.json instead of comparing them; checks that did not run keep their results')
+    .option('--record', 'write the results into conformance/selftest/mutants/kills.json and whole-minus-one.json instead of comparing them; checks that did not run keep their results')
     .option('--json', 'print one document for programs')
     .action(selftest);
 }

@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { shellQuote } from '../../spec/common/text.js';
-import { needsOf, profileOf, type InvariantCheck, type Suite } from '../scenarios/library.js';
-import { checksOf } from '../scenarios/lint.js';
-import { INVARIANTS, type Scenario, type ScenarioCheckSpec } from '../scenarios/schema.js';
-import { stepWords } from '../scenarios/step-words.js';
-import { compact, describeExpected } from '../scenarios/words.js';
-import { columns } from '../print.js';
+import { needsOf, profileOf, type InvariantCheck, type Suite } from '../suite/scenarios/library.js';
+import { checksOf } from '../suite/scenarios/lint.js';
+import { INVARIANTS, type Scenario, type ScenarioCheckSpec } from '../suite/scenarios/schema.js';
+import { stepWords } from '../suite/scenarios/step-words.js';
+import { compact, describeExpected } from '../suite/scenarios/words.js';
+import { columns } from '../shared/print.js';
 
 type ClauseText = { readonly id: string; readonly keyword: string; readonly text: string };
 

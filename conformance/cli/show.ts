@@ -1,16 +1,16 @@
 /** `cutcheck show ID`: a check, a group of vectors, one case or a scenario, with what goes in, what is expected and how to run it. */
 import type { Command } from 'commander';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
-import { importDirectory } from '../vectors/import.js';
-import { checkId, profileOf, readPublishedFiles, vectorsDirectory } from '../vectors/library.js';
-import type { VectorCase, VectorGroup } from '../vectors/schema.js';
+import { importDirectory } from '../suite/vectors/import.js';
+import { checkId, profileOf, readPublishedFiles, vectorsDirectory } from '../suite/vectors/library.js';
+import type { VectorCase, VectorGroup } from '../suite/vectors/schema.js';
 import { UsageError } from '../../spec/common/errors.js';
-import { didYouMean } from '../nearest.js';
+import { didYouMean } from '../shared/nearest.js';
 import { shellQuote } from '../../spec/common/text.js';
-import { loadSuite } from '../scenarios/library.js';
+import { loadSuite } from '../suite/scenarios/library.js';
 import { directoryOf } from './directory.js';
 import { meaningOf } from './lookup.js';
-import { printJson, printLines } from '../print.js';
+import { printJson, printLines } from '../shared/print.js';
 import { scenarioIds, scenarioPage, shownScenario } from './show-scenario.js';
 
 interface Place { /** `extra/` for added files. */ readonly prefix: string; readonly format: string; readonly group: VectorGroup; readonly one: VectorCase }

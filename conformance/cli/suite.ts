@@ -2,8 +2,8 @@
 import { Command } from 'commander';
 import { packageVersion } from '../../spec/common/package-root.js';
 import { COMMANDS } from './commands.js';
-import { EXIT_CODES } from '../exit.js';
-import { COMMANDER_OUTPUT } from '../print.js';
+import { EXIT_CODES } from '../shared/exit.js';
+import { COMMANDER_OUTPUT } from '../shared/print.js';
 import { NODE_COMMANDS } from './node-commands.js';
 
 /** A command is loaded when it is named, and all of them where none is. */

@@ -4,13 +4,13 @@ import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import { verifyRecording, type Outside } from '../models/recording.js';
 import type { Verified } from '../models/trace.js';
 import { printable } from '../../spec/common/text.js';
-import { withSignals } from '../processes.js';
-import { loadSuite } from '../scenarios/library.js';
-import { SetUpError } from '../tlc/errors.js';
-import { eventsOf, explain } from '../tlc/own-trace.js';
-import { printJson, printLines } from '../print.js';
-import { readText } from '../read-text.js';
-import { tell } from '../exit.js';
+import { withSignals } from '../shared/processes.js';
+import { loadSuite } from '../suite/scenarios/library.js';
+import { SetUpError } from '../models/tlc/errors.js';
+import { eventsOf, explain } from '../models/tlc/own-trace.js';
+import { printJson, printLines } from '../shared/print.js';
+import { readText } from '../shared/read-text.js';
+import { tell } from '../shared/exit.js';
 
 interface Flags { readonly module?: string; readonly config?: string; readonly design?: Composition; readonly scenarios?: string; readonly json?: boolean }
 

@@ -2,14 +2,14 @@
 import { copyFileSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
-import { makeDirectory } from '../make-directory.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { countsOf, sumOf, type CountRow } from '../vectors/counts.js';
-import { importDirectory, publishedText } from '../vectors/import.js';
-import { readPublishedFiles, vectorsDirectory } from '../vectors/library.js';
-import { lint, type Finding } from '../vectors/lint.js';
+import { countsOf, sumOf, type CountRow } from '../suite/vectors/counts.js';
+import { importDirectory, publishedText } from '../suite/vectors/import.js';
+import { readPublishedFiles, vectorsDirectory } from '../suite/vectors/library.js';
+import { lint, type Finding } from '../suite/vectors/lint.js';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { columns, printJson, printLines } from '../print.js';
+import { columns, printJson, printLines } from '../shared/print.js';
 
 export function register(program: Command): void {
   const vectors = program.command('vectors').description('import, check, count and copy the test vectors');
@@ -99,7 +99,7 @@ const schemaFiles = (): string[] =>
 
 /** The schema files of the package that are not as the code would write them. */
 async function staleSchemas(): Promise<Finding[]> {
-  const { publishedSchemas } = await import('../publish/json-schema.js');
+  const { publishedSchemas } = await import('./json-schema.js');
   return [...publishedSchemas()].flatMap(([name, schema]) => {
     const path = join(packageRoot(), 'schemas', name);
     const fresh = existsSync(path) && readFileSync(path, 'utf8') === `${JSON.stringify(schema, null, 2)}\n`;

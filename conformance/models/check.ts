@@ -6,8 +6,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Progress, TlcResult } from '../tlc/result.js';
-import { runTlc, type TlcRun } from '../tlc/run.js';
+import type { Progress, TlcResult } from './tlc/result.js';
+import { runTlc, type TlcRun } from './tlc/run.js';
 import { configurationText, moduleOf, type Configuration } from './configuration.js';
 import type { Planned } from './configurations.js';
 import { INVARIANTS, MODULES, type ModelName } from './models.js';

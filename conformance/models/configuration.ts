@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { modelSwitch } from '../../spec/rules.js';
 import { designs, MODELLED, type ModelledRule } from '../../spec/rule-switches.js';
 import type { Composition } from '../../spec/rules.js';
-import { tlaText } from '../tlc/values.js';
+import { tlaText } from './tlc/values.js';
 import { boundConstants, INVARIANTS, LIVENESS, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
 
 export interface Configuration {

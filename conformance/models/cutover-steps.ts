@@ -5,7 +5,7 @@
 import { designs } from '../../spec/rule-switches.js';
 import { InputError } from '../../spec/common/errors.js';
 import type { Caller } from '../protocol/leader-operations.js';
-import type { Invariant, NodeName, Payload, ScenarioCheckSpec } from '../scenarios/schema.js';
+import type { Invariant, NodeName, Payload, ScenarioCheckSpec } from '../suite/scenarios/schema.js';
 import { beginningOf, movesOf, type Move } from './moves.js';
 import { bootstrapOf, checkOf, KEYS, nodeName, type Made, type ScenarioStep } from './scenario-parts.js';
 import type { ModelNode } from './states.js';

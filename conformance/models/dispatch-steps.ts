@@ -1,6 +1,6 @@
 /** A counterexample of the model `dispatch` as the steps of a scenario: one replica is given a log, applies it, and starts again. */
 import { InputError } from '../../spec/common/errors.js';
-import type { Expected, Payload, ScenarioEntry } from '../scenarios/schema.js';
+import type { Expected, Payload, ScenarioEntry } from '../suite/scenarios/schema.js';
 import { movesOf, type Move } from './moves.js';
 import { bootstrapOf, checkOf, cutoverOf, KEYS, type Made, type ScenarioStep } from './scenario-parts.js';
 import type { KeptTrace } from './traces.js';

@@ -5,7 +5,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { runTlc } from '../tlc/run.js';
+import { runTlc } from './tlc/run.js';
 import { runConfiguration, type RunOptions } from './check.js';
 import { moduleOf, type Configuration } from './configuration.js';
 import { INVARIANTS, LIVENESS, type Bounds, type InvariantId } from './models.js';

@@ -4,8 +4,8 @@
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDot, type StateGraph } from '../tlc/dot.js';
-import { cacheFolder, findJar } from '../tlc/jar.js';
+import { parseDot, type StateGraph } from './tlc/dot.js';
+import { cacheFolder, findJar } from './tlc/jar.js';
 import { runConfiguration } from './check.js';
 import type { Configuration } from './configuration.js';
 import { inputHash } from './record.js';

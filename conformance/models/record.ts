@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { withoutComments } from '../tlc/flatten.js';
+import { withoutComments } from './tlc/flatten.js';
 import { configurationText, moduleOf, type Configuration } from './configuration.js';
 import { MODULES } from './models.js';
 

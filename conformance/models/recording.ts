@@ -5,10 +5,10 @@
 import type { Composition } from '../../spec/rules.js';
 import { InputError } from '../../spec/common/errors.js';
 import type { Profile } from '../protocol/messages.js';
-import { events, type EventOf } from '../report/events.js';
-import { readTranscript, recordedLine, type Exchange } from '../report/transcripts.js';
-import { dataKey } from '../oracle/keys.js';
-import type { Scenario } from '../scenarios/schema.js';
+import { events, type EventOf } from '../runner/report/events.js';
+import { readTranscript, recordedLine, type Exchange } from '../runner/report/transcripts.js';
+import { dataKey } from '../suite/oracle/keys.js';
+import type { Scenario } from '../suite/scenarios/schema.js';
 import { observe } from './observed.js';
 import { verifyTraces, type Seen, type TraceRun } from './trace.js';
 

@@ -1,7 +1,7 @@
 /** What the scenarios of both models are put together from: keys, the first entry, and the check at the end. */
-import { INVARIANTS, type Expected, type Invariant, type NodeName, type Payload, type ScenarioCheckSpec, type ScenarioFile } from '../scenarios/schema.js';
+import { INVARIANTS, type Expected, type Invariant, type NodeName, type Payload, type ScenarioCheckSpec, type ScenarioFile } from '../suite/scenarios/schema.js';
 
-export { bootstrapOf } from '../scenarios/beginning.js';
+export { bootstrapOf } from '../suite/scenarios/beginning.js';
 
 export type ScenarioSteps = ScenarioFile['steps'];
 export type ScenarioStep = ScenarioSteps[number];

@@ -8,11 +8,11 @@
 import { designs } from '../../spec/rule-switches.js';
 import { rules } from '../../spec/rules.js';
 import { InputError } from '../../spec/common/errors.js';
-import type { ScenarioFile } from '../scenarios/schema.js';
+import type { ScenarioFile } from '../suite/scenarios/schema.js';
 import { cutoverSteps } from './cutover-steps.js';
 import { dispatchSteps } from './dispatch-steps.js';
 import { keptTraces, type KeptTrace } from './traces.js';
-import { scenarioText } from '../scenarios/text.js';
+import { scenarioText } from '../suite/scenarios/text.js';
 
 /** The folder of the scenarios that are made of the kept counterexamples. */
 export const FROM_MODELS = 'from-models';

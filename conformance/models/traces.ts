@@ -8,10 +8,10 @@ import { z } from 'zod';
 import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import { MODELLED } from '../../spec/rule-switches.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import type { TlcResult } from '../tlc/result.js';
+import type { TlcResult } from './tlc/result.js';
 import { rowOf } from './check.js';
 import type { Configuration } from './configuration.js';
-import { INVARIANTS, type Invariant } from '../scenarios/schema.js';
+import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
 import { modelState } from './states.js';
 
 export const keptTrace = z.strictObject({

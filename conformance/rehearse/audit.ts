@@ -5,13 +5,13 @@ import { getHeapStatistics } from 'node:v8';
 import { z } from 'zod';
 import { InputError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
-import { parsed, valuesIn, type Exported } from './exported.js';
-import { history } from './judge.js';
-import type { Check } from './check.js';
-import { cutoversIn, joined, judgeLogs } from './logs.js';
-import { groupName, inGroup, logEntry, u64, word, type Entry, type Logs } from './log-entry.js';
+import { parsed, valuesIn, type Exported } from './checks/exported.js';
+import { history } from './checks/judge.js';
+import type { Check } from './checks/check.js';
+import { cutoversIn, joined, judgeLogs } from './checks/logs.js';
+import { groupName, inGroup, logEntry, u64, word, type Entry, type Logs } from './checks/log-entry.js';
 
-/** A call of a client (conformance/faults/history.ts). */
+/** A call of a client (conformance/shared/faults/history.ts). */
 const clientCall = z.object({ key: z.string(), does: word.pipe(z.enum(['write', 'read'])), value: z.string().nullable(), start: z.number(), end: z.number().nullable() })
   .refine(({ start, end }) => end === null || end >= start, 'expected an end after the start')
   .refine(({ does, value }) => does === 'read' || value !== null, 'expected the value that was written, got null: a key that was deleted cannot be judged, so leave out all of its calls');

@@ -1,20 +1,20 @@
 /** `cutcheck rehearse` at work: rehearses the chosen faults, each on a fresh cluster, and reports. */
 import { availableParallelism, cpus } from 'node:os';
-import { tell } from '../exit.js';
-import { printLines, tellText } from '../print.js';
-import { makeDirectory } from '../make-directory.js';
+import { tell } from '../shared/exit.js';
+import { printLines, tellText } from '../shared/print.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import { packageVersion } from '../../spec/common/package-root.js';
-import { NotDriven } from './cluster.js';
-import { readClusterFile } from './cluster-file.js';
-import { FAULTS, faultNames, pageOf, stepsFor, usualFaults, type FaultName } from './faults.js';
-import { FAULT } from './judge.js';
-import { processorTime } from './proc.js';
+import { NotDriven } from './cluster/cluster.js';
+import { readClusterFile } from './config/file.js';
+import { FAULTS, faultNames, pageOf, stepsFor, usualFaults, type FaultName } from './faults/faults.js';
+import { FAULT } from './checks/judge.js';
+import { processorTime } from './cluster/proc.js';
 import { Rehearsals, type Rehearsed } from './rehearsals.js';
-import { exitCodeOf, verdictOf, writeReports } from './report.js';
-import type { RehearsalVerdict } from './report-schema.js';
-import { linesOf } from './round-lines.js';
-import { impossible } from './steps.js';
-import { unusedEntries } from './unused.js';
+import { exitCodeOf, verdictOf, writeReports } from './report/report.js';
+import type { RehearsalVerdict } from './report/schema.js';
+import { linesOf } from './report/round-lines.js';
+import { impossible } from './faults/steps.js';
+import { unusedEntries } from './config/unused.js';
 
 export interface Options {
   readonly faults: readonly FaultName[];

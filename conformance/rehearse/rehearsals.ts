@@ -1,22 +1,22 @@
 /** Runs one fault after the other, or several at a time, and finds out what a failure is worth. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeDirectory } from '../make-directory.js';
+import { makeDirectory } from '../shared/make-directory.js';
 import { shellWords } from '../../spec/common/text.js';
-import { NotDriven } from './cluster.js';
-import type { ClusterFile } from './cluster-schema.js';
-import { adviceOn } from './downtime.js';
-import { FAULTS, pageOf, stepsFor, type FaultName } from './faults.js';
-import { missedItsFault } from './judge.js';
-import type { Check } from './check.js';
-import { cutoverTime, CutoverTimes } from './measure.js';
-import { inOwnDirectory } from './own-directory.js';
-import { reduce, withoutCutover } from './reduce.js';
-import { verdictOfChecks } from './report.js';
-import type { Rehearsal, RehearsalVerdict } from './report-schema.js';
+import { NotDriven } from './cluster/cluster.js';
+import type { ClusterFile } from './config/schema.js';
+import { adviceOn } from './faults/downtime.js';
+import { FAULTS, pageOf, stepsFor, type FaultName } from './faults/faults.js';
+import { missedItsFault } from './checks/judge.js';
+import type { Check } from './checks/check.js';
+import { cutoverTime, CutoverTimes } from './faults/measure.js';
+import { inOwnDirectory } from './cluster/own-directory.js';
+import { reduce, withoutCutover } from './faults/reduce.js';
+import { verdictOfChecks } from './report/report.js';
+import type { Rehearsal, RehearsalVerdict } from './report/schema.js';
 import { rehearse, type Round as Played, type RoundOptions } from './round.js';
-import type { Step } from './steps.js';
-import type { Timeline } from './timeline.js';
+import type { Step } from './faults/steps.js';
+import type { Timeline } from './report/timeline.js';
 
 type Round = Rehearsal['rounds'][number];
 

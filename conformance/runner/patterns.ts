@@ -5,7 +5,7 @@
  */
 import picomatch from 'picomatch';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { readText } from '../read-text.js';
+import { readText } from '../shared/read-text.js';
 
 /** Before the ids of vectors and scenarios that were added. */
 const ADDED = 'extra/';

@@ -10,13 +10,13 @@ import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { isReason } from '../../spec/reasons.js';
 import { level as levels, type HelloReply, type Level, type Profile } from '../protocol/messages.js';
 import type { Capability, FileRole } from '../protocol/operations.js';
-import type { EventOf, PlannedCheck } from '../report/events.js';
+import type { EventOf, PlannedCheck } from './report/events.js';
 import { printable } from '../../spec/common/text.js';
-import type { LoadedScenario } from '../scenarios/load.js';
-import { needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../scenarios/library.js';
-import { comparesWrapped } from '../scenarios/match.js';
-import type { Scenario } from '../scenarios/schema.js';
-import type { Check, JudgedCase, Library } from '../vectors/library.js';
+import type { LoadedScenario } from '../suite/scenarios/load.js';
+import { needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../suite/scenarios/library.js';
+import { comparesWrapped } from '../suite/scenarios/match.js';
+import type { Scenario } from '../suite/scenarios/schema.js';
+import type { Check, JudgedCase, Library } from '../suite/vectors/library.js';
 
 /** The case for which requests are sent. If one of them breaks down, this case fails. */
 export interface Asked {

@@ -7,9 +7,9 @@
  * pieces in their order, and where a run ends early, at the piece that a run of one worker would have ended at, nothing
  * is told of those behind it.
  */
-import type { RunEvent } from '../report/events.js';
+import type { RunEvent } from './report/events.js';
 import type { ScenarioBatch, Batch } from './plan.js';
-import { Interrupted } from '../processes.js';
+import { Interrupted } from '../shared/processes.js';
 
 /** Tells where it belongs: `at` the number of the piece, from 0. */
 export type Telling = (event: RunEvent, at: number) => void;

@@ -3,14 +3,14 @@
  * Several workers run side by side; each has the ledgers of its own pieces.
  */
 import type { HelloReply } from '../protocol/messages.js';
-import type { RunEvent } from '../report/events.js';
-import type { Directories } from './directories.js';
-import { runGroup } from './group.js';
-import { Ledger } from './ledger.js';
+import type { RunEvent } from './report/events.js';
+import type { Directories } from './scenarios/directories.js';
+import { runGroup } from './vectors/group.js';
+import { Ledger } from './vectors/ledger.js';
 import type { Asked, Batch, Item, ScenarioBatch } from './plan.js';
-import { ScenarioAsked, ScenarioLedger } from './scenario-ledger.js';
-import { runScenario, type Recorder } from './scenario-run.js';
-import { Sessions, type SessionsOptions } from './sessions.js';
+import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
+import { runScenario, type Recorder } from './scenarios/run.js';
+import { Sessions, type SessionsOptions } from './process/sessions.js';
 import type { Telling, Worker } from './side-by-side.js';
 
 /** A group of vectors, or a scenario. */

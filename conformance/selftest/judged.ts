@@ -2,9 +2,9 @@
  * What a mutant is judged by: the vectors of its format, all scenarios, and one scenario more for every crash that it claims.
  * Each is a trial, a run with a part of the suite.
  */
-import type { Suite } from '../scenarios/library.js';
+import type { Suite } from '../suite/scenarios/library.js';
 import type { KillRecord } from './kills.js';
-import { SCENARIOS, type ListedMutant } from './mutants.js';
+import { SCENARIOS, type ListedMutant } from './listed-mutants.js';
 
 /** The part of a suite that trials are made from. */
 export type JudgedSuite = Pick<Suite, 'checks' | 'scenarios' | 'scenarioChecks' | 'invariantChecks'>;

@@ -9,10 +9,10 @@
  */
 import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import type { Profile } from '../protocol/messages.js';
-import type { Suite } from '../scenarios/library.js';
+import type { Suite } from '../suite/scenarios/library.js';
 import { judgeBases, judgeClaims, judgePart, judgeRecord, ordered, orderedBases, type BaseFailure, type Failure, type Finding, type Kill, type KillRecord } from './kills.js';
-import { mutantCommand, SCENARIOS, type ListedMutant } from './mutants.js';
-import { baseCommand } from '../runner/bundled.js';
+import { mutantCommand, SCENARIOS, type ListedMutant } from './listed-mutants.js';
+import { baseCommand } from '../runner/process/bundled.js';
 import { inParallel } from './parallel.js';
 import { Reach } from './reach.js';
 import { claimedTrials, oneByOne, trialsOf, type JudgedSuite, type Trial } from './judged.js';

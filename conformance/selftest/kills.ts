@@ -3,7 +3,7 @@
  * is wrong with it. Here it is compared with what the mutants claim and with the record that is kept in the repository.
  */
 import { z } from 'zod';
-import type { Claim, ListedMutant } from './mutants.js';
+import type { Claim, ListedMutant } from './listed-mutants.js';
 
 /** What was answered, such as `valid`, `invalid wire-version` or `broken`, to the failing cases that were answered so. */
 const answers = z.record(z.string(), z.array(z.string()).min(1));

@@ -4,7 +4,7 @@
  */
 import type { Composition } from '../../spec/rules.js';
 import { scenariosOf, type Trial } from './judged.js';
-import type { ListedMutant } from './mutants.js';
+import type { ListedMutant } from './listed-mutants.js';
 
 export class Reach {
   readonly #of = new Map<string, ReadonlySet<string>>();

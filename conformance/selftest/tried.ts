@@ -3,7 +3,7 @@
  * chosen that every mutant is tried on one check of its clause, and every check on one mutant.
  */
 import type { Kill } from './kills.js';
-import { claim, type ListedMutant } from './mutants.js';
+import { claim, type ListedMutant } from './listed-mutants.js';
 
 const scenarioOf = (check: string): string => check.slice(0, check.lastIndexOf('/'));
 /** The first answer that came without a crash. */

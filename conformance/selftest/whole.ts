@@ -7,12 +7,12 @@
  * Of the rules that are dropped from the whole anyway, the record of kills says what sees them; the others are run.
  */
 import { z } from 'zod';
-import type { Invariant } from '../scenarios/schema.js';
+import type { Invariant } from '../suite/scenarios/schema.js';
 import type { JudgedSuite } from './judged.js';
 import { trialsOf } from './judged.js';
 import type { Drive } from './kill-matrix.js';
 import type { Finding, KillRecord } from './kills.js';
-import { mutantCommand, type ListedMutant } from './mutants.js';
+import { mutantCommand, type ListedMutant } from './listed-mutants.js';
 import { inParallel } from './parallel.js';
 import { Reach } from './reach.js';
 

@@ -3,10 +3,10 @@
  * answers with the result of each. Mutants and compositions run in the thread itself (in-process.ts).
  */
 import { parentPort } from 'node:worker_threads';
-import { loadSuite } from '../scenarios/library.js';
+import { loadSuite } from '../suite/scenarios/library.js';
 import { drive } from './drive.js';
-import { startsServed, type ServedInProcess } from './in-process.js';
-import { servedInProcess } from '../runner/bundled.js';
+import { startsServed, type ServedInProcess } from '../runner/process/in-process.js';
+import { servedInProcess } from '../runner/process/bundled.js';
 import type { Ordered } from './pool.js';
 
 // The self-test makes millions of refusals, and does not read their stacks.

@@ -4,6 +4,6 @@ import { join } from 'node:path';
 
 const NO_REFERENCE = /^src\/server\//;
 
-export const referenceFiles = (root: string): readonly string[] => ['src', 'conformance/designs'].filter((folder) => existsSync(join(root, folder)))
+export const referenceFiles = (root: string): readonly string[] => ['src', 'conformance/adapters/reference/designs'].filter((folder) => existsSync(join(root, folder)))
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort().map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
   .filter((file) => file.endsWith('.ts') && !NO_REFERENCE.test(file));

@@ -67,7 +67,13 @@ const FNV_PRIME = 0x0000_0100_0000_01b3n;
  * The full node id of a raft id: FNV-1a, 64 bits, over its UTF-8 bytes.
  *
  * @clause base/node-id
- * @example deriveNodeId('n1') // 0x08b37b07b558d4c0n
+ * @example
+ * ```ts
+ * import assert from 'node:assert/strict';
+ * import { deriveNodeId } from 'cutcheck/reference';
+ *
+ * assert.equal(deriveNodeId('n1'), 0x08b37b07b558d4c0n);
+ * ```
  */
 export function deriveNodeId(raftId: string): FullNodeId {
   // 1. The empty id has no node id.

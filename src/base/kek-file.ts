@@ -17,11 +17,21 @@ const OTHERS = 0o077; // every permission of group and others
  * @throws Refusal `open-failed`, `not-a-regular-file`, `kek-file-permissions`, `kek-length`
  */
 export function readKekFile(aead: Aead, files: Pick<Files, 'openToRead'>, path: string): Kek {
+  return new Kek(aead, `file:${path}`, readKekBytes(files, path));
+}
+
+/**
+ * The bytes of a KEK file. Their length is not checked yet.
+ *
+ * @clause base/kek-file-checks
+ * @throws Refusal `open-failed`, `not-a-regular-file`, `kek-file-permissions`
+ */
+export function readKekBytes(files: Pick<Files, 'openToRead'>, path: string): Uint8Array {
   // 1. Open, without waiting.
   const provider = `file:${path}`;
   const file = orFailed(provider, () => files.openToRead(path));
   try {
-    return new Kek(aead, provider, checkedBytes(provider, file));
+    return checkedBytes(provider, file);
   } finally {
     file.close();
   }

@@ -21,7 +21,14 @@ export interface Proposal {
  * Entry data for a proposal. Never refuses.
  *
  * @clause base/proposal-layout
- * @example hex(encodeProposal({ id: proposalId(1n), payload: new TextEncoder().encode('tail') })) // 01 0000000000000001 7461696c
+ * @example
+ * ```ts
+ * import assert from 'node:assert/strict';
+ * import { encodeProposal, proposalId } from 'cutcheck/reference';
+ *
+ * const data = encodeProposal({ id: proposalId(1n), payload: Buffer.from('hi') });
+ * assert.equal(Buffer.from(data).toString('hex'), '01' + '0000000000000001' + '6869');
+ * ```
  */
 export const encodeProposal = ({ id, payload }: Proposal): Uint8Array => concat(Uint8Array.of(VERSION), u64be(id), payload);
 

@@ -39,12 +39,19 @@ export function raftAad(version: number, keyId: KeyId): Uint8Array {
  * @clause base/raft-wrap base/raft-wrap-checks
  * @throws Refusal `nonce-length`, `key-id-reserved`, `key-not-loaded`
  * @example
- * const keys = new KeyStore(nodeAead);
- * keys.set(keyId(8), Uint8Array.from({ length: 32 }, (_, at) => at));
- * const nonces = new NonceFactory({ nodeId16: narrowNodeId(deriveNodeId('n1')), localEpoch: localEpoch(1) });
- * const envelope = raftWrap(keys, keyId(8), nonces.next(), new TextEncoder().encode('hello'));
- * hex(envelope) // 01 00 00000008 d4c000010000000000000001 05ab38642f e814ea8a30651812b8991ae028eb277c
- * new TextDecoder().decode(raftUnwrap(keys, envelope)) // hello
+ * ```ts
+ * import assert from 'node:assert/strict';
+ * import * as ref from 'cutcheck/reference';
+ *
+ * const keys = new ref.KeyStore(ref.nodeAead);
+ * keys.set(ref.keyId(8), Uint8Array.from({ length: 32 }, (_, at) => at));
+ * const pin = { nodeId16: ref.narrowNodeId(ref.deriveNodeId('n1')), localEpoch: ref.localEpoch(1) };
+ * const envelope = ref.raftWrap(keys, ref.keyId(8), new ref.NonceFactory(pin).next(), Buffer.from('hello'));
+ * // Version, flag, key id, nonce, ciphertext, tag.
+ * const fields = ['01', '00', '00000008', 'd4c000010000000000000001', '05ab38642f', 'e814ea8a30651812b8991ae028eb277c'];
+ * assert.equal(Buffer.from(envelope).toString('hex'), fields.join(''));
+ * assert.equal(Buffer.from(ref.raftUnwrap(keys, envelope)).toString(), 'hello');
+ * ```
  */
 export function raftWrap(keys: KeyStore, keyId: KeyId, nonce: Uint8Array, payload: Uint8Array): Uint8Array {
   // 1. The nonce is checked before the key id. The cipher alone would check the key id first.

@@ -1,8 +1,8 @@
 /** `docs/cli.md`: every command with its options, made from what the commands say of themselves in their help. */
 import { Command, type Option } from 'commander';
 import { COMMANDS } from '../../conformance/cli/commands.js';
-import { EXIT_CODES } from '../../conformance/exit.js';
-import { wrapped } from '../../conformance/publish/type-text.js';
+import { EXIT_CODES } from '../../conformance/shared/exit.js';
+import { wrapped } from './publish/type-text.js';
 import { register as admin } from '../../conformance/cli/node/admin.js';
 import { register as audit } from '../../conformance/cli/node/audit.js';
 import { register as group } from '../../conformance/cli/node/group.js';

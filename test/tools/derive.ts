@@ -1,17 +1,19 @@
-/** Writes the files that follow from the code alone (derived-files.ts, edited-files.ts), when the code has changed since the last time. */
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Writes the files that follow from the code alone (derived-files.ts, edited-files.ts, forwarders.ts), when the code has changed since the last time. */
+import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 const root = packageRoot();
 const done = join(root, 'dist/.derived');
 /** The folders that have nothing else. */
-const FOLDERS = ['schemas', 'conformance/vectors/own', 'dist/edited'];
+const FOLDERS = ['schemas', 'conformance/vectors/own', 'dist/edited', 'dist/frozen'];
 
-const isFresh = existsSync(done) && FOLDERS.every((folder) => existsSync(join(root, folder))) && statSync(done).mtimeMs >= statSync(join(root, 'dist/.tsbuildinfo')).mtimeMs;
+const isFresh = existsSync(done) && FOLDERS.every((folder) => existsSync(join(root, folder)))
+  && ['dist/.tsbuildinfo', 'conformance/compat/frozen.json'].every((input) => statSync(done).mtimeMs >= statSync(join(root, input)).mtimeMs);
 if (!isFresh) {
   const { derivedFiles } = await import('./derived-files.js');
   const { editedFiles } = await import('./edited-files.js');
+  const { forwarders } = await import('./forwarders.js');
   const edited = editedFiles(root);
   // A mutant without its edit is the reference itself, so the self-test would get weaker unseen.
   if (edited.problems.length > 0) {
@@ -19,15 +21,16 @@ if (!isFresh) {
     console.error('Correct the row of each mutant, so that its text occurs once in the source, inside a function.');
     process.exit(1);
   }
-  const files = new Map([...derivedFiles(), ...edited.files]);
+  const files = new Map([...derivedFiles(), ...edited.files, ...forwarders(root)]);
   for (const folder of FOLDERS.filter((one) => existsSync(join(root, one)))) {
     for (const name of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })) {
-      if (/\.js(on)?$/.test(name) && !files.has(`${folder}/${name}`)) rmSync(join(root, folder, name));
+      if (/\.(js|json|d\.ts)$/.test(name) && !files.has(`${folder}/${name}`)) rmSync(join(root, folder, name));
     }
   }
   for (const [name, text] of files) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
+    if (text.startsWith('#!')) chmodSync(join(root, name), 0o755);
   }
   writeFileSync(done, '');
 }

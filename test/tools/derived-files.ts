@@ -2,10 +2,10 @@
 import { basename } from 'node:path';
 import { configurationText, moduleOf } from '../../conformance/models/configuration.js';
 import { configurations } from '../../conformance/models/configurations.js';
-import { mutants } from '../../conformance/mutants/index.js';
-import { published, publishedSchemas } from '../../conformance/publish/json-schema.js';
-import { ownVectorFiles } from '../../conformance/vectors/own-vectors.js';
-import { clusterFile } from '../../conformance/rehearse/cluster-schema.js';
+import { mutants } from '../../conformance/selftest/mutants/index.js';
+import { published, publishedSchemas } from '../../conformance/cli/json-schema.js';
+import { ownVectorFiles } from '../../conformance/suite/vectors/own-vectors.js';
+import { clusterFile } from '../../conformance/rehearse/config/schema.js';
 
 /** A configuration beside each module, so that every tool for TLA+ opens and runs it: the first one of the whole design. */
 const modelConfigs = (): [string, string][] => {
@@ -16,6 +16,6 @@ const modelConfigs = (): [string, string][] => {
 export const derivedFiles = (): ReadonlyMap<string, string> => new Map([
   ...[...publishedSchemas(), published('cluster', clusterFile, 'input', 'How to run a cluster: a file for "cutcheck rehearse"')].map(([name, schema]) => [`schemas/${name}`, `${JSON.stringify(schema, null, 2)}\n`] as const),
   ...[...ownVectorFiles()].map(([name, text]) => [`conformance/vectors/own/${name}`, text] as const),
-  ['conformance/mutants/faults.json', `${JSON.stringify(Object.fromEntries(mutants.map(({ id, wrong, clause }) => [id, { wrong, clause }])), null, 1)}\n`],
+  ['conformance/selftest/mutants/faults.json', `${JSON.stringify(Object.fromEntries(mutants.map(({ id, wrong, clause }) => [id, { wrong, clause }])), null, 1)}\n`],
   ...modelConfigs(),
 ]);

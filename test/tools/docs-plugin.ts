@@ -6,13 +6,23 @@
  */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { Comment, Converter, JSX, MinimalSourceFile, PageEvent, ReflectionKind, Renderer, type Application, type CommentDisplayPart } from 'typedoc';
+import { Comment, CommentTag, Converter, JSX, MinimalSourceFile, PageEvent, ReflectionKind, Renderer, type Application, type CommentDisplayPart, type Reflection } from 'typedoc';
 import { declarationHtml, type Source } from '../../docs/book/code/panel.js';
 import { barHtml } from '../../docs/book/pages/page.js';
 import { isClause, pageOfClause } from '../../docs/book/pages/places.js';
 
 const CLAUSE_ID = /((?:base|6E-1|6E-2|6E-3|repair)\/[a-z0-9]+(?:-[a-z0-9]+)*)(?![\w.-]*\.(?:md|ts|js))/;
 const text = (content: string): CommentDisplayPart => ({ kind: 'text', text: content });
+
+export const ENTRY_POINTS = 'Entry points';
+const READING = 'Annotated source, for reading';
+const NOT_EXPORTED = 'Reading material: this page shows the source, not an import path of the package. '
+  + 'Programs import from cutcheck and cutcheck/reference.';
+
+/** The module of a reflection; undefined for the project. */
+const moduleOf = (one: Reflection | undefined): Reflection | undefined =>
+  one === undefined || one.kindOf(ReflectionKind.Module) ? one : moduleOf(one.parent);
+const isEntryPoint = ({ name }: Reflection): boolean => /^cutcheck(\/|$)/.test(name);
 
 /** The comment at the head of a file, without its stars. */
 const headOf = (source: string): string => (/^\/\*\*(.*?)\*\//s.exec(source)?.[1] ?? '').replace(/^ *\* ?/gm, '').trim();
@@ -40,6 +50,10 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
       if (file === undefined || module.comment !== undefined) continue;
       module.comment = new Comment(app.converter.parseRawComment(new MinimalSourceFile(headOf(readFileSync(file, 'utf8')), file), project.files).content);
     }
+    for (const module of project.getReflectionsByKind(ReflectionKind.Module)) {
+      module.comment ??= new Comment();
+      module.comment.blockTags.push(new CommentTag('@category', [text(isEntryPoint(module) ? ENTRY_POINTS : READING)]));
+    }
     for (const reflection of Object.values(project.reflections)) {
       const { comment } = reflection;
       if (comment === undefined) continue;
@@ -53,6 +67,11 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
   });
 
   app.renderer.hooks.on('body.begin', ({ page }) => JSX.createElement(JSX.Raw, { html: barHtml(`api/${page.url}`, true) }));
+  app.renderer.hooks.on('content.begin', ({ page }) => {
+    const module = moduleOf(page.model);
+    const isReading = module !== undefined && !isEntryPoint(module);
+    return JSX.createElement(JSX.Raw, { html: isReading ? `<p class="reading"><em>${NOT_EXPORTED}</em></p>` : '' });
+  });
   app.renderer.hooks.on('head.end', ({ relativeURL }) => JSX.createElement('script', { src: relativeURL('../book.js'), defer: true }));
 
   const sources = new Set<string>();

@@ -10,7 +10,7 @@ import { sourceReader } from '../../docs/book/code/panel.js';
 import type { Entry } from '../../docs/book/pages/search-index.js';
 import { writeBook } from '../../docs/book/pages/write.js';
 import { packageRoot, packageVersion } from '../../spec/common/package-root.js';
-import { inTheBook } from './docs-plugin.js';
+import { ENTRY_POINTS, inTheBook } from './docs-plugin.js';
 
 const root = packageRoot();
 const site = join(root, 'site');
@@ -20,7 +20,7 @@ const app = await Application.bootstrapWithPlugins({
   name: `cutcheck ${packageVersion()}`,
   readme: 'none',
   tsconfig: join(root, 'tsconfig.json'),
-  entryPoints: ['src/**/*.ts', 'conformance/protocol/**/*.ts', 'conformance/adapters/serve.ts', 'spec/reasons.ts', 'spec/clauses.ts']
+  entryPoints: ['conformance/index.ts', 'src/index.ts', 'src/*/**/*.ts', 'conformance/protocol/**/*.ts', 'conformance/adapters/serve.ts', 'spec/reasons.ts', 'spec/clauses.ts']
     .map((pattern) => join(root, pattern)),
   exclude: [join(root, 'src/server/**')],
   basePath: root,
@@ -36,7 +36,10 @@ const app = await Application.bootstrapWithPlugins({
   excludeExternals: true,
   hideGenerator: true,
   sort: ['source-order'],
-  navigation: { includeGroups: false, includeFolders: true, excludeReferences: true, includeCategories: false, compactFolders: true },
+  sortEntryPoints: false,
+  categoryOrder: [ENTRY_POINTS, '*'],
+  categorizeByGroup: false,
+  navigation: { includeGroups: false, includeFolders: true, excludeReferences: true, includeCategories: true, compactFolders: true },
   validation: { invalidLink: true, invalidPath: true, rewrittenLink: true, notExported: false, notDocumented: false, unusedMergeModuleWith: true },
 });
 const sources = inTheBook(app, sourceReader(root, await painter()));

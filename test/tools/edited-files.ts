@@ -1,15 +1,15 @@
 /**
- * The copy of the reference from which mutants are served that are edits. It has what `conformance/mutants/reference.ts` leads to, with the edits
+ * The copy of the reference from which mutants are served that are edits. It has what `conformance/selftest/mutants/reference.ts` leads to, with the edits
  * of all mutants, each switched off, and takes everything else from beside it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { mutants } from '../../conformance/mutants/index.js';
+import { mutants } from '../../conformance/selftest/mutants/index.js';
 import { withEdits, type FileEdit } from './with-edits.js';
 
-const COPIED = /^(src\/(?!server\/)|conformance\/designs\/|conformance\/adapters\/reference\/|conformance\/mutants\/(reference|used-by-edits)\.js$)/;
-const SWITCHES = 'conformance/mutants/switches.js';
-const USED = 'conformance/mutants/used-by-edits.js';
+const COPIED = /^(src\/(?!server\/)|conformance\/adapters\/reference\/|conformance\/selftest\/mutants\/(reference|used-by-edits)\.js$)/;
+const SWITCHES = 'conformance/selftest/mutants/switches.js';
+const USED = 'conformance/selftest/mutants/used-by-edits.js';
 
 /** How a file imports another: by a path that begins with a dot. */
 const path = (from: string, to: string): string => relative(dirname(from), to).replace(/^(?!\.)/, './');
@@ -25,7 +25,7 @@ export function editedFiles(root: string): { readonly files: ReadonlyMap<string,
   const edits = new Map<string, FileEdit[]>();
   for (const mutant of mutants) {
     for (const [file, text, instead] of 'edits' in mutant ? mutant.edits : []) {
-      const key = file.startsWith('designs/') ? `conformance/${file}.js` : `src/${file}.js`;
+      const key = file.startsWith('designs/') ? `conformance/adapters/reference/${file}.js` : `src/${file}.js`;
       edits.set(key, [...edits.get(key) ?? [], { mutant: mutant.id, text, instead }]);
     }
   }

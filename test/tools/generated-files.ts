@@ -1,10 +1,10 @@
 /** The files that are made from the code and kept in the repository: path from the root to text. */
 import { knownFaults } from '../../conformance/cli/known-faults.js';
 import { scenariosOfRules } from '../../conformance/models/to-scenario.js';
-import { loadSuite } from '../../conformance/scenarios/library.js';
-import { goFormats, goTypes } from '../../conformance/publish/go-types.js';
-import { formatsPage, reasonsPage } from '../../conformance/publish/look-up-pages.js';
-import { protocolPage } from '../../conformance/publish/protocol-page.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { goFormats, goTypes } from './publish/go-types.js';
+import { formatsPage, reasonsPage } from './publish/look-up-pages.js';
+import { protocolPage } from './publish/protocol-page.js';
 import { cliPage } from './cli-page.js';
 import { findingPages } from './findings/pages.js';
 import { pictures } from './findings/pictures.js';

@@ -6,13 +6,13 @@ import { parseArgs } from 'node:util';
 import pc from 'picocolors';
 import type { Composition } from '../../spec/rules.js';
 import { profile as profiles } from '../../conformance/protocol/messages.js';
-import { consoleOf } from '../../conformance/report/console.js';
-import { isTranscript, type RunEvent } from '../../conformance/report/events.js';
-import { tally } from '../../conformance/report/tally.js';
+import { consoleOf } from '../../conformance/runner/report/console.js';
+import { isTranscript, type RunEvent } from '../../conformance/runner/report/events.js';
+import { tally } from '../../conformance/runner/report/tally.js';
 import { run } from '../../conformance/runner/run.js';
-import { loadSuite } from '../../conformance/scenarios/library.js';
-import { startsInProcess } from '../../conformance/selftest/in-process.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/bundled.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { startsInProcess } from '../../conformance/runner/process/in-process.js';
+import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
 
 Error.stackTraceLimit = 0;
 const { values } = parseArgs({

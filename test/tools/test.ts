@@ -9,15 +9,20 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { findJar } from '../../conformance/tlc/jar.js';
+import { findJar } from '../../conformance/models/tlc/jar.js';
 import { COUNTED, LONG } from '../long.js';
 import { notCovered } from './covered.js';
 
 const root = packageRoot();
-const known = readdirSync(join(root, 'test')).filter((name) => name.endsWith('.test.ts')).map((name) => name.slice(0, -'.test.ts'.length)).sort();
+const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.test.ts'));
+/** The built test files by name. A name has no folder, and is unique. */
+const built = new Map(files.map((path) => [basename(path, '.test.ts'), `dist/test/${path.replace(/\.ts$/, '.js')}`]));
+if (built.size < files.length) throw new Error('two test files have the same name; rename the new one');
+const known = [...built.keys()].sort();
 const [first, ...more] = process.argv.slice(2);
 const all = first === '--all';
 const named = first === undefined || all ? more : [first, ...more];
@@ -37,7 +42,7 @@ const fail = (why: string): void => {
 /** Runs test files, and counts. */
 async function run(names: readonly string[], covered = false): Promise<void> {
   const bin = (name: string): string => join(root, 'node_modules', '.bin', name);
-  const [command = '', ...args] = [...covered ? [bin('c8')] : [], bin('ava'), '--tap', ...names.map((name) => `dist/test/${name}.test.js`)];
+  const [command = '', ...args] = [...covered ? [bin('c8')] : [], bin('ava'), '--tap', ...names.map((name) => built.get(name) ?? name)];
   const ava = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const exit = new Promise<number>((resolve) => { ava.once('exit', (code) => resolve(code ?? 1)); });
   const before = { ...count };

@@ -3,7 +3,7 @@
  * The mutants are served by it too, so that they differ from the reference in what is wrong with them and nothing else.
  */
 import type { Composition } from '../../../spec/rules.js';
-import { compositions } from '../../designs/compositions.js';
+import { compositions } from './designs/compositions.js';
 import type { Design } from '../../../src/node/design.js';
 import { Replica } from '../../../src/node/replica.js';
 import type { Aead } from '../../../src/ports/aead.js';

@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { Composition } from '../../../spec/rules.js';
-import { compositions } from '../../designs/compositions.js';
+import { compositions } from './designs/compositions.js';
 import { designOf, type Design } from '../../../src/node/design.js';
 import type { Profile } from '../../protocol/messages.js';
 import { serve } from '../serve.js';

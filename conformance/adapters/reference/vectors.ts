@@ -18,7 +18,7 @@ import { snapshotHeader } from '../../protocol/formats/snapshot-header.js';
 import { storageEnvelope } from '../../protocol/formats/storage-envelope.js';
 import { startupGuards } from '../../protocol/formats/startup-guards.js';
 import { writerRegistry } from '../../protocol/formats/writer-registry.js';
-import { sorting } from '../../vectors/sort/index.js';
+import { sorting } from '../../suite/vectors/sort/index.js';
 import { problems, Unsupported, type VecAnswer, type VecArgs } from '../serve.js';
 import { aeadEnvelopeHandlers } from './aead-envelope.js';
 import { fsmEntriesHandlers } from './fsm-entries.js';

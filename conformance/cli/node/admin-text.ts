@@ -1,5 +1,5 @@
 /** What the commands of an operator print: lines for people and scripts, or JSON. Of keys only their ids are ever shown. */
-import { printBytes, printJson, printLines } from '../../print.js';
+import { printBytes, printJson, printLines } from '../../shared/print.js';
 import type { AdminMessage } from '../../../src/6E-1/admin-messages.js';
 import { bytesAsText } from './bytes.js';
 

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { Option, type Command } from 'commander';
 import { status } from '@grpc/grpc-js';
 import { UsageError } from '../../../spec/common/errors.js';
-import { tell } from '../../exit.js';
+import { tell } from '../../shared/exit.js';
 import type { Purpose } from '../../../src/base/sidecar.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { newKey, type WrappedKey, type Writer } from '../../../src/server/operator.js';

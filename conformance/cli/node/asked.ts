@@ -4,8 +4,8 @@
  */
 import type { Command } from 'commander';
 import { status } from '@grpc/grpc-js';
-import { printJson, printLines } from '../../print.js';
-import { tell } from '../../exit.js';
+import { printJson, printLines } from '../../shared/print.js';
+import { tell } from '../../shared/exit.js';
 import { UsageError } from '../../../spec/common/errors.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { GroupClient } from '../../../src/server/group-client.js';

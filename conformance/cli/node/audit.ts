@@ -1,7 +1,7 @@
 /** `cutcheck audit FILES`: judges what a cluster has left behind, and starts nothing. */
 import type { Command } from 'commander';
 import { count } from '../../../spec/common/text.js';
-import { printJson, printLines } from '../../print.js';
+import { printJson, printLines } from '../../shared/print.js';
 import type { Audited } from '../../rehearse/audit.js';
 
 const HELP = `
@@ -37,7 +37,7 @@ export function register(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (files: readonly string[], { json = false }: { json?: boolean }) => {
       const { audit } = await import('../../rehearse/audit.js');
-      const { exitCodeOf, verdictOfChecks } = await import('../../rehearse/report.js');
+      const { exitCodeOf, verdictOfChecks } = await import('../../rehearse/report/report.js');
       const { judged, checks } = audit(files);
       const verdict = verdictOfChecks(checks);
       if (json) printJson({ verdict, judged, checks });

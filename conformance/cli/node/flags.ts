@@ -4,7 +4,7 @@ import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../../spec/common/errors.js';
 import { Refusal } from '../../../src/base/errors.js';
 import type { Kek } from '../../../src/base/kek.js';
-import { compositions } from '../../designs/compositions.js';
+import { compositions } from '../../adapters/reference/designs/compositions.js';
 import { groupCountOf } from '../../../src/server/groups.js';
 import { kekAt } from '../../../src/server/kek-file.js';
 import type { TlsMaterial } from '../../../src/server/server.js';

@@ -1,6 +1,6 @@
 /** `cutcheck admin client`: writes and reads as lines of JSON, many at a time, for programs that make many calls. */
 import type { Command } from 'commander';
-import { printJsonLine } from '../../print.js';
+import { printJsonLine } from '../../shared/print.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { linesOf } from '../../../src/server/json-lines.js';
 import { CHANGE, groupService, keyValueService } from '../../../src/server/services.js';

@@ -13,7 +13,7 @@ import { posixFiles } from '../../../src/ports/files-posix.js';
 import { FIRST_GROUP, groupDirectory, groupOf, storedGroups } from '../../../src/server/groups.js';
 import { withLog, type SeenEntry, type SeenLog } from '../../../src/server/log-reader.js';
 import { jsonText } from '../../../spec/common/text.js';
-import { printAll } from '../../print.js';
+import { printAll } from '../../shared/print.js';
 import { bytesAsJson } from './bytes.js';
 import { givenBy, kekOf } from './flags.js';
 

@@ -1,6 +1,6 @@
 /** The commands around a node that runs: one file a command. Only what was asked for is loaded, so that an operator's call begins soon. */
 import { Command } from 'commander';
-import { COMMANDER_OUTPUT } from '../../print.js';
+import { COMMANDER_OUTPUT } from '../../shared/print.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 
 const FILES: Readonly<Record<string, () => Promise<{ readonly register: (program: Command) => void }>>> = {

@@ -1,7 +1,7 @@
 /** `cutcheck admin members` and its like: who belongs to a group, and how that changes. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { tell } from '../../exit.js';
+import { tell } from '../../shared/exit.js';
 import { printable } from '../../../spec/common/text.js';
 import { CallFailed } from '../../../src/server/client.js';
 import type { GroupClient } from '../../../src/server/group-client.js';

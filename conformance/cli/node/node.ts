@@ -1,10 +1,10 @@
 /** `cutcheck node --data DIR`: the reference as a node that runs, alone or as a member of a group. */
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../spec/common/errors.js';
-import { tell } from '../../exit.js';
-import { printLines, tellText } from '../../print.js';
+import { tell } from '../../shared/exit.js';
+import { printLines, tellText } from '../../shared/print.js';
 import { Refusal, systemCode } from '../../../src/base/errors.js';
-import { compositions } from '../../designs/compositions.js';
+import { compositions } from '../../adapters/reference/designs/compositions.js';
 import { designOf } from '../../../src/node/design.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { whyHalted } from '../../../src/server/failures.js';

@@ -38,9 +38,9 @@ export function register(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (file: string, { init, example, list, faults, seed, for: forMs, repeat, out, anyAddress = false, cutoverTakes, keep = false, jobs }: Flags, command: Command) => {
       // Loaded here, since a node that starts has no use for it.
-      const { writeExample, writeExampleOf } = await import('../../rehearse/example.js');
+      const { writeExample, writeExampleOf } = await import('../../rehearse/config/example.js');
       const { listFaults, run } = await import('../../rehearse/main.js');
-      const { faultNames, usualFaults } = await import('../../rehearse/faults.js');
+      const { faultNames, usualFaults } = await import('../../rehearse/faults/faults.js');
       if (init === true) return writeExample(file);
       if (example !== undefined) return writeExampleOf(example, command.args[0] ?? example);
       if (list === true) return listFaults();

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Declaration, Node } from 'typescript';
-import type { Suite } from '../../../conformance/scenarios/library.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { Clause } from '../../../spec/registry.js';
 import { parsed } from './parsed.js';
 import { ts } from './typescript.js';
@@ -63,7 +63,7 @@ export function tagsOfFile(file: string, text: string): ClauseTag[] {
 }
 
 /** What departs from a clause, and what a rule becomes when it is dropped, implements nothing. */
-const NO_OPERATIONS = /^conformance\/designs\/(departures|dropped-.+)\.ts$/;
+const NO_OPERATIONS = /^conformance\/adapters\/reference\/designs\/(departures|dropped-.+)\.ts$/;
 
 /** The tags of the reference and of its designs, file by file. */
 export const clauseTags = (root: string): ClauseTag[] =>

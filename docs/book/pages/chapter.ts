@@ -6,7 +6,7 @@ import { fileHtml, type Source } from '../code/panel.js';
 import type { Lines } from '../code/pieces.js';
 import { litLines, shownCode, type Shown } from '../code/shown.js';
 import type { Trace } from '../code/traceability.js';
-import type { Suite } from '../../../conformance/scenarios/library.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { anchorOf } from './anchors.js';
 import { belowClause } from './clause.js';

@@ -1,7 +1,7 @@
 /**
  * The page "Clauses": how many operations, checks and mutants every clause has, and for every milestone what the proposal wants it to be tested for.
  */
-import type { Suite } from '../../../conformance/scenarios/library.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { Clause } from '../../../spec/registry.js';
 import { verification, type VerificationItem } from '../../../spec/verification.js';
 import { withoutLinks } from './markdown.js';

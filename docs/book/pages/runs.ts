@@ -1,5 +1,5 @@
 /** Which run shows a clause, and which one shows what its absence does. */
-import type { Suite } from '../../../conformance/scenarios/library.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { rules, type RuleId, type RuleRow } from '../../../spec/rules.js';
 import type { Playable } from './places.js';

@@ -2,8 +2,8 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { mutants } from '../../../conformance/mutants/index.js';
-import { loadSuite } from '../../../conformance/scenarios/library.js';
+import { mutants } from '../../../conformance/selftest/mutants/index.js';
+import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { parseWhole } from '../../../conformance/selftest/whole.js';
 import { clauses } from '../../../spec/clauses.js';
 import { painter } from '../code/paint.js';
@@ -80,7 +80,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
     const env = envOf(name);
     write({ page: env.page, title: titleOf(text, name), above: above(env.page, 'index.html#tables', 'Tables'), text: markdown.render(body(text), env), wide: true });
   };
-  table('rules.md', rulesPage(parseWhole(read('conformance/mutants/whole-minus-one.json'))));
+  table('rules.md', rulesPage(parseWhole(read('conformance/selftest/mutants/whole-minus-one.json'))));
   table('clauses.md', clausesPage(traces, suite));
   for (const [name, text] of modelPages(root)) table(name, text);
 

@@ -5,11 +5,11 @@
 import type { AdminNextMessage } from '../../../conformance/protocol/admin-operations.js';
 import type { CutoverAnswerMessage, Phase } from '../../../conformance/protocol/leader-operations.js';
 import type { FileRole, LogEntryMessage } from '../../../conformance/protocol/operations.js';
-import { reasonsOf } from '../../../conformance/runner/nodes.js';
-import type { Moment } from '../../../conformance/runner/played.js';
-import { groupOf } from '../../../conformance/scenarios/payloads.js';
-import type { AdminOp, Step } from '../../../conformance/scenarios/schema.js';
-import { stepWords } from '../../../conformance/scenarios/step-words.js';
+import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
+import type { Moment } from '../../../conformance/runner/scenarios/played.js';
+import { groupOf } from '../../../conformance/suite/scenarios/payloads.js';
+import type { AdminOp, Step } from '../../../conformance/suite/scenarios/schema.js';
+import { stepWords } from '../../../conformance/suite/scenarios/step-words.js';
 import type { Run, Went } from './play.js';
 
 /** Something that happens. */

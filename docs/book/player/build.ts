@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot, packageVersion } from '../../../spec/common/package-root.js';
-import { loadScenarios } from '../../../conformance/scenarios/load.js';
+import { loadScenarios } from '../../../conformance/suite/scenarios/load.js';
 import { barHtml } from '../pages/page.js';
 import type { Content } from './content.js';
 import { decisionsOf } from './decisions.js';

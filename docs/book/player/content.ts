@@ -1,5 +1,5 @@
 /** What the build puts into the script (build.ts): the scenarios of the suite, the code of the decisions, and the style. */
-import type { Scenario } from '../../../conformance/scenarios/schema.js';
+import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import type { Composition } from '../../../spec/rules.js';
 
 /** A function with its place. */

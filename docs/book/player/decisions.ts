@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Composition } from '../../../spec/rules.js';
-import { compositions } from '../../../conformance/designs/compositions.js';
+import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import type { Decisions, Source } from './content.js';
 import { ts } from '../code/typescript.js';
 import { referenceFiles } from '../../../spec/common/reference-files.js';

@@ -6,7 +6,7 @@
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId } from '../../../spec/rules.js';
-import type { Scenario } from '../../../conformance/scenarios/schema.js';
+import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { content, type Source } from './content.js';
 import { play, type Told, type Variant } from './engine.js';
 import { framesOf, type Frame } from './frames.js';

@@ -6,12 +6,12 @@ import type { Readable, Writable } from 'node:stream';
 import type { Composition, RuleId } from '../../../spec/rules.js';
 import { referenceAdapter } from '../../../conformance/adapters/reference/adapter.js';
 import { serve } from '../../../conformance/adapters/serve.js';
-import type { StartAdapter } from '../../../conformance/runner/process.js';
-import type { Exit } from '../../../conformance/processes.js';
-import type { Scenario } from '../../../conformance/scenarios/schema.js';
-import { compositions } from '../../../conformance/designs/compositions.js';
+import type { StartAdapter } from '../../../conformance/runner/process/process.js';
+import type { Exit } from '../../../conformance/shared/processes.js';
+import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
+import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { type Design, designOf } from '../../../src/node/design.js';
-import { droppedRules } from '../../../conformance/designs/dropped-rules.js';
+import { droppedRules } from '../../../conformance/adapters/reference/designs/dropped-rules.js';
 import { runsOf, type Run } from './play.js';
 import { nobleAead } from '../../../src/ports/aead-noble.js';
 

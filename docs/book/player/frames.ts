@@ -4,11 +4,11 @@
  */
 import { PHASES, type Phase } from '../../../conformance/protocol/leader-operations.js';
 import type { AppliedMessage, StateMessage } from '../../../conformance/protocol/operations.js';
-import { reasonsOf } from '../../../conformance/runner/nodes.js';
-import type { Moment } from '../../../conformance/runner/played.js';
-import { checksOf } from '../../../conformance/scenarios/lint.js';
-import { INVARIANTS, type Invariant } from '../../../conformance/scenarios/schema.js';
-import type { Standing } from '../../../conformance/scenarios/standing.js';
+import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
+import type { Moment } from '../../../conformance/runner/scenarios/played.js';
+import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
+import { INVARIANTS, type Invariant } from '../../../conformance/suite/scenarios/schema.js';
+import type { Standing } from '../../../conformance/suite/scenarios/standing.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { beatsOf, broughtUp, setUp } from './beats.js';
 import type { Run, Went } from './play.js';

@@ -1,5 +1,5 @@
 /** Text into HTML. What is not written here as markup is text, wherever it comes from. */
-export { sentence } from '../../../conformance/report/html.js';
+export { sentence } from '../../../conformance/shared/html.js';
 
 const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', '\'': '&#39;' };
 export const text = (of: unknown): string => String(of).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);

@@ -6,8 +6,8 @@
  * n1 for n2, `a123-5` everything up to 5 committed and applied on all.
  */
 import { packageVersion } from '../../../spec/common/package-root.js';
-import { beginning } from '../../../conformance/scenarios/schema.js';
-import { scenario as shape, type Scenario, type ScenarioFile } from '../../../conformance/scenarios/schema.js';
+import { beginning } from '../../../conformance/suite/scenarios/schema.js';
+import { scenario as shape, type Scenario, type ScenarioFile } from '../../../conformance/suite/scenarios/schema.js';
 import { BARRIER, type Frame, type Lane } from './frames.js';
 
 type Steps = ScenarioFile['steps'];

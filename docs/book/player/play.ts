@@ -3,17 +3,17 @@
  * was seen. Nodes run on virtual disks, so that it comes to the same each time.
  */
 import type { Composition } from '../../../spec/rules.js';
-import { kekOf } from '../../../conformance/runner/handshake.js';
-import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants.js';
-import type { Moment, Played } from '../../../conformance/runner/played.js';
-import type { StartAdapter } from '../../../conformance/runner/process.js';
-import { playOnce, prepared } from '../../../conformance/runner/scenario-run.js';
-import type { PlayOptions } from '../../../conformance/runner/scenario.js';
-import { Sessions } from '../../../conformance/runner/sessions.js';
-import type { Followed } from '../../../conformance/scenarios/follow.js';
-import type { LoadedScenario } from '../../../conformance/scenarios/load.js';
-import { groupOf } from '../../../conformance/scenarios/payloads.js';
-import type { Scenario } from '../../../conformance/scenarios/schema.js';
+import { kekOf } from '../../../conformance/runner/process/handshake.js';
+import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
+import type { Moment, Played } from '../../../conformance/runner/scenarios/played.js';
+import type { StartAdapter } from '../../../conformance/runner/process/process.js';
+import { playOnce, prepared } from '../../../conformance/runner/scenarios/run.js';
+import type { PlayOptions } from '../../../conformance/runner/scenarios/play.js';
+import { Sessions } from '../../../conformance/runner/process/sessions.js';
+import type { Followed } from '../../../conformance/suite/scenarios/follow.js';
+import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
+import { groupOf } from '../../../conformance/suite/scenarios/payloads.js';
+import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 
 const SEED = '5e1f02';
 /** The limits of an answer, times this: they end what hangs, and a busy machine does not reach them. */

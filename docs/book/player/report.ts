@@ -1,12 +1,12 @@
 /// <reference lib="dom" />
 /**
- * The page of a report (conformance/report/page.ts): beneath each failed scenario a player with what the runner recorded, opened at the step
+ * The page of a report (conformance/runner/report/page.ts): beneath each failed scenario a player with what the runner recorded, opened at the step
  * that came out otherwise, and what the reference does there. Links such as `#play=barrier/six-steps&step=4` open any scenario in a window.
  */
-import type { Recording } from '../../../conformance/report/page.js';
-import type { Moment, Played } from '../../../conformance/runner/played.js';
-import { follow } from '../../../conformance/scenarios/follow.js';
-import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/scenarios/schema.js';
+import type { Recording } from '../../../conformance/runner/report/page.js';
+import type { Moment, Played } from '../../../conformance/runner/scenarios/played.js';
+import { follow } from '../../../conformance/suite/scenarios/follow.js';
+import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
 import { wentBy, type Run } from './play.js';

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { run } from '../../../conformance/runner/run.js';
 import type { Judged } from '../../../conformance/runner/plan.js';
-import { invariantChecks, loadSuite, scenarioChecks, type Suite } from '../../../conformance/scenarios/library.js';
-import type { LoadedScenario } from '../../../conformance/scenarios/load.js';
-import { loadLibrary, type Library } from '../../../conformance/vectors/library.js';
+import { invariantChecks, loadSuite, scenarioChecks, type Suite } from '../../../conformance/suite/scenarios/library.js';
+import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
+import { loadLibrary, type Library } from '../../../conformance/suite/vectors/library.js';
 import { aim, median, table } from './figures.js';
 
 const ROUNDS = 3;

@@ -2,7 +2,7 @@
  * The table of all findings, for spec/findings/README.md. A page gives its row: the title says the effect, and the line below it the damage,
  * where it was seen, and the rule that fixes it. Whether a model and the suite show it follows from the tables.
  */
-import type { Suite } from '../../../conformance/scenarios/library.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { rules, type RuleRow } from '../../../spec/rules.js';
 
 /** What a hole does to a cluster, the worst first. */

@@ -1,7 +1,7 @@
 /** What a model has found in a design as it is written: the steps and the diagram, from the trace that is kept in the repository. */
 import { keptTraces } from '../../../conformance/models/traces.js';
 import { sequenceDiagram, story } from '../../../conformance/models/story.js';
-import { INVARIANTS } from '../../../conformance/scenarios/schema.js';
+import { INVARIANTS } from '../../../conformance/suite/scenarios/schema.js';
 import { COMPOSITIONS } from '../../../spec/rules.js';
 
 /** @throws Error where no trace of this configuration is kept */

@@ -1,9 +1,9 @@
 /** The picture at the top of the README: how finding H2 ends in the player, for light and dark. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Suite } from '../../../conformance/scenarios/library.js';
-import { startsInProcess } from '../../../conformance/selftest/in-process.js';
-import { servedInProcess } from '../../../conformance/runner/bundled.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
+import { startsInProcess } from '../../../conformance/runner/process/in-process.js';
+import { servedInProcess } from '../../../conformance/runner/process/bundled.js';
 import { framesOf } from '../../../docs/book/player/frames.js';
 import { picture } from '../../../docs/book/player/picture.js';
 import { runsOf } from '../../../docs/book/player/play.js';

@@ -1,6 +1,6 @@
 /** A node that ends itself after a step of the cutover, as `kill -9` would: `dying.js --dies PHASE`, with options of `cutcheck node` behind it. */
 import { parseArgs } from 'node:util';
-import { compositions } from '../../../conformance/designs/compositions.js';
+import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { designOf } from '../../../src/node/design.js';
 import { addressOf, addressText } from '../../../src/server/listen.js';
 import { peerOf } from '../../../src/server/peers.js';

@@ -2,8 +2,8 @@
 import { status } from '@grpc/grpc-js';
 import { CallFailed, NodeClient } from '../../../src/server/client.js';
 import { GroupClient } from '../../../src/server/group-client.js';
-import type { Member } from '../../../conformance/rehearse/cluster.js';
-import type { Store } from '../../../conformance/rehearse/store-calls.js';
+import type { Member } from '../../../conformance/rehearse/cluster/cluster.js';
+import type { Store } from '../../../conformance/rehearse/clients/store-calls.js';
 import { keyValueService } from '../../../src/server/services.js';
 
 /** A client waits so long for a member that does not answer. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Processes } from '../../../conformance/rehearse/processes.js';
+import { Processes } from '../../../conformance/rehearse/cluster/processes.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shellWords } from '../../../spec/common/text.js';
 import { addressOf, type Address } from '../../../src/server/listen.js';

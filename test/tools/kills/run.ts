@@ -3,7 +3,7 @@
  * acknowledged has to be there at the next start.
  */
 import { setTimeout as after } from 'node:timers/promises';
-import { judgeHistory } from '../../../conformance/faults/history.js';
+import { judgeHistory } from '../../../conformance/shared/faults/history.js';
 import { replicaPaths } from '../../../src/node/replica-paths.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import { posixFiles } from '../../../src/ports/files-posix.js';

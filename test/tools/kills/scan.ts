@@ -1,6 +1,6 @@
 /** The logs that killed members have left, over all of their lives, judged as those of a rehearsal. */
 import type { SeenEntry } from '../../../src/server/log-reader.js';
-import { judgeLogs } from '../../../conformance/rehearse/logs.js';
+import { judgeLogs } from '../../../conformance/rehearse/checks/logs.js';
 
 export class SeenLogs {
   readonly #logs = new Map<string, readonly SeenEntry[]>();

@@ -1,7 +1,7 @@
 /** The six steps of a cutover. A leader reports each one, so that a test can end a node at any of them. */
 import type { Phase } from '../../../src/6E-2/quiescence-barrier.js';
 import type { Design } from '../../../src/node/design.js';
-import { showing } from '../../shown-parts.js';
+import { showing } from '../../support/shown-parts.js';
 
 /** The phase after each step, from the first to the sixth. */
 export const STEPS = ['gated', 'drained', 'proposed', 'applied', 'switched', 'idle'] as const satisfies readonly Phase[];

@@ -1,6 +1,6 @@
 /** A writer that keeps what it was answered, over several lives of the node. */
 import { status } from '@grpc/grpc-js';
-import type { ClientCall } from '../../../conformance/faults/history.js';
+import type { ClientCall } from '../../../conformance/shared/faults/history.js';
 import { CallFailed, NodeClient } from '../../../src/server/client.js';
 import { keyValueService } from '../../../src/server/services.js';
 

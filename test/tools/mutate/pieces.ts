@@ -4,19 +4,19 @@
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Able } from '../../../conformance/explore/able.js';
-import { findingOf } from '../../../conformance/explore/findings.js';
-import { Player, type Told } from '../../../conformance/explore/player.js';
-import { processorWait } from '../../../conformance/runner/processor-wait.js';
-import type { StartAdapter } from '../../../conformance/runner/process.js';
+import { Able } from '../../../conformance/runner/explore/able.js';
+import { findingOf } from '../../../conformance/runner/explore/findings.js';
+import { Player, type Told } from '../../../conformance/runner/explore/player.js';
+import { processorWait } from '../../../conformance/runner/process/processor-wait.js';
+import type { StartAdapter } from '../../../conformance/runner/process/process.js';
 import { run } from '../../../conformance/runner/run.js';
-import { NotDriven } from '../../../conformance/runner/sessions.js';
-import { loadSuite } from '../../../conformance/scenarios/library.js';
+import { NotDriven } from '../../../conformance/runner/process/sessions.js';
+import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { vectorsAlone } from '../../../conformance/selftest/drive.js';
-import { startsInProcess } from '../../../conformance/selftest/in-process.js';
+import { startsInProcess } from '../../../conformance/runner/process/in-process.js';
 import { oneByOne, trialsOf, type JudgedSuite } from '../../../conformance/selftest/judged.js';
-import { SCENARIOS } from '../../../conformance/selftest/mutants.js';
-import { baseCommand, servedInProcess } from '../../../conformance/runner/bundled.js';
+import { SCENARIOS } from '../../../conformance/selftest/listed-mutants.js';
+import { baseCommand, servedInProcess } from '../../../conformance/runner/process/bundled.js';
 import { mutations } from './awake.js';
 
 /** No piece asks so often for mutations, by far. */
@@ -50,7 +50,7 @@ export class Pieces {
       ...[...new Set(suite.checks.map(groupOf))].map((name) => [name, vectorsAlone(suite.checks.filter((check) => groupOf(check) === name))] as const),
       ...trialsOf({ format: SCENARIOS, claims: [] }, suite).flatMap(oneByOne).map(({ name, suite: part }) => [name, part] as const),
     ]);
-    this.#served = pathToFileURL(join(copy, 'dist/conformance/mutants/serve.js')).href;
+    this.#served = pathToFileURL(join(copy, 'dist/conformance/selftest/mutants/serve.js')).href;
     const start = startsInProcess(this.#served);
     this.#start = async (...args) => ({ ...await start(...args), waited: () => processorWait('self') });
   }

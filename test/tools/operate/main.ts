@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command } from 'commander';
-import { patient } from '../../../conformance/rehearse/patience.js';
+import { patient } from '../../../conformance/rehearse/cluster/patience.js';
 import { fromOne } from '../whole-number.js';
 import { memberRows } from './member-rows.js';
 import { Scene } from './scene.js';

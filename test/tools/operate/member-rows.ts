@@ -1,7 +1,7 @@
 /** Rows about members: they go, get other addresses, and come back with other files. No such step may cost the group its data, or make two members differ. */
 import { cpSync, rmSync } from 'node:fs';
 import { freePorts } from '../../../src/server/free-ports.js';
-import { patient } from '../../../conformance/rehearse/patience.js';
+import { patient } from '../../../conformance/rehearse/cluster/patience.js';
 import { TRIO, type Row } from './scene.js';
 import { addMember, done, leaderOf, NotAsExpected, valuesAt, within, write } from './steps.js';
 

@@ -1,6 +1,6 @@
 /** Rows about size: members that come in or come back, while clients write or after large values. */
 import { setTimeout as after } from 'node:timers/promises';
-import { patient } from '../../../conformance/rehearse/patience.js';
+import { patient } from '../../../conformance/rehearse/cluster/patience.js';
 import { fill, megabytes } from './data.js';
 import type { LocalGroup } from './local-group.js';
 import { TRIO, type Row, type Sizes } from './scene.js';

@@ -1,6 +1,6 @@
 /** Clients of a simulated group: they write to the leader, read from any member, and remember the answers. */
-import type { ClientCall } from '../../../conformance/faults/history.js';
-import type { Draws } from '../../../conformance/faults/draws.js';
+import type { ClientCall } from '../../../conformance/shared/faults/history.js';
+import type { Draws } from '../../../conformance/shared/faults/draws.js';
 import { isRefusal, type SimulatedGroup } from './group.js';
 import type { World } from './world.js';
 

@@ -1,5 +1,5 @@
 /** A simulated group: its members, each on a machine of its own, and a network that loses, delays and doubles what it carries. */
-import { Draws } from '../../../conformance/faults/draws.js';
+import { Draws } from '../../../conformance/shared/faults/draws.js';
 import type { AdminAnswer } from '../../../src/6E-1/admin-answers.js';
 import { adminMessage } from '../../../src/6E-1/admin-messages.js';
 import { Refusal } from '../../../src/base/errors.js';

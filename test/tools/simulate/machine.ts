@@ -1,5 +1,5 @@
 /** The machine of a simulated member: disks in memory that take time to sync, and what is left on them when the process or the power fails. */
-import { Draws } from '../../../conformance/faults/draws.js';
+import { Draws } from '../../../conformance/shared/faults/draws.js';
 import { FaultyDisk, type PowerLoss } from '../../../src/ports/files-faulty.js';
 import { MemoryStores } from '../../../src/ports/store-memory.js';
 import type { OpenStore, Store } from '../../../src/ports/store.js';

@@ -2,7 +2,7 @@
  * A simulated group in which one member gets an older disk back, with its last vote. Raft may lose what was confirmed before. What is confirmed afterwards has
  * to stay, and each read has to return it, also when members come back that have the lost entries.
  */
-import { Draws } from '../../../conformance/faults/draws.js';
+import { Draws } from '../../../conformance/shared/faults/draws.js';
 import { Kek } from '../../../src/base/kek.js';
 import { voteRow } from '../../../src/group/core-start.js';
 import { designOf } from '../../../src/node/design.js';

@@ -1,5 +1,5 @@
 /** The operator of a simulated group: makes the calls of the admin service, and changes who belongs to the group. */
-import type { Draws } from '../../../conformance/faults/draws.js';
+import type { Draws } from '../../../conformance/shared/faults/draws.js';
 import type { AdminAnswer } from '../../../src/6E-1/admin-answers.js';
 import { ADMIN_PURPOSE, type AdminRequest, type AdminRpc } from '../../../src/6E-1/admin-messages.js';
 import { deriveNodeId } from '../../../src/base/ids.js';

@@ -1,6 +1,6 @@
 /** What may happen to a simulated group, and the timetable that a seed makes of it. */
-import { Draws } from '../../../conformance/faults/draws.js';
-import { drawTimetable, type StepKind, type TimedStep } from '../../../conformance/faults/timetable.js';
+import { Draws } from '../../../conformance/shared/faults/draws.js';
+import { drawTimetable, type StepKind, type TimedStep } from '../../../conformance/shared/faults/timetable.js';
 import type { Composition } from '../../../spec/rules.js';
 import { inGroup, type CallStep, type FaultStep, type SimulatedStep } from './steps.js';
 

@@ -1,8 +1,8 @@
 /** One simulated group from a seed and a timetable: what happens to it, and the first thing that is wrong. */
 import { createHash } from 'node:crypto';
-import { Draws } from '../../../conformance/faults/draws.js';
-import { judgeHistory } from '../../../conformance/faults/history.js';
-import { compositions } from '../../../conformance/designs/compositions.js';
+import { Draws } from '../../../conformance/shared/faults/draws.js';
+import { judgeHistory } from '../../../conformance/shared/faults/history.js';
+import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { designOf } from '../../../src/node/design.js';
 import type { GroupNode } from '../../../src/group/group-node.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';

@@ -1,5 +1,5 @@
 /** The steps of a timetable, as a simulated group carries them out. */
-import type { TimedStep, Whom } from '../../../conformance/faults/timetable.js';
+import type { TimedStep, Whom } from '../../../conformance/shared/faults/timetable.js';
 import type { SimulatedGroup } from './group.js';
 import type { DiskImage } from './machine.js';
 import type { Operator } from './operator.js';

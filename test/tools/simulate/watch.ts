@@ -11,7 +11,7 @@ import type { Replica } from '../../../src/node/replica.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { CoreEntry, RaftCore, StartCore } from '../../../src/ports/raft-core.js';
 import { holeOf, type Written } from './holes.js';
-import { showing } from '../../shown-parts.js';
+import { showing } from '../../support/shown-parts.js';
 
 /** What the watch can find broken: invariants by their numbers, what clients see, and a program that fails. */
 export type Broken = 'I1' | 'I2' | 'I5' | 'I6' | 'I8' | 'I11' | 'I12' | 'I13' | 'I14' | 'H6' | 'log' | 'history' | 'error';

@@ -1,0 +1,120 @@
+/**
+ * TLC's distributed mode: a server here, and workers on named hosts.
+ *
+ * That mode checks invariants and deadlocks, and no more; it does not tell what was violated, nor how it came to that, and it ends with 0 all
+ * the same. So a configuration with a PROPERTY is refused, and what does not end as a whole search is run again in the ordinary mode. Its
+ * depth is not exact and is left out.
+ */
+import { copyFile, mkdir, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
+import { hostname, tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as after } from 'node:timers/promises';
+import { InputError } from '../../../spec/common/errors.js';
+import { looksForDeadlocks, readConfig } from './config.js';
+import { findJar } from './jar.js';
+import { findJava } from './java.js';
+import { MessageReader } from './messages.js';
+import { runLines } from './process.js';
+import { ResultReader } from './read.js';
+import type { TlcResult } from './result.js';
+import { runTlc, type TlcRun } from './run.js';
+import { isHere, reached, SERVER, work, type WorkEnd } from './workers.js';
+
+export interface DistributedRun extends Omit<TlcRun, 'workers' | 'small' | 'coverage' | 'flags'> {
+  /** A host for each worker, by the name under which this machine reaches it; a host may stand there more than once. */
+  readonly hosts: readonly string[];
+  /** Name under which the workers reach this machine. */
+  readonly server?: string;
+  /** Of each worker; one by default. */
+  readonly threads?: number;
+  /** A free one by default. Java takes further ones as it likes. */
+  readonly port?: number;
+  /** Runs a command line on another host, with host and command behind it: `ssh` by default. */
+  readonly shell?: readonly [string, ...string[]];
+}
+
+/** The server is ready for its workers. */
+const READY = 7000;
+/** So long may workers take to end after the server. */
+const GOODBYE_MS = 10_000;
+
+/**
+ * @throws InputError for a configuration with temporal or action properties, and when there is no host
+ * @throws SetUpError when there is no Java or no jar here; the reason of the signal when that ended it
+ */
+export async function runDistributed(run: DistributedRun): Promise<TlcResult> {
+  const config = readConfig(await readFile(run.config, 'utf8'));
+  const properties = config.get('PROPERTY') ?? [];
+  if (properties.length > 0) {
+    throw new InputError(`${run.config}: the distributed mode checks only invariants, and would ignore the PROPERTY ${properties.join(' ')}: run it in the ordinary mode`);
+  }
+  if (run.hosts.length === 0) throw new InputError('the distributed mode needs at least one host');
+  const own = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
+  try {
+    const result = await serve(run, own, looksForDeadlocks(config) ? [] : ['-deadlock']);
+    if (result.verdict !== 'nothing-found') return result;
+  } finally {
+    await rm(own, { recursive: true, force: true });
+  }
+  const ordinary = await runTlc({ ...run, workers: 'auto' });
+  if (ordinary.verdict !== 'holds') return ordinary;
+  return { ...ordinary, verdict: 'broken', problem: 'the distributed run found an error without naming it, and the ordinary run found none' };
+}
+
+async function serve(run: DistributedRun, own: string, flags: readonly string[]): Promise<TlcResult> {
+  const [java, jar, port] = await Promise.all([findJava(), findJar(), run.port ?? freePort()]);
+  const name = await layOut(run, join(own, 'model'));
+  const server = run.server ?? (run.hosts.every(isHere) ? '127.0.0.1' : hostname());
+  const stop = new AbortController();
+  const signal = run.signal === undefined ? stop.signal : AbortSignal.any([run.signal, stop.signal]);
+  let workers: Promise<WorkEnd[]> = Promise.resolve([]);
+  const begin = (): void => {
+    const place = { java: java.command, jar: jar.path, folder: own, server, port, threads: run.threads ?? 1, shell: run.shell ?? ['ssh'] as const, signal };
+    workers = Promise.all(run.hosts.map((host) => work(host, place)));
+    // The server would wait for ever for another.
+    void workers.then((ends) => { if (!ends.some(({ done }) => done)) stop.abort(); });
+  };
+  const reader = new ResultReader(run.onProgress);
+  const messages = new MessageReader((message) => {
+    reader.take(message);
+    if (message.code === READY) begin();
+  });
+  try {
+    const { exitCode, milliseconds, late, stderr } = await runLines(java.command, {
+      args: [
+        ...reached(server, port), `-D${SERVER}.report=1000`, ...run.heap === undefined ? [] : [`-Xmx${run.heap}`], `-Djava.io.tmpdir=${own}`,
+        '-cp', jar.path, SERVER, ...flags, '-tool', '-checkpoint', '0', '-metadir', join(own, 'states'), '-config', `${name}.cfg`, name,
+      ],
+      cwd: join(own, 'model'), onLine: (line) => messages.line(line), deadlineMs: run.deadlineMs, signal,
+    });
+    messages.end();
+    await Promise.race([workers, after(GOODBYE_MS, undefined, { ref: false })]);
+    return { ...reader.result({ exitCode, milliseconds, stderr, ended: late ? `TLC was stopped: it did not finish within ${String(run.deadlineMs)} ms` : null }), depth: null };
+  } catch (error) {
+    if (run.signal?.aborted === true || !stop.signal.aborted) throw error;
+    return reader.result({ exitCode: null, milliseconds: 0, stderr: '', ended: `no worker is left (${(await workers).map(({ told }) => told).join('; ')})` });
+  } finally {
+    stop.abort();
+    await workers;
+  }
+}
+
+/** Server and workers know modules and configuration by their names alone: all of them go to one folder. */
+async function layOut(run: DistributedRun, folder: string): Promise<string> {
+  await mkdir(folder);
+  const name = basename(run.module, '.tla');
+  // The first folder that has a module of a name wins, so it is copied last.
+  for (const from of [dirname(await realpath(run.module)), ...run.include ?? []].reverse()) {
+    for (const file of await readdir(from)) if (file.endsWith('.tla')) await copyFile(join(from, file), join(folder, file));
+  }
+  await copyFile(run.config, join(folder, `${name}.cfg`));
+  return name;
+}
+
+const freePort = (): Promise<number> => new Promise((resolve, reject) => {
+  const server = createServer().once('error', reject).listen(0, () => {
+    const { port } = server.address() as AddressInfo;
+    server.close(() => resolve(port));
+  });
+});

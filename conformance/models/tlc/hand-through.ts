@@ -1,0 +1,85 @@
+/** Runs one of the tools in the jar as if it were a program of its own: arguments, output and exit code are the tool's. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { constants, tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import type { Readable, Writable } from 'node:stream';
+import { printText, tellText } from '../../shared/print.js';
+import { SetUpError } from './errors.js';
+import { findJar } from './jar.js';
+import { collectorOf, findJava } from './java.js';
+import { chosenJar, COMMUNITY, fetched, librariesOf } from './libraries.js';
+import { LINKAGE } from './read.js';
+import { Child, onEndingSignal } from '../../shared/processes.js';
+import { HELP, splitArguments } from './wrapper-arguments.js';
+
+/** The parser's own exit code, where it says by word of mouth alone that it found errors. */
+const SANY_ERRORS = 255;
+
+/** @returns the exit code of the tool, or one of `EXIT` when it could not be run at all */
+export async function handThrough(name: string, mainClass: string, args: readonly string[]): Promise<number> {
+  const tell = (sentence: string): void => { tellText(`${name}: ${sentence}`); };
+  try {
+    const { lib, community, jar, preRelease, java: options, tool, help } = splitArguments(args);
+    if (help) {
+      printText(HELP);
+      return 0;
+    }
+    const { env } = process;
+    const java = await findJava();
+    const own = await chosenJar(jar, preRelease, tell);
+    const tools = await findJar({ onFetch: tell, env: own === undefined ? env : { ...env, TLA2TOOLS_JAR: own } });
+    const libraries = librariesOf([...lib, env['TLA2TOOLS_LIB'] ?? '', ...community ? [await fetched(COMMUNITY, env['COMMUNITY_MODULES_URL'], { onFetch: tell })] : []]);
+    // The tools unpack the standard modules there under their plain names; two runs at once would meet.
+    const temporary = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
+    try {
+      const seen = { errors: false, newer: false };
+      const code = await run(java.command, [
+        ...collectorOf(options), `-Djava.io.tmpdir=${temporary}`, ...options, '-cp', [tools.path, ...libraries].join(delimiter), mainClass, ...tool,
+      ], name === 'sany' || libraries.length > 0 ? (line) => {
+        seen.errors ||= /^\*\*\* Errors: [1-9]/.test(line);
+        seen.newer ||= LINKAGE.test(line);
+      } : null);
+      if (seen.newer && !preRelease) tell(`a module of ${libraries.join(', ')} needs another TLC than ${tools.version}: try ${tools.from === 'TLA2TOOLS_JAR' ? 'another file' : '--tlc 1.8'}`);
+      return code === 0 && name === 'sany' && seen.errors ? SANY_ERRORS : code;
+    } finally {
+      await rm(temporary, { recursive: true, force: true });
+    }
+  } catch (error) {
+    if (!(error instanceof SetUpError)) throw error;
+    tell(error.message);
+    return error.exitCode;
+  }
+}
+
+/** @param onLine gets each line that the tool prints; null: the tool prints straight to this process's output */
+async function run(java: string, args: readonly string[], onLine: ((line: string) => void) | null): Promise<number> {
+  const owned = Child.single(java, args, { stdio: onLine === null ? 'inherit' : ['inherit', 'pipe', 'pipe'] });
+  const child = owned.process;
+  if (onLine !== null) {
+    handOn(child.stdout, process.stdout, onLine);
+    handOn(child.stderr, process.stderr, onLine);
+  }
+  // The terminal sends Ctrl-C to both processes. A signal to this process alone is meant for the tool, so it is passed on.
+  const removeHandler = onEndingSignal((signal) => owned.signal(signal));
+  try {
+    return await new Promise<number>((resolve, reject) => {
+      child.once('error', reject);
+      child.once('close', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']));
+    });
+  } finally {
+    removeHandler();
+    owned.release();
+  }
+}
+
+/** Bytes as they come, and each line of them to the one who looks. */
+function handOn(from: Readable | null, to: Writable, onLine: (line: string) => void): void {
+  let begun = '';
+  from?.on('data', (chunk: Buffer) => {
+    const lines = (begun + chunk.toString('latin1')).split('\n');
+    begun = lines.pop() ?? '';
+    lines.forEach(onLine);
+  }).on('end', () => { onLine(begun); }).pipe(to, { end: false });
+  // If the reader of the output goes away, the tool ends too.
+  to.on('error', () => { from?.destroy(); });
+}

@@ -1,0 +1,126 @@
+/**
+ * Runs TLC on a module and a configuration, and reads what it found.
+ *
+ * The modules that the module extends lie beside it or in the folders of `include`. Nothing is written beside the module: the states, and
+ * the standard modules that TLC unpacks, go to a folder of the run's own, which is removed.
+ */
+import { mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join, relative } from 'node:path';
+import { InputError } from '../../../spec/common/errors.js';
+import { classArchive } from './archive.js';
+import { configText, readConfig, type Config } from './config.js';
+import { findJar } from './jar.js';
+import { collectorOf, findJava } from './java.js';
+import { MessageReader } from './messages.js';
+import { runLines } from './process.js';
+import { ResultReader } from './read.js';
+import type { Progress, TlcResult } from './result.js';
+
+export interface TlcRun {
+  /** Path of the `.tla`. */
+  readonly module: string;
+  /** Path of the `.cfg`. */
+  readonly config: string;
+  /** Folders with further modules. */
+  readonly include?: readonly string[];
+  /** Folders and jars with further modules, also with classes of their own. */
+  readonly libraries?: readonly string[];
+  /** One by default: only then is the depth exact. A configuration with a PROPERTY always has one: with several, TLC 2.18 may miss that it is violated. */
+  readonly workers?: number | 'auto';
+  /** The jar of TLC. By default the one that `findJar` finds. */
+  readonly jar?: string;
+  /** As Java takes it: `4g`. A quarter of the machine's memory by default. */
+  readonly heap?: string;
+  /** Starts faster and runs slower: for models of some thousand states. */
+  readonly small?: boolean;
+  /** Counts how often each action was taken. */
+  readonly coverage?: boolean;
+  /** Further flags of TLC; paths in them start at the working directory. */
+  readonly flags?: readonly string[];
+  readonly deadlineMs?: number;
+  /** The deadline is the end of a simulation, and no failure. */
+  readonly endless?: boolean;
+  /** Called after three seconds, then once a minute, and at the end: TLC tells no more often. */
+  readonly onProgress?: (progress: Progress) => void;
+  readonly signal?: AbortSignal;
+  /** Called with each line that stands outside of all messages: what the model prints. */
+  readonly onPrinted?: (line: string) => void;
+}
+
+const existing = (path: string): Promise<string> => realpath(path).catch(() => { throw new InputError(`${path}: expected a file or a folder, got nothing`); });
+
+/**
+ * @throws SetUpError when there is no Java or no jar
+ * @throws InputError when a path leads to nothing; the reason of the signal when that ended it
+ */
+export async function runTlc(run: TlcRun): Promise<TlcResult> {
+  const asked = readConfig(await readFile(await existing(run.config), 'utf8'));
+  const properties = asked.get('PROPERTY') ?? [];
+  const alone = properties.length > 0 && (run.workers ?? 1) !== 1;
+  const result = await runOnce(alone ? { ...run, workers: 1 } : run, asked);
+  const named = result.violated?.kind === 'temporal' && result.violated.name === null && run.endless !== true ? await nameProperty(run, asked, properties, result) : result;
+  return alone ? { ...named, warnings: [...named.warnings, 'TLC ran with one worker, because with several it may miss that a PROPERTY is violated'] } : named;
+}
+
+/** TLC 2.18 does not say which temporal property is violated: each is checked by itself, until one is. */
+async function nameProperty(run: TlcRun, asked: Config, properties: readonly string[], result: TlcResult): Promise<TlcResult> {
+  const named = (one: TlcResult, name: string | undefined): TlcResult => ({ ...one, violated: { kind: 'temporal', name: name ?? null } });
+  if (properties.length < 2) return named(result, properties[0]);
+  const own = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
+  try {
+    const config = join(own, 'model.cfg');
+    let { milliseconds } = result;
+    for (const property of properties) {
+      const alone: Config = new Map([...asked, ['PROPERTY', [property]], ['INVARIANT', []]]);
+      await writeFile(config, configText(alone));
+      const one = await runOnce({ ...run, config, workers: 1 }, alone);
+      milliseconds += one.milliseconds;
+      if (one.violated?.kind === 'temporal') return named({ ...one, milliseconds }, property);
+    }
+    return result;
+  } finally {
+    await rm(own, { recursive: true, force: true });
+  }
+}
+
+async function runOnce(run: TlcRun, asked: Config): Promise<TlcResult> {
+  const [java, jar] = await Promise.all([findJava(), findJar(run.jar === undefined ? undefined : { env: { ...process.env, TLA2TOOLS_JAR: run.jar } })]);
+  const [module, config, ...include] = await Promise.all([run.module, run.config, ...run.include ?? []].map(existing));
+  const own = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
+  try {
+    const text = await readFile(config ?? '', 'utf8');
+    // TLC reads a byte order mark as a part of the first word.
+    const read = text.startsWith('\ufeff') ? join(own, 'model.cfg') : config ?? '';
+    if (read !== config) await writeFile(read, text.slice(1));
+    const archive = await classArchive(java, jar, own);
+    const reader = new ResultReader(run.onProgress);
+    const messages = new MessageReader((message) => {
+      reader.take(message);
+      if (message.code === 0) run.onPrinted?.(message.text);
+    });
+    const { exitCode, milliseconds, late, stderr } = await runLines(java.command, {
+      args: [
+        ...run.small === true && collectorOf([]).length > 0 ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'] : collectorOf([]),
+        // A search of minutes is worth the best code from the beginning, and TLC's calls are of many kinds: the commonest is worth inlining.
+        ...run.heap === undefined ? [] : ['-XX:-TieredCompilation', '-XX:TypeProfileMajorReceiverPercent=33'],
+        ...archive.options, ...run.heap === undefined ? [] : [`-Xmx${run.heap}`],
+        `-Djava.io.tmpdir=${own}`, ...include.length === 0 ? [] : [`-DTLA-Library=${include.join(delimiter)}`],
+        '-cp', [jar.path, ...run.libraries ?? []].join(delimiter), 'tlc2.TLC', '-tool', '-workers', String(run.workers ?? 1), '-checkpoint', '0', '-metadir', join(own, 'states'),
+        ...run.coverage === true ? ['-coverage', '1'] : [], ...run.flags ?? [],
+        // TLC looks for the configuration from the folder of the module. Every version takes such a path; not every one an absolute one.
+        '-config', relative(dirname(module ?? ''), read), module ?? '',
+      ],
+      onLine: (line) => messages.line(line), deadlineMs: run.deadlineMs, signal: run.signal,
+    });
+    messages.end();
+    const stopped = late && run.endless === true;
+    const ended = late && !stopped ? `TLC was stopped: it did not finish within ${String(run.deadlineMs)} ms` : null;
+    const result = reader.result({ exitCode, milliseconds, ended, stderr, stopped, behaves: asked.has('SPECIFICATION') || asked.has('INIT') });
+    // A run that broke off has not loaded what the next one needs.
+    if (result.verdict !== 'broken') await archive.keep();
+    return result;
+  } finally {
+    await rm(own, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,89 @@
+/** Says in words what is wrong with the answers that clients got: a stale read, an older value that stayed, or a value that is gone. */
+import { firstUnexplained, grouped, type ClientCall, type Unexplained } from '../../shared/faults/history.js';
+import { count } from '../../../spec/common/text.js';
+
+/** A read that returned a value after a newer one had taken its place. */
+interface OldRead {
+  readonly read: ClientCall;
+  /** The newer value, and when it was there for certain: its write was confirmed, or a client had read it. */
+  readonly newer: string | null;
+  readonly since: number;
+  /** When the newer value was read again after that; null: never. */
+  readonly again: number | null;
+  /** No write of the key began after this read had begun. */
+  readonly stayed: boolean;
+}
+
+export interface Told { readonly kind: 'stale' | 'older' | 'lost' | 'other'; readonly what: string }
+
+const SHOWN = 10;
+const shown = (value: string | null): string => value === null ? 'no value' : value.length > SHOWN ? `${value.slice(0, SHOWN)}…` : value;
+const endOf = ({ end }: ClientCall): number => end ?? Infinity;
+
+/** @param time prints a moment of the calls */
+export function told(calls: readonly ClientCall[], { key, why, calls: contradict }: Unexplained, time: (at: number) => string): Told {
+  const old = [...grouped(calls, (call) => call.key).values()].flatMap(oldReads);
+  const sentence = ({ read, newer, since }: OldRead): string => `${read.key} had ${shown(read.value)} at ${time(endOf(read))}, though ${shown(newer)} was there at ${time(since)}`;
+  const gone = old.find(({ stayed, again }) => stayed && again === null);
+  if (gone !== undefined) return gone.read.value === null ? { kind: 'lost', what: `a value is lost: ${sentence(gone)}, and it did not come back` } : { kind: 'older', what: `an older value came back, and stayed: ${sentence(gone)}` };
+  const stale = old.find(({ again }) => again !== null);
+  if (stale !== undefined) return { kind: 'stale', what: `${count(old.length, 'stale read')}: ${sentence(stale)}, and was read again at ${time(stale.again ?? 0)}` };
+  const [first] = old;
+  if (first !== undefined) return { kind: 'other', what: `an older value came back: ${sentence(first)}; nobody read the newer one again` };
+  const turns = backAndForth(contradict);
+  if (turns !== null) return { kind: 'stale', what: `a stale read: ${key} had ${turns.map((call) => `${shown(call.value)} at ${time(endOf(call))}`).join(', then ')}` };
+  return { kind: 'other', what: `no order of the calls explains the answers for ${key}: ${why}` };
+}
+
+/** The old reads of one key, by their times. */
+function oldReads(calls: readonly ClientCall[]): readonly OldRead[] {
+  const done = calls.filter(({ end }) => end !== null).toSorted((left, right) => endOf(left) - endOf(right));
+  // From its first answer on, a value was there or had been replaced. That there is none was so from the beginning.
+  const there = new Map<string | null, number>([[null, -Infinity]]);
+  const lastRead = new Map<string | null, number>();
+  for (const { does, value, start, end } of done) {
+    if (!there.has(value)) there.set(value, end ?? Infinity);
+    if (does === 'read') lastRead.set(value, Math.max(start, lastRead.get(value) ?? -Infinity));
+  }
+  const writes = calls.filter(({ does, value }) => does === 'write' && there.has(value)).map(({ value, start }) => ({ value, start, since: there.get(value) ?? Infinity })).toSorted((left, right) => left.since - right.since);
+  const lastWrite = calls.reduce((last, { does, start }) => does === 'write' ? Math.max(last, start) : last, -Infinity);
+  const found: OldRead[] = [];
+  // Of the values that were there when a read began, the one whose write began last.
+  let [latest, next]: [typeof writes[number] | undefined, number] = [undefined, 0];
+  for (const read of done.filter(({ does }) => does === 'read').toSorted((left, right) => left.start - right.start)) {
+    for (let write = writes[next]; write !== undefined && write.since <= read.start; write = writes[next += 1]) if (latest === undefined || write.start > latest.start) latest = write;
+    if (latest === undefined || latest.start < (there.get(read.value) ?? Infinity)) continue;
+    const again = lastRead.get(latest.value) ?? -Infinity;
+    found.push({ read, newer: latest.value, since: latest.since, again: again >= endOf(read) ? again : null, stayed: lastWrite < read.start });
+  }
+  return found;
+}
+
+/** Of two values that were written at the same time: one, then the other, and the first one again. Null: there is no such row. */
+function backAndForth(calls: readonly ClientCall[]): readonly ClientCall[] | null {
+  const done = calls.toSorted((left, right) => endOf(left) - endOf(right));
+  for (const value of new Set(calls.map((call) => call.value))) {
+    const first = done.find((call) => call.value === value);
+    const other = first && done.find((call) => call.value !== value && call.start >= endOf(first));
+    const again = other && done.find((call) => call.value === value && call.start >= endOf(other));
+    if (first !== undefined && other !== undefined && again !== undefined && endOf(again) < Infinity) return [first, other, again];
+  }
+  return null;
+}
+
+/** The first answer without an explanation, told in words; null: all have one. */
+export function wrongAnswer(calls: readonly ClientCall[], time: (at: number) => string): Told | null {
+  const found = firstUnexplained(calls);
+  return found && told(calls, found, time);
+}
+
+/**
+ * The calls of a store whose reads may be stale: what a read returned may have been current at any time since it was written. Only what is read in the end has
+ * to be the last value.
+ *
+ * @param settled the clients wrote nothing from this moment on
+ */
+export function forgiven(calls: readonly ClientCall[], settled: number): readonly ClientCall[] {
+  const written = new Map(calls.flatMap(({ key, does, value, start }) => does === 'write' ? [[`${key} ${value}`, start] as const] : []));
+  return calls.map((call) => call.does === 'write' || call.start >= settled ? call : { ...call, start: Math.min(call.start, call.value === null ? 0 : written.get(`${call.key} ${call.value}`) ?? call.start) });
+}

@@ -1,0 +1,198 @@
+/** The verdict on a rehearsal, check by check. It knows nothing of the formats of a store. */
+import type { ClientCall } from '../../shared/faults/history.js';
+import { count } from '../../../spec/common/text.js';
+import { forgiven, wrongAnswer } from './answers.js';
+import type { ClusterFile } from '../config/schema.js';
+import { judgeLogs } from './logs.js';
+import type { Seen } from './observations.js';
+import type { Check } from './check.js';
+import { RECOVERY_MS } from '../cluster/patience.js';
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+/** Without "longest_gap" in the file. Elections took up to 15 on a busy machine. */
+const LONGEST_GAP_S = 30;
+
+/** The machine took at least half of this time away: who is late may be innocent. */
+const heldUp = ({ lost }: Seen, from: number, until: number): boolean => lost(from, until) * 2 > until - from;
+
+/** Each check with what it saw. Who was only late on a busy machine is not accused. */
+export function judge(file: ClusterFile, seen: Seen): readonly Check[] {
+  const shown = [{ check: 'no-plaintext', ...noPlaintext(file, seen) }, ...logChecks(file, seen)];
+  return [
+    { check: 'history', ...history({ calls: judgedCalls(file, seen.clients) }) },
+    { check: 'old-keys', ...oldKeys(file, seen) },
+    { check: 'nodes-run', ...nodesRun(seen) },
+    ...file.restart === undefined ? [] : [{ check: 'nodes-return', ...nodesReturn(seen) }],
+    { check: 'writes-return', ...writesReturn(file, seen) },
+    { check: 'longest-gap', ...longestGap(file, seen) },
+    ...seen.answers.some(({ done }) => done) ? [{ check: 'clients-served', ...clientsServed(seen) }] : [],
+    ...seen.unled.map((what): Check => ({ check: 'new-leader', verdict: 'failed', what })),
+    { check: 'cutover-answer', ...cutoverAnswer(seen) },
+    { check: 'cutover-effect', ...cutoverEffect(seen, shown) },
+    { check: 'each-node-leads', ...eachLeads(file, seen) },
+    { check: 'each-node-answers', ...eachAnswers(seen) },
+    ...shown,
+    { check: 'all-catch-up', ...allCatchUp(file, seen) },
+    ...seen.missed.map((what): Check => ({ check: FAULT, verdict: 'not-tested', what })),
+    ...seen.links !== null ? [{ check: 'isolation', verdict: 'not-tested', what: seen.links } as const] : [],
+  ];
+}
+
+/** The check of a fault that had no effect. */
+export const FAULT = 'fault';
+/** A fault had no effect, so the run says nothing about that fault. */
+export const missedItsFault = (checks: readonly Check[]): boolean => checks.some(({ check, verdict }) => verdict === 'not-tested' && (check === FAULT || check === 'isolation'));
+
+/** What tells something without a cutover too. */
+export const WITHOUT_CUTOVER: readonly string[] = ['history', 'old-keys', 'nodes-run', 'writes-return', 'longest-gap', 'new-leader', 'each-node-leads', 'each-node-answers', 'all-catch-up'];
+
+/** The calls of the clients, as far as the file does not excuse them. */
+export const judgedCalls = ({ stale_reads: stale }: Pick<ClusterFile, 'stale_reads'>, { calls, settled }: Pick<Seen['clients'], 'calls' | 'settled'>): readonly ClientCall[] => stale === true ? forgiven(calls, settled) : calls;
+
+type Told = Omit<Check, 'check'>;
+
+/** @param time prints a moment of the calls */
+export function history({ calls }: { readonly calls: readonly ClientCall[] }, time = (at: number): string => `${(at / 1000).toFixed(3)} s`): Told {
+  const reads = calls.filter(({ does }) => does === 'read').length;
+  const wrong = wrongAnswer(calls, time);
+  if (wrong !== null) return { verdict: 'failed', what: wrong.what };
+  if (reads === 0) return { verdict: 'undecided', what: 'no read was answered' };
+  return { verdict: 'passed', what: `${calls.length - reads} writes and ${reads} reads are linearizable` };
+}
+
+function oldKeys({ stale_reads: excused }: ClusterFile, { old: { values, answers }, brokenOff }: Seen): Told {
+  if (values.size === 0) return { verdict: 'not-tested', what: 'no key was written before the cutover' };
+  const all = count(values.size, 'key');
+  const wrong = answers.find(({ lost }) => lost.length > 0);
+  const under = (leader: string | null): string => leader === null ? '' : ` under ${leader} as the leader`;
+  if (wrong !== undefined) {
+    const gone = wrong.lost.filter(({ got }) => got !== undefined);
+    const [first] = gone;
+    if (first === undefined) return { verdict: 'undecided', what: `${wrong.lost.length} of ${all} from before the cutover could not be read${under(wrong.leader)}` };
+    return { verdict: 'failed', what: `${gone.length} of ${all} from before the cutover ${gone.length === 1 ? 'has' : 'have'} ${first.got === null ? 'no value any more' : 'another value'}${under(wrong.leader)}, ${first.key} among them` };
+  }
+  const stale = answers.find((one) => one.stale > 0);
+  if (stale !== undefined && excused !== true) return { verdict: 'failed', what: `${stale.stale} of ${all} from before the cutover had a wrong answer${under(stale.leader)}, and the right one later: stale reads` };
+  if (answers.length === 0) return { verdict: 'undecided', what: brokenOff ?? 'nobody answered for them' };
+  return { verdict: 'passed', what: `all ${all} from before the cutover have their values${answers.length > 1 ? ` under each of ${answers.length} leaders` : under(answers[0]?.leader ?? null)}` };
+}
+
+function nodesRun({ ended }: Seen): Told {
+  const own = ended.filter(({ foreign }) => !foreign);
+  const [first] = ended;
+  if (first === undefined) return { verdict: 'passed', what: 'no node ended by itself' };
+  // If memory runs out, the system kills a process with SIGKILL. So a node that was killed is not a failure of the store for certain.
+  return own.length === 0 ? { verdict: 'undecided', what: `${first.id} was killed, and not by the rehearsal` } : { verdict: 'failed', what: own.map(({ id, why }) => `${id} ended by itself: ${why}`).join('; ') };
+}
+
+/** Reads were answered all the time, and no write was: that is not for want of a processor. */
+const refusesWrites = ({ clients }: Seen, from: number): boolean => clients.since(from, 'read').length >= 5
+  && clients.failed.filter(({ does, start }) => does === 'write' && start >= from).length >= 3 && clients.since(from, 'write').length === 0;
+
+function writesReturn({ longest_gap: limit = RECOVERY_MS / 1000 }: ClusterFile, seen: Seen): Told {
+  const { recovered, lastFault, clients, brokenOff, lost } = seen;
+  if (recovered === null) {
+    if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
+    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was confirmed after the last fault, ${clients.since(lastFault, 'read').length} reads were` };
+  }
+  const took = recovered - lastFault;
+  if (took <= limit * 1000) return { verdict: 'passed', what: `a write was confirmed ${seconds(took)} after the last fault` };
+  return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was confirmed ${seconds(took)} after the last fault; ${seconds(limit * 1000)} are allowed` };
+}
+
+/** Every second counts in which clients could not write, but for those in which a fault lasted. */
+function longestGap({ longest_gap: given, downtime }: ClusterFile, { gap, lost }: Seen): Told {
+  if (gap === null) return { verdict: 'undecided', what: 'the run ended too early' };
+  const what = `no write was confirmed for ${seconds(gap.ms)}${gap.what === '' ? '' : `, from this moment on: ${gap.what}`}`;
+  if (given === undefined && downtime === true) return { verdict: 'passed', what: `${what}; "downtime" allows it` };
+  const limit = (given ?? LONGEST_GAP_S) * 1000;
+  if (gap.ms <= limit) return { verdict: 'passed', what: `clients could write again after ${seconds(gap.ms)} at the latest` };
+  const slow = lost(gap.from, gap.until);
+  return { verdict: gap.ms - slow > limit ? 'failed' : 'undecided', what: `${what}; ${seconds(limit)} are allowed, and the machine took ${seconds(slow)}` };
+}
+
+const clientsServed = ({ lockedOut }: Seen): Told => lockedOut === null ? { verdict: 'passed', what: 'calls of the clients succeeded after the change' }
+  : { verdict: 'failed', what: `after the change all calls of the clients failed for ${seconds(lockedOut.ms)}; the last answer: ${lockedOut.said}` };
+
+/** Who has ended, or repeats an error, does not come back on a faster machine either. */
+function nodesReturn(seen: Seen): Told {
+  const { halt, answers, clients } = seen;
+  if (halt === null) return answers.some(({ done }) => done) ? { verdict: 'passed', what: 'each node came back from its restart' } : { verdict: 'undecided', what: 'not all nodes were restarted' };
+  const { nodes, round, why, certain, old } = halt;
+  const when = round === 0 ? 'on the way back' : `in round ${round}`;
+  const who = nodes.length === 0 ? `the cluster was not well before a restart ${when}` : `${nodes.join(', ')} did not come back from ${nodes.length === 1 ? 'its' : 'their'} restart ${when}`;
+  const [last] = answers;
+  return { verdict: certain || !heldUp(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${old.length === 0 || nodes.length === 0 ? '' : `. The change stopped there, and ${old.join(' and ')} still ${old.length === 1 ? 'has' : 'have'} the old configuration`}` };
+}
+
+/** Done means: writes go on. Whether later entries are encrypted the files show. */
+function cutoverAnswer(seen: Seen): Told {
+  const { answers, clients, brokenOff } = seen;
+  const done = answers.find((answer) => answer.done);
+  const last = answers.at(-1);
+  if (last === undefined) return { verdict: 'undecided', what: 'the cutover was not requested' };
+  if (done === undefined) return { verdict: brokenOff !== null || (heldUp(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${answers.length} requests, and none was confirmed; the last answer: ${last.said}` };
+  if (clients.since(done.end, 'write').length > 0) return { verdict: 'passed', what: `confirmed after ${seconds(done.end - done.start)}, and writes went on` };
+  return { verdict: brokenOff === null && refusesWrites(seen, done.end) ? 'failed' : 'undecided', what: 'it was confirmed, and no write after it was' };
+}
+
+/** Passes only if something shows that the nodes work in another way than before. */
+function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: readonly Check[]): Told {
+  if (!answers.some(({ done }) => done)) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
+  if (back && unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: 'all nodes work in the old way again' } : { verdict: 'failed', what: `still in the new way: ${unchanged.join(', ')}` };
+  if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `all nodes work in the new way${leftOut.length === 0 ? '' : `, but for ${leftOut.join(' and ')}, which had no restart`}` } : { verdict: 'failed', what: `"took_effect" fails for ${unchanged.join(', ')}` };
+  const by = shown.find(({ check, verdict }) => verdict === 'passed' && (check === 'no-plaintext' || check === 'encrypted-after'));
+  if (by !== undefined) return { verdict: 'passed', what: `${by.check} shows it` };
+  return { verdict: 'not-tested', what: 'nothing shows whether the cutover took effect: the cluster file has no "took_effect", and no "log" or "log_files" with readable values' };
+}
+
+function eachLeads({ lead, leader }: ClusterFile, seen: Seen): Told {
+  const { nodes, led: { of, why, refuses = false, from = 0 }, brokenOff, clients } = seen;
+  if (lead === undefined || leader === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "leader" or no "lead"' };
+  if (of.length === nodes) return { verdict: 'passed', what: `each of ${nodes} nodes has led, and answered for all keys` };
+  return { verdict: (heldUp(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not all have led' };
+}
+
+/** A node that refuses what the others answer has failed, on a busy machine too: it was asked again and again. */
+function eachAnswers(seen: Seen): Told {
+  const { own, brokenOff, led, nodes, clients } = seen;
+  if (own === null) return { verdict: 'undecided', what: brokenOff ?? 'nobody asked' };
+  const slow = heldUp(seen, led.from ?? 0, clients.now);
+  if (own.away !== null) return { verdict: slow ? 'undecided' : 'failed', what: `${own.missed} was killed after the change, and did not come back: ${own.away}` };
+  if (own.wrong.length > 0) return { verdict: slow && own.wrong.every(({ late }) => late) ? 'undecided' : 'failed', what: own.wrong.map(({ what }) => what).join('; ') };
+  if (!own.leading) return { verdict: 'passed', what: `asked alone, each node has all values${own.missed === null ? '' : `, and so has ${own.missed}, which had missed some writes`}` };
+  return led.of.length === nodes ? { verdict: 'passed', what: 'asked alone, each node has all values while it leads; the others leave answers to it' } : { verdict: 'not-tested', what: 'not all nodes answer by themselves, and not all have led' };
+}
+
+function logChecks({ log }: ClusterFile, { logs, answers, ended, confirmedAt, back }: Seen): readonly Check[] {
+  if (back) return [];
+  if (log === undefined) return [{ check: 'log', verdict: 'not-tested', what: 'the cluster file has no "log"' }];
+  if (typeof logs === 'string') return [{ check: 'log', verdict: 'undecided', what: logs }];
+  // The logs of nodes that have ended show why.
+  // After a compaction no log has the cutover entry any more, and another run would not change that.
+  // Nor would it bring writes to a group to which no key of the clients belongs.
+  const found = judgeLogs(logs, new Map(), confirmedAt);
+  const elsewhere = (one: Check): boolean => found.some(({ check, verdict }) => check === one.check && verdict === 'passed');
+  const checks = found.map((one) => one.verdict === 'undecided' && (one.check === 'one-cutover' || elsewhere(one)) ? { ...one, verdict: 'not-tested' as const } : one);
+  return answers.some(({ done }) => done) || ended.length > 0 ? checks : [{ check: 'log', verdict: 'undecided', what: 'the cutover was not confirmed' }];
+}
+
+function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen): Told {
+  if (back) return { verdict: 'not-tested', what: 'the nodes have the old configuration again' };
+  if (files === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "log_files"' };
+  if (searched === null) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
+  const { before, beforeFound, left, after, leaks: [leak] } = searched;
+  if (leak !== undefined) return { verdict: 'failed', what: `${leak.file} has ${leak.values} of ${after} values that were written after the cutover, in plaintext` };
+  if (beforeFound * 2 < before) return { verdict: 'not-tested', what: `only ${beforeFound} of ${before} values from before the cutover were found then: the files are compressed, encoded, or no log` };
+  return after === 0 ? { verdict: 'undecided', what: 'nothing was written after the cutover' }
+    : { verdict: 'passed', what: `none of ${after} values from after the cutover is in the log files; of ${before} from before ${beforeFound} were there before it, and ${left} are there now` };
+}
+
+function allCatchUp({ applied }: ClusterFile, seen: Seen): Told {
+  const { nodes, led, lags, brokenOff, clients } = seen;
+  if (applied === undefined && led.of.length === nodes) return { verdict: 'passed', what: 'each node has led, and answered for all keys' };
+  if (applied === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "applied", and not all nodes have led' };
+  if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
+  return lags === null ? { verdict: 'passed', what: 'all nodes have applied the same entries' } : { verdict: heldUp(seen, led.from ?? 0, clients.now) ? 'undecided' : 'failed', what: lags };
+}

@@ -1,0 +1,81 @@
+/** At the end each node leads once: followers pass reads on, so a damaged one shows only then. */
+import { setTimeout as after } from 'node:timers/promises';
+import { greatest } from '../../shared/faults/extremes.js';
+import type { Clients } from '../clients/clients.js';
+import type { Cluster, Member } from '../cluster/cluster.js';
+import type { OldKeys } from './old-keys.js';
+import { patient } from '../cluster/patience.js';
+import type { Store } from '../clients/store-calls.js';
+
+const [LEAD_MS, AGAIN_MS, SETTLE_MS] = [20_000, 300, 1_000];
+
+/** Which nodes have led, and answered all reads and a write; and why others have not. */
+export interface Led {
+  readonly of: readonly string[];
+  readonly why: string | null;
+  /** The next one answered reads, and confirmed no write all the while: that is not for want of a processor. */
+  readonly refuses?: boolean;
+  /** When the first one was to lead. */
+  readonly from?: number;
+}
+
+/** @param ask asks each node while it leads */
+export async function leadInTurn(cluster: Cluster, store: Store, clients: Clients, old: OldKeys, ended: () => boolean, ask: (member: Member) => Promise<void> = () => Promise.resolve()): Promise<Led> {
+  const { lead, leader } = cluster.file;
+  if (lead === undefined || leader === undefined) return { of: [], why: null };
+  const of: string[] = [];
+  for (const member of cluster.members) {
+    const deadline = clients.now + patient(LEAD_MS);
+    let why = '';
+    for (;;) {
+      if (await store.leader() === member.id) break;
+      if (clients.now > deadline || ended()) return { of, why: `${member.id} did not take the leadership over${why}` };
+      const { done, said } = await store.lead(member.id);
+      if (done) continue;
+      why = `: ${said}`;
+      await after(AGAIN_MS);
+    }
+    // A new leader may refuse calls for a moment. Each attempt to write has a value of its own.
+    const insist = async (call: () => Promise<boolean>): Promise<boolean> => {
+      for (;;) {
+        if (await call()) return true;
+        if (clients.now > deadline || ended()) return false;
+        await after(AGAIN_MS);
+      }
+    };
+    const answered = await Promise.all(clients.keys.map((key) => insist(() => clients.read(key))));
+    if (answered.includes(false)) return { of, why: `under ${member.id} as the leader ${answered.filter((one) => !one).length} of ${answered.length} keys could not be read` };
+    if (!await insist(() => clients.write(clients.keys[0] ?? ''))) {
+      const refuses = await clients.read(clients.keys[0] ?? '');
+      return { of, why: `under ${member.id} as the leader no write was confirmed${refuses ? ', and reads were answered' : ''}`, refuses };
+    }
+    await old.read(member.id);
+    await ask(member);
+    of.push(member.id);
+  }
+  return { of, why: null };
+}
+
+/** Reads all keys after the clients have stopped writing. It reads each key as often as there are nodes, since clients ask one node after the other. */
+export async function readInTheEnd({ members }: Cluster, clients: Clients, old: OldKeys): Promise<void> {
+  await after(SETTLE_MS);
+  clients.settle();
+  for (const _ of members) await Promise.all(clients.keys.map((key) => clients.read(key)));
+  if (old.answers.length === 0) await old.read(null);
+}
+
+/** A node that does not apply what the others had applied before; null: there is none, or the cluster file does not say how to ask. */
+export async function lagging(cluster: Cluster): Promise<string | null> {
+  const { applied } = cluster.file;
+  if (applied === undefined) return null;
+  const indexOf = async (member: Member): Promise<number> => Number.parseInt((await cluster.run(applied, member)).stdout, 10) || 0;
+  const goal = greatest(await Promise.all(cluster.members.map(indexOf)));
+  const late = await Promise.all(cluster.members.map(async (member) => {
+    for (const deadline = performance.now() + patient(LEAD_MS); ; await after(AGAIN_MS)) {
+      const index = await indexOf(member);
+      if (index >= goal) return null;
+      if (performance.now() > deadline) return `${member.id} has applied its log up to ${index}, and another node had ${goal} before`;
+    }
+  }));
+  return late.find((one) => one !== null) ?? null;
+}

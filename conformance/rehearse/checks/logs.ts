@@ -1,0 +1,170 @@
+/**
+ * Judges exported logs: one cutover, plaintext before it, encrypted entries after it, and no nonce twice. `cutcheck log --json` prints them in this form.
+ *
+ * With several Raft groups each is judged by itself: their indexes are unrelated, and each has its own keys (repair/groups).
+ */
+import { join } from 'node:path';
+import { InputError } from '../../../spec/common/errors.js';
+import { count, printable, shellQuote } from '../../../spec/common/text.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { committed } from './committed.js';
+import { parsed, valuesIn } from './exported.js';
+import type { Check } from './check.js';
+import { tellingLine } from '../cluster/printed.js';
+import { inGroup, logEntry, type Entry, type Logs } from './log-entry.js';
+
+/** An index of each group, by its name. */
+export type Indexes = ReadonlyMap<string, bigint>;
+
+const OF_RAFT = ['begin of term', 'conf-change'];
+
+/**
+ * A check that comes to the same in several groups is one.
+ *
+ * @param known the cutover indexes from elsewhere, for logs that no longer have that entry
+ * @param confirmedAt entries above these indexes were written when the cutover was done; null: the indexes are not known
+ */
+export function judgeLogs(exported: Logs, known: Indexes = new Map(), confirmedAt: Indexes | null = null): readonly Check[] {
+  return joined([...byGroup(exported)].sort(([one], [other]) => one < other ? -1 : 1).map(([group, logs]) => ({
+    group, checks: judgeGroup(logs, known.get(group) ?? null, confirmedAt && (confirmedAt.get(group) ?? 0n)),
+  })));
+}
+
+/** The logs of each group; the name of an only group without one is empty. */
+function byGroup(exported: Logs): ReadonlyMap<string, Logs> {
+  const groups = new Map<string, Map<string, Entry[]>>();
+  for (const [node, entries] of exported) {
+    for (const entry of entries) {
+      const group = groups.get(inGroup(entry)) ?? new Map<string, Entry[]>();
+      const log = group.get(node);
+      if (log === undefined) groups.set(inGroup(entry), group.set(node, [entry]));
+      else log.push(entry);
+    }
+  }
+  return groups.size === 0 ? new Map([['', exported]]) : groups;
+}
+
+/** So many groups are named with what was seen there; the others are counted. */
+const NAMED = 3;
+
+/** The checks of all groups: each once for each verdict, with what it saw in which group. */
+export function joined(each: readonly { readonly group: string; readonly checks: readonly Check[] }[]): readonly Check[] {
+  if (each.length === 1 && each[0]?.group === '') return each[0].checks;
+  const found = new Map<string, { readonly check: string; readonly verdict: Check['verdict']; readonly seen: string[] }>();
+  for (const { group, checks } of each) {
+    for (const { check, verdict, what } of checks) {
+      const one = found.get(`${check} ${verdict}`) ?? { check, verdict, seen: [] };
+      one.seen.push(`${group === '' ? 'without a group' : `group ${printable(group)}`}: ${what}`);
+      found.set(`${check} ${verdict}`, one);
+    }
+  }
+  const order = [...new Set([...found.values()].map(({ check }) => check))];
+  return order.flatMap((name) => [...found.values()].filter(({ check }) => check === name)).map(({ check, verdict, seen }) => ({
+    check, verdict, what: [...seen.slice(0, NAMED), ...seen.length > NAMED ? [`the same check in ${count(seen.length - NAMED, 'other group')}`] : []].join('; '),
+  }));
+}
+
+/** An entry, and who has it. */
+interface Held { readonly node: string; readonly entry: Entry }
+
+/** The first entry that is so, log by log. */
+function held(logs: Logs, isSo: (entry: Entry) => boolean): Held | null {
+  for (const [node, entries] of logs) {
+    const entry = entries.find(isSo);
+    if (entry !== undefined) return { node, entry };
+  }
+  return null;
+}
+
+const cutoverIn = (logs: Logs): bigint | undefined => held(logs, ({ form }) => form === 'cutover')?.entry.index;
+
+/** Where the logs have the cutover of each group. */
+export const cutoversIn = (exported: Logs): Indexes => new Map([...byGroup(exported)].flatMap(([group, logs]) => {
+  const index = cutoverIn(committed(logs));
+  return index === undefined ? [] : [[group, index]];
+}));
+
+const countOf = (logs: Logs, isSo: (entry: Entry) => boolean): number => [...logs.values()].reduce((sum, entries) => entries.reduce((all, entry) => isSo(entry) ? all + 1 : all, sum), 0);
+const isOfClients = ({ kind }: Entry): boolean => !OF_RAFT.includes(kind ?? '');
+
+function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | null): readonly Check[] {
+  const logs = committed(exported);
+  const cutover = cutoverIn(logs) ?? known;
+  const checks: Check[] = [{ check: 'one-cutover', ...oneCutover(logs, cutover) }];
+  if (cutover !== null) {
+    const early = held(logs, ({ form, index }) => form === 'sealed' && index < cutover);
+    const late = held(logs, (entry) => entry.form === 'plain' && entry.index > cutover && isOfClients(entry));
+    const after = countOf(logs, ({ form, index }) => form === 'sealed' && index > cutover);
+    checks.push(
+      { check: 'plaintext-before', ...early === null ? passed(`no entry before ${cutover} is encrypted`) : failed(`${early.node} has an encrypted entry at ${early.entry.index}, before the cutover at ${cutover}`) },
+      { check: 'encrypted-after', ...late !== null ? failed(`${late.node} has a plaintext entry at ${late.entry.index}, after the cutover at ${cutover}`)
+        : after === 0 ? { verdict: 'undecided', what: `no log has an entry of a client after ${cutover}` } : passed(`all ${after} entries of clients after ${cutover} are`) },
+    );
+  }
+  if (cutover === null && confirmedAt !== null) {
+    const isLater = (entry: Entry): boolean => entry.index > confirmedAt && isOfClients(entry);
+    const [later, late] = [countOf(logs, isLater), held(logs, (entry) => isLater(entry) && entry.form === 'plain')];
+    checks.push({ check: 'encrypted-after', ...late !== null ? failed(`${late.node} has a plaintext entry at ${late.entry.index}, and the cutover was confirmed when the logs ended at ${confirmedAt}`)
+      : later === 0 ? { verdict: 'undecided', what: 'no log has an entry from after the answer' } : passed(`all ${later} entries from after the answer are`) });
+  }
+  // Entries that were never committed count too: an attacker who has the disks can read them.
+  return [...checks, { check: 'no-nonce-twice', ...nonces(exported) }];
+}
+
+/** Has each node print its log. A text says why one did not. */
+export async function exportLogs(cluster: Cluster): Promise<Logs | string> {
+  const printed = await Promise.all((cluster.file.log === undefined ? [] : cluster.members).map(async (member) => {
+    const [path, name] = [join(cluster.home, `log-of-${member.id}`), `the log of ${member.id}`];
+    const { code, output } = await cluster.run(`(\n${cluster.file.log}\n) > ${shellQuote(path)}`, member);
+    if (code !== 0) return `"log" ended with ${code ?? 'a signal'} for ${member.id}: ${tellingLine(output)}`;
+    try {
+      return [member.id, Array.from(valuesIn(path, name), (one) => parsed(name, logEntry, one))] as const;
+    } catch (error) {
+      if (error instanceof InputError) return error.message;
+      throw error;
+    }
+  }));
+  return printed.find((one) => typeof one === 'string') ?? new Map(printed.filter((one) => typeof one !== 'string'));
+}
+
+/** The highest index of each group in any of them; null: there is none. */
+export function lastIndexes(logs: Logs | string): Indexes | null {
+  const last = new Map<string, bigint>();
+  if (typeof logs !== 'string') for (const { index, group = '' } of [...logs.values()].flat()) if (index > (last.get(group) ?? -1n)) last.set(group, index);
+  return last.size === 0 ? null : last;
+}
+
+type Told = Omit<Check, 'check'>;
+const passed = (what: string): Told => ({ verdict: 'passed', what });
+const failed = (what: string): Told => ({ verdict: 'failed', what });
+
+function oneCutover(logs: Logs, cutover: bigint | null): Told {
+  if (cutover === null) return { verdict: 'undecided', what: 'no log has a cutover entry' };
+  for (const [node, entries] of logs) {
+    const own = new Set(entries.filter(({ form }) => form === 'cutover').map(({ index }) => index));
+    const [first] = own;
+    if (own.size > 1) return failed(`${node} has ${own.size} cutover entries: at ${[...own].join(', ')}`);
+    if (first !== undefined && first !== cutover) return failed(`${node} has the cutover entry at ${first}, and another has it at ${cutover}`);
+    if (first === undefined && entries.some(({ index }) => index === cutover)) return failed(`${node} has another entry at ${cutover}, where the cutover is`);
+  }
+  return passed(`it is at ${cutover} in all logs that go back so far`);
+}
+
+/** The same entry has the same nonce on all nodes. */
+function nonces(logs: Logs): Told {
+  const keys = new Map<string, Map<string, Entry>>();
+  for (const [node, entries] of logs) {
+    for (const entry of entries) {
+      if (entry.nonce == null) continue;
+      const used = keys.get(`${entry.keyId ?? ''}`) ?? new Map<string, Entry>();
+      const other = used.get(entry.nonce);
+      if (other === undefined) keys.set(`${entry.keyId ?? ''}`, used.set(entry.nonce, entry));
+      else if (other.index !== entry.index || other.term !== entry.term) {
+        const holder = held(logs, (one) => one === other)?.node ?? node;
+        return failed(`${holder} at ${other.index} and ${node} at ${entry.index} have the nonce ${entry.nonce}: who has both can decrypt them`);
+      }
+    }
+  }
+  const all = [...keys.values()].reduce((sum, { size }) => sum + size, 0);
+  return all === 0 ? { verdict: 'not-tested', what: 'no entry has a nonce' } : passed(`${all} nonces, and none twice`);
+}

@@ -1,0 +1,123 @@
+/** The clients of a rehearsal: they write and read all the time, and keep what they were answered. */
+import { setTimeout as after } from 'node:timers/promises';
+import type { Draws } from '../../shared/faults/draws.js';
+import type { ClientCall } from '../../shared/faults/history.js';
+import type { Store } from './store-calls.js';
+
+const PAUSE_MS = 50;
+/** A call that takes longer goes on, and its client makes the next one; more than so many do not wait at a time. */
+const [LONG_MS, MOST_WAITING] = [500, 32];
+/** So often an old value is read again. */
+const DOUBTS = 10;
+const CLIENTS = 4;
+const KEYS = ['k1', 'k2', 'k3', 'k4', 'k5', 'k6'];
+const LETTERS = [...'abcdefghijklmnopqrstuvwxyz0123456789'];
+export const VALUE_LENGTH = 24;
+
+/** A value that no other write has. */
+export const newValue = (draws: Draws): string => Array.from({ length: VALUE_LENGTH }, () => draws.pick(LETTERS)).join('');
+
+/** A call that was not answered with success. */
+export interface FailedCall { readonly does: ClientCall['does']; readonly start: number; readonly end: number }
+
+export class Clients {
+  readonly calls: ClientCall[] = [];
+  /** By their ends. */
+  readonly failed: FailedCall[] = [];
+  readonly keys = KEYS;
+  /** The clients write nothing after this moment. */
+  settled = Infinity;
+  readonly #store: Pick<Store, 'write' | 'read'>;
+  readonly #draws: Draws;
+  readonly #begun = performance.now();
+  #works: Promise<unknown> = Promise.resolve();
+  readonly #calls = new Set<Promise<boolean>>();
+  #stops = false;
+  /** Keys that a client reads again, because it got an old value. The clients do not write them meanwhile. */
+  readonly #doubted = new Set<string>();
+
+  constructor(store: Pick<Store, 'write' | 'read'>, draws: Draws) {
+    this.#store = store;
+    this.#draws = draws;
+  }
+
+  /** Milliseconds since the clients began: the clock of the run. */
+  get now(): number {
+    return performance.now() - this.#begun;
+  }
+
+  begin(): void {
+    this.#stops = false;
+    this.#works = Promise.all(Array.from({ length: CLIENTS }, async () => {
+      for (; !this.#stops; await after(PAUSE_MS)) {
+        const key = this.#draws.pick(KEYS);
+        const call = this.#draws.percent(60) && !this.#doubted.has(key) ? this.write(key) : this.#readTwice(key);
+        this.#calls.add(call);
+        void call.finally(() => this.#calls.delete(call));
+        await Promise.race([call, after(LONG_MS)]);
+        while (this.#calls.size >= MOST_WAITING) await Promise.race(this.#calls);
+      }
+    }));
+  }
+
+  async stop(): Promise<void> {
+    this.#stops = true;
+    await this.#works;
+    await Promise.all(this.#calls);
+  }
+
+  settle(): void {
+    this.settled = this.now;
+  }
+
+  /** Writes a value that no other write has. It is never repeated. */
+  async write(key: string): Promise<boolean> {
+    const value = newValue(this.#draws);
+    const start = this.now;
+    const done = await this.#store.write(key, value);
+    this.calls.push({ key, does: 'write', value, start, end: done ? this.now : null });
+    if (!done) this.failed.push({ does: 'write', start, end: this.now });
+    return done;
+  }
+
+  async read(key: string): Promise<boolean> {
+    return await this.#read(key) !== null;
+  }
+
+  async #read(key: string): Promise<ClientCall | null> {
+    const start = this.now;
+    const value = await this.#store.read(key);
+    if (value === undefined) {
+      this.failed.push({ does: 'read', start, end: this.now });
+      return null;
+    }
+    const call: ClientCall = { key, does: 'read', value, start, end: this.now };
+    this.calls.push(call);
+    return call;
+  }
+
+  /** A client that gets an old value reads the key again, and no client writes it meanwhile. So the calls show whether the newer value is still there. */
+  async #readTwice(key: string): Promise<boolean> {
+    const first = await this.#read(key);
+    if (first === null || this.#doubted.has(key) || !this.#isOld(first, first.start)) return first !== null;
+    this.#doubted.add(key);
+    for (let [again, last]: [number, ClientCall | null] = [0, first]; again < DOUBTS && (last === null || this.#isOld(last, first.start)); again += 1) {
+      await after(PAUSE_MS);
+      last = await this.#read(key);
+    }
+    this.#doubted.delete(key);
+    return true;
+  }
+
+  /** Was a newer value confirmed before this moment? */
+  #isOld({ key, value }: ClientCall, moment: number): boolean {
+    const writes = this.calls.filter((call) => call.does === 'write' && call.key === key && call.end !== null);
+    const written = value === null ? -Infinity : writes.find((write) => write.value === value)?.end ?? Infinity;
+    return writes.some(({ start, end }) => start >= written && (end ?? Infinity) <= moment);
+  }
+
+  /** Confirmed calls that began after a moment. */
+  since(moment: number, does: ClientCall['does']): readonly ClientCall[] {
+    return this.calls.filter((call) => call.does === does && call.end !== null && call.start >= moment);
+  }
+}

@@ -1,0 +1,102 @@
+/** How a rehearsal reaches the store: by a shell command for each call, by HTTP or the Redis protocol, or by one program that takes calls as lines of JSON. */
+import { setTimeout as after } from 'node:timers/promises';
+import { shellQuote } from '../../../spec/common/text.js';
+import { ClientProgram, type Answer } from './client-program.js';
+import type { Cluster, Member } from '../cluster/cluster.js';
+import type { Call } from '../config/schema.js';
+import { patient } from '../cluster/patience.js';
+import type { Values } from '../config/placeholders.js';
+import { tellingLine } from '../cluster/printed.js';
+import { urlClient } from './url-client.js';
+import type { Store, Told } from './store-calls.js';
+
+/** A call without an answer by then has none. */
+const ANSWER_MS = { value: 15_000, operator: 30_000 };
+
+/** @param refused told what the store has said to a write or a read that has failed @param at the only node that writes and reads know; null: all, in turn */
+export function storeOf(cluster: Cluster, refused: (said: string) => void = () => {}, at: Member | null = null): Store {
+  const { file } = cluster;
+  const byUrl = urlClient(cluster, refused, at);
+  const reached = (nth: number): Values => at === null ? cluster.beginningWith(nth) : cluster.only([at]);
+  const { client } = file;
+  // One for each node, which that program hears of first: so clients ask all nodes.
+  const programs = client === undefined || byUrl !== null ? [] : Array.from({ length: at !== null ? 1 : Math.max(cluster.members.length, 1) }, (_, nth) => new ClientProgram(cluster, client, () => reached(nth)));
+  let turn = 0;
+  const cutoverMs = (file.cutover_seconds ?? ANSWER_MS.operator / 1000) * 1000;
+  const command = async (text: string, more: Readonly<Record<string, string>> = {}, ms?: number): Promise<Told & { readonly stdout: string; readonly output: string }> => {
+    const { code, stdout, output, late } = await cluster.run(text, undefined, more, ms);
+    return { done: code === 0, said: late ? 'no answer in time' : `exit code ${code}: ${tellingLine(output)}`, stdout, output };
+  };
+  /** Null: the program does not take such calls, and the entry of the file has to do it. */
+  const program = async (name: Call, call: object, ms: number, nth = 0): Promise<Answer | null> => {
+    if (programs.length === 0 || file.client_for?.includes(name) === false) return null;
+    const answer = await programs[nth % programs.length]?.ask(call, ms) ?? { ok: false, error: 'no answer' };
+    return answer.unsupported === true && file[name] !== undefined ? null : answer;
+  };
+  const toldBy = ({ ok, error }: Answer): Told => ({ done: ok === true, said: ok === true ? 'done' : String(error ?? 'the client did not say why') });
+  const operator = async (name: 'cutover' | 'lead' | 'encrypt_storage', id = '', ms = ANSWER_MS.operator): Promise<Told> => {
+    const answer = await program(name, { [name]: name === 'lead' ? id : true }, patient(ms));
+    return answer === null ? await command(file[name] ?? '', { id }, ms) : toldBy(answer);
+  };
+  const done = ({ done: stored, said }: Told): boolean => {
+    if (!stored) refused(said);
+    return stored;
+  };
+  return {
+    cutover: () => operator('cutover', '', cutoverMs),
+    encryptStorage: () => operator('encrypt_storage'),
+    loneClient: async (at) => {
+      const only = at === null ? {} : cluster.only([at]);
+      const own = client === undefined || byUrl !== null || file.client_for?.includes('cutover') === false ? null : new ClientProgram(cluster, client, () => only);
+      // It has to run before it can ask.
+      await own?.ask({ leader: true }, ANSWER_MS.value);
+      return async (leaves) => {
+        const ms = patient(cutoverMs);
+        const told = own?.ask({ cutover: true }, ms).then((answer) => answer?.unsupported === true ? null : toldBy(answer ?? { error: 'no answer' }));
+        const byCommand = async (): Promise<Told> => {
+          const running = cluster.start(file.cutover ?? '', only);
+          void left.then(() => running.signal('SIGKILL'));
+          const { code } = await running.ended;
+          return { done: code === 0, said: `exit code ${code}: ${tellingLine(running.output)}` };
+        };
+        const left = after(leaves === 0 ? ms : leaves, { done: false, said: leaves === 0 ? 'no answer in time' : 'nothing, since the client has gone' }, { ref: false });
+        const answer = await Promise.race([(async () => await told ?? await byCommand())(), left]);
+        own?.running?.signal('SIGKILL');
+        return answer;
+      };
+    },
+    lead: (id) => operator('lead', id),
+    leader: async () => {
+      if (file.leader === undefined) return null;
+      const answer = await program('leader', { leader: true }, ANSWER_MS.value);
+      return answer === null ? (await command(file.leader)).stdout.trim() || null : typeof answer.value === 'string' ? answer.value : null;
+    },
+    witness: (members) => {
+      const only = cluster.only(members);
+      const own = client === undefined || byUrl !== null || file.client_for?.includes('leader') === false ? null : new ClientProgram(cluster, client, () => only);
+      return {
+        ask: async () => {
+          const answer = await own?.ask({ leader: true }, ANSWER_MS.value) ?? null;
+          if (own === null || answer?.unsupported === true) return (await command(file.leader ?? '', only)).stdout.trim() || null;
+          return typeof answer?.value === 'string' ? answer.value : null;
+        },
+        end: () => own?.running?.signal('SIGKILL'),
+      };
+    },
+    end: () => { for (const { running } of programs) running?.signal('SIGKILL'); },
+    ...byUrl ?? {
+      write: async (key, value) => {
+        const answer = await program('write', { write: key, value }, ANSWER_MS.value, turn += 1);
+        return done(answer === null ? await command(file.write ?? '', { ...reached(turn), key: shellQuote(key), value: shellQuote(value) }) : toldBy(answer));
+      },
+      read: async (key) => {
+        const answer = await program('read', { read: key }, ANSWER_MS.value, turn += 1);
+        if (answer !== null) return !done(toldBy(answer)) ? undefined : typeof answer.value === 'string' ? answer.value : null;
+        const { done: ended, said, stdout, output } = await command(file.read ?? '', { ...reached(turn), key: shellQuote(key) });
+        if (file.absent !== undefined && output.includes(file.absent)) return null;
+        const value = stdout.trimEnd();
+        return !done({ done: ended, said }) ? undefined : value === '' && file.absent === undefined ? null : value;
+      },
+    },
+  };
+}

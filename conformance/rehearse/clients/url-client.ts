@@ -1,0 +1,125 @@
+/**
+ * Clients for stores that speak a common protocol, by the URL in "client":
+ *
+ * - `http://{address}/keys/{key}`: PUT sends the value as the body, and a status of 2xx means stored. GET returns the value, or 404 where there is none.
+ * - `redis://{address}`: SET and GET, without a login.
+ *
+ * A write goes to the node that has answered last. One that fails is not repeated, and the next write goes to the next node. Reads go to all nodes in turn; one
+ * that gives no answer is passed over for a while. The client does not follow a redirection: it may lead to another machine.
+ */
+import { connect } from 'node:net';
+import type { Cluster, Member } from '../cluster/cluster.js';
+import { patient } from '../cluster/patience.js';
+import type { Store } from './store-calls.js';
+
+const ANSWER_MS = 3_000;
+/** A node that has not answered a read is passed over so many times. */
+const PASSED_OVER = 20;
+
+type Values = Pick<Store, 'write' | 'read'>;
+
+/** How to reach one value. Both throw when there was no answer, or one that says no. */
+interface Protocol {
+  put(url: string, key: string, value: string): Promise<unknown>;
+  get(url: string, key: string): Promise<string | null>;
+}
+
+/** Null: "client" is no URL. @param refused told why a call has failed @param only the node that it knows; null: all */
+export function urlClient(cluster: Cluster, refused: (said: string) => void, only: Member | null = null): Values | null {
+  const { client = '' } = cluster.file;
+  const protocol = client.startsWith('http://') ? http : client.startsWith('redis://') ? redis : null;
+  if (protocol === null) return null;
+  /** Undefined: it has failed. */
+  const ask = async <T>(at: number, key: string, call: (url: string) => Promise<T>): Promise<T | undefined> => {
+    try {
+      return await call(cluster.fill(client, only ?? cluster.members[at % cluster.members.length], { key: encodeURIComponent(key) }));
+    } catch (error) {
+      refused(whyOf(error));
+      return undefined;
+    }
+  };
+  let [writes, reads] = [0, 0];
+  const passed = new Map<number, number>();
+  return {
+    write: async (key, value) => {
+      const at = writes;
+      const stored = await ask(at, key, async (url) => { await protocol.put(url, key, value); return true; }) ?? false;
+      // Other calls may have found out already.
+      if (!stored && writes === at) writes += 1;
+      return stored;
+    },
+    read: async (key) => {
+      const at = nextReader();
+      const value = await ask(at, key, (url) => protocol.get(url, key));
+      if (value === undefined) passed.set(at, PASSED_OVER);
+      return value;
+    },
+  };
+
+  function nextReader(): number {
+    if (only !== null) return 0;
+    for (const _ of cluster.members) {
+      reads = (reads + 1) % cluster.members.length;
+      const left = passed.get(reads) ?? 0;
+      if (left === 0) break;
+      passed.set(reads, left - 1);
+    }
+    return reads;
+  }
+}
+
+/** What fetch says of a failed connection is in its cause. */
+const whyOf = (error: unknown): string => error instanceof Error ? (error.cause instanceof Error ? error.cause : error).message : String(error);
+
+const http: Protocol = {
+  put: (url, _key, value) => httpCall(url, { method: 'PUT', body: value }),
+  get: (url) => httpCall(url, {}),
+};
+
+async function httpCall(url: string, init: RequestInit): Promise<string | null> {
+  const answer = await fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(patient(ANSWER_MS)) });
+  const text = await answer.text();
+  if (answer.status === 404 && init.method === undefined) return null;
+  if (!answer.ok) throw new Error(`status ${answer.status}`);
+  return text.trimEnd();
+}
+
+const redis: Protocol = {
+  put: async (url, key, value) => {
+    const said = await redisCall(url, ['SET', key, value]);
+    if (said !== 'OK') throw new Error(`expected OK, got ${said ?? 'nil'}`);
+  },
+  get: (url, key) => redisCall(url, ['GET', key]),
+};
+
+/** One command on a connection of its own. Libraries for this protocol send a command again after they have connected anew, which a history must not have. */
+function redisCall(url: string, words: readonly string[]): Promise<string | null> {
+  const { hostname, port } = new URL(url);
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host: hostname, port: Number(port || 6379) });
+    let answer = Buffer.alloc(0);
+    const timer = setTimeout(() => { socket.destroy(new Error('no answer in time')); }, patient(ANSWER_MS));
+    socket.once('close', () => { clearTimeout(timer); reject(new Error('no answer')); }).once('error', reject);
+    socket.on('data', (bytes) => {
+      answer = Buffer.concat([answer, bytes]);
+      const reply = redisReply(answer);
+      if (reply === undefined) return;
+      if (reply instanceof Error) reject(reply);
+      else resolve(reply);
+      socket.destroy();
+    });
+    socket.write(`*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`);
+  });
+}
+
+/** A simple or a bulk string; null: there is no value; undefined: more has to come. */
+function redisReply(bytes: Buffer): string | null | undefined | Error {
+  const end = bytes.indexOf('\r\n');
+  if (end < 0) return undefined;
+  const [sort, line] = [bytes.toString('latin1', 0, 1), bytes.toString('utf8', 1, end)];
+  if (sort === '+') return line;
+  if (sort !== '$') return new Error(line);
+  const size = Number(line);
+  if (size < 0) return null;
+  return bytes.length < end + 2 + size + 2 ? undefined : bytes.toString('utf8', end + 2, end + 2 + size);
+}

@@ -1,0 +1,243 @@
+/** The nodes of a cluster file, as processes that are started, killed and frozen. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { greatest } from '../../shared/faults/extremes.js';
+import { freePorts } from '../../../src/server/free-ports.js';
+import { roundsOf, type ClusterFile } from '../config/schema.js';
+import { portsOf } from '../config/rules.js';
+import { Links } from './links.js';
+import { patient } from './patience.js';
+import { Placeholders, type Values } from '../config/placeholders.js';
+import { Printed, tellingLine } from './printed.js';
+import type { Processes, Result, Running } from './processes.js';
+import { waitFor, type Unanswered } from './waits.js';
+
+/** A node has so long to become ready, and a command to end. */
+const [READY_MS, COMMAND_MS] = [90_000, 30_000];
+
+export interface Member {
+  readonly id: string;
+  readonly dir: string;
+  /** The first is the one of {port} and {address}. */
+  readonly ports: readonly number[];
+  running: Running | null;
+  frozen: boolean;
+  /** The round whose configuration it has: its command of "restart" starts it from now on. 0: that of "start". */
+  round: number;
+}
+
+/** The cluster could not be brought up: nothing can be said of it. */
+export class NotDriven extends Error {}
+
+/** A node has ended, and the rehearsal did not end it. */
+export interface Ended { readonly id: string; readonly why: string; readonly foreign: boolean }
+
+export class Cluster {
+  readonly members: Member[] = [];
+  readonly links: Links;
+  /** The last node that was named as the leader; null: not known. */
+  leader: Member | null = null;
+  readonly file: ClusterFile;
+  readonly home: string;
+  /** What the nodes have said so far. */
+  readonly printed: Printed;
+  /** Called for each node that ends by itself. */
+  onEnded: (ended: Ended) => void = () => {};
+  /** Told what the cluster waits for. */
+  tell: (sentence: string) => void;
+  /** How much of the last milliseconds the machine took from the nodes; null: that is not measured. */
+  lostOfLast: ((ms: number) => number) | null = null;
+  /** What "ready_command" has answered last, for each node. */
+  readonly #notReady = new WeakMap<Member, string>();
+  readonly #processes: Processes;
+  readonly #placeholders: Placeholders<Member>;
+  /** What the nodes print is kept there; null: nowhere. */
+  readonly #kept: string | null;
+
+  private constructor(file: ClusterFile, home: string, processes: Processes, kept: string | null, tell: (sentence: string) => void) {
+    [this.file, this.home, this.#processes, this.#kept, this.tell] = [file, home, processes, kept, tell];
+    this.printed = new Printed(undefined, file.snapshot_text);
+    this.links = new Links(() => new Map(this.members.flatMap(({ id, running }) => running?.child.pid === undefined || running.exit !== null ? [] : [[running.child.pid, id]])));
+    this.#placeholders = new Placeholders({ file, home, members: this.members, relayOf: (id, nth) => this.links.portOf(id, nth) });
+  }
+
+  /** @param kept the nodes' output is kept there; null: nowhere @throws NotDriven with the command that has failed, and what it has printed */
+  static async start(file: ClusterFile, home: string, processes: Processes, kept: string | null, tell: (sentence: string) => void = () => {}): Promise<Cluster> {
+    const cluster = new Cluster(file, home, processes, kept, tell);
+    try {
+      return await cluster.#begun();
+    } catch (error) {
+      cluster.links.close();
+      throw error;
+    }
+  }
+
+  async #begun(): Promise<this> {
+    const { file } = this;
+    const [nodes, each] = [file.nodes ?? 3, portsOf(file)];
+    const ports = await freePorts(nodes * each);
+    for (let at = 0; at < nodes; at += 1) await this.#member(ports.slice(at * each, (at + 1) * each));
+    if (file.before !== undefined) {
+      const { code, output } = await this.run(file.before);
+      if (code !== 0) throw new NotDriven(`"before" ended with ${code ?? 'a signal'}: ${this.reason(output)}`);
+    }
+    const late = await Promise.all(this.members.map((member) => this.ready(member)));
+    const failed = late.find((one) => one !== null);
+    if (failed != null) throw new NotDriven(failed.why);
+    if (file.after !== undefined) await this.insist('after', file.after, patient(READY_MS));
+    const unhealthy = await this.healthy();
+    if (unhealthy !== null) throw new NotDriven(unhealthy.why);
+    return this;
+  }
+
+  /** Waits until all nodes are there and have caught up, as far as the file says how to ask. @param broken why that cannot be any more @returns null: they are */
+  async healthy(broken?: () => string | null): Promise<Unanswered | null> {
+    const { healthy } = this.file;
+    return healthy === undefined ? null : await this.#repeat('healthy', healthy, patient(READY_MS), undefined, broken);
+  }
+
+  /** Repeats a command until it exits with 0. @throws NotDriven */
+  async insist(name: string, command: string, ms: number, member?: Member): Promise<void> {
+    const failed = await this.#repeat(name, command, ms, member);
+    if (failed !== null) throw new NotDriven(failed.why);
+  }
+
+  #repeat(name: string, command: string, ms: number, member?: Member, broken?: () => string | null): Promise<Unanswered | null> {
+    const ask = async (): Promise<string | null> => {
+      const { code, output } = await this.run(command, member);
+      return code === 0 ? null : this.reason(output);
+    };
+    return waitFor({ what: `"${name}"`, ms, ask, tell: this.tell, ...broken && { broken, overdue: this.#overdue } });
+  }
+
+  /** A node has had its time, without the part that the machine took. */
+  readonly #overdue = (waitedMs: number): boolean => this.lostOfLast !== null && waitedMs - this.lostOfLast(waitedMs) > READY_MS;
+
+  /** Starts a node. False: it is not ready in time, or has ended. */
+  async startNode(member: Member, command?: string, isReady?: (member: Member) => Promise<boolean>): Promise<boolean> {
+    return await this.ready(member, { ...command !== undefined && { command }, ...isReady && { isReady } }) === null;
+  }
+
+  /** Starts a node, and waits until it is ready. @returns why it is not, or null */
+  async ready(member: Member, { command = this.#commandOf(member), isReady = this.#isReady, broken }: { readonly command?: string; readonly isReady?: (member: Member) => Promise<boolean>; readonly broken?: () => string | null } = {}): Promise<Unanswered | null> {
+    const { id } = member;
+    const running = this.#processes.start(this.fill(command, member), this.#kept === null ? null : join(this.#kept, `${id}.log`), (text) => { this.printed.add(id, text); });
+    member.running = running;
+    member.frozen = false;
+    void running.ended.then(({ code, signal }) => {
+      if (!running.told) this.onEnded({ id, why: `${signal ?? `exit code ${code}`}: ${this.reason(running.output)}`, foreign: signal === 'SIGKILL' });
+    });
+    return await this.#until(member, isReady, broken);
+  }
+
+  #commandOf({ round }: Member): string {
+    return roundsOf(this.file)[round - 1] ?? this.file.start;
+  }
+
+  readonly #isReady = async (member: Member): Promise<boolean> => {
+    const { ready_text: text, ready_command: command = '' } = this.file;
+    if (text !== undefined) return member.running?.output.includes(text) === true;
+    const { code, output } = await this.run(command, member);
+    this.#notReady.set(member, `"ready_command" fails (${this.reason(output)}), and the node says: `);
+    return code === 0;
+  };
+
+  async #until(member: Member, holds: (member: Member) => Promise<boolean>, broken: () => string | null = () => null): Promise<Unanswered | null> {
+    const { id, running } = member;
+    const ended = (): string | null => running?.exit == null ? null : `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${this.reason(running.output)}`;
+    const ask = async (): Promise<string | null> =>
+      running?.exit === null && await holds(member) ? null : `${this.#notReady.get(member) ?? ''}${this.reason(running?.output ?? '')}`;
+    return await waitFor({
+      what: `${id} to be ready`, ms: patient(READY_MS), tell: this.tell, ask, broken: () => ended() ?? broken(), overdue: this.#overdue,
+    });
+  }
+
+  /** All nodes that have ended by themselves so far were reported. */
+  async endsReported(): Promise<void> {
+    await Promise.all(this.members.flatMap(({ running }) => running === null || (running.child.exitCode ?? running.child.signalCode) === null ? [] : running.ended));
+  }
+
+  member(id: string): Member | null {
+    return this.members.find((member) => member.id === id) ?? null;
+  }
+
+  /** Starts one more node, and adds it to the cluster. @returns why it did not come in, or null */
+  async join(): Promise<{ readonly id: string; readonly said: string | null }> {
+    const member = await this.#member(await freePorts(portsOf(this.file)));
+    const { id } = member;
+    const { join: command = '', join_ready: canBeAdded } = this.file;
+    // If it is started again, then as the others are.
+    member.round = greatest(this.members.map(({ round }) => round));
+    try {
+      const late = await this.ready(member, { command, ...canBeAdded !== undefined && { isReady: async () => (await this.run(canBeAdded, member)).code === 0 } });
+      if (late !== null) return { id, said: late.why };
+      if (this.file.add !== undefined) await this.insist('add', this.file.add, patient(COMMAND_MS), member);
+      const unready = canBeAdded === undefined ? null : await this.#until(member, this.#isReady);
+      return { id, said: unready === null ? null : `it was added, and ${unready.why}` };
+    } catch (error) {
+      if (error instanceof NotDriven) return { id, said: error.message };
+      throw error;
+    }
+  }
+
+  async kill(member: Member): Promise<void> {
+    member.running?.signal('SIGKILL');
+    await member.running?.ended;
+    member.running = null;
+  }
+
+  /** Ends a node as an operator does. */
+  async stop({ running }: Member): Promise<void> {
+    if (running === null) return;
+    running.signal('SIGTERM');
+    const timer = setTimeout(() => running.signal('SIGKILL'), patient(COMMAND_MS));
+    await running.ended;
+    clearTimeout(timer);
+  }
+
+  freeze(member: Member, frozen: boolean): void {
+    if (member.running === null) return;
+    member.running.signal(frozen ? 'SIGSTOP' : 'SIGCONT');
+    member.frozen = frozen;
+  }
+
+  run(command: string, member?: Member, more: Values = {}, ms = COMMAND_MS): Promise<Result> {
+    return this.#processes.run(this.fill(command, member, more), patient(ms));
+  }
+
+  start(command: string, more: Values = {}): Running {
+    return this.#processes.start(this.fill(command, undefined, more));
+  }
+
+  only(members: readonly Member[]): Values {
+    return this.#placeholders.only(members);
+  }
+
+  beginningWith(number: number): Values {
+    return this.#placeholders.beginningWith(number);
+  }
+
+  fill(command: string, member?: Member, more: Values = {}): string {
+    return this.#placeholders.fill(command, member, more);
+  }
+
+  /** The line of an output that names a cause. */
+  reason(output: string): string {
+    return this.named(tellingLine(output));
+  }
+
+  /** A text that names nodes, where it had their addresses. */
+  named(text: string): string {
+    return text.replace(/(?:localhost|ip6-localhost)?\/?(?:127\.0\.0\.1|localhost|\[::1\]|\[::ffff:127\.0\.0\.1\])["']?[:,]\s?(\d{2,5})\b/g, (all, port: string) =>
+      this.members.find(({ id, ports }) => ports.some((own, nth) => own === Number(port) || this.links.portOf(id, nth) === Number(port)))?.id ?? all);
+  }
+
+  async #member(ports: readonly number[]): Promise<Member> {
+    const id = `n${this.members.length + 1}`;
+    const member: Member = { id, dir: join(this.home, id), ports, running: null, frozen: false, round: 0 };
+    mkdirSync(member.dir, { mode: 0o700 });
+    await this.links.add(member);
+    this.members.push(member);
+    return member;
+  }
+}

@@ -1,0 +1,138 @@
+/** The faults by their names: what each does around the cutover, why it matters, and which finding it is about. */
+import { Draws } from '../../shared/faults/draws.js';
+import { roundsOf, type ClusterFile } from '../config/schema.js';
+import { lacks, type Does, type Step } from './steps.js';
+
+/** The links between the nodes while the cutover is requested. */
+export type LinksThen = 'whole' | 'slow';
+
+interface Fault {
+  readonly why: string;
+  /** Its page below spec/findings; null: none is about it. */
+  readonly finding: string | null;
+  /** Its moments are shares of the time that a cutover takes on such links. Left out: they are not. */
+  readonly within?: LinksThen;
+  /** It runs only if "--faults" names it: a correct change may fail there. */
+  readonly named?: true;
+  /** This step is left out where the cluster file has no command for it. */
+  readonly spares?: Does;
+  /** @param took so many milliseconds a cutover takes without a fault */
+  readonly steps: (draws: Draws, took: number) => readonly Step[];
+}
+
+/** When the cutover is requested. */
+const CUTOVER_MS = 2_000;
+const cutover: Step = { at: CUTOVER_MS, does: 'cutover', to: '', lasts: 0 };
+/** So long a message takes there and back on slow links. */
+export const SLOW_MS = 600;
+
+/** What waits for an answer comes last. */
+export const inOrder = (steps: readonly Step[]): readonly Step[] => steps.toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at);
+const later = (ms: number, does: Does, to = '', lasts = 0): Step => ({ at: Math.round(CUTOVER_MS + ms), does, to, lasts });
+/** So long after the request was answered. */
+const answered = (ms: number, does: Does, to = '', lasts = 0): Step => ({ at: ms, does, to, lasts, after: 'cutover' });
+const share = (draws: Draws, took: number, from = 0, to = 95): number => took * draws.between(from, to) / 100;
+
+const PHASES: Readonly<Record<'before' | 'during' | 'after', (draws: Draws, took: number, does: Does, to: string, lasts: number) => Step>> = {
+  before: (draws, _took, does, to, lasts) => later(draws.between(-1_500, -200), does, to, lasts),
+  during: (draws, took, does, to, lasts) => later(share(draws, took), does, to, lasts),
+  after: (draws, _took, does, to, lasts) => answered(draws.between(200, 2_500), does, to, lasts),
+};
+
+/** One fault in a phase of the cutover; the seed gives the moment and how long it lasts. */
+const around = (phase: keyof typeof PHASES, does: Does, to: string) => (draws: Draws, took: number): readonly Step[] =>
+  inOrder([cutover, PHASES[phase](draws, took, does, to, draws.between(1_500, 4_000))]);
+
+/** A cutover on slow links, so that its entry waits for the other nodes. */
+const onSlowLinks = (requests: (draws: Draws, took: number) => readonly Step[]) => (draws: Draws, took: number): readonly Step[] =>
+  inOrder([{ ...later(-500, 'slow', 'all', Math.round(3_000 + 2 * took)), by: SLOW_MS }, ...requests(draws, took)]);
+
+/** An impatient operator: each of three clients leaves at a later part of the cutover, and the next one comes then. */
+const impatient = (draws: Draws, took: number): readonly Step[] => {
+  const leave = [[5, 35], [35, 65], [65, 95]].map(([from, to]) => Math.round(share(draws, took, from, to)));
+  return leave.map((lasts, at) => ({ ...later(leave.slice(0, at).reduce((sum, each) => sum + each, 0), 'cutover'), lasts }));
+};
+
+const SLOW_CUTOVER = onSlowLinks(() => [cutover]);
+
+/** Those that may come together. */
+const SINGLE = (['before', 'during', 'after'] as const).flatMap((phase) => [
+  around(phase, 'kill', 'leader'), around(phase, 'freeze', 'leader'), around(phase, 'isolate', 'leader'), around(phase, 'kill', 'follower'), around(phase, 'isolate', 'follower'),
+]).concat(SLOW_CUTOVER);
+
+export const FAULTS = {
+  'none': { why: 'A healthy cluster has to survive its cutover first.', finding: null, steps: () => [cutover] },
+  'leader-killed-before': { why: 'The new leader has to take the request, or to refuse it.', finding: null, steps: around('before', 'kill', 'leader') },
+  'leader-killed-during': { why: 'The next leader has to know of a cutover entry that was not committed yet.', finding: 'h2-new-leader', within: 'whole', steps: around('during', 'kill', 'leader') },
+  'leader-killed-after': { why: 'The next leader has to encrypt as the last one did.', finding: 'h1-switch-not-by-apply', steps: around('after', 'kill', 'leader') },
+  'leader-frozen-before': { why: 'A leader that was replaced, and does not know it, may answer the request.', finding: null, steps: around('before', 'freeze', 'leader') },
+  'leader-frozen-during': { why: 'The request runs out of time, and the cutover entry may be committed all the same.', finding: 'h12-the-callers-context', within: 'slow',
+    steps: onSlowLinks((draws, took) => [cutover, later(share(draws, took), 'freeze', 'leader', 2_500)]) },
+  'leader-frozen-after': { why: 'The old leader comes back with entries of the old form.', finding: 'h2-new-leader', steps: around('after', 'freeze', 'leader') },
+  'leader-isolated-before': { why: 'The request may reach a leader that the others have replaced.', finding: null, steps: around('before', 'isolate', 'leader') },
+  'leader-isolated-during': { why: 'The old leader has a cutover entry that nobody else has, and has to give it up.', finding: 'h2-new-leader', within: 'whole', steps: around('during', 'isolate', 'leader') },
+  'leader-isolated-after': { why: 'An isolated leader goes on for a moment, and must not answer for the others.', finding: 'h8-accepted-then-appended', steps: around('after', 'isolate', 'leader') },
+  'slow-links': { why: 'The cutover entry waits for other nodes, and everything else must wait for it.', finding: 'h17-leases-behind-the-gate', within: 'slow', steps: SLOW_CUTOVER },
+  'leader-killed-slow-links': { why: 'The next leader has the cutover entry and may not apply it for a while: what it writes meanwhile halts all nodes.', finding: 'h2-new-leader', within: 'slow',
+    steps: onSlowLinks((draws, took) => [cutover, later(share(draws, took), 'kill', 'leader', 2_500)]) },
+  'follower-misses-it': { why: 'A node that was away has to learn of the cutover when it catches up.', finding: 'h3-crossing-by-snapshot', within: 'whole',
+    steps: (draws, took) => inOrder([cutover, later(-draws.between(200, 800), 'kill', 'follower', Math.round(took + draws.between(1_500, 3_000)))]) },
+  'follower-isolated': { why: 'The others go on without it: it must not answer with old values, and has to catch up with the cutover.', finding: 'h3-crossing-by-snapshot', within: 'whole',
+    steps: (draws, took) => inOrder([cutover, later(-draws.between(200, 800), 'isolate', 'follower', Math.round(took + draws.between(3_000, 5_000)))]) },
+  'all-restarted': { why: 'Each node applies its log again, the cutover with it.', finding: 'h20-halt-everywhere', steps: around('after', 'kill', 'all') },
+  'cutover-twice': { why: 'An impatient operator repeats a request that takes long; a second cutover entry would halt the nodes.', finding: 'h5-second-cutover-entry', within: 'slow',
+    steps: onSlowLinks((draws, took) => [cutover, ...[0, 30, 60].map((from) => later(share(draws, took, from, from + 30), 'cutover'))]) },
+  'cutover-at-follower': { why: 'An operator asks whichever node answers; it has to pass the request on, or to refuse it.', finding: null, steps: () => [{ ...cutover, to: 'follower' }] },
+  'client-leaves': { why: 'The cutover goes on without the client that asked for it, or writes are blocked until the next restart.', finding: 'h12-the-callers-context', within: 'slow', steps: onSlowLinks(impatient) },
+  'storage-after-client-left': { why: 'Whatever an operator does next may come after a cutover entry that is not committed yet.', finding: 'h7-exempt-entries', within: 'slow',
+    steps: onSlowLinks((draws, took) => impatient(draws, took).flatMap((request) => [request, { ...request, at: request.at + request.lasts, does: 'encrypt-storage', lasts: 0 }])) },
+  'key-rotated-around': { why: 'A new key may come after a cutover entry that is not committed yet, or take the place of the one that the entry names.', finding: 'h7-exempt-entries', within: 'slow',
+    steps: onSlowLinks((draws, took) => [cutover, ...[-25, 10, 30, 50, 70].map((from) => later(share(draws, took, from, from + 20), 'rotate'))]) },
+  'key-rotated-then-restarted': { why: 'Each node has to find the new key again, and the old one for what is older.', finding: null,
+    steps: (draws) => [cutover, answered(500, 'rotate'), { ...answered(draws.between(1_500, 3_000), 'kill', 'all', 500), inTurn: true }] },
+  'member-joins-after': { why: 'A new node learns of the cutover from the others, and from a snapshot alone where there is "compact".', finding: 'h3-crossing-by-snapshot', spares: 'compact', steps: () => [cutover, answered(500, 'compact'), answered(1_500, 'join')] },
+  'long-history': { why: 'A new node needs every key that was ever used, to lead and to answer for old values.', finding: null,
+    steps: () => [cutover, ...[500, 1_500, 2_500, 3_500].map((ms) => answered(ms, 'rotate')), answered(4_500, 'join')] },
+  'snapshot-catches-up': { why: 'A node that missed the cutover gets a snapshot from after it, and has to encrypt when it leads.', finding: 'h3-crossing-by-snapshot',
+    steps: () => [later(-1_500, 'copy', 'leader'), cutover, answered(500, 'compact'), { ...answered(1_500, 'restore'), snapshot: true }] },
+  'image-restored': { why: 'A node that goes on from an old copy of its disk must not use a nonce again.', finding: 'h24-nonces-again',
+    steps: () => [later(-1_500, 'copy', 'leader'), cutover, answered(1_000, 'restore')] },
+  'two-at-once': { why: 'Failures come together.', finding: null, within: 'whole', steps: (draws, took) => {
+    const [one, other] = [draws.pick(SINGLE), draws.pick(SINGLE)];
+    return inOrder([...new Set([cutover, ...one(draws, took), ...other(draws, took)])]);
+  } },
+  'back-after-first': { why: 'Who sees a problem on the first node returns to the old configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-first' }] },
+  'back-after-last': { why: 'The way back begins when all nodes work in the new way, and data was written in it.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-last' }] },
+  'round-too-early': { why: 'An operator does not wait for a round, so that nodes meet which are two rounds apart.', finding: null, named: true, steps: () => [{ ...cutover, how: 'round-too-early' }] },
+  'round-skipped': { why: 'An operator forgets a round.', finding: null, named: true, steps: () => [{ ...cutover, how: 'round-skipped' }] },
+  'node-left-out': { why: 'An operator forgets a node, which keeps the old configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'node-left-out' }] },
+} as const satisfies Readonly<Record<string, Fault>>;
+
+/** The page of a finding. */
+export const pageOf = (finding: string): string => `spec/findings/${finding}.md`;
+
+export type FaultName = keyof typeof FAULTS;
+export const faultNames = Object.keys(FAULTS) as FaultName[];
+/** The faults that run when the user names none. */
+export const usualFaults = faultNames.filter((name) => (FAULTS[name] as Fault).named !== true);
+
+/** Null: its moments do not depend on how long a cutover takes. */
+export const withinOf = (name: FaultName): LinksThen | null => (FAULTS[name] as Fault).within ?? null;
+
+/** @param took so many milliseconds a cutover takes without a fault, on the links that it will have */
+export const stepsOf = (name: FaultName, seed: number, took = 1_500): readonly Step[] => FAULTS[name].steps(new Draws(seed, name), took);
+
+/** These may come between two rounds of restarts. */
+const BETWEEN: readonly Does[] = ['kill', 'freeze', 'isolate'];
+
+/** The same for a cluster, without the step that the fault can spare. With several rounds of restarts the seed decides after which one a fault comes. */
+export function stepsFor(file: ClusterFile, ...[name, seed, took]: Parameters<typeof stepsOf>): readonly Step[] {
+  const [rounds, draws] = [roundsOf(file).length, new Draws(seed, `${name}, round`)];
+  const steps = stepsOf(name, seed, took).filter((step) => step.does !== (FAULTS[name] as Fault).spares || lacks(file, [step]) === null);
+  // What follows something else that comes after the answer stays there.
+  const alone = steps.filter(({ after }) => after !== undefined).length === 1;
+  return steps.map((step) => {
+    const round = alone && step.after !== undefined && BETWEEN.includes(step.does) && rounds > 1 ? draws.between(1, rounds) : rounds;
+    return round === rounds ? step : { ...step, round };
+  });
+}

@@ -1,0 +1,63 @@
+/** How long a cutover takes when nothing goes wrong: faults that hit it come at shares of that time. */
+import { setTimeout as after } from 'node:timers/promises';
+import { Draws } from '../../shared/faults/draws.js';
+import { Clients } from '../clients/clients.js';
+import { Cluster, NotDriven } from '../cluster/cluster.js';
+import type { ClusterFile } from '../config/schema.js';
+import { SLOW_MS, withinOf, type FaultName, type LinksThen } from './faults.js';
+import { patient } from '../cluster/patience.js';
+import type { RoundOptions } from '../round.js';
+import { storeOf } from '../clients/store.js';
+import { Steps } from './take-steps.js';
+
+const [WRITES, WRITTEN_MS, LOOK_MS] = [20, 60_000, 50];
+
+/** One cutover of a fresh cluster, under writes, in milliseconds; null: it was not confirmed. @throws NotDriven when the cluster takes no writes */
+export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, processes, seed, tell, printed }: Omit<RoundOptions, 'instead'>): Promise<number | null> {
+  tell(`first it is measured how long a cutover takes on ${links} links without a fault`);
+  const cluster = await Cluster.start(file, home, processes, printed, tell);
+  const store = storeOf(cluster);
+  const clients = new Clients(store, new Draws(seed, 'clients'));
+  try {
+    clients.begin();
+    for (const deadline = clients.now + patient(WRITTEN_MS); clients.since(0, 'write').length < WRITES; await after(LOOK_MS)) if (clients.now > deadline) throw new NotDriven(`fewer than ${WRITES} writes were confirmed before the cutover`);
+    if (links === 'slow') cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = SLOW_MS / 2; });
+    const from = clients.now;
+    const steps = new Steps({ cluster, clients, store, answers: [], faults: [], happened: () => {}, instead: null });
+    const done = await steps.requestCutover();
+    const took = Math.round(clients.now - from);
+    cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = 0; });
+    tell(done ? `a cutover takes ${took} ms on ${links} links` : `a cutover on ${links} links was not confirmed within ${took} ms`);
+    return done ? took : null;
+  } finally {
+    // The clients and the links do not end by themselves.
+    await clients.stop();
+    cluster.links.close();
+  }
+}
+
+/** What is known of these times. Each is measured once, when a fault asks for it. */
+export class CutoverTimes {
+  readonly #given: number | null;
+  readonly #measure: (links: LinksThen) => Promise<number | null>;
+  readonly #known = new Map<LinksThen, Promise<number | null>>();
+
+  /** @param given the time for all of them; null: they are measured */
+  constructor(given: number | null, measure: (links: LinksThen) => Promise<number | null>) {
+    [this.#given, this.#measure] = [given, measure];
+  }
+
+  /** On the links that a fault gives the cutover. Undefined: its moments do not depend on it; null: no cutover was confirmed on them. */
+  async of(fault: FaultName): Promise<number | null | undefined> {
+    const links = withinOf(fault);
+    if (links === null) return undefined;
+    if (this.#given !== null) return this.#given;
+    const known = this.#known.get(links) ?? this.#measure(links);
+    this.#known.set(links, known);
+    return await known;
+  }
+
+  learn(links: LinksThen, ms: number): void {
+    if (!this.#known.has(links)) this.#known.set(links, Promise.resolve(ms));
+  }
+}

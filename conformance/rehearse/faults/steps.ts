@@ -1,0 +1,83 @@
+/** The steps of a timetable: what each is called, what it needs, and how a person does it by hand. */
+import type { TimedStep } from '../../shared/faults/timetable.js';
+import { roundsOf, type ClusterFile } from '../config/schema.js';
+import { needsRounds, type How } from './plans.js';
+
+export type Does = 'cutover' | 'kill' | 'freeze' | 'isolate' | 'slow' | 'rotate' | 'encrypt-storage' | 'compact' | 'join' | 'copy' | 'restore';
+export interface Step extends TimedStep<Does> {
+  /** How slow a link is: so many milliseconds there and back. */
+  readonly by?: number;
+  /** The operator restarts the nodes in this way, and not round by round. */
+  readonly how?: How;
+  /** It comes when what the operator does before it is done. */
+  readonly inTurn?: true;
+  /** The node has to get a snapshot from the others then. */
+  readonly snapshot?: true;
+  /** It comes after this round of restarts, and not after the last one. */
+  readonly round?: number;
+}
+
+/** A leader comes back only then. */
+const replaced = (to: string): string => to === 'leader' ? ', and until another node leads' : '';
+
+/** What each does, and what the cluster file has to declare for it. */
+interface Kind {
+  readonly text: (step: Step) => string;
+  readonly needs?: keyof ClusterFile;
+  /** It comes when the requests and the steps of this kind before it are done. */
+  readonly inTurn?: true;
+}
+
+export const KINDS: Readonly<Record<Does, Kind>> = {
+  'cutover': { text: ({ to, lasts }) => `request the cutover${to === '' ? '' : ` at the ${to}`}${lasts === 0 ? '' : `, and end the client ${lasts} ms later`}` },
+  'kill': { text: ({ to, lasts }) => `kill ${who(to)}, and start it again ${lasts} ms later${to === 'leader' ? ', once another node leads' : ''}` },
+  'freeze': { text: ({ to, lasts }) => `stop the process of ${who(to)} with SIGSTOP for ${lasts} ms${replaced(to)}` },
+  'isolate': { text: ({ to, lasts }) => `cut the links between ${who(to)} and the other nodes for ${lasts} ms${replaced(to)}` },
+  'slow': { text: ({ by = 0, lasts }) => `delay all that nodes send to each other by ${by / 2} ms, for ${lasts} ms at most` },
+  'rotate': { text: () => 'rotate a key', needs: 'rotate' },
+  'encrypt-storage': { text: () => 'enable the encryption of the storage', needs: 'encrypt_storage' },
+  'compact': { text: () => 'remove what the nodes have applied from their logs', needs: 'compact', inTurn: true },
+  'join': { text: () => 'start a new node, and add it to the cluster', needs: 'join', inTurn: true },
+  'copy': { text: ({ to }) => `copy the directory of ${who(to)} while its process is stopped` },
+  'restore': { text: () => 'let the node that was copied lead and write, kill it, wait for a write, put the copy back, and start it', inTurn: true },
+};
+
+const who = (to: string): string => to === 'all' ? 'all nodes' : /^n\d$/.test(to) ? to : `the ${to}`;
+
+/** What an operator does wrong, or takes back. */
+const HOW_TEXTS: Readonly<Record<How, string>> = {
+  'back-after-first': 'restart the first node with the new configuration, and then with the old one again',
+  'back-after-last': 'restart all nodes with the new configuration, and then, round by round, with the old one again',
+  'round-too-early': 'restart the nodes round by round, and begin a round before the last node has had the one before it',
+  'round-skipped': 'restart the nodes round by round, and leave one round out',
+  'node-left-out': 'restart all nodes but one with the new configuration',
+};
+
+/** The timetable for people. */
+export const stepsText = (steps: readonly Step[], file: Pick<ClusterFile, 'restart' | 'downtime'> = {}): readonly string[] => steps.map((step) =>
+  `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the answer: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file) : KINDS[step.does].text(step)}`);
+
+function restartText({ how }: Step, file: Pick<ClusterFile, 'restart' | 'downtime'>): string {
+  if (how !== undefined) return HOW_TEXTS[how];
+  const rounds = roundsOf(file).length;
+  const once = file.downtime === true ? 'stop all nodes, and start them with the new configuration' : 'restart one node after the other with the new configuration';
+  return rounds === 1 ? once : `${once}, in ${rounds} rounds`;
+}
+
+/** The entry that a cluster file lacks for some steps; null: it has all. */
+export const lacks = (file: ClusterFile, steps: readonly Step[]): keyof ClusterFile | null =>
+  // A second operator, or one who leaves, needs a request that can be made alone.
+  (file.cutover === undefined && (steps.filter(({ does }) => does === 'cutover').length > 1 || steps.some((step) => needsOwnClient(step))) ? 'cutover' : null)
+  ?? (steps.some(({ how }) => how !== undefined && roundsOf(file).length < (needsRounds(how) ? 2 : 1)) ? 'restart' : null)
+  ?? (steps.some(({ snapshot }) => snapshot === true) && file.snapshot_text === undefined ? 'snapshot_text' : null)
+  ?? steps.map(({ does }) => KINDS[does].needs).find((name) => name !== undefined && file[name] === undefined) ?? (steps.some(({ to }) => to === 'leader' || to === 'follower') && file.leader === undefined ? 'leader' : null);
+
+/** Why these steps cannot be taken; null: they can. */
+export function impossible(file: ClusterFile, steps: readonly Step[]): string | null {
+  const entry = lacks(file, steps);
+  return entry === null ? null : entry === 'restart' && file.restart !== undefined ? 'the cluster file has only one round in "restart"' : `the cluster file has no "${entry}"`;
+}
+
+export const needsOwnClient = ({ does, to, lasts }: Step): boolean => does === 'cutover' && (to !== '' || lasts > 0);
+
+export const needsLinks = ({ does }: Step): boolean => does === 'isolate' || does === 'slow';

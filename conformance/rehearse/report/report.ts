@@ -1,0 +1,43 @@
+/** What a rehearsal leaves behind: report.json, junit.xml and report.html. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { newJunit } from '../../shared/junit-builder.js';
+import type { Check } from '../checks/check.js';
+import { rehearsalPage } from './page.js';
+import type { Timeline } from './timeline.js';
+import type { Rehearsal, RehearsalVerdict } from './schema.js';
+
+export const exitCodeOf = (verdict: RehearsalVerdict): number => ({ 'conformant': 0, 'nonconformant': 1, 'undecided': 3, 'not-driven': 4, 'nothing-ran': 5 })[verdict];
+
+export function verdictOfChecks(checks: readonly Check[]): RehearsalVerdict {
+  const has = (verdict: Check['verdict']): boolean => checks.some((check) => check.verdict === verdict);
+  return has('failed') ? 'nonconformant' : has('undecided') ? 'undecided' : has('passed') ? 'conformant' : 'nothing-ran';
+}
+
+/** The verdict on all of them: the worst. */
+export function verdictOf(each: readonly RehearsalVerdict[]): RehearsalVerdict {
+  return (['nonconformant', 'not-driven', 'undecided', 'conformant'] as const).find((verdict) => each.includes(verdict)) ?? 'nothing-ran';
+}
+
+export function writeReports(directory: string, report: Rehearsal, timelines: readonly Timeline[]): void {
+  writeFileSync(join(directory, 'report.json'), `${JSON.stringify(report, null, 2)}\n`);
+  writeFileSync(join(directory, 'junit.xml'), junitOf(report));
+  writeFileSync(join(directory, 'report.html'), rehearsalPage(report, timelines));
+}
+
+function junitOf({ name, problem, rounds }: Rehearsal): string {
+  const root = newJunit();
+  if (problem !== null) root.testSuite().name(name).testCase().className(name).name('can be run').failure(problem, 'not-driven').stacktrace(problem);
+  for (const { fault, seed, checks, again } of rounds) {
+    const suite = root.testSuite().name(`${fault}, seed ${seed}`);
+    for (const { check, verdict, what } of checks) {
+      const one = suite.testCase().className(fault).name(check);
+      const text = `${what}\nagain: ${again}`;
+      // Some CI systems show the attribute, and some the content of the element.
+      if (verdict === 'failed') one.failure(text, verdict).stacktrace(text);
+      // The builder has no place for a reason in an element that is skipped.
+      else if (verdict !== 'passed') one.skipped().standardOutput(`${verdict}: ${what}`);
+    }
+  }
+  return root.build();
+}

@@ -1,4 +1,0 @@
-/** `cutcheck/6E-2/start-up` as released. */
-
-export * from '../../../src/6E-2/start-up.js';
-export { epochsAtCutover } from '../../designs/as-proposed.js';

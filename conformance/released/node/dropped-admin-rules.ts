@@ -1,5 +1,0 @@
-/** `cutcheck/node/dropped-admin-rules` as released. */
-import * as now from '../../designs/dropped-admin-rules.js';
-import { droppedAsReleased } from './dropped-leader-rules.js';
-
-export const droppedAdminRules = droppedAsReleased(now.droppedAdminRules);

@@ -1,5 +1,0 @@
-/** `cutcheck/node/dropped-guard-rules` as released. */
-import * as now from '../../designs/dropped-guard-rules.js';
-import { droppedAsReleased } from './dropped-leader-rules.js';
-
-export const droppedGuardRules = droppedAsReleased(now.droppedGuardRules);

@@ -1,5 +1,0 @@
-/** `cutcheck/node/dropped-rules` as released. */
-import * as now from '../../designs/dropped-rules.js';
-import { droppedAsReleased } from './dropped-leader-rules.js';
-
-export const droppedRules = droppedAsReleased(now.droppedRules);

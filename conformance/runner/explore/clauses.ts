@@ -1,0 +1,27 @@
+/** The clause that a difference is about: that of the member, or of the operation where no better one is known. */
+import type { ClauseId } from '../../../spec/clauses.js';
+import type { OperationName } from '../../protocol/operations.js';
+import type { Difference } from './differences.js';
+
+/** What a step of a history can ask for. */
+type Asked = Exclude<OperationName, 'text.encode' | 'crash.arm' | 'crash.disarm' | 'disk.list' | 'disk.read' | 'disk.write' | 'disk.remove'>;
+
+const OPERATIONS: Readonly<Record<Asked, ClauseId>> = {
+  'open': 'repair/no-halt', 'close': 'base/applied-index', 'append': 'base/log-append', 'commit': 'base/log-append', 'apply': 'repair/replay-total', 'state': 'base/applied-index',
+  'snapshot.header': 'repair/snapshot-carries-cutover', 'compact': 'base/compaction', 'crash.now': 'base/applied-index', 'disk.fail': 'base/applied-index', 'disk.heal': 'base/applied-index',
+  'role': 'base/leader-role', 'propose': '6E-2/intake', 'admit': 'repair/append-rule', 'cancel': '6E-2/proposal-resolved-once', 'transfer': 'repair/no-transfer', 'tick': 'repair/bounded-hold',
+  'cutover.begin': 'repair/gate', 'cutover.step': 'repair/honest-outcomes', 'cutover.poll': 'repair/honest-outcomes', 'cutover.expire': 'repair/honest-outcomes',
+  'snapshot.take': 'repair/snapshot-carries-cutover', 'snapshot.install': 'repair/snapshot-adoption',
+  'members': '6E-1/capability-check', 'members.add': 'base/pre-registration', 'admin': '6E-1/admin-checks', 'capability': '6E-1/capability-check', 'admin.poll': '6E-1/admin-entries',
+  'admin.expire': 'repair/honest-outcomes', 'sidecar.resync': 'repair/keys-first',
+};
+
+/** Members of answers and states, by the names that lead to them. */
+const MEMBERS: Readonly<Record<string, ClauseId>> = {
+  keys: 'repair/key-present', wrapped_deks_by_id: 'repair/keys-first', purposes_by_id: 'repair/keys-first', writer_registry_for_caller: '6E-1/sidecar-reports', registry: 'base/registration-cases',
+  halted: 'repair/no-halt', wrap: 'repair/applied-means-sealing', form: 'repair/seal-matches-index', key: '6E-2/wrap-switch', cutover: 'repair/cutover-write-once', gate: 'repair/gate',
+  tickets: '6E-2/proposal-resolved-once', role: 'base/leader-role', lease_ms: 'base/lease-entry', header: 'repair/snapshot-carries-cutover', sidecar: 'base/applied-index', code: '6E-1/admin-codes',
+};
+
+export const clauseOf = ({ path, op }: Pick<Difference, 'path' | 'op'>): ClauseId =>
+  path.flatMap((name) => Object.hasOwn(MEMBERS, name) ? MEMBERS[name] ?? [] : [])[0] ?? (Object.hasOwn(OPERATIONS, op) ? OPERATIONS[op as Asked] : 'repair/replay-total');

@@ -1,0 +1,177 @@
+/** Compares how two adapters told the same history, step by step. Behind a first difference others follow from it. */
+import { isDeepStrictEqual } from 'node:util';
+import { printable } from '../../../spec/common/text.js';
+import { kindOf } from '../scenarios/nodes.js';
+import type { Moment } from '../scenarios/played.js';
+import type { OutcomeKind } from '../../suite/scenarios/follow.js';
+import type { Step } from '../../suite/scenarios/schema.js';
+import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';
+import type { Told } from './player.js';
+
+/** Where one differs from the other. */
+export interface Difference {
+  /** From 1. */
+  readonly step: number;
+  readonly on: Step['on'];
+  readonly op: string;
+  /** `answer`: to the step; `state`: what the node says of itself afterwards. */
+  readonly of: 'answer' | 'state';
+  /** The outcome of the reference that it is in. */
+  readonly kind: OutcomeKind;
+  /** The reference is in the middle of a cutover, or of a change of keys. */
+  readonly pending: boolean;
+  /** The node starts with an older copy of its state or its sidecar. */
+  readonly older?: true;
+  /** Of a call of the service. */
+  readonly rpc?: string;
+  /** The members that lead to it; none: the outcome is another one. */
+  readonly path: readonly string[];
+  readonly expected: Meaning;
+  readonly got: Meaning;
+}
+
+/** The step and the member, in a few words. */
+export function wordsOf({ on, op, of, path }: Difference): string {
+  const member = [...of === 'state' ? ['state'] : [], ...path].join('.');
+  return `${on}.${op}${member === '' ? '' : ` · ${printable(member)}`}`;
+}
+
+/** In the order of the steps. */
+export function* differences(due: Told, came: Told): Generator<Difference> {
+  const [expected, got] = [new Telling(due), new Telling(came)];
+  const { stopped } = came.played;
+  const ownWire = came.hello.wire === 'own';
+  const rpcs = new Map(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'admin' ? [[step.call, step.rpc] as const] : []));
+  /** The nodes that have applied nothing since they were started. */
+  const starting = new Set<string>();
+  const copies = new Copies();
+  /** By node, the calls that the node has not answered yet: of a cutover, or of a change of keys. */
+  const waiting = new Map<string, Set<string>>();
+  const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
+  for (const { number, step } of due.followed) {
+    const { on } = step;
+    const [mine, other] = [expected.at(number, on), got.at(number, on)];
+    copies.take(step, mine);
+    const rpc = 'call' in step ? rpcs.get(step.call) : undefined;
+    for (const [at, one] of mine.entries()) {
+      const { moment: { op, outcome } } = one;
+      const there = other[at];
+      const calls = waiting.get(on) ?? new Set();
+      waiting.set(on, calls);
+      if ('call' in step && 'ok' in one.answer && !isAnswered(one)) calls.add(step.call);
+      const place = { step: number, on, op, kind: kindOf(outcome) as OutcomeKind, pending: calls.size > 0 || isPending(one, changes), ...rpc !== undefined && { rpc }, ...op === 'open' && copies.isOlder(on) && { older: true as const } };
+      if (op === 'open') starting.add(on);
+      if (op === 'apply') starting.delete(on);
+      if ('call' in step && isAnswered(one)) calls.delete(step.call);
+      if (['open', 'close', 'role'].includes(op)) calls.clear();
+      if (there === undefined) {
+        if (stopped?.step === number) yield { ...place, of: 'answer', path: [], expected: one.answer, got: { [stopped.kind]: stopped.got } };
+        else if ('ok' in outcome) yield { ...place, of: 'answer', path: [], expected: one.answer, got: LEFT_OUT };
+        continue;
+      }
+      for (const found of outcomes(one.answer, there.answer, ownWire)) yield { ...place, of: 'answer', ...found };
+      if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
+      for (const found of differing(one.state, there.state)) yield { ...place, of: 'state', kind: 'ok', ...found };
+    }
+    const [more] = mine.length === 0 ? other : [];
+    if (more !== undefined && 'ok' in more.moment.outcome) yield { step: number, on, op: more.moment.op, of: 'answer', kind: 'refused', pending: false, path: [], expected: LEFT_OUT, got: more.answer };
+    if (stopped?.step === number) return;
+  }
+}
+
+/** Whether a node has an older copy of a file. It has none any more when it has applied again what it had applied before. */
+class Copies {
+  readonly #applied = new Map<string, bigint>();
+  /** So often a node was started on its newest files. */
+  readonly #newest = new Map<string, number>();
+  readonly #kept = new Map<string, number>();
+  /** By node, the roles of which it has an older copy. */
+  readonly #older = new Map<string, Set<string>>();
+
+  take(step: Step, heard: readonly Heard[]): void {
+    const { on } = step;
+    const older = this.#older.get(on) ?? new Set();
+    this.#older.set(on, older);
+    const newest = this.#newest.get(on) ?? 0;
+    if ('file' in step) {
+      if ('keep' in step.edit) this.#kept.set(step.edit.keep, older.has(step.file) ? -1 : newest);
+      else if ('restore' in step.edit && this.#kept.get(step.edit.restore) === newest) older.delete(step.file);
+      else if ('restore' in step.edit) older.add(step.file);
+      return;
+    }
+    const before = this.#applied.get(on) ?? 0n;
+    for (const { moment: { op, states } } of heard) {
+      for (const { applied } of states) if (BigInt(applied) >= before) this.#applied.set(on, BigInt(applied));
+      if (op === 'apply' && states.some(({ applied }) => BigInt(applied) >= before)) older.clear();
+    }
+    if ('op' in step && step.op === 'open' && older.size === 0) this.#newest.set(on, newest + 1);
+  }
+
+  isOlder(on: string): boolean {
+    return (this.#older.get(on)?.size ?? 0) > 0;
+  }
+}
+
+/** A node that starts applies again what it had applied before, at once or later. So the states are compared after the next apply. */
+const isBehind = (one: Members, other: Members): boolean => one['applied'] !== other['applied'] || one['lease_ms'] !== other['lease_ms'];
+
+const okIn = ({ answer }: Heard): Members => (answer['ok'] ?? {}) as Members;
+const isAnswered = (one: Heard): boolean => okIn(one)['answer'] !== undefined || ['answer', 'forward'].includes(String(okIn(one)['is']));
+
+const CHANGES_KEYS: ReadonlySet<string> = new Set(['bootstrap', 'rotation', 'storage-cutover']);
+
+/** A call of the cutover holds the gate, or a change of keys was accepted and is not applied. */
+const isPending = ({ moment: { log }, state }: Heard, changes: ReadonlySet<string>): boolean => (state?.['gate'] as Members | undefined)?.['users'] === 'closed'
+  || Object.entries(state?.['tickets'] ?? {}).some(([ticket, is]) => changes.has(ticket) && (is === 'accepted' || is === 'admitted')) || (log ?? []).some(({ encryptionEntry, index }) => encryptionEntry && index > BigInt(String(state?.['applied'] ?? 0)));
+
+/** What the step needs did not come about. */
+const LEFT_OUT: Members = { refused: { reasons: [] } };
+
+interface Heard { readonly moment: Moment; readonly answer: Members; readonly state: Members | null }
+
+class Telling {
+  readonly #steps = new Map<string, Heard[]>();
+
+  constructor({ played, followed, hello }: Told) {
+    const names = new Map(followed.flatMap(({ step, number }) => 'op' in step && step.op === 'propose' ? [[number, step.ticket] as const] : []));
+    const tickets = new Map<string, Map<string, string>>();
+    for (const moment of played.moments) {
+      const { node, step } = moment;
+      const own = moment.op === 'open' ? new Map<string, string>() : tickets.get(node) ?? new Map<string, string>();
+      tickets.set(node, own);
+      const given = ticketOf(moment, names.get(step));
+      if (given !== null) own.set(...given);
+      const state = moment.states.at(-1);
+      const key = `${step} ${node}`;
+      this.#steps.set(key, [...this.#steps.get(key) ?? [], { moment, answer: meaningOf(moment.outcome, moment.op, hello.reasons), state: state === undefined ? null : standingOf(state, own) }]);
+    }
+  }
+
+  at(step: number, node: string): readonly Heard[] { return this.#steps.get(`${step} ${node}`) ?? []; }
+}
+
+type Found = Pick<Difference, 'path' | 'expected' | 'got'>;
+
+/** Two outcomes of one kind differ in their members; of two refusals one common reason is enough. An entry of another layout does not open for reasons of its own. */
+function outcomes(expected: Members, got: Members, ownWire: boolean): Found[] {
+  const [[kind = '', inner] = [], [other] = []] = [Object.entries(expected)[0], Object.entries(got)[0]];
+  if (kind !== other) return [{ path: [], expected, got }];
+  if (kind === 'ok') return differing(inner, got[kind]);
+  const [due, came] = [inner as Members, got[kind] as Members];
+  const reasons = (came['reasons'] ?? []) as readonly string[];
+  if (kind === 'halted' && due['at'] !== came['at']) return [{ path: [], expected, got }];
+  return ((due['reasons'] ?? []) as readonly string[]).some((reason) => reasons.includes(reason) || (ownWire && reason === 'raft-unwrap-failed')) || isDeepStrictEqual(due['reasons'], reasons) ? [] : [{ path: ['reasons'], expected: due['reasons'], got: reasons }];
+}
+
+/** Below these nothing may be left out. */
+const WHOLE: ReadonlySet<string> = new Set(['response', 'keys', 'registry']);
+
+/** The members that differ. Those that the other side leaves out are no difference, unless they are items of a list that it has. */
+function differing(expected: Meaning, got: Meaning, path: readonly string[] = []): Found[] {
+  const whole = path.some((name) => WHOLE.has(name));
+  if (isDeepStrictEqual(expected, got) || (!whole && (got === undefined || expected === undefined))) return [];
+  if (!isMembers(expected) || !isMembers(got)) return [{ path, expected, got }];
+  return Object.keys({ ...expected, ...got }).flatMap((name) => differing(expected[name], got[name], [...path, name]));
+}
+
+const isMembers = (value: Meaning): value is Members => typeof value === 'object' && value !== null && !Array.isArray(value);

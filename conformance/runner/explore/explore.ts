@@ -1,0 +1,126 @@
+/**
+ * Explores an adapter: draws histories from a seed, plays each on the reference and on the adapter, and looks for invariants that only the adapter breaks, and
+ * for answers that differ. All histories are played; then each kind of finding is reduced once, and written as a scenario.
+ *
+ * The reference is started by its place, as the self-test does: nothing here imports it.
+ */
+import { COMPOSITIONS, type Composition } from '../../../spec/rules.js';
+import type { HelloReply, Profile } from '../../protocol/messages.js';
+import type { StartAdapter } from '../process/process.js';
+import { startsInProcess } from '../process/in-process.js';
+import { baseCommand, servedInProcess } from '../process/bundled.js';
+import { Able } from './able.js';
+import { wordsOf } from './differences.js';
+import { findingOf, type Finding } from './findings.js';
+import { Player } from './player.js';
+import { addReached, nothingReached, type Reached } from './reached.js';
+import { shorten, type Shown } from './shorten.js';
+import { written } from './written.js';
+
+/** The KEK of both follows from it, so that wrapped keys can be compared. */
+const SEED = '5e1f02';
+/** The limits of the reference are no matter: it runs in this process. */
+const PATIENT = 100;
+
+export interface ExploreOptions {
+  readonly command: readonly string[];
+  readonly start?: StartAdapter;
+  readonly profile: Profile;
+  readonly slow: number;
+  readonly signal?: AbortSignal;
+  /** The seed of the first history; the next one has the next. */
+  readonly from: number;
+  readonly histories: number;
+  /** Told after each history, and after each kind that was reduced. */
+  readonly onProgress?: (done: { readonly histories: number; readonly kinds: number; readonly reduced: number }) => void;
+}
+
+/** One kind of finding, as it was found first. */
+export interface Found { readonly first: Shown; /** The histories that show it. */ readonly seeds: readonly number[] }
+
+/** One kind of finding, reduced. */
+export interface Kind {
+  readonly finding: Finding;
+  readonly seeds: readonly number[];
+  readonly steps: number;
+  /** A composition of the reference that answers as the adapter does; null: none does, or an invariant breaks. */
+  readonly as: Composition | null;
+  /** The name and the text of the scenario. */
+  readonly name: string;
+  readonly scenario: string;
+}
+
+interface Searched { readonly hello: HelloReply; readonly histories: number; readonly reached: Reached }
+export interface Glanced extends Searched { readonly found: readonly Found[] }
+export interface Explored extends Searched { readonly kinds: readonly Kind[] }
+
+/** Plays the histories, and reduces what is found. Null: the adapter has level L0, and no replica. @throws NotDriven, Interrupted */
+export const explore = (options: ExploreOptions): Promise<Explored | null> => withPlayers(options, async (players) => {
+  const { found, ...searched } = await search(players, options);
+  const kinds: Kind[] = [];
+  for (const { first, seeds } of found) {
+    const { due, finding } = await shorten(first, players.reference, players.tested);
+    const as = finding.breaks === null ? await players.sameAs({ due, finding }) : null;
+    const name = `seed-${seeds[0] ?? 0}`;
+    kinds.push({ finding, seeds, steps: due.history.steps.length, as, name, scenario: written(name, titleOf(finding, seeds[0] ?? 0), due, finding) });
+    options.onProgress?.({ histories: options.histories, kinds: found.length, reduced: kinds.length });
+  }
+  return { ...searched, kinds: kinds.sort((one, other) => rank(one) - rank(other)) };
+});
+
+/** What breaks an invariant comes first, and what another design explains last. */
+const rank = ({ finding, as }: Kind): number => finding.breaks !== null ? 0 : as === null ? 1 : 2;
+
+const titleOf = ({ breaks, difference }: Finding, seed: number): string =>
+  `Drawn from seed ${seed}: ${breaks !== null ? `breaks ${breaks.invariant}` : difference === null ? 'nothing' : `differs from the reference at ${wordsOf(difference)}`}`;
+
+/** Plays the histories, and reduces nothing. */
+export const glance = (options: ExploreOptions): Promise<Glanced | null> => withPlayers(options, (players) => search(players, options));
+
+interface Players {
+  readonly reference: Player;
+  readonly tested: Player;
+  readonly hello: HelloReply;
+  /** The first composition of the reference that answers as the adapter does. */
+  readonly sameAs: (shown: Shown) => Promise<Composition | null>;
+}
+
+async function withPlayers<Of>({ command, start, profile, slow, signal }: ExploreOptions, work: (players: Players) => Promise<Of>): Promise<Of | null> {
+  const own: Composition = profile === 'repaired' ? 'repaired' : 'proposal';
+  const composed = (composition: Composition): Player => new Player({ command: baseCommand(composition), start: startsInProcess(servedInProcess), profile, seed: SEED, slow: PATIENT });
+  const tested = new Player({ command, profile, seed: SEED, slow, ...start !== undefined && { start }, ...signal !== undefined && { signal } });
+  const compositions = new Map<Composition, Player>([[own, composed(own)]]);
+  const reference = compositions.get(own) as Player;
+  const sameAs = async ({ due }: Shown): Promise<Composition | null> => {
+    const came = await tested.play(due.history);
+    for (const name of (Object.keys(COMPOSITIONS) as Composition[]).filter((one) => one !== own)) {
+      const other = compositions.get(name) ?? composed(name);
+      compositions.set(name, other);
+      const told = await other.play(due.history);
+      if (told.played.stopped === null && findingOf(told, came) === null) return name;
+    }
+    return null;
+  };
+  try {
+    const hello = await tested.hello();
+    return hello.level === 'L0' ? null : await work({ reference, tested, hello, sameAs });
+  } finally {
+    await Promise.all([tested, ...compositions.values()].map((player) => player.end()));
+  }
+}
+
+async function search({ reference, tested, hello }: Players, { from, histories, onProgress }: ExploreOptions): Promise<Glanced> {
+  const able = new Able(hello);
+  const reached = nothingReached();
+  const found = new Map<string, { readonly first: Shown; readonly seeds: number[] }>();
+  for (let seed = from; seed < from + histories; seed += 1) {
+    const due = await reference.draw(seed, able);
+    addReached(reached, due);
+    const finding = findingOf(due, await tested.play(due.history));
+    const known = finding === null ? undefined : found.get(finding.kind);
+    if (known !== undefined) known.seeds.push(seed);
+    else if (finding !== null) found.set(finding.kind, { first: { due, finding }, seeds: [seed] });
+    onProgress?.({ histories: seed - from + 1, kinds: found.size, reduced: 0 });
+  }
+  return { hello, histories, reached, found: [...found.values()] };
+}

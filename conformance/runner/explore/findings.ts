@@ -1,0 +1,39 @@
+/** What was found in a history: where a store breaks an invariant that the reference keeps, or else where it first differs from the reference. */
+import type { Broken } from '../invariants/violation.js';
+import { brokeDown } from '../scenarios/run.js';
+import type { Invariant } from '../../suite/scenarios/schema.js';
+import { differences, type Difference } from './differences.js';
+import { isFree, partsBehind } from './freedoms.js';
+import type { Told } from './player.js';
+
+export interface Finding {
+  /** Findings of one kind are taken for the same mistake. */
+  readonly kind: string;
+  readonly breaks: (Broken & { readonly invariant: Invariant }) | null;
+  readonly difference: Difference | null;
+}
+
+/** Null: the history shows no mistake of the store. */
+export function findingOf(due: Told, came: Told): Finding | null {
+  const difference = firstDifference(due, came);
+  const [broken] = [...came.broken].filter(([invariant, { op, step }]) => !due.broken.has(invariant) && !(op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true))).sort(([, one], [, other]) => one.step - other.step);
+  if (broken !== undefined) return { kind: `breaks ${broken[0]}`, breaks: { invariant: broken[0], ...broken[1] }, difference };
+  return difference === null ? null : { kind: kindOf(difference), breaks: null, difference };
+}
+
+function firstDifference(due: Told, came: Told): Difference | null {
+  let parted = false;
+  for (const difference of differences(due, came)) {
+    // A process that breaks down is wrong in every history.
+    if (parted ? brokeDown(came.played) && difference.step === came.played.stopped?.step : !partsBehind(difference) && !isFree(difference)) return difference;
+    parted ||= partsBehind(difference);
+  }
+  return null;
+}
+
+/** Numbers are those of one history: an index, an id. */
+function kindOf({ op, of, path, expected, got }: Difference): string {
+  const where = path.filter((name) => !/\d/.test(name)).join('.');
+  const outcome = path.length === 0 ? ` ${Object.keys(expected ?? {}).join('')} not ${Object.keys(got ?? {}).join('')}` : '';
+  return `${op} ${of} ${where}${outcome}`;
+}

@@ -1,0 +1,40 @@
+/** The first histories, at the end of a run: a broken invariant fails its check there, and a difference is only told of. */
+import type { Profile } from '../../protocol/messages.js';
+import { DRAWN, type RunEvent } from '../report/events.js';
+import { count, shellWords } from '../../../spec/common/text.js';
+import { NotDriven } from '../process/sessions.js';
+import type { InvariantCheck } from '../../suite/scenarios/library.js';
+import { glance } from './explore.js';
+import { placeOf, reachedText } from './told.js';
+
+const HISTORIES = 8;
+
+export interface FirstOptions {
+  readonly command: readonly string[];
+  readonly profile: Profile;
+  readonly slow: number;
+  readonly signal: AbortSignal;
+  readonly checks: readonly InvariantCheck[];
+}
+
+/** @throws Interrupted */
+export async function tellFirst(tell: (event: RunEvent) => void, { command, profile, slow, signal, checks }: FirstOptions): Promise<void> {
+  const more = (...options: readonly string[]): string => shellWords(['cutcheck', 'explore', ...options, ...profile === 'repaired' ? [] : ['--profile', profile], '--', ...command]);
+  try {
+    const glanced = await glance({ command, profile, slow, signal, from: 1, histories: HISTORIES });
+    if (glanced === null) return;
+    const differing: string[] = [];
+    for (const { first: { finding: { breaks, difference } }, seeds } of glanced.found) {
+      const seed = `${seeds[0] ?? 0}`;
+      const check = checks.find(({ invariant, crashes }) => !crashes && invariant === breaks?.invariant);
+      if (breaks !== null && check !== undefined) {
+        const { step, node, op, expected, got } = breaks;
+        tell({ type: 'verdict', check: check.id, case: `${DRAWN}${seed}`, verdict: 'failed', failure: { kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] } } });
+      } else if (difference !== null) differing.push(`differs from the reference in ${count(seeds.length, 'drawn history', 'drawn histories')}: ${placeOf(difference)}; "${more('--seed', seed, '--histories', '1')}" shows it`);
+    }
+    tell({ type: 'explored', histories: glanced.histories, notes: [...differing, `explored ${reachedText(glanced)}; "${more('--seed', `${HISTORIES + 1}`)}" goes on`] });
+  } catch (error) {
+    if (!(error instanceof NotDriven)) throw error;
+    tell({ type: 'explored', notes: [`no history was explored: ${error.message}`] });
+  }
+}

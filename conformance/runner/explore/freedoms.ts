@@ -1,0 +1,41 @@
+/**
+ * Where the spec leaves open what a store answers, a difference is none. The clauses say so in their lines of facts, as `choice` or `free`; here is by what
+ * each of them shows in a history.
+ */
+import type { ClauseId } from '../../../spec/clauses.js';
+import type { Difference } from './differences.js';
+import type { Meaning, Members } from './meaning.js';
+
+interface Freedom {
+  readonly clause: ClauseId;
+  readonly holds: (difference: Difference) => boolean;
+  /** Behind it the two have other logs: nothing more is compared, and only the invariants judge. */
+  readonly parts?: true;
+}
+
+const members = (meaning: Meaning): Members => typeof meaning === 'object' && meaning !== null && !Array.isArray(meaning) ? meaning as Members : {};
+const okOf = (meaning: Meaning): Members | undefined => members(meaning)['ok'] as Members | undefined;
+/** The reasons of a refusal: of the whole outcome, or of the member itself. */
+const reasonsOf = (meaning: Meaning): readonly string[] => (Array.isArray(meaning) ? meaning : members(members(meaning)['refused'])['reasons'] ?? []) as readonly string[];
+const names = (meaning: Meaning, ...reasons: readonly string[]): boolean => reasonsOf(meaning).some((reason) => reasons.includes(reason));
+/** Both refuse, each for one of these reasons. */
+const eitherOf = (...reasons: readonly string[]) => ({ path, expected, got }: Difference): boolean => path.at(-1) === 'reasons' && names(expected, ...reasons) && names(got, ...reasons);
+
+export const FREEDOMS: readonly Freedom[] = [
+  { clause: '6E-1/follower-call', holds: ({ path, expected, got }) => path.join() === 'is' && [expected, got].includes('forward') && [expected, got].includes('answer') },
+  // A second bootstrap: refused at once, or when its entry is to be appended.
+  { clause: '6E-1/admin-checks', holds: ({ rpc, path, expected, got }) => rpc === 'BootstrapEncryption' && ['is', 'code', 'outcome', 'reasons', 'response'].includes(path[0] ?? '') && !(expected === 'ticket' && got === 'answer') },
+  { clause: '6E-2/barrier-2-drain', parts: true, holds: ({ op, path, expected, got }) => op === 'cutover.step' && ((path.join() === 'phase' && got === 'gated') || (path.join() === 'waits' && expected === false && got === true)) },
+  { clause: 'repair/gate', parts: true, holds: ({ pending, path, expected, got }) => pending && path.length === 0 && okOf(expected) !== undefined && names(got, 'key-change-pending', 'cutover-in-progress') },
+  { clause: 'repair/gate', holds: ({ pending, path, expected }) => pending && path.join('.') === 'gate.admins' && expected === 'open' },
+  { clause: 'repair/gate', holds: ({ pending, op, path, got }) => pending && op === 'cutover.begin' && path.at(-1) === 'reasons' && names(got, 'cutover-in-progress') },
+  { clause: 'repair/honest-outcomes', parts: true, holds: ({ path, got }) => path.length === 0 && 'unknown' in members(got) },
+  { clause: 'repair/refuse-before-append', holds: eitherOf('leader-not-ready', 'key-change-pending') },
+  // A start that only one of them makes also takes epochs.
+  { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
+  { clause: 'base/older-state', holds: ({ older }) => older === true },
+  { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
+];
+
+export const isFree = (difference: Difference): boolean => FREEDOMS.some(({ holds, parts }) => parts !== true && holds(difference));
+export const partsBehind = (difference: Difference): boolean => FREEDOMS.some(({ holds, parts }) => parts === true && holds(difference));

@@ -1,0 +1,69 @@
+/**
+ * Watches the invariants, which hold in every scenario (spec/repair/invariants.md): over the outcomes and states of a scenario that
+ * was played, the first place at which each invariant is broken.
+ *
+ * Pure. What should be there (the cutover, the chain) is worked out from what stands in the logs and the suite's own
+ * codec. Where the suite cannot know, because a log was edited or an entry is none that it could read, nothing is said:
+ * a watcher that cries without need is worth nothing.
+ */
+import { lastOf, type Followed } from '../../suite/scenarios/follow.js';
+import { groupOf } from '../../suite/scenarios/payloads.js';
+import type { Invariant } from '../../suite/scenarios/schema.js';
+import { LeaderWatch } from './leader.js';
+import { LogWatch } from './log.js';
+import { ReplicaWatch } from './replica.js';
+import { ResultWatch } from './results.js';
+import type { Moment, Played } from '../scenarios/played.js';
+import { resultsOf, type Found, type Watched, type Watcher } from './watched.js';
+import type { Broken } from './violation.js';
+
+export type BrokenInvariants = ReadonlyMap<Invariant, Broken>;
+
+/** The first break of each invariant. An invariant that the scenario suspends is watched too: who reads this decides. */
+export function brokenInvariants(followed: readonly Followed[], { moments, before = 0n, searched }: Played): BrokenInvariants {
+  const broken = new Map<Invariant, Broken>();
+  const nodes = new Map<string, Watched>();
+  /** Of each Raft group by itself. */
+  const groups = new Map<string, readonly Watcher[]>();
+  /** The applied indexes of the states that were kept, by the names of the copies. */
+  const kept = new Map<string, bigint>();
+  const steps = new Map(followed.map(({ number, step }) => [`${number} ${step.on}`, step]));
+  for (const moment of moments) {
+    const { node, op } = moment;
+    const step = steps.get(`${moment.step} ${node}`);
+    if (step === undefined) continue;
+    const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, edited: false, restored: null };
+    nodes.set(node, watched);
+    const found: Found = (invariant, expected, got) => {
+      if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got });
+    };
+    // What may lie behind the recorded cutover again: a file that was put back, or taken away.
+    if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) Object.assign(watched, { cutover: 0n, edited: true });
+    if ('file' in step && step.file === 'fsm') {
+      if ('keep' in step.edit) kept.set(step.edit.keep, BigInt(watched.last?.applied ?? 0));
+      else if ('restore' in step.edit) watched.restored = kept.get(step.edit.restore) ?? null;
+    }
+    for (const { index, outcome, refused } of resultsOf(moment)) {
+      if (refused !== undefined) watched.refused.add(BigInt(index));
+      // Applied again, an entry keeps what it was at first.
+      if (!watched.outcomes.has(BigInt(index)) || outcome === 'apply') watched.outcomes.set(BigInt(index), outcome);
+    }
+    if (op === 'snapshot.install' && 'ok' in moment.outcome) Object.assign(watched, { installed: installedIndex(moment), restored: null });
+    const watchers = groups.get(groupOf(node)) ?? [new ReplicaWatch(), new ResultWatch(before), new LogWatch(), new LeaderWatch()];
+    groups.set(groupOf(node), watchers);
+    for (const watcher of watchers) watcher.see({ moment, step, watched, found });
+    for (const state of moment.states) {
+      watched.last = state;
+      if (state.cutover !== undefined) watched.cutover = BigInt(state.cutover);
+      if (BigInt(state.applied) > watched.applied) watched.applied = BigInt(state.applied);
+    }
+  }
+  if (searched !== undefined && searched.broken !== null) broken.set('I15', searched.broken);
+  return broken;
+}
+
+/** Up to where a snapshot stands for the log: the node has applied it. */
+function installedIndex({ outcome, log }: Moment): bigint {
+  const { applied } = outcome['ok'] as { readonly applied?: string };
+  return applied === undefined ? lastOf(log ?? []) : BigInt(applied);
+}

@@ -1,0 +1,46 @@
+/** What one that watches invariants is shown, and how it says that one of them is broken. */
+import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
+import type { Invariant, Step } from '../../suite/scenarios/schema.js';
+import type { Moment } from '../scenarios/played.js';
+
+/** What is remembered of a node. */
+export interface Watched {
+  /** The highest index that it said was applied. */
+  applied: bigint;
+  /** The recorded cutover that it last said. */
+  cutover: bigint;
+  /** The outcome of the entry at each index. */
+  readonly outcomes: Map<bigint, AppliedMessage['outcome']>;
+  /** The indices at which the state machine refused as an ordinary answer: such an entry has no effect. */
+  readonly refused: Set<bigint>;
+  last: StateMessage | null;
+  /** The index of the snapshot that it installed last; 0: none. */
+  installed: bigint;
+  /** Its files were edited: what it is, the suite has made of it. */
+  edited: boolean;
+  /** The applied index of an older state that was put back, until it has applied more; null: none was. */
+  restored: bigint | null;
+}
+
+export type Found = (invariant: Invariant, expected: string, got: string) => void;
+
+/** A moment with what it belongs to. */
+export interface Seen {
+  readonly moment: Moment;
+  readonly step: Step;
+  /** Of the node, as it was before. */
+  readonly watched: Watched;
+  readonly found: Found;
+}
+
+/** One that watches some of the invariants. */
+export interface Watcher { see(seen: Seen): void }
+
+/** The results of the entries of an apply; none for another operation. */
+export function resultsOf({ op, outcome }: Moment): readonly AppliedMessage[] {
+  if (op !== 'apply') return [];
+  const members = (outcome['ok'] ?? outcome['halted']) as { readonly results?: readonly AppliedMessage[] } | undefined;
+  return members?.results ?? [];
+}
+
+export const short = (text: string): string => text.length <= 24 ? text : `${text.slice(0, 16)}… (${text.length} characters)`;

@@ -1,0 +1,38 @@
+/** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
+import { knownBy } from './baseline.js';
+import { newJunit } from '../../shared/junit-builder.js';
+import { again, caseWords, replay } from './report-json.js';
+import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
+import { count } from '../../../spec/common/text.js';
+
+export function junitOf(tallied: Tally): string {
+  const { run, end, checks, kept } = tallied;
+  const isKnown = knownBy(tallied);
+  const root = newJunit();
+  if (end.problem !== null) root.testSuite().name('adapter').testCase().className('adapter').name('can be driven').failure(end.problem, 'not-driven').stacktrace(end.problem);
+  for (const shelf of new Set(checks.map(({ check }) => shelfOf(check)))) {
+    const suite = root.testSuite().name(shelf);
+    for (const each of checks) {
+      if (shelfOf(each.check) !== shelf) continue;
+      const testCase = suite.testCase().className(shelf).name(each.check.id);
+      const { required } = each.check;
+      if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
+      else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
+      else if (each.verdict !== 'passed') {
+        const text = failureText(each, again(run, each.check.id), (id) => replayOf(run, kept.get(id)));
+        // Some CI systems show the attribute, and some the content of the element.
+        testCase.failure(text, each.verdict).stacktrace(text);
+      }
+    }
+  }
+  return root.build();
+}
+
+const replayOf = (run: Tally['run'], file: string | undefined): string[] => file === undefined ? [] : [`replay: ${replay(run, file)}`];
+
+function failureText({ check, cases }: TalliedCheck, command: string, replays: (id: string) => string[]): string {
+  const failed = cases.filter(({ failure }) => failure !== undefined);
+  const lines = failed.flatMap(({ id, failure }) => failure === undefined ? []
+    : [`${caseWords(id, failure)}: expected ${failure.expected}, got ${failure.got}`, ...replays(id)]);
+  return [`${check.clause}: ${failed.length === 0 ? 'not run' : `${count(failed.length, 'case')} of ${cases.length}`}`, ...lines, `again: ${command}`].join('\n');
+}

@@ -1,0 +1,122 @@
+/**
+ * report.html: one file that opens from a disk. It says what failed and what was tested, and has a player that shows any scenario step by step:
+ * a failed one as it was recorded in the run, the others as the reference goes through them. The text stands in the page itself. The player is
+ * the script that the build has put into the package. It is most of the page, so it stays packed until it has something to show.
+ *
+ * Everything that an adapter says is escaped, so a browser shows it as text. If some of it became markup all the same, the page would still run
+ * no script but the player.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { packageRoot } from '../../../spec/common/package-root.js';
+import { knownBy } from './baseline.js';
+import { causesOf, type Cause } from './causes.js';
+import type { Failure } from './events.js';
+import { pageHead, text } from '../../shared/html.js';
+import { again } from './report-json.js';
+import type { Report } from './schema.js';
+import type { Tally, TalliedCheck } from './tally.js';
+import { testedPart, type Scenarios } from './tested.js';
+import { count, printable } from '../../../spec/common/text.js';
+
+/** A failed case of a scenario, as the runner recorded it (runner/recording.ts) and the player reads it. */
+export interface Recording { readonly scenario: object; readonly moments: readonly object[]; readonly stopped: object | null; readonly failed: readonly object[] }
+
+/** Unpacks the player and runs it, once: at a failed scenario, or when a link asks for one. */
+const LOADER = `(() => {
+  const asked = () => document.querySelector('[data-case]') !== null || location.hash.startsWith('#play=');
+  const load = async () => {
+    if (!asked()) return;
+    removeEventListener('hashchange', load);
+    const bytes = Uint8Array.from(atob(document.getElementById('cutcheck-packed').textContent), (one) => one.charCodeAt(0));
+    const script = document.createElement('script');
+    script.textContent = await new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).text();
+    document.body.append(script);
+  };
+  addEventListener('hashchange', load);
+  void load();
+})();`;
+
+interface Player { readonly packed: string; readonly policy: string }
+
+/** The player; null in a checkout that has not built it. */
+function player(): Player | null {
+  const file = join(packageRoot(), 'dist/book/player.js.gz');
+  if (!existsSync(file)) return null;
+  const packed = readFileSync(file);
+  const policy = [LOADER, gunzipSync(packed)].map((script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`).join(' ');
+  return { packed: packed.toString('base64'), policy };
+}
+
+/** @param own scenarios that the player does not bring along, by their ids */
+export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
+  const isKnown = knownBy(tallied);
+  const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
+  const [news, known] = [false, true].map((is) => partsOf(causesOf(failing.filter((each) => isKnown(each) === is)), tallied, scenarios));
+  const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
+  const data = JSON.stringify({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
+  const { implementation: by, summary } = report;
+  return [
+    ...pageHead(report.verdict, STYLE, plays?.policy), '<body>', '<main>',
+    `<h1 class="${report.verdict}">${text(by === null ? 'The adapter' : printable(by.name, 100))} is ${text(report.verdict)}</h1>`,
+    `<p>${text(report.headline)}</p>`,
+    ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
+    `<p class="facts">${summary.passed} of ${count(summary.total, 'required check')} passed · seed ${text(report.seed)} · ${text(report.started)}</p>`,
+    ...news ?? [],
+    ...known === undefined || known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
+    ...tallied.plan === null ? [] : testedPart(tallied, report, scenarios, plays !== null), '</main>',
+    ...plays === null ? [] : [
+      '<dialog aria-labelledby="played"><form method="dialog"><h2 id="played"></h2><button>Close</button></form><p class="facts"></p></dialog>',
+      `<script type="application/json" id="cutcheck-report">${data}</script>`, `<script type="text/plain" id="cutcheck-packed">${plays.packed}</script>`, `<script>${LOADER}</script>`,
+    ],
+    '</body>', '</html>', '',
+  ].join('\n');
+}
+
+// ── What failed ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+interface Failed { readonly id: string; readonly title: string; readonly says: readonly string[]; readonly again: string; readonly isScenario: boolean }
+
+/** A section for each cause: the case in which it shows first, and the others. */
+function partsOf(causes: readonly Cause[], tallied: Tally, scenarios: Scenarios): string[] {
+  const told = new Set<string>();
+  return causes.flatMap(({ shown, others }, at) => {
+    const cases = [...shown, ...others].flatMap((each) => failedIn(each, tallied, scenarios)).filter(({ id }) => !told.has(id) && told.add(id));
+    const [first, ...rest] = cases.map((one) => article(one));
+    if (first === undefined) return [];
+    const more = rest.length === 0 ? [] : [`<details><summary>${count(rest.length, 'more case')} ${rest.length === 1 ? 'fails' : 'fail'} after the same difference</summary>`, ...rest, '</details>'];
+    return [`<section aria-label="Cause ${at + 1} of ${causes.length}">`, first, ...more, '</section>'];
+  });
+}
+
+/** The cases of a failed check: of a scenario with all that failed in it, of vectors the group as one. */
+function failedIn({ check, cases }: TalliedCheck, { run, checks }: Tally, scenarios: Scenarios): Failed[] {
+  const remarks = new Map((run.baseline?.known ?? []).map(({ check: id, remark }) => [id, remark]));
+  const failed = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, failure }]);
+  if (check.kind === undefined || failed.length === 0) {
+    const rest = failed.length > SHOWN_CASES ? [`<p>and ${failed.length - SHOWN_CASES} more in report.json</p>`] : [];
+    return [{ id: check.id, title: check.id, isScenario: false, again: again(run, check.id), says: [...failed.slice(0, SHOWN_CASES).map(({ id, failure }) => failureHtml(id, check.clause, failure, remarks.get(check.id))), ...rest, ...failed.length === 0 ? ['<p>It was not run.</p>'] : []] }];
+  }
+  return failed.map(({ id }) => ({
+    id, title: scenarios.get(id.split('@')[0] ?? id)?.title ?? id, isScenario: true, again: again(run, check.id),
+    says: checks.filter((one) => one.check.required).flatMap((one) => one.cases.flatMap(({ id: of, failure }) => of !== id || failure === undefined ? [] : [failureHtml(one.check.id, one.check.clause, failure, remarks.get(one.check.id))])),
+  }));
+}
+
+const SHOWN_CASES = 5;
+
+/** `remark`: what a user has written beside it in the list of known failures. */
+const failureHtml = (what: string, clause: string, { expected, got, step, member }: Failure, remark = ''): string =>
+  `<dl><dt>${text(what)} <code>${text(clause)}</code></dt><dd><b>Expected</b> ${text(expected)}</dd><dd class="got"><b>Got</b> ${text(got)}</dd>`
+  + `${step === undefined ? '' : `<dd><b>At</b> step ${step.number}, ${text(step.node)}.${text(step.op)}${member === undefined ? '' : `, ${text(member)}`}</dd>`}${remark === '' ? '' : `<dd><b>Remark</b> ${text(remark)}</dd>`}</dl>`;
+
+const article = ({ id, title, says, again: command, isScenario }: Failed): string =>
+  `<article${isScenario ? ` data-case="${text(id)}"` : ''}><h2>${text(title)}</h2>${isScenario ? `<p class="facts">${text(id)}</p>` : ''}${says.join('')}<p class="facts">Again: <code>${text(command)}</code></p></article>`;
+
+const STYLE = `article { margin-bottom: 1.5rem } details > article { margin: 1.5rem 0 2.5rem } cut-run { margin-top: 1.2rem } a { color: var(--link) }
+:root { --link: light-dark(#1558a0, #93bff0) } .tested h2 { margin: 0 0 .6rem } .tested h3 { margin: 1.8rem 0 .4rem; font-size: 1.1rem } .tested span { color: var(--soft); font-weight: 400 } .tested i { font-style: normal; font-weight: 400; font-size: .9rem; color: var(--soft); white-space: nowrap }
+.tested i.passed { color: var(--good) } .tested i.failed { color: var(--bad); font-weight: 600 } .pages { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 24rem), 1fr)); gap: .2rem 1.5rem; align-items: start } .pages > [open] { grid-column: 1 / -1 } .tested summary { padding: .3rem 0; line-height: 1.35 } .tested summary i { margin-left: .4rem } .tested summary span { font-size: .9rem } .tested details > article { margin: .6rem 0 1rem 1.1rem } .tested article p { margin: 0 } .tested article details { font-size: .95rem } .tested ul { margin: .2rem 0 .6rem; padding-left: 1.3rem } .tested li { padding: .15rem 0 }
+dialog { width: min(94rem, 100vw - 1rem); max-width: none; height: calc(100vh - 2rem); max-height: none; padding: 1rem clamp(.8rem, 2vw, 1.6rem); color: var(--ink); background: var(--paper); border: 1px solid var(--line); border-radius: 10px } dialog form { display: flex; gap: 1rem; justify-content: space-between; align-items: start }
+button { font: inherit; color: inherit; min-height: 2.5rem; padding: 0 1rem; cursor: pointer; background: var(--paper); border: 1px solid var(--line); border-radius: 8px }`;

@@ -1,0 +1,108 @@
+/**
+ * The part of report.html that says what was tested: the chapters of the spec, their clauses, and the checks of each with their results.
+ * A check of a scenario leads to its step in the player. Pure.
+ */
+import { chapters, clauses } from '../../../spec/clauses.js';
+import type { Clause } from '../../../spec/registry.js';
+import { sentence, text } from '../../shared/html.js';
+import type { Report } from './schema.js';
+import { shelfOf, type CheckVerdict, type Tally, type TalliedCheck } from './tally.js';
+import { count, visible } from '../../../spec/common/text.js';
+
+/** A scenario as the page needs it, and what its checks demand. */
+export interface ShownScenario { readonly title: string; readonly checks: ReadonlyMap<string, { readonly says: string; readonly step: number }> }
+
+/** What is known of the scenarios of a run, by their ids. */
+export type Scenarios = ReadonlyMap<string, ShownScenario>;
+
+/** The address of a scenario in the player. */
+export const playLink = (scenario: string, step = 1): string => `#play=${scenario}&amp;step=${step}`;
+
+/** @param plays the page has the player */
+export function testedPart({ checks }: Tally, report: Report, scenarios: Scenarios, plays: boolean): string[] {
+  const by = new Map<string, TalliedCheck[]>();
+  for (const each of checks) by.set(each.check.clause, [...by.get(each.check.clause) ?? [], each]);
+  const link = (words: string, scenario: string, step?: number): string => plays ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
+  return [
+    '<section class="tested">', '<h2>What was tested</h2>', totals(report), ...untested(checks, report),
+    plays ? `<p>Open a page of the spec to see its clauses and their checks. Each link plays a scenario at the step of the check${scenarios.has(FIRST) ? `: begin with ${link('the six steps of the cutover', FIRST)}` : ''}.</p>`
+      : '<p>This page can also play the scenarios: run <code>npm run book</code> once, then test again.</p>',
+    ...chapters.flatMap(({ id, about, pages }) => [
+      `<h3>${text(id)} <span>${text(about)}</span></h3>`, '<div class="pages">',
+      ...pages.flatMap(({ page, title, about: says }) => {
+        const own = Object.values(clauses).filter((clause) => clause.page === page);
+        if (own.length === 0) return [];
+        const of = own.flatMap((clause) => by.get(clause.id) ?? []);
+        return [`<details><summary><b>${sentence(title)}</b> ${sum(of)}<br><span>${sentence(says)}</span></summary>`, ...own.map((clause) => clauseHtml(clause, by.get(clause.id) ?? [], scenarios, link)), '</details>'];
+      }),
+      '</div>',
+    ]),
+    '<h3>All scenarios</h3>', '<div class="pages">', ...folders(checks, scenarios, link), '</div>', '</section>',
+  ];
+}
+
+// ── Results of checks ───────────────────────────────────────────────────────────────────────────────────────────
+
+/** How a check is told of: what is not required never counts as failed. */
+type Outcome = 'passed' | 'failed' | 'not declared' | 'left out' | 'not required';
+const outcomeOf = ({ check, verdict }: TalliedCheck): Outcome => {
+  const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'left out', 'not-declared': 'not declared' };
+  return check.required || verdict === 'not-declared' || verdict === 'deselected' ? of[verdict] : 'not required';
+};
+const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'left out', 'not required'];
+
+/** `3 failed, 12 passed`. */
+function sum(checks: readonly TalliedCheck[]): string {
+  const counts = OUTCOMES.map((outcome) => ({ outcome, n: checks.filter((each) => outcomeOf(each) === outcome).length })).filter(({ n }) => n > 0);
+  return counts.length === 0 ? '<i>no check can show it</i>' : counts.map(({ outcome, n }) => `<i class="${outcome.replace(' ', '-')}">${n} ${outcome}</i>`).join(' ');
+}
+
+/** What a reader wants to see first. */
+const FIRST = 'barrier/six-steps';
+
+const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes }: Report): string => `<p>${[
+  `${exercised} of ${count(required, 'clause')}`, `${count(vectors.cases, 'vector')}`, count(scenarios.run, 'scenario'),
+  ...scenarios.run === 0 ? [] : [crashes.run === 0 ? 'no crashes (<code>--crash all</code> adds them)' : count(crashes.run, 'crash', 'crashes')],
+].join(' · ')}</p>`;
+
+function untested(checks: readonly TalliedCheck[], { undeclared, partial }: Report): string[] {
+  const ofFormats = checks.filter(({ check, verdict }) => verdict === 'not-declared' && check.lacks === undefined).map(({ check }) => shelfOf(check));
+  const lacking = [...undeclared, ...[...new Set(ofFormats)].map((what) => ({ what: `format ${what}`, checks: ofFormats.filter((one) => one === what).length }))]
+    .map(({ what, checks: n }) => `<li><b>${text(what)}</b>: ${count(n, 'check')}</li>`);
+  return [
+    ...lacking.length === 0 ? [] : ['<p>The adapter does not declare these, so their checks were not run:</p>', `<ul class="pages">${lacking.join('')}</ul>`],
+    ...partial === null ? [] : ['<p>This run was asked to leave out some checks.</p>'],
+  ];
+}
+
+// ── Clauses and scenarios ───────────────────────────────────────────────────────────────────────────────────────
+
+type Link = (words: string, scenario: string, step?: number) => string;
+
+/** Words of a scenario. Ours are Markdown; those of a scenario that a user has added are text. */
+const wordsIn = (scenario: string, words: string): string => scenario.startsWith('extra/') ? text(visible(words)) : sentence(words);
+
+const clauseHtml = ({ id, text: says }: Clause, checks: readonly TalliedCheck[], scenarios: Scenarios, link: Link): string =>
+  `<article><p>${sentence(says)}</p>${checks.length === 0 ? `<p class="facts"><code>${text(id)}</code> has no check</p>`
+    : `<details><summary><code>${text(id)}</code> ${sum(checks)}</summary><ul>${checks.map((each) => checkHtml(each, scenarios, link)).join('')}</ul></details>`}</article>`;
+
+function checkHtml(each: TalliedCheck, scenarios: Scenarios, link: Link): string {
+  const { check } = each;
+  const outcome = outcomeOf(each);
+  const known = scenarios.get(check.scenario ?? '')?.checks.get(check.id);
+  const what = check.scenario !== undefined && known !== undefined ? link(wordsIn(check.scenario, known.says), check.scenario, known.step)
+    : `<code>${text(check.id)}</code>: ${count(check.cases, check.kind === undefined ? 'vector' : 'scenario')}`;
+  const why = check.lacks === undefined ? '' : `: ${text(check.lacks.join(', '))}`;
+  return `<li>${what}${outcome === 'passed' ? '' : ` <i class="${outcome.replace(' ', '-')}">${outcome}${why}</i>`}</li>`;
+}
+
+/** Every scenario by its title, in folders. */
+function folders(checks: readonly TalliedCheck[], scenarios: Scenarios, link: Link): string[] {
+  const by = new Map<string, string[]>();
+  for (const [id] of scenarios) {
+    const folder = id.slice(0, id.lastIndexOf('/'));
+    by.set(folder, [...by.get(folder) ?? [], id]);
+  }
+  return [...by].map(([folder, ids]) => `<details><summary><b>${text(folder)}</b> ${sum(checks.filter(({ check }) => ids.includes(check.scenario ?? '')))}</summary><ul>${
+    ids.map((id) => `<li>${link(wordsIn(id, scenarios.get(id)?.title ?? id), id)}</li>`).join('')}</ul></details>`);
+}

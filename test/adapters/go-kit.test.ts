@@ -1,0 +1,139 @@
+/**
+ * The kit for adapters in Go: its own tests, a store that leads under it, and the example store of the rehearsals at
+ * level L1. A copy of each store with one wrong line has to fail, so that the kit hides nothing.
+ *
+ * Where there is no Go, or the modules of the example store cannot be had, the test says so and is skipped; with CUTCHECK_REQUIRE_GO set it fails instead.
+ */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+
+const root = packageRoot();
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-kit-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const env = { ...process.env, PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env['PATH'] ?? ''}`, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
+const run = (cwd: string, command: string, ...args: readonly string[]): SpawnSyncReturns<string> => spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
+
+const EXAMPLE = join(root, 'conformance/rehearse/examples/go-store');
+const required = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
+const hasGo = run(root, 'go', 'version').status === 0;
+const hasModules = hasGo && run(EXAMPLE, 'go', 'mod', 'download').status === 0;
+
+function withGo(there: boolean, title: string, work: (t: ExecutionContext) => void): void {
+  if (there || required) test(title, work);
+  else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
+}
+
+/** A project with the kit in it, as its readers have it, and with some texts changed. */
+function project(name: string, sources: readonly string[], ...changes: readonly (readonly [file: string, right: string, wrong: string])[]): string {
+  const folder = join(home, name);
+  for (const source of sources) cpSync(source, folder, { recursive: true });
+  cpSync(join(root, 'conformance/adapters/go-kit'), join(folder, 'cutcheck'), { recursive: true });
+  for (const [file, right, wrong] of changes) {
+    const text = readFileSync(join(folder, file), 'utf8');
+    if (text.split(right).length !== 2) throw new Error(`${file}: expected "${right}" once`);
+    writeFileSync(join(folder, file), text.replace(right, () => wrong));
+  }
+  return folder;
+}
+
+function done(t: ExecutionContext, folder: string, ...command: readonly [string, ...string[]]): string {
+  const { error, status, stdout, stderr } = run(folder, ...command);
+  t.is(status, 0, `${command.join(' ')}: ${error?.message ?? stdout + stderr}`);
+  return stdout;
+}
+
+const judged = (folder: string, patterns: readonly string[], ...more: readonly string[]): Report =>
+  reportSchema.parse(JSON.parse(run(folder, 'cutcheck', 'run', '--json', '--slow', '10', ...patterns.flatMap((pattern) => ['--run', pattern]), '--', './adapter', ...more).stdout));
+const failures = ({ headline, failures: all }: Report): string => [headline, ...all.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`)].join('\n');
+
+withGo(hasGo, 'the template is formatted, and passes go vet', (t) => {
+  const folder = project('template', [join(root, 'conformance/adapters/templates/go')]);
+  t.is(done(t, folder, 'gofmt', '-l', '.'), '');
+  done(t, folder, 'go', 'vet', './...');
+});
+
+const LEADER = [join(root, 'test/adapters/go-kit/leader')];
+
+withGo(hasGo, 'a store leads under the kit, and conforms at level L2', (t) => {
+  const folder = project('leader', LEADER);
+  t.is(done(t, folder, 'gofmt', '-l', '.'), '');
+  done(t, folder, 'go', 'vet', './...');
+  done(t, folder, 'go', 'test', '-count=1', '.');
+  done(t, folder, 'go', 'build', '-o', 'adapter', '.');
+  const whole = judged(folder, []);
+  t.is(whole.verdict, 'conformant', failures(whole));
+  t.is(whole.partial, null);
+  t.true(whole.summary.passed === whole.summary.total && whole.summary.total > 500, `${whole.summary.passed} of ${whole.summary.total} checks`);
+  // The same with a layout of its own, which the kit translates both ways.
+  const own = judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**'], 'own');
+  t.is(own.verdict, 'conformant', failures(own));
+  // And with the death of its process.
+  const crashed = reportSchema.parse(JSON.parse(run(folder, 'cutcheck', 'run', '--json', '--run', 'cutover/stale-key/**', '--crash', 'state.renamed', '--', './adapter').stdout));
+  t.is(crashed.verdict, 'conformant', failures(crashed));
+  t.true(crashed.crashes.run > 0);
+});
+
+withGo(hasGo, 'the kit hides no fault of a leader', (t) => {
+  const folder = project('wrong-leader', LEADER, ['leading.go', 'return s.unapplied(func(does string) bool { return does == cutcheck.Cutover })', 'return false']);
+  done(t, folder, 'go', 'build', '-o', 'adapter', '.');
+  const { verdict, holesExposed } = judged(folder, ['holes/h2/**', 'holes/h21/**']);
+  t.is(verdict, 'nonconformant');
+  t.deepEqual(holesExposed, ['H2', 'H21']);
+});
+
+/** A drain that waits for the last write and for its caller at once: if the caller wins, the gate stays closed, also after the term. */
+const DRAIN = `	for empty := false; !empty; {
+		drained, news := make(chan struct{}), s.news
+		if s.inFlight == 0 {
+			close(drained)
+		}
+		s.mu.Unlock()
+		select {
+		case <-drained:
+			empty = true
+		case <-news:
+		case <-limited.Done():
+			s.mu.Lock()
+			return 0, limited.Err()
+		}
+		s.mu.Lock()
+	}
+`;
+
+withGo(hasGo, 'a store that waits for two things at once has the same failures each time', (t) => {
+  const folder = project('two-at-once', LEADER,
+    ['leading.go', '	if err := s.wait(limited, func() bool { return s.inFlight == 0 }); err != nil {\n		return 0, release(err)\n	}\n', DRAIN],
+    ['leading.go', 's.leads, s.held = false, false', 's.leads = false']);
+  done(t, folder, 'go', 'build', '-o', 'adapter', '.');
+  for (let times = 5; times > 0; times -= 1) {
+    t.deepEqual(judged(folder, ['barrier/drain-that-fails/**', 'gate/**', 'leader/during-the-hold/**', 'barrier/term-lost-at-each-phase/**']).failures.map(({ check }) => check).sort(), [
+      'barrier/drain-that-fails/another-call-succeeds', 'barrier/drain-that-fails/appends-nothing-any-more', 'barrier/drain-that-fails/opens-again',
+      'barrier/drain-that-fails/sealed-behind-the-second-call', 'barrier/drain-that-fails/takes-writes-again',
+    ]);
+  }
+});
+
+/** What the example store can pass: it has one key for ever, and knows no writers. */
+const POSSIBLE = ['disk/log/**', 'replay/a-long-log/**', 'incidents/twelve-rotations/**', 'from-models/strict-greater/**', 'from-models/unwraps-above/**', 'from-models/unwrap-failure-halts/**'];
+const example = (name: string, rule: string): string =>
+  project(name, [EXAMPLE, join(root, 'test/adapters/go-kit/go-store')], ['log.go', 'return l.cutover != 0 && index > l.cutover', rule]);
+
+withGo(hasModules, 'the example store is driven at level L1, as it is', (t) => {
+  const right = example('store', 'return l.cutover != 0 && index > l.cutover');
+  done(t, right, 'go', 'test', '-c', '-o', 'adapter', '.');
+  const report = judged(right, POSSIBLE);
+  t.is(report.verdict, 'conformant', failures(report));
+  t.true(report.summary.passed >= 15, `${report.summary.passed} checks`);
+  const wrong = example('wrong-store', 'return l.cutover != 0 && index >= l.cutover');
+  done(t, wrong, 'go', 'test', '-c', '-o', 'adapter', '.');
+  t.is(judged(wrong, POSSIBLE).verdict, 'nonconformant');
+  const { summary } = judged(right, []);
+  const said = ['README.md', 'docs/go.md', 'docs/own-formats.md'].flatMap((page) => [...readFileSync(join(root, page), 'utf8').matchAll(/\bpasses\s+(\d+\s+of\s+\d+)\s+checks/g)].map(([, figures = '']) => figures.replace(/\s+/g, ' ')));
+  t.deepEqual([...new Set(said)], [`${summary.passed} of ${summary.total}`], 'what the pages say of this example');
+});

@@ -1,0 +1,79 @@
+/** The kits that come with the projects of `cutcheck init`: the reference stands behind their five functions, and has to pass level L1. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { home, root, run, withTool } from './kits/tools.js';
+
+const KITS = join(root, 'dist/test/adapters/kits');
+const ADAPTERS: Readonly<Record<string, (...more: readonly string[]) => readonly string[]>> = {
+  typescript: (...more) => ['node', join(KITS, 'reference-adapter.js'), ...more],
+  python: (...more) => ['python3', join(root, 'test/adapters/kits/reference_adapter.py'), join(root, 'conformance/adapters/templates/python'), ...more, '--', 'node', join(KITS, 'reference-server.js'), ...more],
+};
+
+function judged(t: ExecutionContext, options: readonly string[], command: readonly string[]): Report {
+  const { stdout, stderr } = run('cutcheck', ['run', '--json', '--slow', '10', '--out', mkdtempSync(join(home, 'report-')), ...options, '--', ...command]);
+  const report = reportSchema.parse(JSON.parse(stdout));
+  t.is(report.verdict, 'conformant', `${stderr}${report.headline}\n${report.failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n')}`);
+  return report;
+}
+
+for (const [language, commandOf] of Object.entries(ADAPTERS)) {
+  withTool(language, `with the kit in ${language} five functions are enough for level L1`, (t) => {
+    const { summary: { passed, total }, partial } = judged(t, [], commandOf());
+    t.is(partial, null);
+    t.is(passed, total);
+    t.true(total > 250, `${total} checks`);
+  });
+  withTool(language, `the kit in ${language} translates entries`, (t) => {
+    const { notes } = judged(t, ['--run', 'dispatch/**', '--run', 'halt/**', '--run', 'keys/**'], commandOf('--own'));
+    t.regex(notes.join('\n'), /left out, since the adapter declares "wire": "own"/);
+  });
+}
+
+type Edit = readonly [file: string, at: string, by: string];
+interface Project { readonly breaks: Edit; readonly forgets: Edit; readonly says: Edit; readonly command: string }
+const PROJECTS: Readonly<Record<string, Project>> = {
+  typescript: {
+    breaks: ['store.ts', '    const { type, data } =', "    if (index === 2n) throw new Error('boom');\n    const { type, data } ="],
+    forgets: ['store.ts', "JSON.parse(readFileSync(file, 'utf8')) as Example", "{ ...JSON.parse(readFileSync(file, 'utf8')) as Example, applied: 0 }"],
+    says: ['adapter.ts', '  open:', '  inMemory: true,\n  open:'],
+    command: 'tsc --project tsconfig.build.json; cutcheck run --run "disk/log/*" -- node dist/adapter.js',
+  },
+  python: {
+    breaks: ['store.py', '        kind, data =', "        if index == 2:\n            raise ValueError('boom')\n        kind, data ="],
+    forgets: ['store.py', 'json.load(file)', '{**json.load(file), "applied": 0}'],
+    says: ['adapter.py', '    open=', '    in_memory=True,\n    open='],
+    command: 'cutcheck run --run "disk/log/*" -- python3 adapter.py',
+  },
+};
+
+for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJECTS)) {
+  /** Runs the example of a new project with some changes. */
+  const changed = (t: ExecutionContext, ...edits: readonly Edit[]): ReturnType<typeof run> => {
+    const folder = mkdtempSync(join(home, `${language}-`));
+    t.is(run('cutcheck', ['init', language, folder]).status, 0);
+    for (const [name, at, by] of edits) {
+      const source = readFileSync(join(folder, name), 'utf8');
+      t.true(source.includes(at), at);
+      writeFileSync(join(folder, name), source.replace(at, by));
+    }
+    return run('bash', ['-c', command], folder);
+  };
+  withTool(language, `an error that the table of reasons does not have is a fault in ${language}`, (t) => {
+    const { status, stdout } = changed(t, breaks);
+    t.is(status, 1);
+    t.regex(stdout, /the outcome "fault": .*boom.* \(if the store refuses with this error, add it to "reasons"\)/);
+  });
+  withTool(language, `a state machine in memory gets its log again from the kit in ${language}`, (t) => {
+    t.is(changed(t, forgets).status, 1);
+    const { status, stdout } = changed(t, forgets, says);
+    t.is(status, 0, stdout);
+  });
+}
+
+test('the kit in typescript ends the process at a crash point, and finds its way back', (t) => {
+  const { crashes } = judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], ADAPTERS['typescript']?.() ?? []);
+  t.true(crashes.run > 0);
+  t.is(crashes.survived, crashes.run);
+});

@@ -1,0 +1,39 @@
+/** The pages of the book in a browser, on a phone and in dark colours; and a reader of a clause sees its code. */
+import { join } from 'node:path';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { barriers, open, overhang, turn, withBrowser } from '../support/browser.js';
+
+/** As the build has written it. */
+const book = join(packageRoot(), 'dist/book');
+
+/** One of each kind. */
+const KINDS = ['index.html', 'spec/6E-2/apply-hook.html', 'spec/repair/invariants.html', 'spec/findings/README.html', 'spec/findings/h2-new-leader.html', 'docs/adapter-guide.html', 'clauses.html', 'rules.html'];
+
+withBrowser('pages of every kind open without an error or a barrier, and fit on a phone', async (t, browser) => {
+  const wrong: string[] = [];
+  for (const name of KINDS) {
+    const { page, errors } = await open(browser, join(book, name), { width: 360 });
+    for (const view of [{ width: 360 }, { width: 1400, dark: true }]) {
+      await turn(page, view);
+      const over = await overhang(page);
+      // The player has a test of its own.
+      const found = [...errors, ...await barriers(page, ['cut-run']), ...over > 0 ? [`${over} px wider than the window`] : []];
+      wrong.push(...found.map((what) => `${name} at ${view.width} px: ${what}`));
+    }
+    await page.close();
+  }
+  t.deepEqual(wrong, []);
+});
+
+withBrowser('the code of the clause or step that is read is lit and in view, and the search finds clauses, findings and reasons', async (t, browser) => {
+  const { page } = await open(browser, `${join(book, 'spec/6E-2/apply-hook.html')}#6e-2dispatch-is-strict`, { width: 1400 });
+  const lit = page.locator('.source .lit', { hasText: /mustUnwrap = .*index > boundary/s });
+  await lit.waitFor();
+  t.true(await lit.evaluate((line) => line.getBoundingClientRect().top > 0 && line.getBoundingClientRect().bottom < innerHeight));
+  await page.getByRole('button', { name: 'Step 3' }).click();
+  t.regex((await page.locator('.source .lit').allInnerTexts()).join('\n'), /3\. "If i is strictly above the recorded cutover index, unwrap\./);
+  for (const [words, found] of [['dispatch strict', 'apply-hook.html#6e-2dispatch-is-strict'], ['h2', 'h2-new-leader.html'], ['new leader', 'h2-new-leader.html'], ['unwrapping entries strictly', 'apply-hook.html#6e-2dispatch-is-strict'], ['cutover-in-progress', 'quiescence-barrier.html#6e-2barrier-1-block']] as const) {
+    await page.getByRole('searchbox').fill(words);
+    t.true((await page.locator('.search a').first().getAttribute('href'))?.endsWith(found), words);
+  }
+});

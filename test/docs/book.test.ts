@@ -1,0 +1,90 @@
+/** The book: every clause stands beside its code, and every link leads somewhere. */
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, posix } from 'node:path';
+import test from 'ava';
+import MarkdownIt from 'markdown-it';
+import { clauseTags } from '../../docs/book/code/traceability.js';
+import { pageOfClause } from '../../docs/book/pages/places.js';
+import { stepsHtml } from '../../docs/book/pages/steps.js';
+import { writeBook } from '../../docs/book/pages/write.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
+import { clauses, type ClauseId } from '../../spec/clauses.js';
+import { rules } from '../../spec/rules.js';
+
+const root = packageRoot();
+const book = mkdtempSync(join(tmpdir(), 'cutcheck-book-'));
+test.after.always(() => rmSync(book, { recursive: true, force: true }));
+
+const html = new Map<string, string>();
+test.before(async () => {
+  const made = await writeBook(root, book, { api: null });
+  copyFileSync(join(root, 'dist/book/player.js'), join(book, 'player.js'));
+  for (const page of [...made.map((one) => one.page), 'play.html']) html.set(page, readFileSync(join(book, page), 'utf8'));
+});
+
+/** The numbers of the lines that a page shows of a file. */
+function linesShown(page: string, file: string): ReadonlySet<number> {
+  const [, part = ''] = (html.get(page) ?? '').split(`data-file="${file}"`);
+  const [section = ''] = part.split('<section');
+  return new Set([...section.matchAll(/<pre class="lines" data-from="(\d+)"[^>]*><code>(.*?)<\/code><\/pre>/gs)].flatMap(([, from, lines = '']) =>
+    (lines.match(/<span/g) ?? []).map((_, at) => Number(from) + at)));
+}
+
+test('every clause that has code is shown with it', (t) => {
+  const tags = clauseTags(root);
+  const withCode = (Object.keys(clauses) as ClauseId[]).filter((id) => tags.some((tag) => tag.clauses.includes(id)));
+  t.true(withCode.length > 150);
+  for (const id of withCode) {
+    const [page = '', anchor = ''] = pageOfClause(id).split('#');
+    const places = new RegExp(`id="${anchor}" data-code="([^"]+)"`).exec(html.get(page) ?? '')?.[1]?.split(' ') ?? [];
+    t.true(places.length > 0, `${id} is shown without code`);
+    for (const place of places) {
+      const [file = '', ranges = ''] = place.split(':');
+      const shown = linesShown(page, file);
+      for (const [from = 0, to = 0] of ranges.split(',').map((range) => range.split('-').map(Number))) {
+        t.true(tags.some((tag) => tag.file === file && tag.clauses.includes(id) && tag.line <= from && to <= tag.to), `${id}: ${file}:${from} is code of another clause`);
+        t.true(shown.has(from) && shown.has(to), `${id}: ${page} does not show ${file}:${from}`);
+      }
+    }
+  }
+});
+
+test('a clause that is a step, or lists steps, opens the code that does them', (t) => {
+  for (const [page, anchor, step] of [['6E-2/quiescence-barrier', '6e-2barrier-3-propose', '// 3. "'], ['repair/append-rule', 'repairappend-rule', '// 1. "']] as const) {
+    const [, from, to] = new RegExp(`id="${anchor}" data-code="[^":]+:(\\d+)-(\\d+)`).exec(html.get(`spec/${page}.html`) ?? '') ?? [];
+    t.true(readFileSync(join(root, `src/${page}.ts`), 'utf8').split('\n').slice(Number(from) - 1, Number(to)).join('\n').includes(step), anchor);
+  }
+});
+
+test('every link of the book leads to a page and an anchor, and every run to a scenario', (t) => {
+  const scenarios = new Set(loadScenarios().map(({ scenario }) => scenario.id));
+  let count = 0;
+  const lost = [...html].flatMap(([page, text]) => [...text.matchAll(/ (?:href|src|data-index|data-player)="([^"]*)"/g)].flatMap(([, link = '']) => {
+    if (/^(https?|data):/.test(link)) return [];
+    count += 1;
+    const [path = '', anchor] = link.split('#');
+    const target = path === '' ? page : posix.normalize(posix.join(posix.dirname(page), path));
+    if (target === 'play.html' && anchor !== undefined && anchor !== '') {
+      const asked = new URLSearchParams(anchor.replaceAll('&amp;', '&'));
+      const rule = asked.get('without');
+      return scenarios.has(asked.get('scenario') ?? '') && (rule === null || Object.hasOwn(rules, rule)) ? [] : [`${page}: ${link} plays nothing`];
+    }
+    if (!existsSync(join(book, target))) return [`${page}: ${link} leads to no page`];
+    return anchor === undefined || anchor === '' || html.get(target)?.includes(`id="${anchor}"`) === true ? [] : [`${page}: ${link} leads to no anchor`];
+  }));
+  t.true(count > 2000);
+  t.deepEqual(lost, []);
+});
+
+test('a guide that follows the code shows each function that it names, and fails the build when one is gone', (t) => {
+  const page = html.get('docs/code.html') ?? '';
+  const [, place = ''] = /id="5-the-append-rule-has-the-last-word" data-code="([^"]+)"/.exec(page) ?? [];
+  t.regex(place, /^src\/node\/append-point\.ts:\d+-\d+ src\/repair\/append-rule\.ts:\d+-\d+$/);
+  const [from = 0] = /:(\d+)/.exec(place)?.slice(1).map(Number) ?? [];
+  t.true(linesShown('docs/code.html', 'src/node/append-point.ts').has(from));
+  const gone = '### One step\n\n[`Leader.#takes`](../src/node/leader.ts) takes it.';
+  const parts = { markdown: new MarkdownIt(), sourceOf: () => t.fail(), read: (path: string) => readFileSync(join(root, path), 'utf8') };
+  t.throws(() => stepsHtml(gone, { source: 'docs/code.md', page: 'docs/code.html', asks: () => {}, findings: new Map() }, parts as never), { message: /expected Leader\.#takes in src\/node\/leader\.ts/ });
+});

@@ -1,0 +1,86 @@
+/** The guides for operators: every command that stands in one is run, in its order and in one shell, and has to say what the guide says. */
+import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as after } from 'node:timers/promises';
+import test from 'ava';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { freePorts } from '../../src/server/free-ports.js';
+import { blocksOf } from '../support/page-blocks.js';
+import { terminal } from '../support/terminal.js';
+
+const root = packageRoot();
+const PATIENCE_MS = 60_000;
+/** Those on the pages; a test takes free ones. */
+const ADDRESS = /127\.0\.0\.1:5005\d/g;
+/** What a node logs while it runs: time and level first. */
+const LOGGED = /^\d{4}-\d\d-\d\dT\S+ (info|warning|error) .*\n/gm;
+
+interface Step { readonly command: string; readonly says: string }
+
+/** The lines behind a `$` in blocks of the kind `console`, each with what stands below it. */
+const stepsOf = (markdown: string): readonly Step[] => [...markdown.matchAll(/^```console\n([\s\S]*?)^```$/gm)].flatMap(([, block = '']) =>
+  block.split(/^\$ /m).slice(1).map((step) => {
+    const end = step.indexOf('\n');
+    return { command: step.slice(0, end), says: step.slice(end + 1) };
+  }));
+
+/** Without the counts of nonces: where a load begins to count is random. In a group an election may come between two commands. */
+const uncounted = (text: string): string => text.replace(/(nonce \w{4} \w{4}) \w{16}/g, '$1 …');
+const unelected = (text: string): string => text.replace(/\b(applied_index|behind)=\d+/g, '$1=…').replace(/\bleader=n\d/g, 'leader=…').replace(/\brole=(leader|voter)\b/g, 'role=…');
+
+/** Three nodes that start at once speak in any order, and have other process ids each time. */
+const unordered = (text: string): string => unelected(text).replace(/\bpid=\d+/g, 'pid=…').split('\n').sort().join('\n');
+
+const isFree = (port: number): Promise<boolean> => new Promise((resolve) => {
+  const server = createServer().once('error', () => resolve(false)).once('listening', () => server.close(() => resolve(true)));
+  server.listen(port, '127.0.0.1');
+});
+
+/** Free ports, the first three in a row: a group takes the two after its first one. */
+async function portsFor(count: number): Promise<readonly number[]> {
+  for (;;) {
+    const [first = 0, ...others] = await freePorts(Math.max(1, count - 2));
+    const row = [first, first + 1, first + 2];
+    if (!others.some((port) => row.includes(port)) && (await Promise.all(row.map(isFree))).every(Boolean)) return [...row, ...others];
+  }
+}
+
+const page = (name: string): string => readFileSync(join(root, 'docs', `${name}.md`), 'utf8');
+
+for (const [name, least, settled] of [['first-cutover', 15, uncounted], ['backup', 20, uncounted], ['group', 12, unelected]] as const) test(`the commands of docs/${name}.md say what it says`, async (t) => {
+  // What the first page has a reader do at the beginning the other asks for.
+  const [steps, before] = [stepsOf(page(name)), blocksOf('docs/first-cutover.md').filter(({ kind }) => kind === 'sh').map(({ text }) => text)];
+  t.true(steps.length > least);
+  t.is(before.length, 1);
+  const home = mkdtempSync(join(tmpdir(), 'cutcheck-guide-'));
+  const written = [...new Set(['127.0.0.1:50051', ...page(name).match(ADDRESS) ?? []])];
+  const taken = (await portsFor(written.length)).map((port) => `127.0.0.1:${port}`);
+  const inPlace = (text: string, from: readonly string[], to: readonly string[]): string => from.reduce((all, one, at) => all.replaceAll(one, to[at] ?? one), text);
+  const shell = spawn('bash', ['--noprofile', '--norc'], {
+    cwd: home, stdio: 'pipe', detached: true, env: { ...terminal(join(home, 'npm')), TMPDIR: home, CUTCHECK_ADDRESS: taken[0] },
+  });
+  try {
+    let said = '';
+    shell.stdout.setEncoding('utf8').on('data', (text: string) => { said += text; });
+    shell.stdin.write(`exec 2>&1\n${before.join('\n')}\n`);
+    const grouped = steps.findIndex(({ command }) => command.startsWith('cutcheck group '));
+    for (const [at, { command, says }] of steps.entries()) {
+      const same = grouped >= 0 && at >= grouped ? unordered : settled;
+      const done = `<step ${at} is done>\n`;
+      shell.stdin.write(`${inPlace(command, written, taken)}\nprintf '${done.trimEnd()}\\n'\n`);
+      // What a shell says of a job that was killed is its own affair. A node in the background speaks when it is ready.
+      // On a terminal a value ends its line; this shell has none.
+      const shown = (): string => inPlace(said.replace(done, '').replace(/bash: line .*\n/g, '').replace(LOGGED, ''), taken, written).replace(/(?<=[^\n])$/, '\n');
+      for (const end = performance.now() + PATIENCE_MS; performance.now() < end && !(said.includes(done) && same(shown()) === same(says));) await after(20);
+      t.is(same(shown()), same(says), command);
+      t.true(said.includes(done), `${command} has not ended`);
+      said = '';
+    }
+  } finally {
+    if (shell.pid !== undefined) process.kill(-shell.pid, 'SIGKILL');
+    rmSync(home, { recursive: true, force: true });
+  }
+});

@@ -1,0 +1,18 @@
+/** Every scenario of the suite is told in the page as it is in Node. */
+import test from 'ava';
+import { loadScenarios, type LoadedScenario } from '../../conformance/suite/scenarios/load.js';
+import type { Composition } from '../../spec/rules.js';
+import { alike } from '../support/player-script.js';
+
+const scenarios = loadScenarios();
+
+/** A hole shows in the proposal. All others are played on the repaired design. */
+const shows = ({ scenario }: LoadedScenario): Composition => scenario.hole.length === 0 ? 'repaired' : 'proposal';
+
+for (const composition of ['proposal', 'repaired'] as const) {
+  test.serial(`scenarios on ${composition}`, async (t) => {
+    const played = scenarios.filter((one) => shows(one) === composition);
+    t.true(played.length > 50);
+    await alike(t, composition, played);
+  });
+}

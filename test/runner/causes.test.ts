@@ -1,0 +1,121 @@
+/** What a run says of a store: one cause for all that it has failed, and the capabilities that a scenario really needs. */
+import test from 'ava';
+import { CAPABILITIES, operations } from '../../conformance/protocol/operations.js';
+import { causesOf, sizeOf } from '../../conformance/runner/report/causes.js';
+import type { Failure } from '../../conformance/runner/report/events.js';
+import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
+import { helloReply } from '../../conformance/protocol/messages.js';
+import { Client } from '../../conformance/runner/process/client.js';
+import type { StartAdapter } from '../../conformance/runner/process/process.js';
+import { processorWait } from '../../conformance/runner/process/processor-wait.js';
+import { checkIds, planFor } from '../../conformance/runner/plan.js';
+import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
+import { knownFaults } from '../../conformance/cli/known-faults.js';
+import { meaningOf } from '../../conformance/cli/lookup.js';
+import { looksLike } from '../../conformance/runner/report/likeness.js';
+import { loadSuite, needsOf } from '../../conformance/suite/scenarios/library.js';
+
+const failed = (id: string, step: number, got: string, more: Partial<Failure> = {}): TalliedCheck => {
+  const scenario = id.slice(0, id.lastIndexOf('/'));
+  return {
+    check: { id, clause: 'base/applied-index', kind: 'scenario', scenario, cases: 1, required: true, run: 'sent' }, verdict: 'failed', exercised: true,
+    cases: [{ id: scenario, verdict: 'failed', failure: { kind: 'answer', expected: 'another', got, step: { number: step, node: 'n1', op: 'apply' }, ...more } }],
+  };
+};
+
+test('checks are grouped by the first step that differed, and the same difference elsewhere is the same cause', (t) => {
+  const causes = causesOf([
+    failed('a/one/late', 9, 'halted: ["key-not-loaded"]'), failed('a/one/early', 4, 'halted before "4" (envelope-too-short)'),
+    failed('b/two/early', 7, 'halted before "6" (envelope-too-short)'), failed('b/two/late', 8, 'chain: "00aa"'),
+    failed('c/other/alone', 2, 'ok'),
+  ]);
+  t.deepEqual(causes.map((cause) => [cause.shown.map(({ check }) => check.id), sizeOf(cause)]), [[['a/one/early'], 4], [['c/other/alone'], 1]]);
+});
+
+test('starts that had to be refused for different reasons are different causes', (t) => {
+  const started = (id: string, expected: string): TalliedCheck => failed(id, 4, 'ok', { expected, step: { number: 4, node: 'n1', op: 'open' } });
+  const causes = causesOf([started('a/one/log', 'refused (log-unreadable)'), started('b/two/log', 'refused (log-unreadable)'), started('c/three/kek', 'refused (kek-mismatch)')]);
+  t.deepEqual(causes.map(sizeOf), [2, 1]);
+});
+
+test('checks that a stop has kept from being reached are shown together', (t) => {
+  const stop = { kind: 'setup' } as const;
+  const [cause] = causesOf([failed('a/one/first', 3, 'n1.open came to refused', stop), failed('a/one/second', 3, 'n1.open came to refused', stop)]);
+  t.deepEqual(cause?.shown.map(({ check }) => check.id), ['a/one/first', 'a/one/second']);
+});
+
+test('a scenario needs the capability of every operation in its steps', (t) => {
+  const asked = new Set<string>();
+  for (const { scenario } of loadScenarios()) {
+    const needs = new Set<string>(needsOf(scenario));
+    for (const step of scenario.steps) {
+      if (!('op' in step) || step.op === 'replicate') continue;
+      const { needs: need } = operations[step.op];
+      if (!Object.hasOwn(CAPABILITIES, need)) continue;
+      asked.add(step.op);
+      t.true(needs.has(need), `${scenario.id} has ${step.op}, and does not need ${need}`);
+    }
+  }
+  for (const op of ['admin', 'members', 'members.add', 'capability', 'admin.poll', 'admin.expire', 'sidecar.resync', 'snapshot.take', 'compact']) t.true(asked.has(op), op);
+});
+
+test('a guess at the fault is right more often than not on mutants that the record does not have, and silent where it is not sure', (t) => {
+  const known = knownFaults();
+  let [said, right] = [0, 0];
+  for (const one of known) {
+    const guess = looksLike(one.caught, known.filter(({ id }) => id !== one.id));
+    if (guess === null) continue;
+    said += 1;
+    if (guess.clause === one.clause) right += 1;
+  }
+  t.log(`"looks like" names a known fault for ${said} of ${known.length} mutants; ${right} times it has the right clause`);
+  t.true(said > 100);
+  t.true(right / said > 0.75, `${right} of ${said}`);
+  t.is(looksLike(new Set(['a/b valid', 'a/c valid', 'a/d valid']), known), null);
+});
+
+test('explain knows every name that a run prints', (t) => {
+  for (const name of ['H2', 'n1', 'I8', 'raft-unwrap-failed', 'without-strict-greater']) t.truthy(meaningOf(name), name);
+  t.regex(meaningOf('H2')?.join('\n') ?? '', /holes\/h2\/\*/);
+  t.notRegex(meaningOf('H2')?.join('\n') ?? '', /holes\/h21/);
+  t.is(meaningOf('nothing'), null);
+});
+
+test('a declared class that is judged at a higher level is named as not tested', (t) => {
+  const suite = loadSuite();
+  const hello = helloReply.parse({ protocol: 1, implementation: { name: 'toy' }, level: 'L0', profile: 'repaired', formats: { 'kek-wrap': ['codec', 'file'] } });
+  const { event } = planFor(suite, hello, 'repaired', new Set(checkIds(suite)));
+  const files = event.checks.filter(({ format, class: of }) => format === 'kek-wrap' && of === 'file');
+  t.true(files.length > 0);
+  t.deepEqual([...new Set(files.flatMap(({ required, lacks = [] }) => [required, ...lacks]))], [false, 'level L1']);
+});
+
+test('a scenario without checks is played only where its level and capabilities are declared', (t) => {
+  const suite = loadSuite();
+  const planned = (level: string, ...caps: readonly string[]): readonly string[] => {
+    const hello = helloReply.parse({ protocol: 1, implementation: { name: 'toy' }, level, profile: 'repaired', formats: {}, caps: ['disk.dir', 'crash.points', ...caps], crashPoints: ['x'] });
+    return planFor(suite, hello, 'repaired', new Set(checkIds(suite)), 'all').scenarios.map(({ loaded: { scenario: { id } } }) => id).filter((id) => id.includes('/dies-'));
+  };
+  t.deepEqual(planned('L1', 'snapshot'), []);
+  t.deepEqual(planned('L2'), ['leader/dies-at-any-point']);
+  t.deepEqual(planned('L2', 'snapshot'), ['leader/dies-at-any-point', 'snapshot/dies-on-the-way']);
+});
+
+test('time in which nobody gave the adapter a processor is not held against it', async (t) => {
+  const request = async (starved: boolean): Promise<string> => {
+    const began = performance.now();
+    const never = new Promise<never>(() => {});
+    const start: StartAdapter = (_, listener) => Promise.resolve({
+      pid: 0, exited: never, stdoutRead: Promise.resolve(), closeInput: () => {}, end: () => Promise.resolve(), exitedWithin: () => Promise.resolve(null), stderrRead: () => Promise.resolve(),
+      write: (line) => { const { id } = JSON.parse(line) as { id: number }; setTimeout(() => listener.onStdout(Buffer.from(`${JSON.stringify({ id, ok: {} })}\n`)), 200); },
+      waited: () => starved ? performance.now() - began : 0,
+    });
+    const client = await Client.start({ command: ['toy'], start });
+    const answer = await client.request('state', {}, 50);
+    await client.end();
+    return answer.kind;
+  };
+  t.is(await request(true), 'reply');
+  t.is(await request(false), 'breakdown');
+  t.true(processorWait('self') >= 0);
+});

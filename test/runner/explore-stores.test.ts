@@ -1,0 +1,84 @@
+/** Exploring is fair: it accuses no store for a choice that the spec leaves open, and it finds each incident that is a mutant. */
+import test from 'ava';
+import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
+import { elastickvAdapter } from '../../conformance/adapters/reference/elastickv.js';
+import { serve, type AdapterHandlers } from '../../conformance/adapters/serve.js';
+import { Able } from '../../conformance/runner/explore/able.js';
+import { differences } from '../../conformance/runner/explore/differences.js';
+import { explore, type Explored } from '../../conformance/runner/explore/explore.js';
+import { findingOf } from '../../conformance/runner/explore/findings.js';
+import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { Player } from '../../conformance/runner/explore/player.js';
+import type { RunEvent } from '../../conformance/runner/report/events.js';
+import { invariantChecks } from '../../conformance/suite/scenarios/library.js';
+import { startsInProcess, startsServed } from '../../conformance/runner/process/in-process.js';
+import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
+import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
+import { type Design, designOf } from '../../src/node/design.js';
+import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { beginsAtTwo, callsOutliveTerms, keepsMembers, replaysAtStart, writesPuts } from '../support/other-designs.js';
+import type { StateMessage } from '../../conformance/protocol/operations.js';
+
+const start = startsInProcess(servedInProcess);
+const aead = await aeadProvider('node');
+const reference = (replaced: Partial<Design> = {}): AdapterHandlers => referenceAdapter(aead, designOf(undefined, replaced), { virtual: true });
+const common = { profile: 'repaired', seed: '5e1f02', slow: 50 } as const;
+const playerOf = (adapter: () => AdapterHandlers): Player => new Player({ ...common, command: ['-', '-'], start: startsServed({ serveCommand: (_args, streams) => serve(adapter(), streams) }) });
+
+/** `CUTCHECK_SEEDS=1-2000 node dist/test/tools/test.js explore-stores` plays so many histories. */
+const [FROM = 17, TO = 23] = process.env['CUTCHECK_SEEDS']?.split('-').map(Number) ?? [];
+
+/** What a store does that the spec leaves open: the comparison sees it, and does not accuse the store. */
+const FREE: Readonly<Record<string, () => AdapterHandlers>> = {
+  'drains until all is applied': () => reference({ countedUntil: () => 'apply' }),
+  'refuses what another would forward': () => reference({ followerCall: () => 'refuse' }),
+  'refuses a second bootstrap': () => referenceAdapter(aead, designOf(), { virtual: true, around: (handlers) => ({ ...handlers, 'admin': async (args, node) => {
+    const { keys = [] } = args.rpc === 'BootstrapEncryption' ? await handlers.state?.({}, node) as StateMessage : {};
+    if (keys.some(({ purpose, active }) => purpose === 'raft' && active)) {
+      return { call: 'refused', next: { is: 'answer', code: 'FAILED_PRECONDITION', outcome: 'not-appended', reasons: ['apply-refused'] } };
+    }
+    return await handlers.admin?.(args, node) ?? { call: 'none', next: { is: 'waits', for: 'turn' } };
+  } }) }),
+  'makes one change at a time': () => elastickvAdapter(aead, compositions.repaired, { virtual: true }, ['applyCutoverEntry', 'startReplica', 'gateLeftClosed']),
+};
+const DESIGNS: Readonly<Record<string, () => AdapterHandlers>> = {
+  'begins at 2': () => beginsAtTwo(reference()), 'has calls that outlive terms': () => callsOutliveTerms(reference()), 'keeps its members': () => keepsMembers(reference()),
+  'replays at its start': () => replaysAtStart(reference()), 'writes requests of its own': () => writesPuts(reference()),
+};
+
+test('no store of another design is accused, nor one that does what the spec leaves open', async (t) => {
+  const drawing = new Player({ ...common, command: baseCommand('repaired'), start });
+  const players = Object.entries({ ...DESIGNS, ...FREE }).map(([name, adapter]) => [name, playerOf(adapter)] as const);
+  const able = new Able(await drawing.hello());
+  const [differed, accused] = [new Set<string>(), [] as string[]];
+  for (let seed = FROM; seed <= TO; seed += 1) {
+    const due = await drawing.draw(seed, able);
+    for (const [name, player] of players) {
+      const came = await player.play(due.history);
+      const finding = findingOf(due, came);
+      if (finding !== null) accused.push(`seed ${seed}: a store that ${name}: ${finding.kind}`);
+      if (differences(due, came).next().done !== true) differed.add(name);
+    }
+  }
+  t.deepEqual(accused, []);
+  // Otherwise there was nothing to be fair about.
+  for (const name of ['refuses what another would forward', 'refuses a second bootstrap', 'makes one change at a time']) t.true(differed.has(name), name);
+  await Promise.all([drawing, ...players.map(([, player]) => player)].map((player) => player.end()));
+});
+
+test('another composition explains a difference, and no broken invariant', async (t) => {
+  const { kinds } = await explore({ command: baseCommand('upstream'), start, profile: 'repaired', slow: 20, from: 1, histories: 12 }) as Explored;
+  t.true(kinds.some(({ as }) => as !== null), 'one is explained');
+  t.true(kinds.some(({ finding }) => finding.breaks !== null), 'one breaks an invariant');
+  for (const { as, finding } of kinds) if (finding.breaks !== null) t.is(as, null);
+});
+
+test('at the end of a run a broken invariant is a verdict, and a difference a note', async (t) => {
+  const told: RunEvent[] = [];
+  await tellFirst((event) => told.push(event), { command: mutantCommand('active-keys-only'), profile: 'repaired', slow: 20, signal: new AbortController().signal, checks: invariantChecks([]) });
+  const notes = told.flatMap((event) => event.type === 'explored' ? event.notes : []);
+  t.regex(notes.at(-1) ?? '', /^explored 8 histories with \d+ steps: .*"cutcheck explore --seed 9 -- .*" goes on$/);
+  t.true(notes.length > 1 || told.some((event) => event.type === 'verdict'), 'the fault is told of');
+  for (const note of notes.slice(0, -1)) t.regex(note, /^differs from the reference in \d+ drawn histor(y|ies): .*"cutcheck explore --seed \d --histories 1 -- /);
+});

@@ -1,0 +1,113 @@
+/** `cutcheck explore`: histories follow from their seeds, and what is found in one becomes a scenario that every user can run. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { clauses } from '../../spec/clauses.js';
+import { serve } from '../../conformance/adapters/serve.js';
+import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
+import { Able } from '../../conformance/runner/explore/able.js';
+import { explore, type Explored } from '../../conformance/runner/explore/explore.js';
+import { FREEDOMS } from '../../conformance/runner/explore/freedoms.js';
+import { Player } from '../../conformance/runner/explore/player.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import type { HelloReply } from '../../conformance/protocol/messages.js';
+import { DRAWN, type EventOf } from '../../conformance/runner/report/events.js';
+import { again } from '../../conformance/runner/report/report-json.js';
+import type { StartAdapter } from '../../conformance/runner/process/process.js';
+import { invariantChecks, scenarioChecks } from '../../conformance/suite/scenarios/library.js';
+import { readScenario } from '../../conformance/suite/scenarios/load.js';
+import { verdictsOf } from '../../conformance/selftest/drive.js';
+import { startsInProcess, startsServed } from '../../conformance/runner/process/in-process.js';
+import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
+import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { manyCommands } from '../support/many-commands.js';
+import { designOf } from '../../src/node/design.js';
+
+const start = startsInProcess(servedInProcess);
+const aead = await aeadProvider('node');
+
+/** The failures of an adapter in a scenario file. */
+async function failing(command: readonly string[], text: string, name: string): Promise<readonly string[]> {
+  const loaded = readScenario({ name: `${name}.json`, bytes: Buffer.from(text) }, '', 'explored/');
+  const { scenario } = loaded;
+  const { verdicts, problem } = await verdictsOf(command, { checks: [], scenarios: [loaded], scenarioChecks: scenarioChecks(scenario), invariantChecks: invariantChecks([scenario]).filter(({ crashes }) => !crashes) }, { start, slow: 20 });
+  return [...problem === null ? [] : [problem], ...verdicts.flatMap(({ check, failure }) => failure === undefined ? [] : [check])];
+}
+
+test('the same seed and declaration give the same history, and others another', async (t) => {
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
+  const hello = await player.hello();
+  const drawn = async (seed: number, declared: Partial<HelloReply> = {}): Promise<string> => JSON.stringify((await player.draw(seed, new Able({ ...hello, ...declared }))).history);
+  const first = await drawn(1);
+  t.is(await drawn(1), first);
+  t.not(await drawn(2), first);
+  const less = await drawn(1, { caps: hello.caps.filter((cap) => cap !== 'admin' && cap !== 'snapshot') });
+  t.notRegex(less, /"op":"(admin|snapshot\.|members|sidecar\.resync)/);
+  t.regex(less, /"op":"propose"/);
+  t.notRegex(await drawn(1, { level: 'L1' }), /"op":"(role|propose|admit|replicate)"/);
+  await player.end();
+});
+
+test('a fault becomes a short scenario that the reference passes and the store fails', async (t) => {
+  const command = mutantCommand('uncommitted-key-stays');
+  const { kinds, reached } = await explore({ command, start, profile: 'repaired', slow: 20, from: 2, histories: 1 }) as Explored;
+  t.true(reached.rotations > 0);
+  t.is(kinds.length, 1);
+  for (const { name, scenario, steps, as } of kinds) {
+    t.true(steps < 25, `${steps} steps`);
+    t.is(as, null);
+    t.deepEqual(await failing(baseCommand('repaired'), scenario, name), []);
+    t.not((await failing(command, scenario, name)).length, 0);
+  }
+});
+
+test('what the spec leaves open stands beside its clause, and the comparison knows it', (t) => {
+  const known = FREEDOMS.map(({ clause }) => clause);
+  for (const clause of known) t.true(clauses[clause].free.length + clauses[clause].choices.length > 0, `${clause} leaves nothing open`);
+  // What is no vector shows in histories; results of entries that are applied again are not compared.
+  const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
+  t.deepEqual(open.filter((id) => !known.some((one) => one === id)), ['6E-2/replay-from-applied']);
+});
+
+test('a step with "if" counts a call of the service from its beginning', async (t) => {
+  const text = JSON.stringify({
+    $schema: 'urn:cutcheck:schema:scenario:1', id: 'explored/served', title: 'A call is asked for again', level: 'L2', since: '0.1.0', keys: {},
+    steps: [
+      { on: 'n1', op: 'open' }, { on: 'n1', op: 'admin', rpc: 'GetCapability', call: 'cap' },
+      { on: 'n1', op: 'admin.poll', call: 'cap', if: 'cap', checks: [{ check: 'answered', clause: '6E-1/admin-codes', says: 'It has its answer.', any_of: [{ ok: { next: { code: 'OK' } } }, { refused: { exactly: ['not-leader'] } }] }] },
+    ],
+  });
+  t.deepEqual(await failing(baseCommand('repaired'), text, 'served'), []);
+});
+
+test('the command says what is wrong with its arguments, and ends with 5 where there is no replica', async (t) => {
+  const home = mkdtempSync(join(tmpdir(), 'cutcheck-explore-'));
+  t.teardown(() => rmSync(home, { recursive: true }));
+  const skeleton = join(packageRoot(), 'dist/conformance/adapters/skeleton/skeleton.js');
+  const [seed, histories, behind, none, gone] = await manyCommands([
+    ['explore', '--seed', 'x'], ['explore', '--histories', '0'], ['explore', './my-node'], ['explore', '--', process.execPath, skeleton], ['explore', '--', join(home, 'no-such-node')],
+  ], home);
+  t.like(seed, { code: 2, stderr: 'cutcheck: --seed: expected a whole number from 0 to 1000000000, got "x"\n' });
+  t.is(histories?.code, 2);
+  t.regex(behind?.stderr ?? '', /put the command of an adapter after "--"/);
+  t.is(none?.code, 5, none?.stderr);
+  t.is(gone?.code, 4, gone?.stderr);
+});
+
+test('a history that fails a check of a run is played again by its seed', (t) => {
+  const run = { again: { options: ['--seed', 'ab', '--profile', 'proposal', '--slow', '3'], command: ['./my node'] } } as EventOf<'run'>;
+  t.is(again(run, 'invariants/i2-no-halt', `${DRAWN}3`), "cutcheck explore --seed 3 --histories 1 --profile proposal --slow 3 -- './my node'");
+  t.is(again(run, 'invariants/i2-no-halt', 'holes/h2'), "cutcheck run --run invariants/i2-no-halt --seed ab --profile proposal --slow 3 -- './my node'");
+});
+
+test('a replica without a leader side is explored too', async (t) => {
+  const served: StartAdapter = startsServed({ serveCommand: (_args, streams) => {
+    const adapter = referenceAdapter(aead, designOf(), { virtual: true });
+    return serve({ ...adapter, hello: async (args) => ({ ...await adapter.hello(args), level: 'L1' }) }, streams);
+  } });
+  const { kinds, reached } = await explore({ command: ['-', '-'], start: served, profile: 'repaired', slow: 20, from: 1, histories: 3 }) as Explored;
+  t.deepEqual(kinds, []);
+  t.true(reached.cutovers > 0 && reached.rotations > 0 && reached.leaders === 0);
+});

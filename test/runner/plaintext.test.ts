@@ -1,0 +1,57 @@
+/** The search for plaintext on the disks, on stores that keep values: one that encrypts them passes, and one that does not fails. */
+import test from 'ava';
+import { serve, type Declaration, type HelloArgs } from '../../conformance/adapters/serve.js';
+import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
+import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
+import type { Report } from '../../conformance/runner/report/schema.js';
+import { run } from '../../conformance/runner/run.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { designOf, type Design } from '../../src/node/design.js';
+import { encodePut, KeyValues } from '../../src/node/key-values.js';
+import { Replica } from '../../src/node/replica.js';
+import { aeadProvider } from '../../src/ports/aead-provider.js';
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const library = loadSuite();
+const sound = designOf(compositions.repaired);
+const CHECK = 'invariants/i15-nothing-readable';
+
+interface Kept { readonly virtual: boolean; readonly design?: Design; /** Where a text goes. */ readonly put?: (text: string) => Uint8Array }
+
+/** Plays the scenarios whose texts are searched for on the reference with a key-value store. */
+async function searched({ virtual, design = sound, put = (text) => encodePut({ key: bytes(text.slice(0, 4)), value: bytes(text) }) }: Kept): Promise<Report> {
+  const aead = await aeadProvider(undefined);
+  const adapter = referenceAdapter(aead, sound, {
+    virtual,
+    open: (_, ports, options) => Replica.open(design, ports, { ...options, requests: (parts) => new KeyValues(design, parts) }),
+    around: (handlers) => ({ ...handlers, 'text.encode': ({ text }) => ({ data: Buffer.from(put(text)).toString('hex') }) }),
+  });
+  const hello = async (args: HelloArgs): Promise<Declaration> => {
+    const { caps = [], ...declared } = await adapter.hello(args);
+    return { ...declared, caps: [...caps, 'text.encode'] };
+  };
+  const serveCommand = (_args: readonly string[], streams: Parameters<typeof serve>[1]): Promise<void> => serve({ ...adapter, hello }, streams);
+  return await run({ command: ['node', 'key-values'], start: startsServed({ serveCommand }), library, profile: 'repaired', run: [CHECK], skip: [], out: null, seed: '00', slow: 100 });
+}
+
+for (const virtual of [true, false]) {
+  test(`a store that encrypts its values passes, on ${virtual ? 'virtual disks' : 'real files'}`, async (t) => {
+    const { verdict, failures, summary } = await searched({ virtual });
+    t.deepEqual([verdict, failures, summary.passed], ['conformant', [], 1]);
+  });
+}
+
+test('a store that leaves them in plaintext fails, and the text is not in the report', async (t) => {
+  const design: Design = { ...sound, formats: { ...sound.formats, writeValue: (_site, _key, { value }) => value } };
+  const { verdict, failures: [failure] } = await searched({ virtual: true, design });
+  t.is(verdict, 'nonconformant');
+  t.is(failure?.check, CHECK);
+  t.regex(failure?.got ?? '', /has the text of "first" at 4/);
+  t.notRegex(JSON.stringify(failure), /fde7cc98e453e31ceae91c18/);
+});
+
+test('if the text is a key, the failure says what to do', async (t) => {
+  const { failures: [failure] } = await searched({ virtual: true, put: (text) => encodePut({ key: bytes(text), value: bytes('v') }) });
+  t.regex(failure?.got ?? '', /text\.encode must make it a value/);
+});

@@ -1,0 +1,135 @@
+/**
+ * Scenarios as they are run: steps and checks, set-up that fails, invariants in both profiles, and a node that
+ * misbehaves. Files are in scenario-files.test.ts, crashes in crash-run.test.ts.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import pc from 'picocolors';
+import { UsageError } from '../../spec/common/errors.js';
+import { consoleOf } from '../../conformance/runner/report/console.js';
+import { events as eventSchema } from '../../conformance/runner/report/events.js';
+import { junitOf } from '../../conformance/runner/report/junit.js';
+import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { tally } from '../../conformance/runner/report/tally.js';
+import { home, kinds, type Small } from '../support/puppet-run.js';
+import { begin, DISKS, keys, ofLeaders, one, run, still, unopenable } from '../support/small-scenarios.js';
+
+test('a scenario is played step by step, judged, watched, and reported', async (t) => {
+  const { report, events } = await run('well', [one, still]);
+  t.deepEqual(kinds(report), []);
+  t.like(report, { verdict: 'conformant', partial: null, scenarios: { run: 2, passed: 2, synced: 0 }, crashes: { asked: 'none', run: 0 }, vectors: { cases: 0 }, holesExposed: [] });
+  t.is(report.summary.passed, 6 + 7, 'six checks and seven invariants');
+  t.deepEqual(events.flatMap((event) => event.type === 'request' && event.case === 'extra/toy/still' ? [event.op] : []), ['open', 'state', 'append', 'commit', 'state', 'reset']);
+  t.true(events.every((event) => eventSchema.safeParse(event).success));
+  t.true(reportSchema.safeParse(report).success);
+  const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
+  t.regex(text, /scenarios 2\/2/);
+  t.regex(text, /syncs asked for in 0 of 2 scenarios · crash points: not run/);
+});
+
+test('a check that fails says at which step, what was due and what came, and stops nothing', async (t) => {
+  const { report, events } = await run('chain-wrong', [one]);
+  t.deepEqual(report.failures.map(({ check, kind }) => [check, kind]), [['extra/toy/one/chain', 'answer'], ['invariants/i13-no-sealed-bytes', 'answer']]);
+  t.deepEqual(report.failures[0]?.step, { number: 5, node: 'n1', op: 'state' });
+  t.regex(report.failures[0]?.again ?? '', /^cutcheck run --run extra\/toy\/one\/chain /);
+  t.like(report, { verdict: 'nonconformant', scenarios: { run: 1, passed: 0 } });
+  const tallied = tally(events);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL invariants\/i13-no-sealed-bytes {3}repair\/no-sealed-bytes\n {5}extra\/toy\/one · step 4, n1\.apply\n {7}expected .*\n {7}got[^]* {5}fails 1 more check: extra\/toy\/one\/chain\n/);
+  t.regex(junitOf(tallied), /testsuite name="scenarios\/extra\/toy"[^]*step 5, n1\.state/);
+  const answers = events.flatMap((event) => event.type === 'verdict' ? event.failure?.answer ?? [] : []);
+  t.deepEqual(answers, [{ result: 'ok', reasons: [] }, { result: 'broken', reasons: [] }]);
+});
+
+test('a step that does not come to what it may fails the checks behind it, in words', async (t) => {
+  const { report } = await run('append-refused', [one]);
+  t.true(report.failures.every(({ kind }) => kind === 'setup'), kinds(report).join());
+  t.is(report.failures.length, 5);
+  t.is(report.summary.failed, 5 + 7, 'the invariants were seen nowhere');
+  t.is(report.failures[0]?.got, 'n1.append returned refused (log-gap) instead of ok');
+  t.deepEqual(report.failures[0]?.step, { number: 2, node: 'n1', op: 'append' });
+});
+
+/** What breaks costs its scenario, and the next one is run. */
+const broken: [faults: string, kind: string, pattern: RegExp, slow?: number][] = [
+  ['node-exits-86', 'exited', /exited with code 86, the status of a planned crash, which nobody had requested/],
+  ['apply-exits', 'exited', /exited with code 3/],
+  ['apply-faults', 'fault', /no such thing/],
+  ['apply-odd', 'malformed', /ok\.results/],
+  ['node-hangs', 'timed-out', /did not answer "apply"/, 0.4],
+];
+for (const [faults, kind, pattern, slow = 4] of broken) {
+  test(`what a node breaks off (${faults}) costs its scenario`, async (t) => {
+    const { report } = await run(faults, [one, still], { slow, skip: ['invariants/*'] });
+    t.deepEqual([...new Set(kinds(report))], [`extra/toy/one ${kind}`]);
+    t.is(report.failures.length, 5);
+    t.regex(report.failures[0]?.got ?? '', pattern);
+    t.like(report, { scenarios: { run: 2, passed: 1 } });
+  });
+}
+
+test('a scenario that is played well in a fresh process has failed all the same, and says so', async (t) => {
+  const { report } = await run('apply-exits-at-second', [one, { ...one, id: 'toy/two' }], { skip: ['invariants/*'] });
+  t.deepEqual([...new Set(report.failures.map((failure) => `${failure.case} ${failure.kind} ${failure.order_dependent === true}`))], ['extra/toy/two exited true']);
+});
+
+test('a second answer turns the verdicts of its scenario', async (t) => {
+  const { report } = await run('state-twice', [still], { skip: ['invariants/*'] });
+  t.deepEqual(kinds(report), ['extra/toy/still answered-twice']);
+});
+
+test('what was not declared is not sent, and the report says what it would need', async (t) => {
+  const find: Small = { ...still, id: 'toy/find', steps: [...begin, { on: 'n1', op: 'close' }, { on: 'n1', find: { text: 'canary', in: ['log'] }, checks: [{ check: 'found', clause: 'base/log-append', says: 'It is there.', expect: { ok: { found: true } } }] }] };
+  const { report, events } = await run('well', [find, still], { declared: { caps: [] } });
+  // The last one is the search of the disks.
+  t.like(report, { verdict: 'conformant', summary: { passed: 1 + 7 }, notRequired: { unsupported: 1 + ofLeaders.checks + 1 } });
+  t.deepEqual(report.undeclared, [{ what: 'disk.dir', checks: 1 }, ofLeaders]);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(7 checks\)/);
+  const below = await run('well', [still], { declared: { level: 'L0' } });
+  t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 7 + 1 }, ofLeaders] });
+  const silent = await run('state-without-sidecar', [one], { skip: ['invariants/*'] });
+  t.deepEqual(kinds(silent.report), ['extra/toy/one unsupported']);
+  t.is(silent.report.failures[0]?.check, 'extra/toy/one/recorded');
+});
+
+test('an adapter that cannot forget is started anew for every scenario', async (t) => {
+  const { report, events } = await run('node-cannot-forget', [one, still]);
+  t.is(report.verdict, 'conformant');
+  t.is(events.filter(({ type }) => type === 'start').length, 2);
+});
+
+test('a broken invariant fails under repaired, and exposes its hole under proposal', async (t) => {
+  const repaired = await run('state-without-wrap', [one]);
+  t.deepEqual(repaired.report.failures.map(({ check, kind }) => [check, kind]), [['invariants/i8-applied-means-sealing', 'answer']]);
+  t.is(repaired.report.verdict, 'nonconformant');
+  t.deepEqual((await run('state-without-wrap', [one], { profile: 'proposal' })).report.holesExposed, [], 'the scenario is not about the hole');
+  const { report, events } = await run('state-without-wrap', [{ ...one, id: 'holes/h1' }], { profile: 'proposal' });
+  t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 4, run: 4 }, repair: { passed: 7, run: 8 } } });
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /proposal 4\/4 · repair 7\/8 · holes exposed: H1/);
+});
+
+test('a node that halts breaks I2, unless the scenario says that it is its own doing', async (t) => {
+  const halts = { check: 'halts', clause: '6E-2/unwrap-failure-halts', says: 'It halts.', expect: { halted: { at: { $index: 'a' }, reasons: { exactly: ['authentication-failed', 'raft-unwrap-failed'] }, results: { $count: 2 } } } } as const;
+  const scenario: Small = { id: 'toy/halt', keys, entries: unopenable.entries, steps: [...unopenable.begin, { on: 'n1', op: 'apply', checks: [{ ...halts, expect: { halted: { ...halts.expect.halted, reasons: { exactly: ['authentication-failed', 'raft-unwrap-failed'] } } } }] }] };
+  const { report } = await run('well', [scenario]);
+  t.deepEqual(report.failures.map(({ check }) => check), ['invariants/i2-no-halt']);
+  const suspended = await run('well', [{ ...scenario, suspends: ['I2'] }]);
+  t.is(suspended.report.verdict, 'conformant');
+});
+
+test('what is not required and was not reached is exposed by nobody', async (t) => {
+  const { report, events } = await run('append-refused', [one], { profile: 'proposal', run: ['extra/toy/one/epoch'] });
+  t.like(report, { notRequired: { held: 0, exposed: 0, not_tried: 1, unsupported: 0 }, holesExposed: [] });
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not required: 0 held, 0 exposed, 1 not tried \(set-up failed\), 0 unsupported/);
+});
+
+test('one point alone, and one that does not exist', async (t) => {
+  const { report } = await run('well', [one], { declared: DISKS.virtual, crash: 'fsm' });
+  t.deepEqual([...new Set(report.crashes.points.map(({ point, disk }) => `${point} ${disk}`))], ['fsm virtual']);
+  const out = join(home, 'no-such-report');
+  const error = await t.throwsAsync(run('well', [one], { crash: 'wal', out }), { instanceOf: UsageError });
+  t.regex(error.message, /--crash: expected "all", "none" or a crash point that the adapter declares \(sidecar, fsm, never\), got "wal"/);
+  t.false(existsSync(out));
+  await t.throwsAsync(run('well', [one], { crash: 'wal', data: out }), { instanceOf: UsageError });
+  t.false(existsSync(out), 'and no place for nodes is made');
+});

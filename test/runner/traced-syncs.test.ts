@@ -1,0 +1,50 @@
+/** Durability on real files: a store that never syncs is found out by its system calls, where the system lets the suite look. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import test from 'ava';
+import { UsageError } from '../../spec/common/errors.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { run } from '../../conformance/runner/run.js';
+import { TracedSyncs } from '../../conformance/runner/process/traced-syncs.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+
+const adapter = join(packageRoot(), 'dist/test/support/unsynced-adapter.js');
+const canTrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
+
+async function judged(...more: readonly string[]): Promise<{ readonly verdict: string; readonly headline: string; readonly failures: readonly string[] }> {
+  const traced = new TracedSyncs();
+  try {
+    const { verdict, headline, failures } = await run({
+      command: [process.execPath, adapter, ...more], library: loadSuite(), profile: 'repaired', run: ['cutover/recorded/**', 'entries/bootstrap/**'], skip: [], out: null, seed: '5eed', slow: 10, traced,
+    });
+    return { verdict, headline, failures: failures.map(({ check, got }) => `${check}: ${got}`) };
+  } finally {
+    traced.end();
+  }
+}
+
+test.serial('a log that is never synced is found out, and one that is synced is not', async (t) => {
+  if (!canTrace) {
+    t.throws(() => new TracedSyncs(), { instanceOf: UsageError, message: /^--strace: expected "strace" to run/ });
+    return;
+  }
+  const [sound, unsynced] = [await judged('--sync'), await judged()];
+  t.deepEqual([sound.verdict, sound.failures], ['conformant', []]);
+  t.regex(sound.headline, /, durability tested only by the syncs of the log/);
+  t.is(unsynced.verdict, 'nonconformant');
+  t.regex(unsynced.failures.join('\n'), /^syncs\/before-the-answer: (\d+) of \1 answers came earlier; append was answered before log\/\d+\.log was synced$/);
+});
+
+(canTrace ? test.serial : test.serial.skip)('the clock of this process may have left that of the system, which was set: nobody is accused for it', async (t) => {
+  const { now } = performance;
+  try {
+    for (const drift of [-20, 20]) {
+      performance.now = () => now.call(performance) + drift;
+      const { failures, headline } = await judged('--sync');
+      t.deepEqual(failures, []);
+      t.regex(headline, /, durability tested only by the syncs of the log/);
+    }
+  } finally {
+    performance.now = now;
+  }
+});

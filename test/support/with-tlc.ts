@@ -1,0 +1,65 @@
+/**
+ * For tests that run TLC: a folder of their own, and a model to put there.
+ *
+ * Where there is no Java or no jar, one line says so and they are skipped; with CUTCHECK_REQUIRE_TLC set they fail instead.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { findJar } from '../../conformance/models/tlc/jar.js';
+import { findJava } from '../../conformance/models/tlc/java.js';
+
+const required = (process.env['CUTCHECK_REQUIRE_TLC'] ?? '') !== '';
+const missing = await Promise.all([findJava(), findJar()]).then(() => null, (error: Error) => error.message);
+
+let told = false;
+
+/** A test that runs TLC, in a folder of its own. Where it cannot, one line of each file says so. */
+export const withTlc = (title: string, work: (t: ExecutionContext, folder: string) => Promise<void>): void => {
+  if (missing !== null && !required) {
+    if (!told) test.skip(`TLC DID NOT RUN, and nothing was tested that needs it: ${missing}`, () => undefined);
+    told = true;
+    return;
+  }
+  // One after the other: each takes a core.
+  test.serial(title, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'cutcheck-test-tlc-'));
+    try {
+      await work(t, folder);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  });
+};
+
+export const write = (folder: string, files: Readonly<Record<string, string>>): void => {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(join(folder, name, '..'), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+};
+
+/** Two nodes that count to `Limit`; the counting lies in a module of another folder. */
+export const COUNTERS = {
+  'lib/Counting.tla': `---- MODULE Counting ----
+EXTENDS Naturals
+CONSTANTS Node, Limit
+VARIABLES count, last
+vars == <<count, last>>
+Init == count = [n \\in Node |-> 0] /\\ last = {}
+Up(n) == count[n] < Limit /\\ count' = [count EXCEPT ![n] = @ + 1] /\\ last' = {n}
+Never(n) == count[n] > Limit /\\ UNCHANGED vars
+====
+`,
+  'model/Counters.tla': `---- MODULE Counters ----
+EXTENDS Counting
+Next == \\/ \\E n \\in Node : Up(n)
+        \\/ \\E n \\in Node : Never(n)
+Spec == Init /\\ [][Next]_vars
+Small == \\A n \\in Node : count[n] < 2
+Done == <>(\\A n \\in Node : count[n] = Limit)
+====
+`,
+};
+export const config = (rest: string): string => `SPECIFICATION Spec\nCONSTANTS\n  Node = {a, b}\n  Limit = 3\n${rest}\n`;

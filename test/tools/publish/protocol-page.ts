@@ -1,0 +1,175 @@
+/** The reference page of the protocol, `docs/protocol.md`, made from the same schemas as everything else. */
+import type { z } from 'zod';
+import { adminNext, adminOperations } from '../../../conformance/protocol/admin-operations.js';
+import { CALLERS, leaderOperations, REMEMBERED, TICKET_STATES } from '../../../conformance/protocol/leader-operations.js';
+import { helloArgs, helloReply, level, MAX_DEPTH, MAX_LINE, MIN_LINE, outcomes, PROTOCOL, request, vecArgs, vecReply } from '../../../conformance/protocol/messages.js';
+import { CAPABILITIES, CRASH_STATUS, FILE_ROLES, operations, WAYS, type OperationName } from '../../../conformance/protocol/operations.js';
+import { cell, schemaOf, typeBlock, typesOf, wrapped, type Node } from './type-text.js';
+
+/** An answer without its crash on a virtual disk, which the page states once for all of them. */
+const living = (node: Node): Node => ({
+  ...node, ...(node.anyOf !== undefined && { anyOf: node.anyOf.filter(({ properties = {} }) => Object.keys(properties).join() !== 'crashed') }),
+  ...(node.properties !== undefined && { properties: Object.fromEntries(Object.entries(node.properties).filter(([name]) => name !== 'crashed')) }),
+});
+const only = (node: Node): Node => node.anyOf?.length === 1 ? node.anyOf[0] ?? node : node;
+const isEmpty = (node: Node): boolean => node.properties !== undefined && Object.keys(node.properties).length === 0;
+
+const isLevel = (needs: string): boolean => level.options.some((each) => each === needs);
+const isOfLeaders = (name: string): boolean => Object.hasOwn(leaderOperations, name);
+const isOfOperators = (name: string): boolean => Object.hasOwn(adminOperations, name);
+
+/** One operation: what it does, what it takes and what it answers. */
+const operationPart = (name: OperationName): string[] => {
+  const { args, ok, needs, about } = operations[name];
+  const types = [['args', schemaOf(args)], ['ok', name === 'crash.now' ? schemaOf(ok) : only(living(schemaOf(ok)))]] as const;
+  return [
+    `#### \`${name}\``, '', ...wrapped(`${isLevel(needs) ? `Level ${needs}.` : `Capability \`${needs}\`.`} ${about}`), '',
+    ...typeBlock(types.filter(([, node]) => !isEmpty(node))),
+  ];
+};
+const operationParts = (chosen: (name: string) => boolean): string[] => (Object.keys(operations) as OperationName[]).filter(chosen).flatMap(operationPart);
+
+/** Names and what they mean. */
+const nameTable = (first: string, names: Readonly<Record<string, string>>): string[] =>
+  [`| ${first} | meaning |`, '|---|---|', ...Object.entries(names).map(([name, about]) => `| \`${name}\` | ${cell(about)} |`), ''];
+/** The same, where the texts are longer than a table can take. */
+const nameList = (names: Readonly<Record<string, string>>): string[] => [...Object.entries(names).flatMap(([name, about]) => wrapped(`\`${name}\`: ${about}`, '- ', '  ')), ''];
+
+const messages: readonly z.ZodType[] = [request, ...Object.values(outcomes), helloArgs, helloReply, vecArgs, vecReply, ...Object.values(operations).flatMap(({ args, ok }) => [args, ok])];
+
+const HEAD = `Version ${PROTOCOL.max}. This page is for look-up; [Write an adapter](adapter-guide.md) is where to start.
+
+The runner starts an adapter as a child process, writes requests to its stdin and reads replies from its stdout.
+
+- Each message is one JSON object on one line: UTF-8, ended by \`\\n\`, no byte order mark.
+- A line has at most ${MAX_LINE} bytes and ${MAX_DEPTH} levels of nesting. An adapter may ask for shorter lines, down to
+  ${MIN_LINE} bytes.
+- One request is outstanding at a time. The reply repeats its \`id\`.
+- stdout belongs to the protocol. stderr is free, and the runner keeps it for the report.
+- Readers ignore members that they do not know.
+
+The same types are in \`schemas/\` as JSON Schema.
+
+## Notation
+
+- **Bytes** are lower-case hex, two digits a byte, without spaces.
+- **64-bit integers** are decimal strings, since JSON numbers lose their last digits. Smaller integers are numbers.
+- **\`null\`** means "not there". It is not the same as an empty string, list or object.
+- \`name?\` is a member that may be left out. \`[X]\` is a list of X. \`{name: X}\` is an object with names of your own.
+
+\`\`\`
+→ {"id":0,"op":"hello","args":{"protocol":{"min":1,"max":1},…}}
+← {"id":0,"ok":{"protocol":1,"implementation":{"name":"my-node"},"level":"L0","profile":"repaired","formats":{"raft-envelope":["codec"]}}}
+→ {"id":1,"op":"vec","args":{"format":"raft-envelope","group":"aad","input":{"key_id":8,"version":1}}}
+← {"id":1,"ok":{"result":"valid","observed":{"aad":"520100000008"}}}
+\`\`\`
+`;
+
+const REPLIES = `A reply holds the \`id\` of its request and exactly one of six outcomes. A refusal is a correct answer, not an error of
+the adapter.
+`;
+
+const HELLO = `The first request. Directly after it the runner asks for an operation with a random name. Answer that with
+\`unsupported\`.
+`;
+
+const DESIGNS = `A node that works in another way than the scenarios assume says so here. Nothing of it is required, and an adapter
+that leaves it out is judged as before.
+
+- **Its log does not begin at 1.** Declare \`firstIndex\`. The suite moves every index that it sends or receives, also in the
+  header of a snapshot. Reports and scenarios count from 1.
+- **Its log entries have another layout.** Declare \`"wire": "own"\`, and
+  [translate the entries](own-formats.md).
+- **Its process ends when it refuses to start a node.** Declare the status in \`exits\`. On real files only.
+- **A start applies again what was applied before.** Return these entries in \`results\` of \`open\`. Entries above the
+  highest index that was ever applied wait for \`apply\`. If the start halts, return \`halted\` from the next \`apply\`.
+- **A caller waits where another node refuses.** Return \`waits\` from \`propose\` or \`cutover.begin\`. The suite lets the
+  caller leave at once (\`cancel\`, \`cutover.expire\`), and judges the reason as that of a refusal.
+
+The others are declared in \`caps\`:
+`;
+
+const NODES = `At level L1 an adapter runs replicas, and the suite replaces the consensus layer: it appends entries, sets the commit
+index and has the entries applied. \`node\` of the request names the replica by its raft id. [Drive a replica](replica.md)
+explains the operations by example.
+
+- \`refused\`: the node says no, and nothing happened.
+- \`halted\`: the replica stopped before an entry. From then on it answers questions such as \`state\`, and \`close\`. To
+  everything that would change something it answers \`refused\` with \`replica-halted\`, or \`halted\` again.
+- \`fault\`: the request makes no sense, such as one for a node that is not open.
+- \`unsupported\`: the operation belongs to a capability that the adapter has not declared.
+
+\`\`\`
+→ {"id":5,"op":"open","node":"n1","args":{"disk":"dir","directory":"/data/run/n1","sync":false}}
+← {"id":5,"ok":{}}
+→ {"id":6,"op":"append","node":"n1","args":{"entries":[{"index":"1","term":"1","type":"normal","data":""}]}}
+← {"id":6,"ok":{"last":"1"}}
+→ {"id":7,"op":"commit","node":"n1","args":{"to":"1"}}
+← {"id":7,"ok":{}}
+→ {"id":8,"op":"apply","node":"n1","args":{}}
+← {"id":8,"halted":{"reasons":["envelope-too-short","raft-unwrap-failed"],"index":"1","results":[]}}
+\`\`\`
+`;
+
+const LEADERS = `At level L2 the suite also decides who leads. It copies what a leader appends to the other nodes with \`append\`, and sets
+their commit index. Accepting a proposal and appending it are two requests, and each step of the cutover is one, so the
+suite can do something between any two. [Lead under the suite](leader.md) explains the operations by example.
+
+- The runner never asks for a ticket or a call that the open node has not given. Answer \`fault\` if it happens.
+- \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the node cannot say more.
+- A node may forget tickets and calls that have ended, but not the last ${REMEMBERED} of each.
+- Answers must agree with each other. Each ticket and each call gets a new name. A leader appends after the last entry of its
+  log, in its term. A step leads to the next phase only. A question changes nothing. An answer to a caller never
+  changes.
+`;
+
+const OPERATORS = `With the capability \`admin\` the suite makes the calls of [the admin service](../spec/6E-1/admin-service.md) on a node,
+without gRPC. The node answers each call with what it needs next, and the suite supplies it.
+[Calls of an operator](leader.md#calls-of-an-operator) shows one. Members of a request that are left out are 0 or empty.
+`;
+
+const FILES = `With \`disk.dir\` the suite changes the files of a closed node: it cuts them short, flips bits and puts older copies back.
+\`files\` in the answer to \`hello\` gives their places, below the directory of the node. \`*\` stands for a part of a name,
+\`**\` for any directories. Leave out a role that your node does not have.
+`;
+
+const CRASHES = `With \`crash.points\` a node crashes at a point that the suite names. Put a point after each effect that is visible on the
+disk. The suite arms a point for its first passage, then for its second, and so on, until \`crash.disarm\` says that it
+was not reached. An armed point is good for one crash.
+
+- On real files the adapter process exits with status ${CRASH_STATUS} in the middle of the operation. It answers nothing
+  and closes nothing. The suite starts another process and opens the node in the same directory.
+- On a virtual disk the process continues. The operation answers \`{"crashed": "NAME OF THE POINT"}\`, also where a type
+  below has no such member. The node is closed, and its disk stays as it was at that moment.
+- With \`power\` the virtual disk also loses what was not synced: all of it, or a part of the bytes, names, sectors of 512
+  bytes, and batches.
+
+After a crash the sidecar and the state are each as before the interrupted step or as after it. The state is never newer
+than the sidecar. When the suite repeats the step, the node ends where it would have been without the crash.
+`;
+
+const END = `\`reset\` closes all nodes and forgets them, with their virtual disks and armed points. Files in directories of the suite
+stay. An adapter without nodes answers \`ok\`. \`bye\` is the last request: answer \`{"id":…,"ok":{}}\` and exit with status
+0.
+`;
+
+/** The whole page in Markdown. */
+export const protocolPage = (): string => [
+  '<!-- Made by `npm run generate` from conformance/protocol and test/tools/publish; change it there. -->',
+  '# The adapter protocol', '', HEAD,
+  '## Request', '', ...typeBlock([['request', schemaOf(request)]]),
+  '## Reply', '', REPLIES, ...typeBlock(Object.entries(outcomes).map(([name, schema]) => [name, schemaOf(schema)])),
+  '## `hello`', '', HELLO, ...typeBlock([['args', schemaOf(helloArgs)], ['ok', schemaOf(helloReply)]]),
+  '### Capabilities', '', ...nameList(CAPABILITIES),
+  '### Other designs', '', DESIGNS, ...nameList(WAYS),
+  '### Files', '', FILES, ...nameTable('role', FILE_ROLES),
+  '## `vec`', '', 'One test vector. [Formats](formats.md) has the inputs and outputs of every group. A refusal of the code under test is data in `ok`, not an outcome.', '',
+  ...typeBlock([['args', schemaOf(vecArgs)], ['ok', schemaOf(vecReply)]]),
+  '## The operations of a node', '', NODES, ...operationParts((name) => !isOfLeaders(name) && !isOfOperators(name)),
+  '### Crashes', '', CRASHES,
+  '### A node that leads', '', LEADERS, ...operationParts(isOfLeaders),
+  'Callers, `source`:', '', ...nameList(CALLERS), 'States of a ticket, in `state.tickets`:', '', ...nameList(TICKET_STATES),
+  '### Calls of an operator', '', OPERATORS, ...operationParts(isOfOperators),
+  '## `reset`, `bye`', '', END,
+  '## Types', '', ...typeBlock(typesOf([...messages, adminNext]).filter(([name]) => name !== 'Caller')),
+].join('\n');
