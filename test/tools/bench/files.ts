@@ -53,7 +53,7 @@ export function benchFiles(): Promise<void> {
     const calls = sizes.map((count) => [`${count} calls of clients`, ...measured(['audit', lines(join(home, 'calls.jsonl'), count, call)])]);
     const scenarios = [1_000, 2_000, 4_000].map((steps) => [`a scenario of ${steps} steps`, ...measured(['run', '--scenarios', scenario(join(home, 'own'), steps), '--run', 'extra/**', '--out', join(home, 'report')])]);
     console.log('\nLarge files, each in a process of its own');
-    table(['', 'processor time, s', 'most memory, MB'], [...logs, ...calls, ...scenarios]);
+    table(['', 'CPU time, s', 'peak memory, MB'], [...logs, ...calls, ...scenarios]);
   } finally {
     rmSync(home, { recursive: true, force: true });
   }

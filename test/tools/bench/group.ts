@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startProcess, type NodeProcess } from '../kills/process.js';
 import { LocalGroup } from '../operate/local-group.js';
-import { CALLERS, startLoad, type Cost } from './callers.js';
+import { CALLERS, speedRows, startLoad, type Cost } from './callers.js';
 import { median, table } from './figures.js';
 
 const [ROUNDS, WRITES] = [9, 1_000];
@@ -45,7 +45,7 @@ export async function benchGroup(): Promise<void> {
     const group = await LocalGroup.in(join(home, 'long'), NAMES);
     const [few, many] = [await afterWrites(group, FEW), await afterWrites(group, MANY - FEW)];
     console.log('\nThe member of a group that needs most, after many writes to 1000 keys');
-    table(['', `${FEW}`, `${MANY}`, 'ratio'], ['start, ms of processor time', 'disk, MB', 'memory, MB'].map((name, at) =>
+    table(['', `${FEW}`, `${MANY}`, 'ratio'], ['start, ms of CPU time', 'disk, MB', 'memory, MB'].map((name, at) =>
       [name, (few[at] ?? NaN).toFixed(0), (many[at] ?? NaN).toFixed(0), ((many[at] ?? NaN) / (few[at] ?? NaN)).toFixed(2)]));
   } finally {
     rmSync(home, { recursive: true, force: true });
@@ -59,10 +59,13 @@ async function compared(home: string): Promise<void> {
     const costs: (readonly [Cost, Cost])[] = [];
     for (let round = 0; round <= ROUNDS; round += 1) costs.push([await ofOne.write([one.address], WRITES), await ofThree.write(three.map(({ address }) => address), WRITES)]);
     const counted = costs.slice(1); // the first turn warms up
-    const row = (name: string, of: keyof Cost): readonly string[] =>
-      [name, ...[0, 1].map((at) => median(counted.map((pair) => pair[at as 0 | 1][of])).toFixed(3)), median(counted.map(([alone, group]) => alone[of] / group[of])).toFixed(2)];
-    console.log(`\n${CALLERS} clients over gRPC, values of 1024 bytes, medians of ${ROUNDS} turns of ${WRITES}, ms for each write; aim: a group of three writes at least half as much`);
-    table(['', 'one', 'three', 'ratio'], [row('time', 'waited'), row('processor time of all nodes', 'spent')]);
+    const medians = (of: keyof Cost): number[] => ([0, 1] as const).map((at) => median(counted.map((pair) => pair[at][of])));
+    const ratio = (of: keyof Cost): number => median(counted.map(([alone, group]) => group[of] / alone[of]));
+    console.log(`\n${CALLERS} clients over gRPC, values of 1024 bytes, medians of ${ROUNDS} rounds of ${WRITES}; aim: a group of three writes at least half as much`);
+    table(['', 'one', 'three', 'cost ratio'], [
+      ...speedRows(medians('waited'), ratio('waited')),
+      ['CPU time per write, all nodes, ms', ...medians('spent').map((ms) => ms.toFixed(3)), ratio('spent').toFixed(2)],
+    ]);
   } finally {
     for (const load of [ofOne, ofThree]) load.close();
     await stop([one, ...three]);

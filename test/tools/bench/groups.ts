@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { startProcess, type NodeProcess } from '../kills/process.js';
-import { CALLERS, startLoad, type Cost } from './callers.js';
+import { CALLERS, speedRows, startLoad, type Cost } from './callers.js';
 import { median, table } from './figures.js';
 
 const [ROUNDS, WRITES, STARTS, IDLE_S] = [9, 1_000, 5, 10];
@@ -17,8 +17,11 @@ async function byTurns<Answer>(rounds: number, ask: (at: number) => Promise<Answ
   return answers;
 }
 
-const row = (name: string, pairs: readonly (readonly number[])[], digits: number): readonly string[] =>
-  [name, ...GROUPS.map((_, at) => median(pairs.map((pair) => pair[at] ?? NaN)).toFixed(digits)), median(pairs.map(([one = NaN, three = NaN]) => three / one)).toFixed(2)];
+type Pairs = readonly (readonly number[])[];
+const mediansOf = (pairs: Pairs): number[] => GROUPS.map((_, at) => median(pairs.map((pair) => pair[at] ?? NaN)));
+const ratioOf = (pairs: Pairs): number => median(pairs.map(([one = NaN, three = NaN]) => three / one));
+const row = (name: string, pairs: Pairs, digits: number): readonly string[] =>
+  [name, ...mediansOf(pairs).map((value) => value.toFixed(digits)), ratioOf(pairs).toFixed(2)];
 
 export async function benchGroups(): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-bench-'));
@@ -41,10 +44,11 @@ export async function benchGroups(): Promise<void> {
     await Promise.all(nodes.map((node) => node.stop()));
     console.log(`\nA node with one group and one with three; ${CALLERS} clients write 1024 bytes each to the first group, medians of ${ROUNDS} turns of ${WRITES}`);
     // The first turn makes the stores, and warms up.
-    table(['', 'one', 'three', 'ratio'], [
-      row('time of a write, ms', costs.slice(1).map((pair) => pair.map(({ waited }) => waited)), 3),
-      row('processor time of a write, ms', costs.slice(1).map((pair) => pair.map(({ spent }) => spent)), 3),
-      row('start, ms of processor time', starts.slice(1), 0), row('memory, MB', [memory], 0), row('processor time of a second without calls, ms', [idle], 1),
+    const waits = costs.slice(1).map((pair) => pair.map(({ waited }) => waited));
+    table(['', 'one', 'three', 'cost ratio'], [
+      ...speedRows(mediansOf(waits), ratioOf(waits)),
+      row('CPU time of a write, ms', costs.slice(1).map((pair) => pair.map(({ spent }) => spent)), 3),
+      row('start, ms of CPU time', starts.slice(1), 0), row('memory, MB', [memory], 0), row('CPU time of a second without calls, ms', [idle], 1),
     ]);
   } finally {
     rmSync(home, { recursive: true, force: true });

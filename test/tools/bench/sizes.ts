@@ -27,9 +27,9 @@ async function measured(home: string, data: Data): Promise<Figures> {
     const [before, began] = [new Map(spent()), performance.now()];
     await does();
     figures.set(`${name}, s`, (performance.now() - began) / 1_000);
-    for (const [member, time] of spent()) figures.set(`${name}, processor time of ${member}, s`, (time - (before.get(member) ?? 0)) / 1_000);
+    for (const [member, time] of spent()) figures.set(`${name}, CPU time of ${member}, s`, (time - (before.get(member) ?? 0)) / 1_000);
   };
-  const memory = (name: string): void => { for (const member of group.running) figures.set(`${name}, most memory of ${member}, MB`, group.nodeOf(member).peakMemory()); };
+  const memory = (name: string): void => { for (const member of group.running) figures.set(`${name}, peak memory of ${member}, MB`, group.nodeOf(member).peakMemory()); };
   try {
     await fill(group, ['n1'], data);
     await step('start', () => group.start('n1'));
