@@ -200,6 +200,8 @@ CommittedStays == committed # <<>> => Cardinality({n \in Node : HasSame(terms[n]
 \* Situations that have to come up: each of these has to be found wrong.
 
 NeverSealedApplied == \A n \in Node : \A i \in 1..node[n].applied : log[n][i] # "sealed"
+\* One replica has applied a plaintext write below N, and an encrypted one above it.
+NeverPlainAndSealed == \A n \in Node : ~({"plain", "sealed"} \subseteq {log[n][i] : i \in 1..node[n].applied})
 NeverLeadsBehindCutover == \A n \in Node : ~(n \in leaders /\ node[n].term > 1 /\ Pending(n))
 \* By their places: two entries at different indices, or at one index in different terms.
 NeverTwoCutoverEntries ==

@@ -12,8 +12,9 @@ EXTENDS Replica
 \* Does a log hold the committed entry of this index?
 Holds(n, i) == i <= Len(log[n]) /\ terms[n][i] = committed[i]
 
-\* The log of a replica that has all that is committed.  Where two logs have the same entry, they are the same up to there.
-CommittedLog == log[CHOOSE n \in Node : committed = <<>> \/ Holds(n, Len(committed))]
+\* The committed entries, from any replica that has them all.  By log matching this prefix is the same whichever node CHOOSE
+\* picks.  SYMMETRY is sound only for that reason: the uncommitted tails differ, so nothing may read them.
+CommittedLog == SubSeq(log[CHOOSE n \in Node : committed = <<>> \/ Holds(n, Len(committed))], 1, Len(committed))
 
 \* N, by what is committed.
 CommittedCutover == FirstCutover(CommittedLog)

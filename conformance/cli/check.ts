@@ -8,7 +8,7 @@ import { withSignals } from '../shared/processes.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import { differenceOf, expectedFile, gaveResult, recordedRow, wordsOfResult, type ExpectedFile, type ExpectedRow } from '../models/tlc/expected.js';
 import { toItf } from '../models/tlc/itf.js';
-import { chosenJar, COMMUNITY, fetched, librariesOf } from '../models/tlc/libraries.js';
+import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from '../models/tlc/libraries.js';
 import { OTHER_BUILD } from '../models/tlc/read.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
@@ -79,7 +79,8 @@ async function runner({ lib, with: modules, jar: file, tlc, workers, for: time }
   if (modules !== undefined && modules !== 'community') throw new UsageError(`--with: expected "community", got "${modules}"`);
   if (workers !== undefined && !/^([1-9]\d{0,2}|auto)$/.test(workers)) throw new UsageError(`--workers: expected a whole number above 0 or "auto", got "${workers}"`);
   if (tlc !== undefined && tlc !== '1.8') throw new UsageError(`--tlc: expected "1.8", got "${tlc}"`);
-  const jar = await chosenJar(file ?? null, tlc !== undefined, tell);
+  const preRelease = tlc !== undefined || (modules !== undefined && communityChoosesTlc(file ?? null, false, tell));
+  const jar = await chosenJar(file ?? null, preRelease, tell);
   const simulation = time === undefined ? {} : { deadlineMs: milliseconds(time), endless: true, flags: ['-simulate'] };
   const libraries = librariesOf([...lib, process.env['TLA2TOOLS_LIB'] ?? '', ...modules === undefined ? [] : [await fetched(COMMUNITY, process.env['COMMUNITY_MODULES_URL'], { onFetch: tell })]]);
   return async (module, config) => {
@@ -87,7 +88,7 @@ async function runner({ lib, with: modules, jar: file, tlc, workers, for: time }
     checkText(module, 'a module of TLA+');
     checkText(path, 'a configuration of TLC');
     const result = await withSignals((signal) => runTlc({ module, config: path, libraries, signal, ...jar !== undefined && { jar }, ...workers !== undefined && { workers: workers === 'auto' ? 'auto' : Number(workers) }, ...simulation }));
-    if (result.problem?.startsWith(OTHER_BUILD) === true) tell(tlc === undefined ? 'try --tlc 1.8, or name another build with --jar' : 'name another build with --jar');
+    if (result.problem?.startsWith(OTHER_BUILD) === true) tell(!preRelease ? 'try --tlc 1.8, or name another build with --jar' : 'name another build with --jar');
     return result;
   };
 }

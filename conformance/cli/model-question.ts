@@ -1,12 +1,11 @@
 /** A question to the models: the configuration that the options of `cutcheck model` stand for. */
-import { readFileSync } from 'node:fs';
 import { modelSwitch, COMPOSITIONS, type Composition } from '../../spec/rules.js';
 import { designs, MODELLED, OF_MEMBERS, type ModelledRule } from '../../spec/rule-switches.js';
 import { UsageError } from '../../spec/common/errors.js';
 import type { Configuration } from '../models/configuration.js';
 import { configurations } from '../models/configurations.js';
-import { INVARIANTS, LIVENESS, MODEL_NAMES, models, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
-import { withoutComments } from '../models/tlc/flatten.js';
+import { INVARIANTS, LIVENESS, MODEL_NAMES, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
+import { LEVEL, parseModule, type Expression } from '../models/tlc/sany.js';
 import { checkText } from './spec-file.js';
 
 const isIn = <K extends string>(record: Readonly<Record<K, unknown>>, key: string): key is K => Object.hasOwn(record, key);
@@ -16,8 +15,8 @@ export interface Asked {
   readonly design?: string; readonly drop: readonly string[]; readonly bound: readonly string[]; readonly property?: string; readonly module?: string;
 }
 
-/** @throws UsageError, InputError */
-export function questionOf(name: string, { design, drop, bound, property, module }: Asked): Configuration {
+/** @throws UsageError, InputError, SetUpError, SanyError */
+export async function questionOf(name: string, { design, drop, bound, property, module }: Asked): Promise<Configuration> {
   const known = configurations.find((one) => one.name === name);
   const modelName = known?.model ?? MODEL_NAMES.find((one) => one === name);
   if (modelName === undefined) throw new UsageError(`expected a model or a configuration, got "${name}"; "cutcheck model --list" lists them`);
@@ -32,26 +31,42 @@ export function questionOf(name: string, { design, drop, bound, property, module
     if (ofMembers(found) !== (modelName === 'members')) throw new UsageError(`--drop: the model ${modelName} does not have the rule ${found}${modelName === 'members' ? `; it has: ${OF_MEMBERS.join(', ')}` : ', but "members" does'}`);
     return found;
   });
+  const answers = modelName === 'cutover' && OF_ANSWERS.some((id) => id === property || INVARIANTS[id] === property);
+  const constants = answers ? { ...known?.constants, Answers: true } : known?.constants;
   return {
     name, model: modelName, design: composition, dropped: [...known?.dropped ?? [], ...dropped], bounds: { ...known?.bounds ?? boundsWithout(modelName, dropped), ...boundsOf(modelName, bound) },
-    asks: askedOfModule(module, property) ?? askedOf(modelName, composition, property) ?? known?.asks ?? { invariants: [...models[modelName].outcomes, ...composition === 'repaired' ? models[modelName].restated : []] },
-    ...known?.constants !== undefined && { constants: known.constants }, ...module !== undefined && { module },
+    asks: await askedOfModule(module, property) ?? askedOf(modelName, composition, property) ?? known?.asks ?? { invariants: [...models[modelName].outcomes, ...composition === 'repaired' ? models[modelName].restated : []] },
+    ...constants !== undefined && { constants }, ...module !== undefined && { module },
   };
 }
 
 /** A property that a module of one's own defines. Null: there is no module, or it defines no property of that name. */
-function askedOfModule(module: string | undefined, property: string | undefined): Configuration['asks'] | null {
+async function askedOfModule(module: string | undefined, property: string | undefined): Promise<Configuration['asks'] | null> {
   if (module === undefined) return null;
   checkText(module, 'a module of TLA+');
-  const text = withoutComments(readFileSync(module, 'utf8'));
-  const [, body] = new RegExp(`^${property ?? ''}\\s*==([^]*?)(?=^\\w+(?:\\([^)]*\\))?\\s*==|^={4})`, 'm').exec(text) ?? [];
-  // What speaks of more than one state is no invariant; what comes true in the end needs fairness.
-  return property === undefined || body === undefined ? null : { reaches: property, inStep: /\[\]|<>|~>/.test(body), fair: /<>|~>/.test(body) };
+  if (property === undefined) return null;
+  const body = (await parseModule(module, [MODULES])).get(property)?.body() ?? null;
+  if (body === null) return null;
+  if (body.level === LEVEL.action) {
+    throw new UsageError(`--property: expected a state predicate or a temporal formula, got the action ${property}; define [][${property}]_vars`);
+  }
+  return { reaches: property, inStep: body.level === LEVEL.temporal, fair: needsFairness(body) };
 }
+
+/** The formula says that something happens eventually, also through definitions and instances. */
+function needsFairness(formula: Expression | null): boolean {
+  if (formula === null || formula.level !== LEVEL.temporal) return false;
+  if (formula.kind !== 'application') return formula.kind === 'other' && needsFairness(formula.body);
+  const { operator, operands } = formula;
+  return ['<>', '~>', '$WF', '$SF'].includes(operator.name) || [operator.body(), ...operands].some(needsFairness);
+}
+
+/** These are about the answers to callers, which `cutover` leaves out of its state unless they are asked for. */
+const OF_ANSWERS: readonly InvariantId[] = ['I11', 'I12'];
 
 /** Bounds in which the rules can matter: the widest of the configurations that break without one of them, or else of those that leave one out. */
 function boundsWithout(name: ModelName, dropped: readonly ModelledRule[]): Partial<Bounds> {
-  const without = configurations.filter((one) => one.model === name && one.dropped.some((rule) => dropped.includes(rule)));
+  const without = configurations.filter((one) => one.model === name && one.witness !== true && one.dropped.some((rule) => dropped.includes(rule)));
   const broken = without.filter(({ expects }) => typeof expects === 'object');
   return (broken.length > 0 ? broken : without).reduce<Partial<Bounds>>((widest, { bounds }) => Object.fromEntries(
     Object.entries({ ...widest, ...bounds }).map(([word, value]) => [word, wider(widest[word as keyof Bounds], value)]),
@@ -67,9 +82,10 @@ function wider<T extends Bounds[keyof Bounds]>(one: T | undefined, other: T): T 
 function askedOf(name: ModelName, design: Composition, property: string | undefined): Configuration['asks'] | null {
   if (property === undefined) return null;
   const model = models[name];
-  if (isIn(INVARIANTS, property) && [...model.outcomes, ...model.restated].includes(property)) return { invariants: [property satisfies InvariantId] };
+  const invariants = [...model.outcomes, ...model.restated, ...name === 'cutover' ? OF_ANSWERS : []];
+  if (isIn(INVARIANTS, property) && invariants.includes(property)) return { invariants: [property satisfies InvariantId] };
   if (isIn(LIVENESS, property) && model.liveness.includes(property)) return { liveness: property satisfies LivenessId };
-  throw new UsageError(`--property: ${name} has no "${property}", and no module of --module defines it; it has: ${[...model.outcomes, ...model.restated, ...model.liveness].join(', ')} (design: ${design})`);
+  throw new UsageError(`--property: ${name} has no "${property}", and no module of --module defines it; it has: ${[...invariants, ...model.liveness].join(', ')} (design: ${design})`);
 }
 
 function boundsOf(name: ModelName, bounds: readonly string[]): Partial<Bounds> {

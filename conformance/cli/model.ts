@@ -10,9 +10,9 @@ import { COMPOSITIONS } from '../../spec/rules.js';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { checkAll, idleOf, runConfiguration, wordsOf, type Checked } from '../models/check.js';
 import { configurationText, moduleOf, type Configuration } from '../models/configuration.js';
-import { configurations, type Planned } from '../models/configurations.js';
+import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
 import { INVARIANTS, LIVENESS, MODEL_NAMES, models } from '../models/models.js';
-import { parseRecord, recordText, type RecordRow } from '../models/record.js';
+import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { hasStory, sequenceDiagram, story } from '../models/story.js';
 import { toScenario } from '../models/to-scenario.js';
 import { scenarioText } from '../suite/scenarios/text.js';
@@ -24,6 +24,7 @@ import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import { toItf } from '../models/tlc/itf.js';
 import type { Progress, TlcResult } from '../models/tlc/result.js';
+import { SanyError } from '../models/tlc/sany.js';
 import { traceDiagram, traceLines } from '../models/tlc/told.js';
 import { questionOf, type Asked } from './model-question.js';
 import { checkOutputFile } from './output-file.js';
@@ -85,9 +86,9 @@ async function model(name: string | undefined, options: Options): Promise<void> 
     }
     return await ask(name, options);
   } catch (error) {
-    if (!(error instanceof SetUpError)) throw error;
+    if (!(error instanceof SetUpError || error instanceof SanyError)) throw error;
     tell(error.message);
-    process.exitCode = error.exitCode;
+    process.exitCode = error instanceof SanyError ? BROKEN : error.exitCode;
   }
 }
 
@@ -127,7 +128,10 @@ async function checkSet(name: string | undefined, options: Options): Promise<voi
   if (record) {
     const rows = new Map([...(name === undefined && options.full === true && options.shard === undefined ? [] : readRecordOr()).map((row): [string, RecordRow] => [row.name, row]), ...checked.flatMap(({ row }): [string, RecordRow][] => row === null ? [] : [[row.name, row]])]);
     keepTraces(checked);
-    writeFileSync(join(packageRoot(), RECORD), recordText(configurations.flatMap((one) => rows.get(one.name) ?? [])));
+    writeFileSync(join(packageRoot(), RECORD), recordText(configurations.flatMap((one) => {
+      const row = rows.get(one.name);
+      return row === undefined ? [] : [dated(one, row)];
+    })));
   }
   const wrong = checked.filter(({ problem }) => problem !== null);
   const seconds = Math.round((performance.now() - begun) / 100) / 10;
@@ -147,7 +151,7 @@ async function checkSet(name: string | undefined, options: Options): Promise<voi
 /** Keeps the counterexamples that are expected: pages and scenarios are made from them. */
 function keepTraces(checked: readonly Checked[]): void {
   for (const { configuration, result } of checked) {
-    const kept = typeof configuration.expects === 'object' ? toKeep(configuration, result) : null;
+    const kept = keepsTrace(configuration) ? toKeep(configuration, result) : null;
     if (kept !== null) writeFileSync(join(packageRoot(), traceFile(configuration.name)), traceText(kept));
   }
 }
@@ -179,7 +183,7 @@ const natural = (flag: string, value: string): number => {
 };
 
 async function ask(name: string, options: Options): Promise<void> {
-  const question = questionOf(name, options);
+  const question = await questionOf(name, options);
   if (options.config === true) return printText(configurationText(question));
   if (options.distributed !== undefined && 'liveness' in question.asks) throw new UsageError('--distributed: this mode of TLC cannot check what must happen eventually; run it on one machine');
   checkOutputFile('--itf', options.itf);

@@ -121,4 +121,7 @@ export function idleOf({ coverage, branches }: TlcResult): string[] {
 }
 
 export const wordsOf = (row: RecordRow): string =>
+  `${resultOf(row)}${row.outdated === true ? ' (outdated: not run on the current modules)' : ''}`;
+
+const resultOf = (row: RecordRow): string =>
   row.comes_to === 'holds' ? `holds in ${row.distinct} states${row.depth === undefined ? '' : `, ${row.depth} deep`}` : `breaks ${row.breaks}${row.steps === undefined ? '' : ` in ${row.steps} ${row.steps === 1 ? 'step' : 'steps'}`}`;

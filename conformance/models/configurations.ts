@@ -21,6 +21,8 @@ export interface Planned extends Configuration {
   /** Threads of TLC and its memory, where one and little are not enough. */
   readonly workers?: number;
   readonly heap?: string;
+  /** It only shows that one invariant can fail. It sets no default bounds, and its counterexample is not kept. */
+  readonly witness?: true;
   /** One line for a person. */
   readonly says: string;
 }
@@ -80,7 +82,40 @@ const harder: readonly Planned[] = [
   { ...whole('cutover', 'proposal'), name: 'cutover/proposal-refines', asks: refines, expects: { breaks: 'refines' }, says: 'the same of the proposal' },
 ];
 
+/** The link from the model that is proved to the one with elections, calls and the barrier. */
+const refinesProof = { refines: 'RefinesDispatchSafety', module: 'DispatchRefinement.tla' } as const;
+const refinementsOfProof: readonly Planned[] = [
+  {
+    ...whole('cutover', 'repaired', { nodes: 3, snapshots: true }), name: 'cutover/repaired-refines-dispatch-safety',
+    asks: refinesProof, says: 'the whole design refines the model that is proved',
+  },
+  {
+    ...whole('cutover', 'repaired', HARDER), name: 'cutover/repaired-loses-tails-refines-dispatch-safety',
+    asks: refinesProof, extent: 'full', says: 'the same with step-downs, a crash and lost log tails',
+  },
+  {
+    ...whole('cutover', 'proposal'), name: 'cutover/proposal-refines-dispatch-safety',
+    asks: refinesProof, expects: { breaks: 'refines' }, says: 'the proposal does not refine the model that is proved',
+  },
+];
+
+/** For an invariant that no other configuration breaks first. */
+const witness = (id: InvariantId, design: Composition, rule: ModelledRule, bounds: Partial<Bounds>): Planned => ({
+  ...whole('cutover', design, bounds), name: `cutover/breaks-${id.toLowerCase()}`, dropped: [rule], witness: true,
+  asks: { invariants: [id] }, expects: { breaks: id }, says: `${id} can fail: ${design} without ${rule}`,
+});
+const witnesses: readonly Planned[] = [
+  witness('I3', 'repaired', 'snap-adopts-cutover', { nodes: 3, terms: 1, rotations: 0, snapshots: true }),
+  witness('I5', 'base-b', 'append-behind-none', {}),
+];
+
+const twoProposals: Planned = {
+  ...whole('cutover', 'repaired', { proposals: 2 }), name: 'cutover/repaired-two-proposals',
+  says: 'the whole design, with writes on both sides of the cutover',
+};
+
 const situations: readonly Planned[] = [
+  reaches('cutover', 'NeverPlainAndSealed', 'one log has a plaintext write and an encrypted one', twoProposals.bounds),
   reaches('cutover', 'NeverSealedApplied', 'a wrapped entry is applied'),
   reaches('cutover', 'NeverLeadsBehindCutover', 'a new leader has a cutover entry in its log that it has not applied'),
   reaches('cutover', 'NeverTwoCutoverEntries', 'the logs of the cluster have two cutover entries', { nodes: 3, calls: 2 }),
@@ -138,6 +173,10 @@ const exhaustiveTails: Planned = {
   says: 'the whole design in three terms; leaders step down, and crashes take what was not synced',
 };
 
+/** Its counterexample is kept in tla/traces, where pages and scenarios are made from it. */
+export const keepsTrace = ({ model, expects, asks, witness: only }: Planned): boolean =>
+  (model === 'dispatch' || model === 'cutover') && typeof expects === 'object' && 'invariants' in asks && only !== true;
+
 /** All of them, by their permanent names. */
 export const configurations: readonly Planned[] = [
   ...MODEL_NAMES.map((model) => whole(model, 'repaired', model === 'cutover' ? { nodes: 3, snapshots: true } : {})),
@@ -148,4 +187,5 @@ export const configurations: readonly Planned[] = [
     return typeof evidence === 'string' || evidence.model !== model ? [] : [withoutRule(id, evidence)];
   })),
   ...asWritten, ...lively, cutsOver, ...harder, ...situations, ...installs, ...keysAndGroups, ...wholeMinusEach,
+  ...refinementsOfProof, twoProposals, ...witnesses,
 ];

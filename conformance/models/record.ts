@@ -7,8 +7,8 @@ import { withoutComments } from './tlc/flatten.js';
 import { configurationText, moduleOf, type Configuration } from './configuration.js';
 import { MODULES } from './models.js';
 
-/** `of`: the `inputHash` of the configuration when TLC ran on it. */
-const common = { seconds: z.number().optional(), of: z.string().optional() };
+/** `of`: the `inputHash` of the configuration when TLC ran on it. `outdated`: its input has changed since. */
+const common = { seconds: z.number().optional(), of: z.string().optional(), outdated: z.literal(true).optional() };
 export const recordRow = z.discriminatedUnion('comes_to', [
   z.strictObject({ name: z.string(), comes_to: z.literal('holds'), distinct: z.int(), depth: z.int().optional(), ...common }),
   z.strictObject({ name: z.string(), comes_to: z.literal('breaks'), breaks: z.string(), steps: z.int().optional(), distinct: z.int().optional(), ...common }),
@@ -32,6 +32,12 @@ function moduleText(module: string): string {
 /** A hash of what a result depends on: the modules that TLC reads, and the configuration. TLC comes to the same result for the same input, and need not run again. */
 export const inputHash = (configuration: Configuration): string =>
   createHash('sha256').update(moduleText(moduleOf(configuration))).update(configurationText(configuration)).digest('hex').slice(0, 16);
+
+/** The row, marked as outdated exactly if TLC ran on another input than that of the configuration. */
+export function dated(configuration: Configuration, row: RecordRow): RecordRow {
+  const { outdated: _, ...result } = row;
+  return row.of === inputHash(configuration) ? result : { ...result, outdated: true };
+}
 
 /** What has to be the same in every run: how long it took is told, and so is how much was seen until a counterexample was found. */
 export const comparable = (row: RecordRow): string =>

@@ -2,7 +2,7 @@
  * Counterexamples of the models that are kept in the repository: as scenarios they fail where the rule is missing, and nowhere else.
  */
 import test from 'ava';
-import { configurations } from '../../conformance/models/configurations.js';
+import { configurations, keepsTrace } from '../../conformance/models/configurations.js';
 import { movesOf } from '../../conformance/models/moves.js';
 import { sequenceDiagram, story } from '../../conformance/models/story.js';
 import { FROM_MODELS, scenariosOfRules } from '../../conformance/models/to-scenario.js';
@@ -50,7 +50,7 @@ test('every counterexample of a rule has its scenario, or it is known why not', 
 });
 
 test('what is kept is of a configuration that is expected to break so', (t) => {
-  const expected = configurations.filter(({ model, expects, asks }) => (model === 'dispatch' || model === 'cutover') && typeof expects === 'object' && 'invariants' in asks);
+  const expected = configurations.filter(keepsTrace);
   t.deepEqual(keptTraces().map(({ configuration }) => configuration).sort(), expected.map(({ name }) => name).sort());
   for (const { configuration, breaks, design, dropped } of keptTraces()) t.like(expected.find(({ name }) => name === configuration), { expects: { breaks }, design, dropped });
 });

@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import test from 'ava';
 import { checkAll, covers, judgeRow } from '../../conformance/models/check.js';
 import { configurations } from '../../conformance/models/configurations.js';
 import { ENVIRONMENT, FAIRNESS, withoutEnvironmentRule } from '../../conformance/models/environment.js';
@@ -17,8 +18,15 @@ import { withTlc } from '../support/with-tlc.js';
 const quick = configurations.filter(({ extent }) => extent === 'quick');
 const record = new Map(parseRecord(readFileSync(join(packageRoot(), 'tla/record.json'), 'utf8')).map((row) => [row.name, row]));
 
+test('a row of the record is marked as outdated exactly if its input has changed since it ran', (t) => {
+  for (const one of configurations) {
+    const row = record.get(one.name);
+    t.is(row?.outdated === true, row?.of !== inputHash(one), one.name);
+  }
+});
+
 withTlc('the quick configurations come to what is expected and on record', async (t) => {
-  t.true(quick.length <= 80);
+  t.true(quick.length <= 90);
   const asked = quick.filter((one) => covers(one) || record.get(one.name)?.of !== inputHash(one));
   // What is expected may have changed, though nothing did that TLC reads.
   for (const one of quick) {

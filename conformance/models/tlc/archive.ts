@@ -19,6 +19,8 @@ export interface ClassArchive {
 
 /** @param own a folder of the run, which can be written to */
 export async function classArchive(java: Java, jar: Jar, own: string, env?: NodeJS.ProcessEnv): Promise<ClassArchive> {
+  // Without a base archive, as in a runtime from jlink, Java 17 refuses to start when it is asked to make one.
+  if (!/\bsharing\b/.test(java.version)) return { options: [], keep: async () => undefined };
   const fitting = createHash('sha256').update(JSON.stringify([java, jar.path, jar.sha256])).digest('hex').slice(0, 16);
   const folder = cacheFolder(env);
   const path = join(folder, `classes-${fitting}.jsa`);

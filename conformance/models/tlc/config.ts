@@ -3,6 +3,8 @@
  *
  * Input: the text of a `.cfg`. Output: the words behind each directive, comments left out.
  */
+import { withoutComments } from './flatten.js';
+
 const DIRECTIVES = {
   SPECIFICATION: 'SPECIFICATION', INIT: 'INIT', NEXT: 'NEXT', SYMMETRY: 'SYMMETRY', VIEW: 'VIEW', ALIAS: 'ALIAS', POSTCONDITION: 'POSTCONDITION',
   CONSTANT: 'CONSTANT', CONSTANTS: 'CONSTANT', INVARIANT: 'INVARIANT', INVARIANTS: 'INVARIANT', PROPERTY: 'PROPERTY', PROPERTIES: 'PROPERTY',
@@ -17,8 +19,7 @@ export function readConfig(text: string): Config {
   const config = new Map<Directive, string[]>();
   let words: string[] = [];
   // What stands in quotes is no directive, and no comment begins there.
-  for (const [word] of text.matchAll(/"[^"\n]*"|\(\*[^]*?\*\)|\\\*.*|[^\s"]+/g)) {
-    if (/^(\(\*|\\\*)/.test(word)) continue;
+  for (const [word] of withoutComments(text).matchAll(/"(?:[^"\\\n]|\\.)*"|[^\s"]+/g)) {
     if (!Object.hasOwn(DIRECTIVES, word)) {
       words.push(word);
       continue;

@@ -7,7 +7,7 @@ import { printText, tellText } from '../../shared/print.js';
 import { SetUpError } from './errors.js';
 import { findJar } from './jar.js';
 import { collectorOf, findJava } from './java.js';
-import { chosenJar, COMMUNITY, fetched, librariesOf } from './libraries.js';
+import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from './libraries.js';
 import { LINKAGE } from './read.js';
 import { Child, onEndingSignal } from '../../shared/processes.js';
 import { HELP, splitArguments } from './wrapper-arguments.js';
@@ -26,7 +26,7 @@ export async function handThrough(name: string, mainClass: string, args: readonl
     }
     const { env } = process;
     const java = await findJava();
-    const own = await chosenJar(jar, preRelease, tell);
+    const own = await chosenJar(jar, preRelease || (community && communityChoosesTlc(jar, preRelease, tell)), tell);
     const tools = await findJar({ onFetch: tell, env: own === undefined ? env : { ...env, TLA2TOOLS_JAR: own } });
     const libraries = librariesOf([...lib, env['TLA2TOOLS_LIB'] ?? '', ...community ? [await fetched(COMMUNITY, env['COMMUNITY_MODULES_URL'], { onFetch: tell })] : []]);
     // The tools unpack the standard modules there under their plain names; two runs at once would meet.

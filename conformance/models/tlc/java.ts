@@ -61,3 +61,7 @@ async function versionOf(command: string, env: NodeJS.ProcessEnv, timeout: numbe
 /** The collector that suits TLC. None if the user has chosen one, since Java takes only one. */
 export const collectorOf = (options: readonly string[], { JDK_JAVA_OPTIONS = '', JAVA_TOOL_OPTIONS = '' }: NodeJS.ProcessEnv = process.env): readonly string[] =>
   /-XX:\+Use\w*GC/.test([...options, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS].join(' ')) ? [] : ['-XX:+UseParallelGC'];
+
+/** Options with which a run of a few seconds ends soonest: no optimizing compiler, and the simplest collector. */
+export const quickStart = (): readonly string[] =>
+  collectorOf([]).length > 0 ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'] : [];

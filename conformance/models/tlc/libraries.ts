@@ -47,6 +47,13 @@ export async function fetched({ address, file, sha256: expected }: Fetched, url:
 export const chosenJar = async (jar: string | null, preRelease: boolean, onFetch: Fetching['onFetch']): Promise<string | undefined> =>
   jar ?? (preRelease ? await fetched(PRE_RELEASE, process.env['TLA2TOOLS_1_8_URL'], { onFetch }) : undefined);
 
+/** The community modules link only against the pre-release. So they choose it and say so, unless a TLC was named. */
+export function communityChoosesTlc(jar: string | null, preRelease: boolean, tell: (sentence: string) => void): boolean {
+  if (preRelease || jar !== null || (process.env['TLA2TOOLS_JAR'] ?? '') !== '') return false;
+  tell('--with community: using TLC 1.8, which these modules need; --jar names another build');
+  return true;
+}
+
 /**
  * Folders and jars with modules as the class path has them, where TLC finds modules from any working directory.
  *

@@ -11,7 +11,7 @@ import { InputError } from '../../../spec/common/errors.js';
 import { classArchive } from './archive.js';
 import { configText, readConfig, type Config } from './config.js';
 import { findJar } from './jar.js';
-import { collectorOf, findJava } from './java.js';
+import { collectorOf, findJava, quickStart } from './java.js';
 import { MessageReader } from './messages.js';
 import { runLines } from './process.js';
 import { ResultReader } from './read.js';
@@ -101,7 +101,7 @@ async function runOnce(run: TlcRun, asked: Config): Promise<TlcResult> {
     });
     const { exitCode, milliseconds, late, stderr } = await runLines(java.command, {
       args: [
-        ...run.small === true && collectorOf([]).length > 0 ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'] : collectorOf([]),
+        ...run.small === true ? quickStart() : collectorOf([]),
         // A search of minutes is worth the best code from the beginning, and TLC's calls are of many kinds: the commonest is worth inlining.
         ...run.heap === undefined ? [] : ['-XX:-TieredCompilation', '-XX:TypeProfileMajorReceiverPercent=33'],
         ...archive.options, ...run.heap === undefined ? [] : [`-Xmx${run.heap}`],
@@ -119,7 +119,9 @@ async function runOnce(run: TlcRun, asked: Config): Promise<TlcResult> {
     const result = reader.result({ exitCode, milliseconds, ended, stderr, stopped, behaves: asked.has('SPECIFICATION') || asked.has('INIT') });
     // A run that broke off has not loaded what the next one needs.
     if (result.verdict !== 'broken') await archive.keep();
-    return result;
+    // An older TLC takes the keyword for a syntax error, or for a name in the list before it.
+    const lacksAlias = asked.has('ALIAS') && /\bALIAS\b|expecting a keyword/.test(result.problem ?? '');
+    return lacksAlias ? { ...result, problem: `${result.problem ?? ''} (ALIAS needs TLC 1.8: try --tlc 1.8)` } : result;
   } finally {
     await rm(own, { recursive: true, force: true });
   }

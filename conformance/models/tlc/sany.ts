@@ -1,0 +1,127 @@
+/** The syntax tree of a TLA+ module as SANY, the parser of TLC, exports it: names are resolved, levels are known. */
+import { mkdtemp, realpath, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { parseXml, XmlElement } from '@rgrove/parse-xml';
+import { findJar } from './jar.js';
+import { findJava, quickStart } from './java.js';
+import { runLines } from './process.js';
+
+/** What a formula depends on: nothing, one state, a step, or a whole behaviour. */
+export const LEVEL = { constant: 0, state: 1, action: 2, temporal: 3 } as const;
+
+export interface Operator {
+  /** SANY's name for it: `BuiltInKind`, `UserDefinedOpKind`, `OpDeclNode` (constant or variable), `FormalParamNode`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly module: string;
+  /** Only a definition has parameters and a body. */
+  readonly parameters: () => readonly Operator[];
+  readonly body: () => Expression | null;
+}
+
+export interface Application {
+  readonly kind: 'application';
+  readonly level: number;
+  readonly operator: Operator;
+  readonly operands: readonly Expression[];
+  /** Each bound name with its set. The set is null where the name is unbounded or part of a tuple. */
+  readonly binders: readonly { readonly name: Operator; readonly set: Expression | null }[];
+}
+
+export type Expression = Application
+  | { readonly kind: 'number' | 'string'; readonly level: number; readonly value: string }
+  | { readonly kind: 'at'; readonly level: number }
+  /** LET, the substitution of an INSTANCE, a label and the like, with the expression inside it. */
+  | { readonly kind: 'other'; readonly level: number; readonly tag: string; readonly body: Expression | null };
+
+/** The definitions that are visible in a module, by name. */
+export type Definitions = ReadonlyMap<string, Operator>;
+
+/** SANY did not accept the module. */
+export class SanyError extends Error {
+  override readonly name = 'SanyError';
+}
+
+/**
+ * @param include folders with further modules
+ * @throws SetUpError without Java or TLC; SanyError
+ */
+export async function parseModule(path: string, include: readonly string[] = []): Promise<Definitions> {
+  const [java, jar, module] = await Promise.all([findJava(), findJar(), realpath(path)]);
+  const own = await mkdtemp(join(tmpdir(), 'cutcheck-sany-'));
+  try {
+    const lines: string[] = [];
+    const { exitCode, stderr } = await runLines(java.command, {
+      args: [
+        ...quickStart(), `-Djava.io.tmpdir=${own}`, '-Dfile.encoding=UTF-8', '-cp', jar.path,
+        // Without -o it would download a schema.
+        'tla2sany.xml.XMLExporter', '-o', ...[dirname(module), ...include].flatMap((folder) => ['-I', folder]), module,
+      ],
+      cwd: dirname(module), onLine: (line) => lines.push(line),
+    });
+    const output = lines.join('\n');
+    const start = output.indexOf('<?xml');
+    if (exitCode !== 0 || start < 0 || /^\*\*\* Errors: [1-9]/m.test(stderr)) {
+      throw new SanyError(`${path}: SANY cannot parse it: ${causeIn(`${stderr}\n${start < 0 ? output : ''}`)}`);
+    }
+    return definitionsOf(parseXml(output.slice(start)).root, basename(module, '.tla'));
+  } finally {
+    await rm(own, { recursive: true, force: true });
+  }
+}
+
+const causeIn = (output: string): string => output.split('\n').map((line) => line.trim())
+  .filter((line) => !/^(Parsing file|Semantic processing|Semantic errors|\*\*\* Errors|at |$)/.test(line))
+  .join(' ').slice(0, 500);
+
+const children = (element: XmlElement | null | undefined): XmlElement[] =>
+  element?.children.filter((one) => one instanceof XmlElement) ?? [];
+const child = (element: XmlElement | null | undefined, tag: string): XmlElement | undefined =>
+  children(element).find(({ name }) => name === tag);
+
+function needed<T>(value: T | undefined, what: string): T {
+  if (value === undefined) throw new SanyError(`expected ${what} in the XML of SANY, got none; try another TLC`);
+  return value;
+}
+const textOf = (element: XmlElement | undefined, tag: string): string => needed(child(element, tag), tag).text;
+
+function definitionsOf(root: XmlElement | null, module: string): Definitions {
+  const entries = children(needed(child(root, 'context'), 'context'))
+    .map((entry) => [textOf(entry, 'UID'), needed(children(entry)[1], 'a symbol')] as const);
+  const operators = new Map(entries.map(([id, symbol]): [string, Operator] => [id, {
+    kind: symbol.name,
+    name: child(symbol, 'uniquename')?.text ?? '',
+    module: child(child(symbol, 'location'), 'filename')?.text ?? '',
+    parameters: () => children(child(symbol, 'params')).map((one) => resolve(children(one)[0])),
+    body: () => bodyOf(symbol),
+  }]));
+  const resolve = (reference?: XmlElement): Operator => needed(operators.get(textOf(reference, 'UID')), 'a known UID');
+  const bodyOf = (element: XmlElement): Expression | null => children(child(element, 'body')).map(expression)[0] ?? null;
+
+  function binders(binder: XmlElement): Application['binders'] {
+    const parts = children(binder);
+    const plain = binder.name === 'bound' && child(binder, 'tuple') === undefined;
+    const set = plain ? expression(needed(parts.at(-1), 'a set')) : null;
+    return parts.filter(({ name }) => name === 'FormalParamNodeRef').map((one) => ({ name: resolve(one), set }));
+  }
+
+  function expression(node: XmlElement): Expression {
+    const level = Number(child(node, 'level')?.text ?? LEVEL.constant);
+    switch (node.name) {
+      case 'NumeralNode': return { kind: 'number', level, value: textOf(node, 'IntValue') };
+      case 'StringNode': return { kind: 'string', level, value: textOf(node, 'StringValue') };
+      case 'AtNode': return { kind: 'at', level };
+      case 'OpApplNode': return {
+        kind: 'application', level, operator: resolve(children(child(node, 'operator'))[0]),
+        operands: children(child(node, 'operands')).map(expression),
+        binders: children(child(node, 'boundSymbols')).flatMap(binders),
+      };
+      default: return { kind: 'other', level, tag: node.name, body: bodyOf(node) };
+    }
+  }
+
+  const own = entries.find(([, symbol]) => symbol.name === 'ModuleNode' && textOf(symbol, 'uniquename') === module);
+  const visible = children(needed(own, `the module ${module}`)[1]).filter(({ name }) => name === 'UserDefinedOpKindRef');
+  return new Map(visible.map(resolve).map((operator) => [operator.name, operator]));
+}
