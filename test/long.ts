@@ -34,6 +34,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'misbehaving': 'every way in which an adapter can misbehave',
   'rehearse-examples': 'the examples for NATS, etcd and ZooKeeper, on real nodes',
+  'rehearse-inputs': 'correct stores pass however they are started, and a failure names its cause',
   'rehearse-restarts': 'changes in rounds, and mistakes that keep a node or the clients out',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'kept-cases': 'failing cases that are kept, and sent again',

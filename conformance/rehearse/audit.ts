@@ -1,7 +1,7 @@
 /** `cutcheck audit` at work: judges what a cluster has left behind. What a file is, its first object says. */
+import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { getHeapStatistics } from 'node:v8';
 import { z } from 'zod';
 import { InputError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
@@ -10,13 +10,22 @@ import { history } from './checks/judge.js';
 import type { Check } from './checks/check.js';
 import { cutoversIn, joined, judgeLogs } from './checks/logs.js';
 import { groupName, inGroup, logEntry, u64, word, type Entry, type Logs } from './checks/log-entry.js';
+import { heapBytes, MORE_MEMORY } from './checks/memory.js';
+import { fieldOf, inAnySpelling } from './checks/spellings.js';
+
+/** A text of so many characters fits into the memory that is counted for an entry or a call. */
+const SHORT = 40;
+
+/** Values are only compared. So a long one is held as its beginning, which messages show, and a hash. */
+const fingerprint = (value: string): string => value.length <= SHORT ? value
+  : [value.slice(0, 10), '...', createHash('sha256').update(value, 'utf16le').digest().toString('base64url', 0, 16)].join('');
 
 /** A call of a client (conformance/shared/faults/history.ts). */
-const clientCall = z.object({ key: z.string(), does: word.pipe(z.enum(['write', 'read'])), value: z.string().nullable(), start: z.number(), end: z.number().nullable() })
+const clientCall = inAnySpelling({ key: z.string(), does: word.pipe(z.enum(['write', 'read'])), value: z.string().transform(fingerprint).nullable(), start: z.number(), end: z.number().nullable() })
   .refine(({ start, end }) => end === null || end >= start, 'expected an end after the start')
   .refine(({ does, value }) => does === 'read' || value !== null, 'expected the value that was written, got null: a key that was deleted cannot be judged, so leave out all of its calls');
 /** Of a sidecar only this matters. */
-const sidecar = z.object({ raft_envelope_cutover_index: u64, group: groupName });
+const sidecar = inAnySpelling({ raft_envelope_cutover_index: u64, group: groupName });
 /** What is in one, and in which file. */
 interface Recorded { readonly file: string; readonly index: bigint; readonly group: string }
 
@@ -41,13 +50,12 @@ export function audit(paths: readonly string[]): Audited {
     let kind: string | undefined;
     let empty = true;
     for (const found of valuesIn(path)) {
-      counted(path);
       kind ??= kindOf(path, found);
       empty = false;
-      if (kind === 'form') entries.push(parsed(path, logEntry, found));
-      else if (kind === 'does') calls.push(parsed(path, clientCall, found));
+      if (kind === 'form') entries.push(counted(path, parsed(path, logEntry, found)));
+      else if (kind === 'does') calls.push(counted(path, parsed(path, clientCall, found)));
       else {
-        const { raft_envelope_cutover_index: index, group } = parsed(path, sidecar, found);
+        const { raft_envelope_cutover_index: index, group } = counted(path, parsed(path, sidecar, found));
         sidecars.push({ file: path, index, group });
       }
     }
@@ -62,17 +70,23 @@ export function audit(paths: readonly string[]): Audited {
 }
 
 function kindOf(path: string, { value }: Exported): string {
-  const kind = Object.keys(KINDS).find((name) => typeof value === 'object' && value !== null && Object.hasOwn(value, name));
+  const kind = Object.keys(KINDS).find((name) => fieldOf(value, name) !== undefined);
   if (kind === undefined) throw new InputError(`${path}: ${EXPECTED}, got something else`);
   return kind;
 }
 
 /** Refuses more than the memory of this process has room for, where Node would end without a word. */
-function counter(): (path: string) => void {
-  const room = Math.min(Math.floor(getHeapStatistics().heap_size_limit / BYTES), MOST);
-  let all = 0;
-  return (path) => {
-    if ((all += 1) > room) throw new InputError(`${path}: expected up to ${room} entries and calls in all files, got more. ${room === MOST ? 'Judge the logs of one group at a time' : 'For more, give Node more memory: NODE_OPTIONS=--max-old-space-size=8192'}`);
+function counter(): <T extends object>(path: string, held: T) => T {
+  const room = Math.min(Math.floor(heapBytes() / BYTES), MOST);
+  let [all, long] = [0, 0];
+  return (path, held) => {
+    all += 1;
+    // A character takes up to two bytes.
+    for (const text of Object.values(held)) if (typeof text === 'string' && text.length > SHORT) long += 2 * text.length / BYTES;
+    if (all + long <= room) return held;
+    const got = all > room ? 'more' : `${all} with long keys or names, which take as much memory`;
+    const advice = room === MOST ? 'Judge the logs of one group at a time' : MORE_MEMORY;
+    throw new InputError(`${path}: expected up to ${room} entries and calls in all files, got ${got}. ${advice}`);
   };
 }
 

@@ -4,7 +4,8 @@ import { tell } from '../shared/exit.js';
 import { printLines, tellText } from '../shared/print.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { packageVersion } from '../../spec/common/package-root.js';
-import { NotDriven } from './cluster/cluster.js';
+import { NotDriven } from './cluster/crashes.js';
+import type { LastLines } from './cluster/log-lines.js';
 import { readClusterFile } from './config/file.js';
 import { FAULTS, faultNames, pageOf, stepsFor, usualFaults, type FaultName } from './faults/faults.js';
 import { FAULT } from './checks/judge.js';
@@ -12,7 +13,7 @@ import { processorTime } from './cluster/proc.js';
 import { Rehearsals, type Rehearsed } from './rehearsals.js';
 import { exitCodeOf, verdictOf, writeReports } from './report/report.js';
 import type { RehearsalVerdict } from './report/schema.js';
-import { linesOf } from './report/round-lines.js';
+import { lastLinesText, linesOf } from './report/round-lines.js';
 import { impossible } from './faults/steps.js';
 import { unusedEntries } from './config/unused.js';
 
@@ -63,9 +64,12 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   const [started, done, notTested]: [Date, Map<number, Rehearsed>, Set<string>] = [new Date(), new Map(), new Set()];
   const rounds = (): readonly Rehearsed[] => [...done].sort(([left], [right]) => left - right).map(([, one]) => one);
   const verdicts = (): readonly RehearsalVerdict[] => rounds().map(({ round }) => round.verdict);
+  /** Of the processes that kept the cluster from running. */
+  const lastLines: LastLines[] = [];
   /** @param problem why there are no more rounds; null: they are all there */
   const report = (verdict: RehearsalVerdict, problem: string | null): void => writeReports(out, {
     schema: 1, version: packageVersion(), started: started.toISOString(), duration_ms: Math.round(performance.now() - begun), name: file.name, seed, verdict, problem, not_tested: [...notTested], rounds: rounds().map(({ round }) => round),
+    ...lastLines.length > 0 && { last_lines: lastLines },
   }, rounds().map(({ timeline }) => timeline));
   const onSignal = (signal: string): void => {
     report(verdictOf([...verdicts(), 'undecided']), `${signal} has ended it`);
@@ -100,6 +104,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
       printLines(linesOf(round, file));
     } catch (error) {
       if (!(error instanceof NotDriven)) throw error;
+      if (lastLines.length === 0) lastLines.push(...error.lastLines);
       problem ??= error.message;
     }
   };
@@ -128,6 +133,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   const verdict = verdictOf([...verdicts(), ...problem === null ? [] : ['not-driven' as const]]);
   report(verdict, problem);
   if (problem !== null) tell(`the cluster could not be run: ${problem}`);
+  for (const line of lastLinesText(lastLines)) say(`  ${line}`);
   const names = new Set([...notTested].map((one) => one.split(':')[0]));
   printLines([`${verdict}: ${file.name}, ${verdicts().filter((each) => each === 'conformant').length} of ${done.size} rehearsals passed${names.size === 0 ? '' : `, not tested: ${[...names].join(', ')}`}`, `reports: ${out}`]);
   process.exitCode = exitCodeOf(verdict);

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../shared/make-directory.js';
 import { shellWords } from '../../spec/common/text.js';
-import { NotDriven } from './cluster/cluster.js';
+import { NotDriven } from './cluster/crashes.js';
 import type { ClusterFile } from './config/schema.js';
 import { adviceOn } from './faults/downtime.js';
 import { FAULTS, pageOf, stepsFor, type FaultName } from './faults/faults.js';
@@ -60,12 +60,15 @@ export class Rehearsals {
     if (took === null) return 'a cutover on such links is not confirmed without a fault either';
     const steps = stepsFor(file, fault, seed, took);
     say(`${fault}, seed ${seed}`);
-    const { checks, events, timeline, refusals, quotes, halt, slowness, took: itTook } = await this.#play(steps, seed, { printed: this.#directory(`${nth}-${fault}`), tell: say });
+    const begun = performance.now();
+    const { checks, events, timeline, refusals, quotes, lastLines, configurations, halt, slowness, took: itTook } = await this.#play(steps, seed, { printed: this.#directory(`${nth}-${fault}`), tell: say });
     if (fault === 'none' && itTook !== null) this.#times.learn('whole', itTook);
     const { finding } = FAULTS[fault];
     const round: Round = {
       fault, seed, steps: [...steps], verdict: verdictOfRound(checks), checks: [...checks], events: [...events], longest_gap_ms: timeline.gap === null ? null : Math.round(timeline.gap.ms),
       again: shellWords(['cutcheck', 'rehearse', path, '--faults', fault, '--seed', String(seed), ...took === undefined ? [] : ['--cutover-takes', String(took)]]),
+      duration_ms: Math.round(performance.now() - begun), ...lastLines.length > 0 && { last_lines: [...lastLines] },
+      ...configurations !== null && { configurations },
       refusals: [...refusals], ...quotes.length > 0 && { quotes: [...quotes] }, slowness, ...took !== undefined && { cutover_takes_ms: took }, ...finding !== null && { finding: pageOf(finding) },
     };
     const halted = halt !== null;

@@ -6,7 +6,9 @@ import { Draws } from '../shared/faults/draws.js';
 import { greatest } from '../shared/faults/extremes.js';
 import { firstUnexplained } from '../shared/faults/history.js';
 import { Clients } from './clients/clients.js';
-import { Cluster, NotDriven, type Ended } from './cluster/cluster.js';
+import { Cluster, type Ended } from './cluster/cluster.js';
+import { configurationsOf } from './cluster/configurations.js';
+import { hasCrashed } from './cluster/crashes.js';
 import { roundsOf, type ClusterFile } from './config/schema.js';
 import { judge, judgedCalls } from './checks/judge.js';
 import type { Check } from './checks/check.js';
@@ -19,7 +21,7 @@ import { answerAlone, askLeaders, ownAnswers } from './checks/own-answers.js';
 import { patient, RECOVERY_MS } from './cluster/patience.js';
 import { Search } from './checks/plaintext.js';
 import { goesBack } from './faults/plans.js';
-import { tellingLine } from './cluster/printed.js';
+import { tellingLine, type LastLines } from './cluster/log-lines.js';
 import type { Processes } from './cluster/processes.js';
 import { Refusals, type Refusal } from './clients/refusals.js';
 import type { Halt } from './faults/restarts.js';
@@ -27,7 +29,7 @@ import { needsLinks, type Step } from './faults/steps.js';
 import { storeOf } from './clients/store.js';
 import type { Store } from './clients/store-calls.js';
 import { Steps, type Answered } from './faults/take-steps.js';
-import { TELL_MS } from './cluster/waits.js';
+import { TELL_MS, withProgress } from './cluster/waits.js';
 import { longestGap, watchLeaders, type Span, type Timeline } from './report/timeline.js';
 import type { Seen } from './checks/observations.js';
 
@@ -48,8 +50,12 @@ export interface Round {
   readonly events: readonly Happened[];
   readonly timeline: Timeline;
   readonly refusals: readonly Refusal[];
-  /** Where a node did not come back, or ended: what the nodes said, and do not say when all is well. */
+  /** Where a check failed: what the nodes said, and do not say when all is well. */
   readonly quotes: readonly string[];
+  /** Of each node that has exited by itself, and of each program of the user that has crashed. */
+  readonly lastLines: readonly LastLines[];
+  /** Which round each node runs in the end; null if the change restarts no node. */
+  readonly configurations: string | null;
   readonly halt: Halt | null;
   readonly slowness: Slowness;
   /** So long the first request took, if it was confirmed. */
@@ -116,11 +122,11 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
     const from = greatest([changed, clients.calls.findLast(({ end }) => end !== null)?.end ?? 0, ...faults.map((fault) => fault.until)]);
     return clients.failed.filter(({ end }) => end > from).length < REFUSED ? 0 : clients.now - from;
   };
-  const brokenOff = (): string | null => ended.length > 0 ? 'a node had ended' : work.halt !== null ? 'the change had stopped' : silentFor() >= LOCKED_OUT_MS ? 'all calls of the clients failed' : null;
+  const brokenOff = (): string | null => ended.length > 0 ? 'a node had ended' : cluster.crashes.fatal !== null ? 'a program had crashed' : work.halt !== null ? 'the change had stopped' : silentFor() >= LOCKED_OUT_MS ? 'all calls of the clients failed' : null;
   /** @param what is told again and again; left out: the wait belongs to the plan */
   const until = async (holds: () => boolean, ms: number, what?: string): Promise<boolean> => {
     const begun = clients.now;
-    const timer = what === undefined ? undefined : setInterval(() => tell(`waiting for ${what} for ${((clients.now - begun) / 1000).toFixed(0)} s; the last call that failed was answered: ${refusals.last}`), TELL_MS);
+    const timer = what === undefined ? undefined : setInterval(() => tell(`waiting for ${what} for ${((clients.now - begun) / 1000).toFixed(0)} s; the last error of a call: ${refusals.last}`), TELL_MS);
     while (!holds() && brokenOff() === null && clients.now < begun + ms) await after(Math.min(LOOK_MS, Math.max(begun + ms - clients.now, 1)));
     clearInterval(timer);
     return holds();
@@ -129,7 +135,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   happened('all nodes are ready');
   const old = new OldKeys(store, new Draws(seed, 'old keys'));
   await old.write();
-  happened(`${old.values.size} keys are written, and nobody writes them again`);
+  happened(old.values.size === 0 ? `no write has succeeded yet: ${refusals.last}` : `${old.values.size} keys are written, and nobody writes them again`);
   const alone = await answerAlone(cluster, old);
   clients.begin();
   const written = (): number => clients.since(0, 'write').length;
@@ -137,9 +143,9 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const refused = (): boolean => clients.now > LOCKED_OUT_MS && written() === 0 && clients.failed.length >= REFUSED;
   await until(() => written() >= WRITES || refused(), patient(60_000), 'the first writes');
   if (written() < WRITES) {
-    throw new NotDriven(ended[0] === undefined ? `only ${written()} of ${WRITES} writes were confirmed before the cutover${refusals.most(1).map(({ what }) => `; the store said: ${what}`).join('')}` : `${ended[0].id} ended before the cutover: ${ended[0].why}`);
+    throw (ended.length === 0 ? cluster.crashes.unresolved : null) ?? cluster.notDriven(ended[0] === undefined ? `only ${written()} of ${WRITES} writes were confirmed before the cutover${refusals.most(1).map(({ what }) => `; most calls failed with: ${what}`).join('')}` : `${ended[0].id} ended before the cutover: ${ended[0].why}`);
   }
-  cluster.printed.allIsWell();
+  cluster.printed.endBaseline();
   const links = steps.some(needsLinks) ? await linksFail(cluster, clients) : null;
   if (links !== null) happened(`links cannot be cut: ${links}`);
   const search = file.log_files === undefined || instead !== null ? null : await Search.begin(cluster, clients, old);
@@ -173,10 +179,10 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const stopped = clients.now;
   await clients.stop();
   const searched = search === null || confirmed === null || back ? null : await search.end(confirmed);
-  const lags = why !== null ? null : await lagging(cluster);
+  const lags = why !== null ? null : await withProgress(tell, () => 'all nodes have to catch up', lagging(cluster));
   const asked = askLeaders(cluster, old, () => store.leader());
   const led = why !== null ? { of: [], why } : { ...await leadInTurn(cluster, store, clients, old, () => ended.length > 0, alone ? undefined : asked.ask), from: stopped };
-  if (why === null && ended.length === 0) await readInTheEnd(cluster, clients, old);
+  if (why === null && ended.length === 0) await withProgress(tell, () => 'all keys are read', readInTheEnd(cluster, clients, old));
   const unchanged = why !== null || ended.length > 0 || instead !== null ? null : await unchangedNodes(cluster, back);
   const logs = instead === null ? await exportLogs(cluster) : new Map();
   const own = why !== null || ended.length > 0 ? null : alone ? await ownAnswers(cluster, clients, old, seed, happened) : asked.found;
@@ -185,7 +191,9 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const found = longestGap(clients.calls, begun, stopped, faults);
   // What happened as it began is its cause, most often.
   const gap = found && { ...found, what: events.find(({ at }) => at >= found.from - GAP_BEGINS_MS && at < found.until)?.what ?? '' };
+  const configurations = configurationsOf(cluster.members.filter(({ running }) => running?.exit === null));
   const seen: Seen = {
+    configurations, faulted: faults.length > 0,
     clients, nodes: cluster.members.length, ended, answers, halt: work.halt, lockedOut: silent < LOCKED_OUT_MS ? null : { ms: silent, said: refusals.last },
     brokenOff: why ?? (ended.length > 0 ? 'a node had ended' : null), gap, lastFault, recovered, led, own, lags, searched, old, unchanged, back, leftOut: back ? [] : cluster.members.filter(({ round }) => round !== roundsOf(file).length).map(({ id }) => id), confirmedAt, missed: work.missed, unled: work.unled, logs, links,
     lost: (from, to) => load.lost(from, Math.min(to, clients.now)),
@@ -198,11 +206,40 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   };
   if (printed !== null) writeFileSync(join(printed, 'calls.jsonl'), clients.calls.map((call) => `${JSON.stringify(call)}\n`).join(''));
   const [first] = answers;
+  const checks = judge(file, seen).map((check) => ({ ...check, what: cluster.named(check.what) }));
+  const { fatal, unresolved } = cluster.crashes;
+  // A fatal crash also ends the wait for a restarted node.
+  const explained = fatal === null ? NEED_ANSWERS : [...NEED_ANSWERS, 'nodes-return'];
+  if (unresolved !== null && mayFollowFromCrash(checks, explained)) throw fatal ?? unresolved;
   return {
-    checks: judge(file, seen).map((check) => ({ ...check, what: cluster.named(check.what) })), events, timeline, refusals: refusals.most(3), halt: work.halt, slowness: load.total,
-    quotes: work.halt?.quotes ?? (ended.length === 0 ? [] : cluster.printed.unusual().map((line) => cluster.named(line))),
+    checks, events, timeline, refusals: refusals.most(3), halt: work.halt, slowness: load.total,
+    quotes: work.halt?.quotes ?? quotesFor(cluster, checks, ended).map((line) => cluster.named(line)),
+    lastLines: [...cluster.lastLines, ...cluster.crashes.lastLines],
+    configurations: file.restart === undefined || configurations === '' ? null : configurations,
     took: first?.done === true ? Math.round(first.end - first.start) : null,
   };
+}
+
+/** Checks that fail when calls or commands get no answer. The others fail on evidence that no crash of a client explains. */
+const NEED_ANSWERS = [
+  'writes-return', 'longest-gap', 'clients-served', 'new-leader', 'cutover-answer', 'cutover-effect', 'each-node-leads',
+  'all-catch-up',
+];
+
+/** The run has not passed, and a crashed program of the user explains all that went wrong. */
+function mayFollowFromCrash(checks: readonly Check[], explained: readonly string[]): boolean {
+  const failed = checks.filter(({ verdict }) => verdict === 'failed');
+  return checks.some(({ verdict }) => verdict === 'failed' || verdict === 'undecided')
+    && failed.every(({ check, what }) => explained.includes(check) || (check === 'each-node-answers' && !/ value for /.test(what)));
+}
+
+/** What the nodes have printed that may explain the failed checks. The suspects are the nodes that these checks name. */
+function quotesFor({ printed, members }: Cluster, checks: readonly Check[], ended: readonly Ended[]): readonly string[] {
+  if (ended.length > 0) return printed.unusual(ended.map(({ id }) => id));
+  const failed = checks.filter(({ verdict }) => verdict === 'failed');
+  // Behind "says:" stand the words of the store, which may name any node.
+  const words = new Set(failed.flatMap(({ what }) => what.replace(/says: .*?(?=; n\d|$)/g, '').match(/\bn\d+\b/g) ?? []));
+  return failed.length === 0 ? [] : printed.onlyAt(members.map(({ id }) => id).filter((id) => words.has(id)));
 }
 
 /** The nodes that do not work as they should, with what "took_effect" has said last; null: the file has none. @param back in the old way, and not in the new one */
@@ -212,5 +249,5 @@ async function unchangedNodes(cluster: Cluster, back: boolean): Promise<readonly
   const last = roundsOf(cluster.file).length;
   // A node that was left out on purpose has the old configuration.
   const told = await Promise.all(cluster.members.filter(({ round }) => back || round === last).map(async (member) => ({ id: member.id, ...await cluster.run(tell, member) })));
-  return told.flatMap(({ id, code, output }) => (code === 0) === !back ? [] : [`${id} (${tellingLine(output)})`]);
+  return told.flatMap((one) => (one.code === 0) === !back && !hasCrashed(one) ? [] : [`${one.id} (${tellingLine(one.output)})`]);
 }

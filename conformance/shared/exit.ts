@@ -2,6 +2,7 @@
 import { CommanderError } from 'commander';
 import { EndedBySignal, InputError, UsageError } from '../../spec/common/errors.js';
 import { visible } from '../../spec/common/text.js';
+import { InputErrors } from './input-errors.js';
 import { tellText } from './print.js';
 
 export const USAGE = 2;
@@ -27,7 +28,7 @@ export function tellError(error: unknown): number {
     return error.exitCode;
   }
   if (error instanceof UsageError || error instanceof InputError) {
-    tell(error.message);
+    for (const sentence of error instanceof InputErrors ? error.sentences : [error.message]) tell(sentence);
     return USAGE;
   }
   const debug = process.env['CUTCHECK_DEBUG'] !== undefined && process.env['CUTCHECK_DEBUG'] !== '';

@@ -1,7 +1,9 @@
 /** What the pages share that stand in one file and open from a disk: text that stays text, a head that allows no script but a known one, and the style. */
+import { reportText } from './report-text.js';
 
 const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', '\'': '&#39;' };
-export const text = (of: string): string => of.replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
+/** The one way for text into a page. Markup is escaped, and control characters and bidi controls are made visible. */
+export const text = (of: string): string => reportText(of).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
 
 /** The Markdown of a sentence: code, bold and emphasis. */
 export const sentence = (markdown: string): string => text(markdown)

@@ -6,9 +6,15 @@
  */
 import { spawn, spawnSync, type ChildProcess, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { SpawnOptions, SpawnOptionsWithoutStdio } from 'node:child_process';
+import { closeSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { EndedBySignal } from '../../spec/common/errors.js';
+import { takePipe } from './pipes.js';
 
 export interface Exit { readonly code: number | null; readonly signal: NodeJS.Signals | null }
+
+const OUTPUTS = ['stdout', 'stderr'] as const;
+type Output = typeof OUTPUTS[number];
 
 const children = new Set<Child<ChildProcess>>();
 
@@ -29,9 +35,26 @@ export class Child<Process extends ChildProcess = ChildProcessWithoutNullStreams
     children.add(this);
   }
 
-  /** Starts a process group with piped stdio, without a shell. A descendant that calls `setsid` leaves the group. */
-  static group(file: string, args: readonly string[], options: SpawnOptionsWithoutStdio): Child {
-    return new Child(spawn(file, args, { ...options, detached: true }), true);
+  /**
+   * Starts a process group with piped stdio, without a shell. A descendant that calls `setsid` leaves the group.
+   *
+   * @param byName the outputs that it can also open as `/dev/stdout` or `/dev/stderr`. The `close` event of the
+   * process does not wait for these streams.
+   */
+  static group(
+    file: string, args: readonly string[], options: SpawnOptionsWithoutStdio, byName: readonly Output[] = [],
+  ): Child {
+    const pipes = OUTPUTS.map((name) => ({ name, pipe: byName.includes(name) ? takePipe() : null }));
+    const readers = pipes.flatMap(({ name, pipe }) =>
+      pipe === null ? [] : [[name, new Socket({ fd: pipe.read, readable: true, writable: false })] as const]);
+    try {
+      const stdio = ['pipe' as const, ...pipes.map(({ pipe }) => pipe?.write ?? 'pipe' as const)];
+      const started = Object.assign(spawn(file, args, { ...options, stdio, detached: true }), Object.fromEntries(readers));
+      return new Child(started as ChildProcessWithoutNullStreams, true);
+    } finally {
+      // If the start has failed, no writer is left now, and the readers close by themselves.
+      for (const { pipe } of pipes) if (pipe !== null) closeSync(pipe.write);
+    }
   }
 
   /** Starts a process in the group of this one, so that Ctrl-C reaches both. See `withParent`. */

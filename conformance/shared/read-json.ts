@@ -17,8 +17,7 @@ const SEARCHED = 1 << 22;
  * @throws InputError naming the file and the line: no JSON, a member that stands twice or is named after the prototype, or too many levels
  */
 export function parseJson(file: string, text: string, line = 1, levels = MOST_LEVELS): unknown {
-  const { depth, members } = structureOf(text);
-  if (depth > levels) throw new InputError(`${file}: expected at most ${levels} levels of nesting, got more`);
+  const { members } = checkedStructure(file, text, levels);
   let value: unknown;
   try {
     value = secureJson.parse(text, { protoAction: 'error', constructorAction: 'ignore' });
@@ -27,6 +26,13 @@ export function parseJson(file: string, text: string, line = 1, levels = MOST_LE
   }
   if (membersOf(value) !== members) throw new InputError(`${file}: ${repeatedIn(text, line)}`);
   return value;
+}
+
+/** Call this before a parser that recurses. @throws InputError if the text is nested too deeply */
+export function checkedStructure(file: string, text: string, levels = MOST_LEVELS): ReturnType<typeof structureOf> {
+  const structure = structureOf(text);
+  if (structure.depth > levels) throw new InputError(`${file}: expected at most ${levels} levels of nesting, got more`);
+  return structure;
 }
 
 const lineAt = (text: string, at: number, first: number): number => first + (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0);

@@ -87,7 +87,7 @@ test('a leader that answers reads and refuses all writes has failed, on a busy m
     const clients = { get now() { return now += 10_000; }, keys: ['k'], calls: [], failed: [], since: () => [], read: () => Promise.resolve((left -= 1) >= 0), write: () => Promise.resolve(false) } as unknown as Clients;
     const old = new OldKeys(store, new Draws(1));
     const led = await leadInTurn(cluster, store, clients, old, () => false);
-    const seen = { clients, nodes: 1, ended: [], answers: [], halt: null, lockedOut: null, brokenOff: null, gap: null, own: null, lastFault: 0, recovered: 0, led, lags: null, searched: null, old, unchanged: null, back: false, leftOut: [], confirmedAt: null, missed: [], unled: [], logs: new Map(), links: null, lost: (from: number, until: number) => until - from };
+    const seen = { clients, nodes: 1, ended: [], answers: [], halt: null, lockedOut: null, brokenOff: null, gap: null, own: null, lastFault: 0, recovered: 0, led, lags: null, searched: null, old, unchanged: null, back: false, configurations: '', faulted: false, leftOut: [], confirmedAt: null, missed: [], unled: [], logs: new Map(), links: null, lost: (from: number, until: number) => until - from };
     return judge(file, seen satisfies Seen).find(({ check }) => check === 'each-node-leads')?.verdict;
   };
   t.deepEqual([await verdict(2), await verdict(1)], ['failed', 'undecided']);

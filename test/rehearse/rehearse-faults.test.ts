@@ -144,7 +144,7 @@ test('a rolling restart waits for a healthy cluster before each node, and for fa
   const members = ['n1', 'n2', 'n3'].map((id) => ({ id, round: 0, running: null }));
   const cluster = {
     file: { restart: 'new' }, members, member: (id: string) => members.find((member) => member.id === id) ?? null,
-    printed: new Printed(), named: (text: string) => text,
+    printed: new Printed(), named: (text: string) => text, exited: () => null,
     healthy: () => { did.push('healthy'); return Promise.resolve(null); },
     stop: (member: { id: string }) => { did.push(`restart ${member.id}`); return Promise.resolve(); },
     ready: async (member: { id: string }) => { await after(50); did.push(`${member.id} is back`); return null; },

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import type { Cluster } from '../../conformance/rehearse/cluster/cluster.js';
+import { Crashes } from '../../conformance/rehearse/cluster/crashes.js';
 import { Processes } from '../../conformance/rehearse/cluster/processes.js';
 import { writeReports } from '../../conformance/rehearse/report/report.js';
 import type { Rehearsal } from '../../conformance/rehearse/report/schema.js';
@@ -22,7 +23,7 @@ const refused: string[] = [];
 function programmed(name: string, program: string, more: object = {}, run?: (command: string) => Promise<object>): ReturnType<typeof storeOf> {
   writeFileSync(join(home, name), `process.stdin.setEncoding('utf8').on('data', (text) => { for (const line of text.split('\\n')) if (line !== '') { const call = JSON.parse(line); ${program} } });`);
   const file = { client: `exec ${process.execPath} ${join(home, name)}`, ...more };
-  return storeOf({ file, members: [], beginningWith: () => ({}), run, start: (command: string) => processes.start(command) } as unknown as Cluster, (said) => refused.push(said));
+  return storeOf({ file, members: [], crashes: new Crashes(() => {}), beginningWith: () => ({}), run, start: (command: string) => processes.start(command) } as unknown as Cluster, (said) => refused.push(said));
 }
 
 test('a program for many calls may be one for which U+2028 ends a line, and may answer with it', async (t) => {

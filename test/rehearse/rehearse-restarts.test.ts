@@ -5,7 +5,9 @@ import { Draws } from '../../conformance/shared/faults/draws.js';
 import type { ClusterFile } from '../../conformance/rehearse/config/schema.js';
 import { stepsFor } from '../../conformance/rehearse/faults/faults.js';
 import { stagesOf, type How } from '../../conformance/rehearse/faults/plans.js';
-import { Printed, tellingLine } from '../../conformance/rehearse/cluster/printed.js';
+import { tellingLine } from '../../conformance/rehearse/cluster/log-lines.js';
+import { Printed } from '../../conformance/rehearse/cluster/printed.js';
+import { stepsText } from '../../conformance/rehearse/faults/steps.js';
 import { longestGap } from '../../conformance/rehearse/report/timeline.js';
 import { waitFor } from '../../conformance/rehearse/cluster/waits.js';
 import { start, TOY, type Ran } from '../support/toy-cluster.js';
@@ -35,12 +37,12 @@ test('a node that cannot work with the others is named, the faults are not tried
     start('never', { ...NODES, restart: 'echo flag provided but not defined: -tls; echo usage of {port} {dir}; exit 2' }, 'none', []).ran,
   ]);
   t.is(alone.code, 1, alone.output);
-  t.regex(what(alone, 'nodes-return'), /^failed: n1 did not come back from its restart in round 1: n1 has ended with 1: tls: first record does not look like a TLS handshake. The change stopped there, and n2 still has the old configuration$/);
-  t.is(alone.report.rounds[0]?.advice, 'n1 cannot work with the old n2. Stop all nodes, or look for a mode that takes both.');
+  t.regex(what(alone, 'nodes-return'), /^failed: n1 did not come back from its restart in round 1: n1 has ended with 1: tls: first record does not look like a TLS handshake. The change stopped there: n2 runs the original configuration$/);
+  t.is(alone.report.rounds[0]?.advice, 'With all nodes stopped and then started, no check failed. In the rolling restart, n1 failed in round 1 (n2 runs the original configuration). Stop all nodes, or look for a mode that takes both configurations.');
   t.deepEqual(alone.report.rounds[0]?.quotes, ['n1: tls: first record does not look like a TLS handshake']);
   t.true(alone.report.not_tested.includes('all-restarted: the change fails without a fault'));
   t.regex(what(never, 'nodes-return'), /flag provided but not defined: -tls/);
-  t.regex(never.report.rounds[0]?.advice ?? '', /^The new configuration itself is wrong/);
+  t.regex(never.report.rounds[0]?.advice ?? '', /^The change fails with downtime too/);
 });
 
 test('the way back ends where it began, and an operator may forget a node or a round', async (t) => {
@@ -50,6 +52,11 @@ test('the way back ends where it began, and an operator may forget a node or a r
     ['back-after-first', 'all nodes work in the old way again'], ['back-after-last', 'all nodes work in the old way again'],
     ...['round-too-early', 'round-skipped'].map((fault) => [fault, 'all nodes work in the new way']), ['node-left-out', 'all nodes work in the new way, but for n1, which had no restart'],
   ]);
+  t.deepEqual(report.rounds.map(({ events }) => events.find(({ what: one }) => one.startsWith('the restarts are over'))?.what.replace(/^.*?: /, '')), [
+    'n1 and n2 run the original configuration', 'n1 and n2 run the original configuration', 'n1 and n2 run round 2', 'n1 and n2 run round 2',
+    'n1 runs the original configuration, n2 runs round 2',
+  ]);
+  t.regex(stepsText([{ at: 0, does: 'cutover', to: '', lasts: 0, how: 'node-left-out' }], { nodes: 2, restart: ['a', 'b'] }, 1).join(), /\(round 1: n2; round 2: n2; n1 is left out\)$/);
   const once = await start('once', { ...NODES, restart: configured('new') }, 'round-skipped').ran;
   t.deepEqual([once.code, once.report.not_tested], [5, ['round-skipped: the cluster file has only one round in "restart"']]);
 });
@@ -98,7 +105,7 @@ test('a store that takes no writes ends the command, also where nobody tells who
   const { leader: _leader, lead: _lead, ...file } = TOY;
   const { code, output, report } = await start('refuses-writes', { ...file, write: 'echo disk is full; exit 1' }).ran;
   t.is(code, 4, output);
-  t.regex(report.problem ?? '', /^only 0 of 20 writes were confirmed before the cutover; the store said: exit code 1: disk is full$/);
+  t.regex(report.problem ?? '', /^only 0 of 20 writes were confirmed before the cutover; most calls failed with: exit code 1: disk is full$/);
 });
 
 test('an error that a node repeats for half a minute is a reason, unless nodes print it when all is well', (t) => {
@@ -114,7 +121,7 @@ test('an error that a node repeats for half a minute is a reason, unless nodes p
   t.regex(printed.repeated('n2', 0) ?? '', /certificate_unknown/);
   // A fault was the reason until a moment ago, or another node says it.
   t.deepEqual([printed.repeated('n2', now - 20_000), printed.repeated('n1', 0)], [null, null]);
-  t.deepEqual(printed.unusual(), ['n2: 70000 Received fatal alert: certificate_unknown']);
+  t.deepEqual(printed.unusual(), ['n2: 70000 Received fatal alert: certificate_unknown (7 times)']);
 });
 
 test('a node that has had its time is broken, and one that the machine held up is not', async (t) => {

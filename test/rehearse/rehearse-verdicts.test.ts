@@ -65,7 +65,7 @@ test('a failure is run again, and without the cutover; the data of the first one
   t.is(code, 1, output);
   t.deepEqual([round?.repeats, round?.without_cutover], [true, { runs: 3, failed: 3 }]);
   t.regex(output, /Without the cutover 3 of 3 runs failed: it does not take the cutover/);
-  t.regex(output, /\d+ times +the store answered: exit code 1: disk 7 is full/);
+  t.regex(output, /\d+ times +a call failed: exit code 1: disk 7 is full/);
   t.true(existsSync(join(run.out, 'data-of-seed-1/n1/log')));
 });
 

@@ -82,8 +82,8 @@ test('a placeholder is filled in, or refused before the start', (t) => {
     writeFileSync(path, JSON.stringify({ ...TOY, ...more }));
     return t.throws(() => readClusterFile(path))?.message.replace(/^.*?, line \d+: /, '') ?? '';
   };
-  t.is(said({ cutover: 'echo {address}' }), 'cutover: {address} is that of one node, and this command is for all of them; use {addresses}');
-  t.is(said({ leader: 'echo {port2}' }), 'leader: {port2} is that of one node, and this command is for all of them; use {addresses2}');
+  t.is(said({ cutover: 'echo {address}' }), 'cutover: {address} is that of one node, and this command is for all of them; use {n1} for the address of one node, or {addresses} for all, with commas');
+  t.is(said({ leader: 'echo {port2}' }), 'leader: {port2} is that of one node, and this command is for all of them; use {n1_2} for the address of one node, or {addresses2} for all, with commas');
   t.is(said({ before: 'ls {dir}' }), 'before: {dir} is that of one node, and this command is for all of them');
   t.is(said({ cutover: 'echo {key}' }), 'cutover: {key} belongs to "write" and "read", and is not known here');
   t.is(said({ cutover: 'echo {n2}' }), 'cutover: there is no node for {n2}: the cluster has 1');

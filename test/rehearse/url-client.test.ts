@@ -55,6 +55,13 @@ test('HTTP: PUT and GET, 404 for no value, and no redirection is followed', asyn
   t.deepEqual(followed, []);
 });
 
+test('HTTP: an error comes with the beginning of its body, and 202 acknowledges nothing', async (t) => {
+  const port = await listening(t, httpServer(({ method }, response) => { response.writeHead(method === 'PUT' ? 202 : 500).end('no\nleader'); }));
+  const said: string[] = [];
+  const client = urlClient({ file: { client: 'http://' }, members: [{}], fill: () => `http://127.0.0.1:${port}/` } as unknown as Cluster, (what) => said.push(what));
+  t.deepEqual([await client?.write('k', 'v'), await client?.read('k'), said], [false, undefined, ['status 202: no leader', 'status 500: no leader']]);
+});
+
 test('Redis: SET and GET, also in pieces; an error is no answer', async (t) => {
   const values = new Map<string, string>();
   const port = await listening(t, redisServer(([does, key = '', value = '']) => {

@@ -20,13 +20,16 @@ Each file is one of these, in JSON or as lines of JSON. Of a directory, the .jso
                          "value" is null when a read found nothing. Leave out calls that were refused, and all calls of keys that were deleted. All files have the same clock.
   the sidecar of a node  {"raft_envelope_cutover_index": 7}
 
+Letter case, "_" and "-" in the name of a field do not matter. A "term", "keyId" or "nonce" that is null or "" is absent.
+
 A file may be of any size. All files together may have 2.5 million entries and calls for each GB of memory that Node may use, and at most 16 million.
+Values may be long: only a hash is kept. Keys and other texts of more than 40 characters lower the limit.
 
 Exit codes:
   0    conformant: all that could be tested has passed
   1    nonconformant: a check has failed
   2    usage or input error
-  3    undecided: the files do not show the cutover, or nothing after it
+  3    undecided: the files do not show the cutover, nothing after it, or not the key of a repeated nonce
   5    there was nothing to judge
   70   an internal error of cutcheck`;
 

@@ -15,10 +15,10 @@ Exit codes:
   1    nonconformant: a check has failed
   2    usage or input error
   3    undecided: the machine was too busy to tell; run it again
-  4    the cluster could not be run
+  4    the cluster could not be run, or your client program or a command has crashed
   5    nothing was tested: the file allows none of the faults, or no fault had its effect
   70   an internal error of cutcheck
-  129, 130, 143  ended by SIGHUP, SIGINT, SIGTERM`;
+  129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM`;
 
 export function register(program: Command): void {
   program.command('rehearse').argument('[file]', 'the cluster file', 'cluster.json')

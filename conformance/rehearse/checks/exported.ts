@@ -3,12 +3,14 @@ import type { z } from 'zod';
 import { InputError } from '../../../spec/common/errors.js';
 import { parseJson } from '../../shared/read-json.js';
 import { textIn } from '../../shared/read-text.js';
+import { heapBytes } from './memory.js';
+import { fieldOf } from './spellings.js';
 
 /** A value of a file, and the line in which it begins. */
 export interface Exported { readonly value: unknown; readonly line: number }
 
 /** An object has no more characters. If a bracket is missing, all that follows would belong to it. */
-const LONGEST = 1 << 26;
+const LONGEST = Math.min(1 << 26, Math.floor(heapBytes() / 2 ** 24) * 2 ** 20);
 const [TAB, LINE_FEED, RETURN, SPACE, QUOTE, COMMA, OPEN_LIST, BACKSLASH, CLOSE_LIST, OPEN, CLOSE] = [...'\t\n\r ",[\\]{}'].map((char) => char.charCodeAt(0));
 const isBlank = (char: number): boolean => char === SPACE || char === LINE_FEED || char === RETURN || char === TAB;
 
@@ -54,8 +56,9 @@ export function* valuesIn(path: string, name = path): Generator<Exported> {
       }
     }
     if (start >= 0 && at - start > LONGEST) {
-      valueOf(text, begun);
-      throw new InputError(`${name}: line ${begun}: expected an object of up to 64 MB, got a larger one`);
+      // Inside a string, no bracket is missing, and the parser would only find the end of what was read.
+      if (!quoted) valueOf(text, begun);
+      throw new InputError(`${name}: line ${begun}: expected an object of up to ${LONGEST / 2 ** 20} MB, got a larger one`);
     }
     const done = start < 0 ? Math.min(at, text.length) : start;
     [text, at, start] = [text.slice(done), at - done, Math.min(start, 0)];
@@ -69,7 +72,7 @@ export function parsed<T>(name: string, schema: z.ZodType<T>, { value, line }: E
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
   const [{ path: members = [], message = 'not as expected' } = {}] = error.issues;
-  const got = members.reduce<unknown>((inner, member) => typeof inner === 'object' && inner !== null ? (inner as Readonly<Record<PropertyKey, unknown>>)[member] : undefined, value);
+  const got = members.reduce<unknown>((inner, member) => fieldOf(inner, String(member)), value);
   const expected = message.replace(/^Invalid \w+: /, '').replace(/, received .*/, '');
   throw new InputError(`${name}: line ${line}: ${members.length === 0 ? expected : `${members.join('.')}: ${expected}, got ${got === undefined ? 'nothing' : JSON.stringify(got).slice(0, 60)}`}`);
 }

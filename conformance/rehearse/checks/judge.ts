@@ -92,13 +92,14 @@ const refusesWrites = ({ clients }: Seen, from: number): boolean => clients.sinc
 
 function writesReturn({ longest_gap: limit = RECOVERY_MS / 1000 }: ClusterFile, seen: Seen): Told {
   const { recovered, lastFault, clients, brokenOff, lost } = seen;
+  const since = seen.faulted ? 'after the last fault' : 'after the change began';
   if (recovered === null) {
     if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
-    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was confirmed after the last fault, ${clients.since(lastFault, 'read').length} reads were` };
+    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was confirmed ${since}, ${clients.since(lastFault, 'read').length} reads were` };
   }
   const took = recovered - lastFault;
-  if (took <= limit * 1000) return { verdict: 'passed', what: `a write was confirmed ${seconds(took)} after the last fault` };
-  return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was confirmed ${seconds(took)} after the last fault; ${seconds(limit * 1000)} are allowed` };
+  if (took <= limit * 1000) return { verdict: 'passed', what: `a write was confirmed ${seconds(took)} ${since}` };
+  return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was confirmed ${seconds(took)} ${since}; ${seconds(limit * 1000)} are allowed` };
 }
 
 /** Every second counts in which clients could not write, but for those in which a fault lasted. */
@@ -118,12 +119,12 @@ const clientsServed = ({ lockedOut }: Seen): Told => lockedOut === null ? { verd
 /** Who has ended, or repeats an error, does not come back on a faster machine either. */
 function nodesReturn(seen: Seen): Told {
   const { halt, answers, clients } = seen;
-  if (halt === null) return answers.some(({ done }) => done) ? { verdict: 'passed', what: 'each node came back from its restart' } : { verdict: 'undecided', what: 'not all nodes were restarted' };
-  const { nodes, round, why, certain, old } = halt;
-  const when = round === 0 ? 'on the way back' : `in round ${round}`;
+  if (halt === null) return answers.some(({ done }) => done) ? { verdict: 'passed', what: `each restarted node came back: ${seen.configurations}` } : { verdict: 'undecided', what: 'not all nodes were restarted' };
+  const { nodes, round, why, certain, others } = halt;
+  const when = round === 0 ? 'in the rollback' : `in round ${round}`;
   const who = nodes.length === 0 ? `the cluster was not well before a restart ${when}` : `${nodes.join(', ')} did not come back from ${nodes.length === 1 ? 'its' : 'their'} restart ${when}`;
   const [last] = answers;
-  return { verdict: certain || !heldUp(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${old.length === 0 || nodes.length === 0 ? '' : `. The change stopped there, and ${old.join(' and ')} still ${old.length === 1 ? 'has' : 'have'} the old configuration`}` };
+  return { verdict: certain || !heldUp(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${others === '' ? '' : `. The change stopped there: ${others}`}` };
 }
 
 /** Done means: writes go on. Whether later entries are encrypted the files show. */
@@ -132,7 +133,7 @@ function cutoverAnswer(seen: Seen): Told {
   const done = answers.find((answer) => answer.done);
   const last = answers.at(-1);
   if (last === undefined) return { verdict: 'undecided', what: 'the cutover was not requested' };
-  if (done === undefined) return { verdict: brokenOff !== null || (heldUp(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${answers.length} requests, and none was confirmed; the last answer: ${last.said}` };
+  if (done === undefined) return { verdict: brokenOff !== null || (heldUp(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${count(answers.length, 'request')}, and none was confirmed; the last answer: ${last.said}` };
   if (clients.since(done.end, 'write').length > 0) return { verdict: 'passed', what: `confirmed after ${seconds(done.end - done.start)}, and writes went on` };
   return { verdict: brokenOff === null && refusesWrites(seen, done.end) ? 'failed' : 'undecided', what: 'it was confirmed, and no write after it was' };
 }
@@ -150,7 +151,7 @@ function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: reado
 function eachLeads({ lead, leader }: ClusterFile, seen: Seen): Told {
   const { nodes, led: { of, why, refuses = false, from = 0 }, brokenOff, clients } = seen;
   if (lead === undefined || leader === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "leader" or no "lead"' };
-  if (of.length === nodes) return { verdict: 'passed', what: `each of ${nodes} nodes has led, and answered for all keys` };
+  if (of.length === nodes) return { verdict: 'passed', what: `each of ${nodes} nodes has led, and reads and a write succeeded while it led` };
   return { verdict: (heldUp(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not all have led' };
 }
 
@@ -191,7 +192,10 @@ function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen
 
 function allCatchUp({ applied }: ClusterFile, seen: Seen): Told {
   const { nodes, led, lags, brokenOff, clients } = seen;
-  if (applied === undefined && led.of.length === nodes) return { verdict: 'passed', what: 'each node has led, and answered for all keys' };
+  if (applied === undefined && led.of.length === nodes) {
+    return (seen.own?.wrong.length ?? 0) === 0 ? { verdict: 'passed', what: 'each node has led, and a write succeeded while it led' }
+      : { verdict: 'undecided', what: 'each node has led, but not each has all values when it is asked alone' };
+  }
   if (applied === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "applied", and not all nodes have led' };
   if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
   return lags === null ? { verdict: 'passed', what: 'all nodes have applied the same entries' } : { verdict: heldUp(seen, led.from ?? 0, clients.now) ? 'undecided' : 'failed', what: lags };

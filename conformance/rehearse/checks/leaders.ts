@@ -5,6 +5,7 @@ import type { Clients } from '../clients/clients.js';
 import type { Cluster, Member } from '../cluster/cluster.js';
 import type { OldKeys } from './old-keys.js';
 import { patient } from '../cluster/patience.js';
+import { withProgress } from '../cluster/waits.js';
 import type { Store } from '../clients/store-calls.js';
 
 const [LEAD_MS, AGAIN_MS, SETTLE_MS] = [20_000, 300, 1_000];
@@ -25,35 +26,42 @@ export async function leadInTurn(cluster: Cluster, store: Store, clients: Client
   if (lead === undefined || leader === undefined) return { of: [], why: null };
   const of: string[] = [];
   for (const member of cluster.members) {
-    const deadline = clients.now + patient(LEAD_MS);
-    let why = '';
-    for (;;) {
-      if (await store.leader() === member.id) break;
-      if (clients.now > deadline || ended()) return { of, why: `${member.id} did not take the leadership over${why}` };
-      const { done, said } = await store.lead(member.id);
-      if (done) continue;
-      why = `: ${said}`;
-      await after(AGAIN_MS);
-    }
-    // A new leader may refuse calls for a moment. Each attempt to write has a value of its own.
-    const insist = async (call: () => Promise<boolean>): Promise<boolean> => {
-      for (;;) {
-        if (await call()) return true;
-        if (clients.now > deadline || ended()) return false;
-        await after(AGAIN_MS);
-      }
-    };
-    const answered = await Promise.all(clients.keys.map((key) => insist(() => clients.read(key))));
-    if (answered.includes(false)) return { of, why: `under ${member.id} as the leader ${answered.filter((one) => !one).length} of ${answered.length} keys could not be read` };
-    if (!await insist(() => clients.write(clients.keys[0] ?? ''))) {
-      const refuses = await clients.read(clients.keys[0] ?? '');
-      return { of, why: `under ${member.id} as the leader no write was confirmed${refuses ? ', and reads were answered' : ''}`, refuses };
-    }
-    await old.read(member.id);
+    const what = (): string => `${member.id} has to become the leader, and to serve reads and a write`;
+    const failure = await withProgress(cluster.tell, what, leadOnce(member, store, clients, ended));
+    if (failure !== null) return { of, ...failure };
+    await withProgress(cluster.tell, () => `the old keys are read while ${member.id} leads`, old.read(member.id));
     await ask(member);
     of.push(member.id);
   }
   return { of, why: null };
+}
+
+/** @returns null if the node became the leader, and reads and a write succeeded then */
+async function leadOnce({ id }: Member, store: Store, clients: Clients, ended: () => boolean): Promise<Omit<Led, 'of'> | null> {
+  const deadline = clients.now + patient(LEAD_MS);
+  let why = '';
+  for (;;) {
+    if (await store.leader() === id) break;
+    if (clients.now > deadline || ended()) return { why: `${id} did not take the leadership over${why}` };
+    const { done, said } = await store.lead(id);
+    if (done) continue;
+    why = `: ${said}`;
+    await after(AGAIN_MS);
+  }
+  // A new leader may refuse calls for a moment. Each attempt to write has a value of its own.
+  const insist = async (call: () => Promise<boolean>): Promise<boolean> => {
+    for (;;) {
+      if (await call()) return true;
+      if (clients.now > deadline || ended()) return false;
+      await after(AGAIN_MS);
+    }
+  };
+  const read = async (key: string): Promise<boolean> => await clients.read(key) || await clients.read(key, true);
+  const answered = await Promise.all(clients.keys.map((key) => insist(() => read(key))));
+  if (answered.includes(false)) return { why: `under ${id} as the leader ${answered.filter((one) => !one).length} of ${answered.length} keys could not be read` };
+  if (await insist(() => clients.write(clients.keys[0] ?? ''))) return null;
+  const refuses = await read(clients.keys[0] ?? '');
+  return { why: `under ${id} as the leader no write was confirmed${refuses ? ', and reads were answered' : ''}`, refuses };
 }
 
 /** Reads all keys after the clients have stopped writing. It reads each key as often as there are nodes, since clients ask one node after the other. */

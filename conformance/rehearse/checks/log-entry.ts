@@ -1,5 +1,6 @@
 /** An entry of an exported log, as `cutcheck log --json` prints it. */
 import { z } from 'zod';
+import { inAnySpelling } from './spellings.js';
 
 const WHOLE = 'expected a whole number';
 
@@ -14,15 +15,18 @@ const nonce = z.string().transform((text) => /^(0x)?[\da-f\s:-]+$/i.test(text) ?
 /** The Raft group of an entry or a sidecar. A store with one group leaves it out. */
 export const groupName = z.union([z.string(), z.number()]).nullish().transform((name) => name == null ? '' : String(name));
 
+/** Programs write null, an empty string or 0 for a term that they do not know. Raft's terms begin at 1. */
+const term = z.preprocess((given) => given === null || given === '' || given === 0 || given === '0' ? undefined : given, u64.optional());
+
 /** An entry. Other members are allowed, and not looked at. */
-export const logEntry = z.object({
+export const logEntry = inAnySpelling({
   index: u64,
   /** Tells an entry that was never committed from one that was. */
-  term: u64.optional(),
+  term: term.optional(),
   form: word.pipe(z.enum(['plain', 'sealed', 'cutover'])),
   /** `begin of term` and `conf-change` are entries of Raft itself: they are never encrypted. */
   kind: word.nullish(),
-  keyId: z.union([z.string(), z.number()]).nullish(),
+  keyId: z.union([z.string(), z.number()]).transform((id) => id === '' ? null : id).nullish(),
   nonce: nonce.nullish(),
   group: groupName,
 });

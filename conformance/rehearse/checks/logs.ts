@@ -10,7 +10,8 @@ import type { Cluster } from '../cluster/cluster.js';
 import { committed } from './committed.js';
 import { parsed, valuesIn } from './exported.js';
 import type { Check } from './check.js';
-import { tellingLine } from '../cluster/printed.js';
+import { tellingLine } from '../cluster/log-lines.js';
+import { judgeNonces } from './nonces.js';
 import { inGroup, logEntry, type Entry, type Logs } from './log-entry.js';
 
 /** An index of each group, by its name. */
@@ -108,7 +109,7 @@ function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | 
       : later === 0 ? { verdict: 'undecided', what: 'no log has an entry from after the answer' } : passed(`all ${later} entries from after the answer are`) });
   }
   // Entries that were never committed count too: an attacker who has the disks can read them.
-  return [...checks, { check: 'no-nonce-twice', ...nonces(exported) }];
+  return [...checks, { check: 'no-nonce-twice', ...judgeNonces(exported) }];
 }
 
 /** Has each node print its log. A text says why one did not. */
@@ -148,23 +149,4 @@ function oneCutover(logs: Logs, cutover: bigint | null): Told {
     if (first === undefined && entries.some(({ index }) => index === cutover)) return failed(`${node} has another entry at ${cutover}, where the cutover is`);
   }
   return passed(`it is at ${cutover} in all logs that go back so far`);
-}
-
-/** The same entry has the same nonce on all nodes. */
-function nonces(logs: Logs): Told {
-  const keys = new Map<string, Map<string, Entry>>();
-  for (const [node, entries] of logs) {
-    for (const entry of entries) {
-      if (entry.nonce == null) continue;
-      const used = keys.get(`${entry.keyId ?? ''}`) ?? new Map<string, Entry>();
-      const other = used.get(entry.nonce);
-      if (other === undefined) keys.set(`${entry.keyId ?? ''}`, used.set(entry.nonce, entry));
-      else if (other.index !== entry.index || other.term !== entry.term) {
-        const holder = held(logs, (one) => one === other)?.node ?? node;
-        return failed(`${holder} at ${other.index} and ${node} at ${entry.index} have the nonce ${entry.nonce}: who has both can decrypt them`);
-      }
-    }
-  }
-  const all = [...keys.values()].reduce((sum, { size }) => sum + size, 0);
-  return all === 0 ? { verdict: 'not-tested', what: 'no entry has a nonce' } : passed(`${all} nonces, and none twice`);
 }

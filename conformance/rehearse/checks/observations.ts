@@ -38,6 +38,10 @@ export interface Seen {
   readonly unchanged: readonly string[] | null;
   /** The nodes have the old configuration again. */
   readonly back: boolean;
+  /** Which round each node runs in the end, in words. */
+  readonly configurations: string;
+  /** A fault was injected. */
+  readonly faulted: boolean;
   /** Nodes that were left out on purpose. */
   readonly leftOut: readonly string[];
   /** Entries above these indexes were written after the cutover was confirmed; null: the indexes are not known. */

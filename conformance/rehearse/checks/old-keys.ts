@@ -62,12 +62,14 @@ export async function readAll(store: Pick<Store, 'read'>, values: ReadonlyMap<st
     for (let next = left.pop(); next !== undefined; next = left.pop()) {
       const [key, value] = next;
       let got = await store.read(key);
+      // A follower may leave reads to the leader. That is no reason to wait.
+      if (got === undefined && lost.length < AT_ONCE) got = await store.read(key, true);
       if (got === value) continue;
       const first = got;
       // The first few tell whether it is worth while to wait for the others.
       for (let tries = lost.length < AT_ONCE ? 10 : 1; got !== value && tries > 0 && performance.now() < deadline; tries -= 1) {
         await after(AGAIN_MS);
-        got = await store.read(key);
+        got = await store.read(key, got === undefined);
       }
       if (got !== value) lost.push({ key, got });
       else if (first !== undefined) stale += 1;

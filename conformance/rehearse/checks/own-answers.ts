@@ -6,7 +6,8 @@ import { Draws } from '../../shared/faults/draws.js';
 import { count } from '../../../spec/common/text.js';
 import type { Clients } from '../clients/clients.js';
 import type { Cluster, Member } from '../cluster/cluster.js';
-import { readAll, type OldKeys } from './old-keys.js';
+import { withProgress } from '../cluster/waits.js';
+import { readAll, type Lost, type OldKeys } from './old-keys.js';
 import { storeOf } from '../clients/store.js';
 
 /** So many keys show whether nodes answer for themselves at all; so many are written while one is away. */
@@ -14,6 +15,8 @@ const [SAMPLE, MISSED] = [5, 20];
 const REFUSES_MS = 20_000;
 /** With fewer nodes the others cannot confirm a write alone. */
 const MAJORITY = 3;
+/** What a healthy follower says where only the leader answers. */
+const REDIRECTS = /^status 30[1278]\b|^MOVED |not (the |a )?leader/i;
 
 export interface OwnAnswers {
   /** What nodes refused or had wrong, asked alone. */
@@ -25,16 +28,22 @@ export interface OwnAnswers {
   readonly away: string | null;
 }
 
-/** What is wrong with the answers of one node; null: nothing. */
-async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<string, string | null>): Promise<OwnAnswers['wrong'][number] | null> {
+/** What is wrong with the answers of one node; null: nothing. @param final a refusal that waiting would not change */
+async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<string, string | null>, final?: RegExp): Promise<OwnAnswers['wrong'][number] | null> {
   let said = 'nothing';
   const store = storeOf(cluster, (last) => { said = last; }, member);
-  try {
+  const read = async (): Promise<readonly Lost[]> => {
     let { lost } = await readAll(store, values);
     // A store may refuse for a while, after an election for instance. Only what it goes on to refuse counts.
     for (const deadline = performance.now() + REFUSES_MS; lost.length > 0 && performance.now() < deadline;) {
+      if (final?.test(said) === true) break;
       ({ lost } = await readAll(store, new Map(lost.map(({ key }) => [key, values.get(key) ?? null]))));
     }
+    return lost;
+  };
+  try {
+    const what = (): string => `${member.id} is asked alone for ${count(values.size, 'key')}; its last error: ${said}`;
+    const lost = await withProgress(cluster.tell, what, read());
     const [refused, other] = [lost.filter(({ got }) => got === undefined).length, lost.find(({ got }) => got !== undefined)];
     const [who, of] = [`${member.id}, asked alone,`, `of ${count(values.size, 'key')}`];
     if (other !== undefined) return { what: `${who} has ${other.got === null ? 'no' : 'another'} value for ${lost.length - refused} ${of}, ${other.key} among them`, late: false };
@@ -47,7 +56,7 @@ async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<st
 /** Does each node answer for itself before the change? Where only the leader does, the others are right to refuse. */
 export async function answerAlone(cluster: Cluster, old: OldKeys): Promise<boolean> {
   const sample = new Map([...old.values].slice(0, SAMPLE));
-  const all = await Promise.all(cluster.members.map((member) => askAlone(cluster, member, sample)));
+  const all = await Promise.all(cluster.members.map((member) => askAlone(cluster, member, sample, REDIRECTS)));
   return sample.size > 0 && all.every((wrong) => wrong === null);
 }
 
@@ -69,7 +78,8 @@ export async function ownAnswers(cluster: Cluster, clients: Clients, old: OldKey
   if (away !== null) {
     happened(`${away.id} is killed, and misses some writes`);
     await cluster.kill(away);
-    const written = await old.more(MISSED);
+    const more = (): Promise<boolean> => withProgress(cluster.tell, () => `${MISSED} more keys are written`, old.more(MISSED));
+    const written = await more();
     // Without these entries in their logs the others have to send a snapshot.
     const { compact } = file;
     if (compact !== undefined && written) await Promise.all(members.filter((member) => member !== away).map((member) => cluster.run(compact, member)));
@@ -77,7 +87,7 @@ export async function ownAnswers(cluster: Cluster, clients: Clients, old: OldKey
     if (late !== null) return { wrong: [], leading: false, missed: away.id, away: late.why };
     happened(`${away.id} is back${written ? '' : '; the others confirmed no write without it'}`);
     // A node may have taken a snapshot, and not apply what comes after it.
-    await old.more(MISSED);
+    await more();
   }
   const last = new Map(clients.calls.flatMap(({ key, does, value, start }) => does === 'read' && start >= clients.settled ? [[key, value] as const] : []));
   const lost = new Set(old.answers.flatMap((answers) => answers.lost.map(({ key }) => key)));

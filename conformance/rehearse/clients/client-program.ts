@@ -5,6 +5,8 @@ import type { Running } from '../cluster/processes.js';
 /** The program answers by these members. Anything else in the line is not looked at. */
 export interface Answer { readonly id?: unknown; readonly ok?: unknown; readonly value?: unknown; readonly error?: unknown; /** The command in the file has to do it. */ readonly unsupported?: unknown }
 
+const PROGRAM = 'the client program';
+
 /** It is started with the first call, and again when it has ended. */
 export class ClientProgram {
   readonly #cluster: Cluster;
@@ -43,7 +45,10 @@ export class ClientProgram {
   #take(line: string): void {
     try {
       const answer = JSON.parse(line) as Answer | null;
-      if (answer !== null) this.#waiting.get(Number(answer.id))?.(answer);
+      const tell = this.#waiting.get(Number(answer?.id));
+      if (tell === undefined) return;
+      if (answer?.unsupported !== true) this.#cluster.crashes.worked(PROGRAM);
+      tell(answer);
     } catch { /* It prints something else as well. */ }
   }
 
@@ -55,7 +60,12 @@ export class ClientProgram {
       begun = lines.pop() ?? '';
       for (const line of lines) this.#take(line);
     });
-    void running.ended.then(() => { for (const tell of [...this.#waiting.values()]) tell(null); });
+    void running.ended.then((exit) => {
+      // A program may exit with 0 between two calls. It is started again then.
+      const crashed = !running.told && (exit.code !== 0 || this.#waiting.size > 0);
+      const answer = crashed ? { ok: false, error: this.#cluster.crashes.add(PROGRAM, exit, running.stderr) } : null;
+      for (const tell of [...this.#waiting.values()]) tell(answer);
+    });
     return running;
   }
 }

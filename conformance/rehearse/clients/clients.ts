@@ -80,13 +80,14 @@ export class Clients {
     return done;
   }
 
-  async read(key: string): Promise<boolean> {
-    return await this.#read(key) !== null;
+  /** @param anyNode asks the nodes until one answers */
+  async read(key: string, anyNode = false): Promise<boolean> {
+    return await this.#read(key, anyNode) !== null;
   }
 
-  async #read(key: string): Promise<ClientCall | null> {
+  async #read(key: string, anyNode = false): Promise<ClientCall | null> {
     const start = this.now;
-    const value = await this.#store.read(key);
+    const value = await this.#store.read(key, anyNode);
     if (value === undefined) {
       this.failed.push({ does: 'read', start, end: this.now });
       return null;

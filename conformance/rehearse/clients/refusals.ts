@@ -13,7 +13,7 @@ export class Refusals {
 
   add(what: string): void {
     this.last = what.slice(0, 300);
-    const kind = what.slice(0, 300).replace(/\b[0-9a-f]{8,}\b|\d+/gi, '#');
+    const kind = what.slice(0, 300).replace(/\b[0-9a-f]{8,}\b|(?<!^status \d*)\d+/gi, '#');
     const known = this.#counts.get(kind);
     if (known !== undefined) known.times += 1;
     else if (this.#counts.size < MOST) this.#counts.set(kind, { what: what.slice(0, 300), times: 1 });

@@ -12,8 +12,8 @@ export interface Witness { readonly ask: () => Promise<string | null>; readonly 
 export interface Store {
   /** False: the value may be stored or not. */
   write(key: string, value: string): Promise<boolean>;
-  /** Undefined: no answer. */
-  read(key: string): Promise<string | null | undefined>;
+  /** Undefined: no answer. @param anyNode asks the nodes until one answers, and not only the one whose turn it is */
+  read(key: string, anyNode?: boolean): Promise<string | null | undefined>;
   cutover(): Promise<Told>;
   /** A client of its own for one request, which it makes when it is told to. @param at the only node that it knows */
   loneClient(at: Member | null): Promise<LoneClient>;

@@ -6,7 +6,8 @@ import type { Cluster, Member } from '../cluster/cluster.js';
 import type { Call } from '../config/schema.js';
 import { patient } from '../cluster/patience.js';
 import type { Values } from '../config/placeholders.js';
-import { tellingLine } from '../cluster/printed.js';
+import { tellingLine } from '../cluster/log-lines.js';
+import { failover } from './failover.js';
 import { urlClient } from './url-client.js';
 import type { Store, Told } from './store-calls.js';
 
@@ -42,6 +43,15 @@ export function storeOf(cluster: Cluster, refused: (said: string) => void = () =
     if (!stored) refused(said);
     return stored;
   };
+  const readAt = async (nth: number, key: string): Promise<string | null | undefined> => {
+    const answer = await program('read', { read: key }, ANSWER_MS.value, nth);
+    if (answer !== null) return !done(toldBy(answer)) ? undefined : typeof answer.value === 'string' ? answer.value : null;
+    const { done: ended, said, stdout, output } = await command(file.read ?? '', { ...reached(nth), key: shellQuote(key) });
+    if (file.absent !== undefined && output.includes(file.absent)) return null;
+    const value = stdout.trimEnd();
+    return !done({ done: ended, said }) ? undefined : value === '' && file.absent === undefined ? null : value;
+  };
+  const firstAnswer = failover();
   return {
     cutover: () => operator('cutover', '', cutoverMs),
     encryptStorage: () => operator('encrypt_storage'),
@@ -89,14 +99,8 @@ export function storeOf(cluster: Cluster, refused: (said: string) => void = () =
         const answer = await program('write', { write: key, value }, ANSWER_MS.value, turn += 1);
         return done(answer === null ? await command(file.write ?? '', { ...reached(turn), key: shellQuote(key), value: shellQuote(value) }) : toldBy(answer));
       },
-      read: async (key) => {
-        const answer = await program('read', { read: key }, ANSWER_MS.value, turn += 1);
-        if (answer !== null) return !done(toldBy(answer)) ? undefined : typeof answer.value === 'string' ? answer.value : null;
-        const { done: ended, said, stdout, output } = await command(file.read ?? '', { ...reached(turn), key: shellQuote(key) });
-        if (file.absent !== undefined && output.includes(file.absent)) return null;
-        const value = stdout.trimEnd();
-        return !done({ done: ended, said }) ? undefined : value === '' && file.absent === undefined ? null : value;
-      },
+      read: (key, anyNode = false) =>
+        anyNode && at === null ? firstAnswer(cluster.members.length, (nth) => readAt(nth, key)) : readAt(turn += 1, key),
     },
   };
 }

@@ -1,7 +1,7 @@
 /**
  * Clients for stores that speak a common protocol, by the URL in "client":
  *
- * - `http://{address}/keys/{key}`: PUT sends the value as the body, and a status of 2xx means stored. GET returns the value, or 404 where there is none.
+ * - `http://{address}/keys/{key}`: PUT sends the value as the body, and a status of 2xx other than 202 means stored. GET returns the value, or 404 where there is none.
  * - `redis://{address}`: SET and GET, without a login.
  *
  * A write goes to the node that has answered last. One that fails is not repeated, and the next write goes to the next node. Reads go to all nodes in turn; one
@@ -10,11 +10,14 @@
 import { connect } from 'node:net';
 import type { Cluster, Member } from '../cluster/cluster.js';
 import { patient } from '../cluster/patience.js';
+import { failover } from './failover.js';
 import type { Store } from './store-calls.js';
 
 const ANSWER_MS = 3_000;
 /** A node that has not answered a read is passed over so many times. */
 const PASSED_OVER = 20;
+/** So many characters of the body of an error are quoted. */
+const BODY = 200;
 
 type Values = Pick<Store, 'write' | 'read'>;
 
@@ -40,6 +43,7 @@ export function urlClient(cluster: Cluster, refused: (said: string) => void, onl
   };
   let [writes, reads] = [0, 0];
   const passed = new Map<number, number>();
+  const firstAnswer = failover();
   return {
     write: async (key, value) => {
       const at = writes;
@@ -48,7 +52,10 @@ export function urlClient(cluster: Cluster, refused: (said: string) => void, onl
       if (!stored && writes === at) writes += 1;
       return stored;
     },
-    read: async (key) => {
+    read: async (key, anyNode = false) => {
+      if (anyNode && only === null) {
+        return await firstAnswer(cluster.members.length, (nth) => ask(nth, key, (url) => protocol.get(url, key)));
+      }
       const at = nextReader();
       const value = await ask(at, key, (url) => protocol.get(url, key));
       if (value === undefined) passed.set(at, PASSED_OVER);
@@ -80,8 +87,10 @@ async function httpCall(url: string, init: RequestInit): Promise<string | null> 
   const answer = await fetch(url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(patient(ANSWER_MS)) });
   const text = await answer.text();
   if (answer.status === 404 && init.method === undefined) return null;
-  if (!answer.ok) throw new Error(`status ${answer.status}`);
-  return text.trimEnd();
+  // 202 says that the work is not done yet.
+  if (answer.ok && answer.status !== 202) return text.trimEnd();
+  const body = text.trim().slice(0, BODY).replace(/\s+/g, ' ');
+  throw new Error(`status ${answer.status}${body === '' ? '' : `: ${body}`}`);
 }
 
 const redis: Protocol = {

@@ -8,7 +8,9 @@ import { portsOf } from '../config/rules.js';
 import { Links } from './links.js';
 import { patient } from './patience.js';
 import { Placeholders, type Values } from '../config/placeholders.js';
-import { Printed, tellingLine } from './printed.js';
+import { Crashes, hasCrashed, NotDriven } from './crashes.js';
+import { lastWordsOf, tellingLine, type LastLines } from './log-lines.js';
+import { Printed } from './printed.js';
 import type { Processes, Result, Running } from './processes.js';
 import { waitFor, type Unanswered } from './waits.js';
 
@@ -26,9 +28,6 @@ export interface Member {
   round: number;
 }
 
-/** The cluster could not be brought up: nothing can be said of it. */
-export class NotDriven extends Error {}
-
 /** A node has ended, and the rehearsal did not end it. */
 export interface Ended { readonly id: string; readonly why: string; readonly foreign: boolean }
 
@@ -41,6 +40,12 @@ export class Cluster {
   readonly home: string;
   /** What the nodes have said so far. */
   readonly printed: Printed;
+  /** Of the client program and the commands. */
+  readonly crashes = new Crashes((sentence) => this.tell(this.named(sentence)));
+  /** Of the nodes that have ended by themselves. */
+  readonly lastLines: LastLines[] = [];
+  /** The processes that have printed "ready_text". */
+  readonly #saidReady = new WeakSet<Running>();
   /** Called for each node that ends by itself. */
   onEnded: (ended: Ended) => void = () => {};
   /** Told what the cluster waits for. */
@@ -79,15 +84,28 @@ export class Cluster {
     for (let at = 0; at < nodes; at += 1) await this.#member(ports.slice(at * each, (at + 1) * each));
     if (file.before !== undefined) {
       const { code, output } = await this.run(file.before);
-      if (code !== 0) throw new NotDriven(`"before" ended with ${code ?? 'a signal'}: ${this.reason(output)}`);
+      const lastLines = [{ of: '"before"', lines: lastWordsOf(output).lines }];
+      if (code !== 0) throw new NotDriven(`"before" ended with ${code ?? 'a signal'}: ${this.reason(output)}`, lastLines);
     }
-    const late = await Promise.all(this.members.map((member) => this.ready(member)));
+    const late = await Promise.all(this.members.map((member) => this.ready(member, { broken: () => this.exited() })));
     const failed = late.find((one) => one !== null);
-    if (failed != null) throw new NotDriven(failed.why);
+    if (failed != null) throw this.notDriven(failed.why);
     if (file.after !== undefined) await this.insist('after', file.after, patient(READY_MS));
     const unhealthy = await this.healthy();
-    if (unhealthy !== null) throw new NotDriven(unhealthy.why);
+    if (unhealthy !== null) throw this.notDriven(unhealthy.why);
     return this;
+  }
+
+  /** With the last lines of all that has crashed. If a node has exited, that is the cause, whatever was waited for. */
+  notDriven(why: string): NotDriven {
+    return new NotDriven(this.exited() ?? why, [...this.lastLines, ...this.crashes.lastLines]);
+  }
+
+  /** The first of these nodes that has ended by itself, in words; null if none has. */
+  exited(members: readonly Member[] = this.members): string | null {
+    const { id, running } = members.find((one) => one.running?.exit != null && !one.running.told) ?? {};
+    if (running?.exit == null) return null;
+    return `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${this.named(running.lastWords.cause)}`;
   }
 
   /** Waits until all nodes are there and have caught up, as far as the file says how to ask. @param broken why that cannot be any more @returns null: they are */
@@ -99,7 +117,7 @@ export class Cluster {
   /** Repeats a command until it exits with 0. @throws NotDriven */
   async insist(name: string, command: string, ms: number, member?: Member): Promise<void> {
     const failed = await this.#repeat(name, command, ms, member);
-    if (failed !== null) throw new NotDriven(failed.why);
+    if (failed !== null) throw this.notDriven(failed.why);
   }
 
   #repeat(name: string, command: string, ms: number, member?: Member, broken?: () => string | null): Promise<Unanswered | null> {
@@ -107,7 +125,10 @@ export class Cluster {
       const { code, output } = await this.run(command, member);
       return code === 0 ? null : this.reason(output);
     };
-    return waitFor({ what: `"${name}"`, ms, ask, tell: this.tell, ...broken && { broken, overdue: this.#overdue } });
+    return waitFor({
+      what: `"${name}"`, ms, ask, tell: this.tell, ...broken && { overdue: this.#overdue },
+      broken: () => broken?.() ?? this.exited() ?? this.crashes.fatal?.message ?? null,
+    });
   }
 
   /** A node has had its time, without the part that the machine took. */
@@ -121,13 +142,27 @@ export class Cluster {
   /** Starts a node, and waits until it is ready. @returns why it is not, or null */
   async ready(member: Member, { command = this.#commandOf(member), isReady = this.#isReady, broken }: { readonly command?: string; readonly isReady?: (member: Member) => Promise<boolean>; readonly broken?: () => string | null } = {}): Promise<Unanswered | null> {
     const { id } = member;
-    const running = this.#processes.start(this.fill(command, member), this.#kept === null ? null : join(this.#kept, `${id}.log`), (text) => { this.printed.add(id, text); });
+    const { ready_text: readyText = '' } = this.file;
+    // The text is looked for as output arrives: much more may follow before anybody asks.
+    let tail = '';
+    this.printed.nodeIs(id, 'down');
+    const running = this.#processes.start(this.fill(command, member), this.#kept === null ? null : join(this.#kept, `${id}.log`), (text) => {
+      this.printed.add(id, text);
+      if ((tail + text).includes(readyText)) this.#saidReady.add(running);
+      tail = (tail + text).slice(-readyText.length - 1);
+    });
     member.running = running;
     member.frozen = false;
     void running.ended.then(({ code, signal }) => {
-      if (!running.told) this.onEnded({ id, why: `${signal ?? `exit code ${code}`}: ${this.reason(running.output)}`, foreign: signal === 'SIGKILL' });
+      if (running.told) return;
+      const { cause, lines } = running.lastWords;
+      this.printed.nodeIs(id, 'down');
+      this.lastLines.push({ of: id, lines: lines.map((line) => this.named(line)) });
+      this.onEnded({ id, why: `${signal ?? `exit code ${code}`}: ${this.named(cause)}`, foreign: signal === 'SIGKILL' });
     });
-    return await this.#until(member, isReady, broken);
+    const late = await this.#until(member, isReady, broken);
+    if (late === null) this.printed.nodeIs(id, 'up');
+    return late;
   }
 
   #commandOf({ round }: Member): string {
@@ -136,7 +171,7 @@ export class Cluster {
 
   readonly #isReady = async (member: Member): Promise<boolean> => {
     const { ready_text: text, ready_command: command = '' } = this.file;
-    if (text !== undefined) return member.running?.output.includes(text) === true;
+    if (text !== undefined) return member.running !== null && this.#saidReady.has(member.running);
     const { code, output } = await this.run(command, member);
     this.#notReady.set(member, `"ready_command" fails (${this.reason(output)}), and the node says: `);
     return code === 0;
@@ -144,11 +179,13 @@ export class Cluster {
 
   async #until(member: Member, holds: (member: Member) => Promise<boolean>, broken: () => string | null = () => null): Promise<Unanswered | null> {
     const { id, running } = member;
-    const ended = (): string | null => running?.exit == null ? null : `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${this.reason(running.output)}`;
+    const said = (): string => this.named(running?.lastWords.cause ?? '');
+    const ended = (): string | null => running?.exit == null ? null : `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${said()}`;
     const ask = async (): Promise<string | null> =>
-      running?.exit === null && await holds(member) ? null : `${this.#notReady.get(member) ?? ''}${this.reason(running?.output ?? '')}`;
+      running?.exit === null && await holds(member) ? null : `${this.#notReady.get(member) ?? ''}${said()}`;
     return await waitFor({
-      what: `${id} to be ready`, ms: patient(READY_MS), tell: this.tell, ask, broken: () => ended() ?? broken(), overdue: this.#overdue,
+      what: `${id} to be ready`, ms: patient(READY_MS), tell: this.tell, ask, overdue: this.#overdue,
+      broken: () => ended() ?? broken() ?? this.crashes.fatal?.message ?? null,
     });
   }
 
@@ -181,18 +218,25 @@ export class Cluster {
   }
 
   async kill(member: Member): Promise<void> {
+    this.printed.nodeIs(member.id, 'down');
     member.running?.signal('SIGKILL');
     await member.running?.ended;
     member.running = null;
   }
 
   /** Ends a node as an operator does. */
-  async stop({ running }: Member): Promise<void> {
+  async stop({ id, running }: Member): Promise<void> {
     if (running === null) return;
+    this.printed.nodeIs(id, 'stopping');
     running.signal('SIGTERM');
-    const timer = setTimeout(() => running.signal('SIGKILL'), patient(COMMAND_MS));
+    const ms = patient(COMMAND_MS);
+    const timer = setTimeout(() => {
+      this.tell(`${id} still runs ${Math.round(ms / 1000)} s after SIGTERM, and gets SIGKILL`);
+      running.signal('SIGKILL');
+    }, ms);
     await running.ended;
     clearTimeout(timer);
+    this.printed.nodeIs(id, 'down');
   }
 
   freeze(member: Member, frozen: boolean): void {
@@ -201,8 +245,16 @@ export class Cluster {
     member.frozen = frozen;
   }
 
-  run(command: string, member?: Member, more: Values = {}, ms = COMMAND_MS): Promise<Result> {
-    return this.#processes.run(this.fill(command, member, more), patient(ms));
+  async run(command: string, member?: Member, more: Values = {}, ms = COMMAND_MS): Promise<Result> {
+    const { before, after } = this.file;
+    // These two may start what the nodes need, such as a key server.
+    const daemons = command === before || command === after;
+    const result = await this.#processes.run(this.fill(command, member, more), patient(ms), daemons);
+    const [entry] = Object.entries(this.file).find(([, text]) => text === command) ?? [];
+    const program = entry === undefined ? 'a command' : `the command "${entry}"`;
+    if (hasCrashed(result)) this.crashes.add(program, result, result.stderr);
+    else this.crashes.worked(program);
+    return result;
   }
 
   start(command: string, more: Values = {}): Running {
@@ -228,7 +280,7 @@ export class Cluster {
 
   /** A text that names nodes, where it had their addresses. */
   named(text: string): string {
-    return text.replace(/(?:localhost|ip6-localhost)?\/?(?:127\.0\.0\.1|localhost|\[::1\]|\[::ffff:127\.0\.0\.1\])["']?[:,]\s?(\d{2,5})\b/g, (all, port: string) =>
+    return text.replace(/(?:(?:localhost|ip6-localhost)?(?<!\/)\/)?(?:127\.0\.0\.1|localhost|\[::1\]|\[::ffff:127\.0\.0\.1\])["']?[:,]\s?(\d{2,5})\b/g, (all, port: string) =>
       this.members.find(({ id, ports }) => ports.some((own, nth) => own === Number(port) || this.links.portOf(id, nth) === Number(port)))?.id ?? all);
   }
 

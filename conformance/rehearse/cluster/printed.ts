@@ -1,45 +1,37 @@
-/** What nodes and commands print, and which of their lines tell why something has failed. */
+/** What the nodes print, and which of it sets a failure apart from normal operation. */
+import { kindOf, Messages, NO_TROUBLE, rankOf, type Message } from './log-lines.js';
 
-/** The first ones name a cause, the others only say that something is wrong. */
-const [CAUSE, TROUBLE] = [
-  /certificate|refused|not defined|handshake|\b(tls|ssl)\b|denied|unauthori[sz]ed|permission|password|expired|no such|not supported|in use|unknown (flag|option)|unrecognized/i,
-  /error|fail|exception|fatal|panic|cannot|unable|invalid|timed? ?out/i,
-];
-/** Where a program was, and not why. */
-const PLACE = /^\s*(at |\^|throw |\.\.\. \d+ more)|throw new |^Node\.js v/;
-/** It says itself that nothing is wrong. */
-const CALM = /\b(INFO|DEBUG|TRACE|INF|DBG)\b|"level":"(info|debug)"|\blevel=(info|debug)\b/;
-const LONGEST = 400;
-
-const weight = (line: string): number => PLACE.test(line) ? 3 : CALM.test(line) ? 2 : CAUSE.test(line) ? 0 : TROUBLE.test(line) ? 1 : 2;
-
-/** One line, as it may be printed. */
-const plain = (line: string): string => line.trim().replace(/\u001b\[[\d;]*m/g, '').slice(0, LONGEST).replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ');
-
-/** The line of an output that names a cause; else the last one. */
-export function tellingLine(output: string): string {
-  const lines = output.trimEnd().split('\n');
-  const [first] = lines.filter((line) => weight(line) < 2).sort((left, right) => weight(left) - weight(right));
-  const line = plain(first ?? lines.findLast((one) => weight(one) < 3) ?? lines.at(-1) ?? '');
-  return line === '' ? 'it has printed nothing' : line;
+/** The messages of one kind at one node. */
+interface Line {
+  readonly id: string;
+  readonly what: string;
+  readonly rank: number;
+  readonly kind: string;
+  readonly first: number;
+  last: number;
+  times: number;
 }
-
-/** Lines that differ in their numbers alone are of one kind. */
-export const kindOf = (line: string): string => line.slice(0, LONGEST).replace(/\b(0x)?[0-9a-f]{8,}\b|\d+/gi, '#');
-
-interface Line { readonly id: string; /** With the line before it, which may say what was tried. */ readonly what: string; readonly weight: number; readonly kind: string; readonly first: number; last: number; times: number }
 
 /** An error is the reason when a node has repeated it for so long, and not long ago. Most programs wait longer after each try. */
 const [REPEATED_MS, LATELY_MS, TIMES] = [30_000, 20_000, 3];
 /** So many kinds of lines are kept, and quoted. */
 const [MOST, QUOTED, OF_A_NODE] = [5_000, 6, 3];
+/** What a node says of a peer that is down. */
+const DISCONNECTED = new RegExp('connection (refused|reset|closed|broken)|ECONN(REFUSED|RESET)|broken pipe|\\bEOF'
+  + '|lost .*connection|closed (network )?connection|socket closed|unreachable|became inactive', 'i');
 
 /** The lines of all nodes. What they have printed while all went well tells nothing later. */
 export class Printed {
+  /** Kinds that a node has printed before the change, and at any time when all went well. */
+  readonly #baseline = new Set<string>();
   readonly #usual = new Set<string>();
+  /** By node and kind: the lines since the baseline, and those that only report a peer that is down. */
   readonly #lines = new Map<string, Line>();
-  readonly #begun = new Map<string, string>();
-  readonly #before = new Map<string, string>();
+  readonly #noise = new Set<string>();
+  readonly #readers = new Map<string, Messages>();
+  /** When each node printed its latest line. */
+  readonly #heard = new Map<string, number>();
+  readonly #away = new Map<string, 'stopping' | 'down'>();
   readonly #now: () => number;
   /** A text to count, by node. */
   readonly #wanted: string | undefined;
@@ -61,39 +53,108 @@ export class Printed {
 
   /** @param text as it arrives: a line may come in parts */
   add(id: string, text: string): void {
-    const lines = ((this.#begun.get(id) ?? '') + text).split('\n');
-    this.#begun.set(id, (lines.pop() ?? '').slice(-LONGEST));
-    for (const line of lines) {
-      const [kind, own, before] = [kindOf(line), weight(line), this.#before.get(id) ?? ''];
-      this.#before.set(id, line);
+    const reader = this.#readers.get(id) ?? new Messages((message) => this.#keep(id, message), (line) => {
+      this.#heard.set(id, this.#now());
       if (this.#wanted !== undefined && line.includes(this.#wanted)) this.#found.set(id, this.found(id) + 1);
-      if (line.trim() === '' || this.#usual.has(kind)) continue;
-      const known = this.#lines.get(`${id} ${kind}`);
-      if (known !== undefined) [known.last, known.times] = [this.#now(), known.times + 1];
-      else if (this.#lines.size < MOST) this.#lines.set(`${id} ${kind}`, { id, what: own < 2 && weight(before) < 2 ? `${plain(before)}: ${plain(line)}` : plain(line), weight: own, kind, first: this.#now(), last: this.#now(), times: 1 });
-    }
+    });
+    this.#readers.set(id, reader);
+    reader.add(text);
   }
 
-  /** All nodes are well: such lines are usual from now on. */
-  allIsWell(): void {
-    for (const { kind } of this.#lines.values()) if (this.#usual.size < MOST) this.#usual.add(kind);
+  /**
+   * Keeps the noise of a restart out. While a node is `stopping`, nothing that any node prints counts. While it is
+   * `down`, which lasts until it is ready again, the others' reports of lost connections do not count.
+   */
+  nodeIs(id: string, state: 'stopping' | 'down' | 'up'): void {
+    if (state === 'down') this.#readers.get(id)?.add('\n');
+    this.#flush();
+    if (state === 'up') this.#away.delete(id);
+    else this.#away.set(id, state);
+  }
+
+  /** The change begins. What the nodes have printed so far is never quoted. */
+  endBaseline(): void {
+    this.allIsWell();
+    for (const { kind } of this.#lines.values()) this.#baseline.add(kind);
     this.#lines.clear();
+  }
+
+  /** All nodes are well: such lines do not explain why a later restart fails. */
+  allIsWell(): void {
+    for (const { kind } of this.#all()) this.#usual.add(kind);
   }
 
   /** An error that this node has repeated since then for half a minute; null: there is none. */
   repeated(node: string, since: number): string | null {
     const now = this.#now();
-    const found = [...this.#lines.values()].filter(({ id, weight: own, first, last, times }) =>
-      id === node && own < 2 && times >= TIMES && now - Math.max(first, since) >= REPEATED_MS && now - last <= LATELY_MS && last - Math.max(first, since) >= REPEATED_MS / 2);
-    return found.sort((left, right) => left.weight - right.weight)[0]?.what ?? null;
+    const found = this.#troubles().filter(({ id, first, last, times }) => {
+      const from = Math.max(first, since);
+      return id === node && times >= TIMES && now - from >= REPEATED_MS && now - last <= LATELY_MS
+        && last - from >= REPEATED_MS / 2;
+    });
+    return found.sort(byWeight)[0]?.what ?? null;
   }
 
-  /** What is not usual, by node: causes first, then in the order in which it was printed. */
-  unusual(): readonly string[] {
-    const count = new Map<string, number>();
-    return [...this.#lines.values()].filter((line) => line.weight < 2).sort((left, right) => left.weight - right.weight).filter(({ id }) => {
-      count.set(id, (count.get(id) ?? 0) + 1);
-      return (count.get(id) ?? 0) <= OF_A_NODE;
-    }).slice(0, QUOTED).map(({ id, what }) => `${id}: ${what}`);
+  /**
+   * The trouble that nodes have reported since all was well. What only the suspects printed comes first. The rest
+   * follows, since a peer often says why it rejects a node.
+   */
+  unusual(suspects: readonly string[] = []): readonly string[] {
+    const lines = this.#troubles().sort(byWeight);
+    return quotes([...new Set([...this.#exclusive(lines, suspects), ...lines])], OF_A_NODE);
   }
+
+  /** What these nodes have printed since the change began, and no other node has. Without nodes: the trouble of all. */
+  onlyAt(suspects: readonly string[]): readonly string[] {
+    const lines = this.#all().sort(byWeight);
+    if (suspects.length === 0) return quotes(lines.filter(({ rank }) => rank < NO_TROUBLE), OF_A_NODE);
+    const own = this.#exclusive(lines, suspects);
+    // Lines of level info differ between healthy nodes too. They are quoted only if there is nothing else.
+    const telling = own.filter(({ rank }) => rank <= NO_TROUBLE);
+    return quotes(telling.length > 0 ? telling : own, suspects.length === 1 ? QUOTED : OF_A_NODE);
+  }
+
+  #exclusive(lines: readonly Line[], suspects: readonly string[]): readonly Line[] {
+    const shared = new Set(lines.filter(({ id }) => !suspects.includes(id)).map(({ kind }) => kind));
+    return lines.filter(({ kind }) => !shared.has(kind));
+  }
+
+  #troubles(): Line[] {
+    return this.#all().filter(({ rank, kind }) => rank < NO_TROUBLE && !this.#usual.has(kind));
+  }
+
+  #all(): Line[] {
+    this.#flush();
+    return [...this.#lines.values()];
+  }
+
+  #flush(): void {
+    for (const reader of this.#readers.values()) reader.flush();
+  }
+
+  #keep(id: string, message: Message): void {
+    const [kind, rank, at] = [kindOf(message.text), rankOf(message), this.#heard.get(id) ?? this.#now()];
+    const name = `${id} ${kind}`;
+    const peerIsAway = this.#away.size > (this.#away.has(id) ? 1 : 0);
+    if (peerIsAway && DISCONNECTED.test(message.text)) {
+      if (this.#noise.size < MOST) this.#noise.add(name);
+      return;
+    }
+    if (this.#baseline.has(kind) || this.#noise.has(name) || [...this.#away.values()].includes('stopping')) return;
+    const known = this.#lines.get(name);
+    if (known !== undefined) [known.last, known.times] = [at, known.times + 1];
+    // A flood of harmless lines leaves room for errors.
+    else if (this.#lines.size < (rank < NO_TROUBLE ? 2 * MOST : MOST)) {
+      this.#lines.set(name, { id, what: message.text, rank, kind, first: at, last: at, times: 1 });
+    }
+  }
+}
+
+/** By level, and then the most frequent first. */
+const byWeight = (left: Line, right: Line): number => left.rank - right.rank || right.times - left.times;
+
+function quotes(lines: readonly Line[], ofANode: number): readonly string[] {
+  const counts = new Map<string, number>();
+  return lines.filter(({ id }) => (counts.set(id, (counts.get(id) ?? 0) + 1).get(id) ?? 0) <= ofANode).slice(0, QUOTED)
+    .map(({ id, what, times }) => `${id}: ${what}${times === 1 ? '' : ` (${times} times)`}`);
 }

@@ -11,6 +11,17 @@ export const processes = (): ReadonlyMap<number, { readonly parent: number; read
   return [pid, { parent, group }];
 }));
 
+/** Are zombies all that is left of a process group? In a container, nobody may reap them. False without `/proc`. */
+export function hasOnlyZombies(group: number): boolean {
+  const members = numbersIn('/proc').map((pid) => textAt(`/proc/${pid}/stat`).split(') ').at(-1)?.split(' ') ?? [])
+    .filter((fields) => Number(fields[2]) === group);
+  // The main thread is a zombie already while the other threads still exit.
+  return members.length > 0 && members.every((fields) => fields[0] === 'Z' && Number(fields[17]) <= 1);
+}
+
+/** Does the system say which process has made a connection? */
+export const listsConnections = (): boolean => textAt('/proc/net/tcp') !== '';
+
 /** The processor time of this process, and of all that it has started and that have ended, in milliseconds. */
 export function processorTime(): number {
   const { user, system } = process.cpuUsage();

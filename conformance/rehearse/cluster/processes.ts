@@ -1,55 +1,118 @@
 /** The processes of a rehearsal: each with a group of its own, and none outlives the run. */
 import type { ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
-import { Child, type Exit } from '../../shared/processes.js';
+import { Socket } from 'node:net';
+import { setTimeout as after } from 'node:timers/promises';
+import { Child, withParent, type Exit } from '../../shared/processes.js';
+import { LastWords } from './log-lines.js';
+import { hasOnlyZombies } from './proc.js';
 
 /** So much of the end of what a process prints is kept. */
 const KEPT = 20_000;
-const LAST_WORDS_MS = 1_000;
+const [LAST_WORDS_MS, LOOK_MS, DAEMON_MS] = [1_000, 25, 500];
+const LOOPBACK = '127.0.0.1,localhost,::1';
+
+/** curl, Go and Python send calls to this machine through `http_proxy` too, unless they are told otherwise. */
+function environment(): NodeJS.ProcessEnv {
+  const { no_proxy: lower, NO_PROXY: upper } = process.env;
+  const withLoopback = (hosts = ''): string => hosts === '*' ? hosts : hosts === '' ? LOOPBACK : `${hosts},${LOOPBACK}`;
+  return { ...process.env, no_proxy: withLoopback(lower || upper), NO_PROXY: withLoopback(upper || lower) };
+}
+
+interface Options {
+  /** All that it prints is added to this file. */
+  readonly path?: string | null;
+  /** Told all that it prints. */
+  readonly heard?: ((text: string) => void) | undefined;
+  /** It runs until it is ended, so the kernel has to end it if this process is killed. */
+  readonly longLived?: boolean;
+  /** What it has started in the background runs on after its exit. */
+  readonly daemons?: boolean;
+}
 
 /** A shell command that runs, with all that it has started. */
 export class Running {
   readonly #group: Child;
   readonly child: ChildProcess;
+  /** The command has exited, and its output was read. */
   readonly ended: Promise<Exit>;
-  /** The end of what it has printed. */
+  /** Its daemons have exited too. */
+  readonly gone: Promise<void>;
+  /** The end of what it has printed, and of its stderr alone. */
   output = '';
+  stderr = '';
+  /** Only a long-lived process has them. */
+  readonly lastWords = new LastWords();
   /** The rehearsal has ended it. */
   told = false;
   exit: Exit | null = null;
+  /** It has got SIGTERM, and no SIGKILL yet. */
+  #shuttingDown = false;
 
-  /** @param path all that it prints is added to this file; null: to none @param heard told all that it prints */
-  constructor(command: string, cwd: string, path: string | null = null, heard: (text: string) => void = () => {}) {
-    this.#group = Child.group('/bin/sh', ['-c', command], { cwd });
-    this.child = this.#group.process;
-    this.child.stdin?.on('error', () => {});
+  constructor(command: string, cwd: string, { path = null, heard, longLived = false, daemons = false }: Options = {}) {
+    const [file, args] = longLived ? withParent('/bin/sh', ['-c', command]) : ['/bin/sh', ['-c', command]];
+    this.#group = Child.group(file, args, { cwd, env: environment() }, ['stdout', 'stderr']);
+    const child = this.child = this.#group.process;
+    child.stdin.on('error', () => {});
     const keep = (text: string): void => {
       this.output = (this.output + text).slice(-KEPT);
+      if (longLived) this.lastWords.add(text);
       if (path !== null) appendFileSync(path, text);
-      heard(text);
+      heard?.(text);
     };
-    for (const stream of [this.child.stdout, this.child.stderr]) stream?.setEncoding('utf8').on('data', keep);
-    this.ended = new Promise((resolve) => {
-      this.child.once('error', (error) => { keep(error.message); resolve(this.exit = { code: 127, signal: null }); });
-      this.child.once('exit', (code, signal) => {
-        const end = (): void => { resolve(this.exit = { code, signal }); };
-        // What it has said last may arrive after its end. What it has left behind ends with it.
-        this.child.once('close', end);
-        setTimeout(end, LAST_WORDS_MS).unref();
-        this.#group.signal('SIGKILL');
-      });
+    const streams = [child.stdout, child.stderr];
+    for (const stream of streams) stream.setEncoding('utf8').on('data', keep).on('error', () => {});
+    child.stderr.on('data', (text: string) => { this.stderr = (this.stderr + text).slice(-KEPT); });
+    const closed = Promise.all(streams.map((stream) => new Promise((resolve) => { stream.once('close', resolve); })));
+    this.ended = new Promise<Exit>((resolve) => {
+      child.once('error', (error) => { keep(error.message); resolve({ code: 127, signal: null }); });
+      child.once('exit', (code, signal) => resolve({ code, signal }));
+    }).then(async (exit) => {
+      if (!daemons) await this.#endGroup();
+      // What it has said last may arrive after its end. A daemon may hold the pipes open for good: its output is still
+      // read, or it would get SIGPIPE, but nothing waits for it.
+      await within(LAST_WORDS_MS, closed);
+      for (const stream of streams) if (stream instanceof Socket && !stream.destroyed) stream.unref();
+      this.lastWords.end();
+      return this.exit = exit;
     });
-    void this.ended.then(() => this.#group.release());
+    this.gone = this.ended.then(async () => {
+      while (daemons && this.#group.signal(0)) await after(DAEMON_MS, undefined, { ref: false });
+      this.#group.release();
+    });
   }
 
   /** Sends a signal to it and to all that it has started. */
   signal(signal: NodeJS.Signals): void {
-    if (this.child.exitCode === null && this.child.signalCode === null && (signal === 'SIGKILL' || signal === 'SIGTERM')) this.told = true;
+    const ends = signal === 'SIGKILL' || signal === 'SIGTERM';
+    if (ends && this.child.exitCode === null && this.child.signalCode === null) this.told = true;
+    if (ends) this.#shuttingDown = this.told && signal === 'SIGTERM';
     this.#group.signal(signal);
+  }
+
+  /** Ends what the shell has left behind. Without `exec`, the shell dies of SIGTERM while the store still shuts down. */
+  async #endGroup(): Promise<void> {
+    const lives = (): boolean => this.#group.signal(0) && !hasOnlyZombies(this.child.pid ?? 0);
+    while (this.#shuttingDown && lives()) await after(LOOK_MS);
+    this.#group.signal('SIGKILL');
+    for (const until = performance.now() + LAST_WORDS_MS; performance.now() < until && lives();) await after(LOOK_MS);
   }
 }
 
-export interface Result { readonly code: number | null; readonly stdout: string; readonly output: string; readonly late: boolean }
+async function within(ms: number, work: Promise<unknown>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  await Promise.race([work, new Promise((resolve) => { timer = setTimeout(resolve, ms); })]);
+  clearTimeout(timer);
+}
+
+export interface Result extends Exit {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Both streams. */
+  readonly output: string;
+  /** The rehearsal has killed it: at its time limit, or because the run is over. */
+  readonly late: boolean;
+}
 
 export class Processes {
   readonly #cwd: string;
@@ -61,30 +124,32 @@ export class Processes {
   }
 
   start(command: string, printed: string | null = null, heard?: (text: string) => void): Running {
-    if (this.#over) throw new Error('the rehearsal is over');
-    const running = new Running(command, this.#cwd, printed, heard);
-    this.#running.add(running);
-    void running.ended.then(() => this.#running.delete(running));
-    return running;
+    return this.#start(command, { path: printed, heard, longLived: true });
   }
 
-  /** Runs a command to its end, or for so long. */
-  async run(command: string, ms: number): Promise<Result> {
-    const running = this.start(command);
-    let [stdout, late] = ['', false];
+  /** Runs a command to its end, or for so long. @param daemons what it starts in the background runs until `end` */
+  async run(command: string, ms: number, daemons = false): Promise<Result> {
+    const running = this.#start(command, { daemons });
+    let stdout = '';
     running.child.stdin?.end();
     running.child.stdout?.on('data', (text: string) => { if (stdout.length < KEPT) stdout += text; });
-    const timer = setTimeout(() => { late = true; running.signal('SIGKILL'); }, ms);
-    const closed = new Promise((resolve) => { running.child.once('close', resolve).once('error', resolve); });
-    const { code } = await running.ended;
-    await closed;
+    const timer = setTimeout(() => running.signal('SIGKILL'), ms);
+    const exit = await running.ended;
     clearTimeout(timer);
-    return { code, stdout, output: running.output, late };
+    return { ...exit, stdout, stderr: running.stderr, output: running.output, late: running.told };
   }
 
   /** Ends all of them at once. */
   end(): void {
     this.#over = true;
     for (const running of this.#running) running.signal('SIGKILL');
+  }
+
+  #start(command: string, options: Options): Running {
+    if (this.#over) throw new Error('the rehearsal is over');
+    const running = new Running(command, this.#cwd, options);
+    this.#running.add(running);
+    void running.gone.then(() => this.#running.delete(running));
+    return running;
   }
 }

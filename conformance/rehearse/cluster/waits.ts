@@ -20,6 +20,17 @@ interface Waiting {
   readonly tell: (sentence: string) => void;
 }
 
+/** Says every few seconds what is under way, until the work is done. */
+export async function withProgress<T>(tell: (sentence: string) => void, what: () => string, work: Promise<T>): Promise<T> {
+  const begun = performance.now();
+  const timer = setInterval(() => tell(`waiting for ${Math.round((performance.now() - begun) / 1000)} s: ${what()}`), TELL_MS);
+  try {
+    return await work;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
 /** Why it did not happen. */
 export interface Unanswered { readonly why: string; /** More time would not help. */ readonly broken: boolean }
 

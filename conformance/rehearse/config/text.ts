@@ -1,28 +1,42 @@
 /** The text of a cluster file: JSON with comments, as people leave it after an edit. Each mistake is named with its line. */
+import { statSync } from 'node:fs';
 import { evaluate, parse, type ObjectNode } from '@humanwhocodes/momoa';
 import { InputError } from '../../../spec/common/errors.js';
 import { printable } from '../../../spec/common/text.js';
+import { checkedStructure } from '../../shared/read-json.js';
 import { readText } from '../../shared/read-text.js';
 
 export interface ClusterText {
   readonly value: unknown;
   /** The line of an entry; null: it is not there. */
   readonly lineOf: (entry: string) => number | null;
+  /** Entries that stand twice. */
+  readonly repeated: readonly { readonly line: number; readonly what: string }[];
 }
+
+/** The parser takes a hundred times the memory of its text. */
+const MOST_BYTES = 1 << 20;
+/** Brackets in these do not nest. */
+const STRINGS_AND_COMMENTS = /"(?:[^"\\\r\n]+|\\.)*"?|\/\/.*|\/\*[^]*?(?:\*\/|$)/g;
 
 /** Comments may stand on lines of their own and after an entry, and a comma may follow the last entry. @throws InputError */
 export function clusterText(path: string): ClusterText {
+  if (statSync(path).size > MOST_BYTES) {
+    throw new InputError(`${path}: expected a cluster file of up to 1 MB, got a larger one: move long commands into scripts`);
+  }
   const text = readText(path);
+  checkedStructure(path, text.replace(STRINGS_AND_COMMENTS, ''));
   const root = parsed(path, text);
-  if (root.type !== 'Object') return { value: evaluate(root), lineOf: () => null };
+  if (root.type !== 'Object') return { value: evaluate(root), lineOf: () => null, repeated: [] };
   const lines = new Map<string, number>();
+  const repeated: ClusterText['repeated'][number][] = [];
   for (const { name, loc } of root.members) {
     const [entry, { line }] = [name.type === 'String' ? name.value : name.name, loc.start];
     const first = lines.get(entry);
-    if (first !== undefined) throw new InputError(`${path}, line ${line}: expected each entry once, got "${printable(entry)}" in line ${first} too: delete one of them`);
+    if (first !== undefined) repeated.push({ line, what: `expected each entry once, got "${printable(entry)}" in line ${first} too: delete one of them` });
     lines.set(entry, line);
   }
-  return { value: valueOf(root), lineOf: (entry) => lines.get(entry) ?? null };
+  return { value: valueOf(root), lineOf: (entry) => lines.get(entry) ?? null, repeated };
 }
 
 /** The object has its own members alone. So a name such as `__proto__` is an unknown name like any other. */

@@ -1,5 +1,6 @@
 /** Finds the entries of a cluster file that have no effect because of other entries, so that the user can be told. */
-import type { Call, ClusterFile } from './schema.js';
+import { PLACEHOLDER } from './rules.js';
+import { roundsOf, type Call, type ClusterFile } from './schema.js';
 
 /** A sentence for each reason; none where every entry is used. */
 export function unusedEntries(file: ClusterFile): readonly string[] {
@@ -11,6 +12,7 @@ export function unusedEntries(file: ClusterFile): readonly string[] {
     [file.ready_text === undefined ? [] : there(['ready_command']), 'the file has "ready_text"'],
     [[file.start, file.restart, file.join].some((text) => text?.includes('{peers}')) ? [] : there(['peer']), 'no command has {peers}'],
     [file.join === undefined ? there(['add', 'join_ready']) : [], 'the file has no "join"'],
+    [roundsOf(file).some((text) => text.match(PLACEHOLDER) === null) ? ['{port}', '{dir}'] : [], '"restart" has no placeholder'],
   ];
   return rows.flatMap(([entries, why]) => entries.length === 0 ? [] : [`not used: ${entries.join(', ')}; ${why}`]);
 }

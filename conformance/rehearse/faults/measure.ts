@@ -2,7 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { Draws } from '../../shared/faults/draws.js';
 import { Clients } from '../clients/clients.js';
-import { Cluster, NotDriven } from '../cluster/cluster.js';
+import { Cluster } from '../cluster/cluster.js';
 import type { ClusterFile } from '../config/schema.js';
 import { SLOW_MS, withinOf, type FaultName, type LinksThen } from './faults.js';
 import { patient } from '../cluster/patience.js';
@@ -20,7 +20,11 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
   const clients = new Clients(store, new Draws(seed, 'clients'));
   try {
     clients.begin();
-    for (const deadline = clients.now + patient(WRITTEN_MS); clients.since(0, 'write').length < WRITES; await after(LOOK_MS)) if (clients.now > deadline) throw new NotDriven(`fewer than ${WRITES} writes were confirmed before the cutover`);
+    for (const deadline = clients.now + patient(WRITTEN_MS); clients.since(0, 'write').length < WRITES; await after(LOOK_MS)) {
+      const { fatal } = cluster.crashes;
+      if (fatal !== null) throw fatal;
+      if (clients.now > deadline) throw cluster.notDriven(`fewer than ${WRITES} writes were confirmed before the cutover`);
+    }
     if (links === 'slow') cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = SLOW_MS / 2; });
     const from = clients.now;
     const steps = new Steps({ cluster, clients, store, answers: [], faults: [], happened: () => {}, instead: null });

@@ -1,6 +1,7 @@
 /** A change that restarts the nodes: in each round all of them get the configuration of that round. Faults come between two restarts. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster/cluster.js';
+import { configurationsOf } from '../cluster/configurations.js';
 import { roundsOf } from '../config/schema.js';
 import { inRounds, type Stage } from './plans.js';
 import type { Span } from '../report/timeline.js';
@@ -18,8 +19,8 @@ export interface Halt {
   readonly certain: boolean;
   /** What the nodes have said since that restart, and do not say when all is well. */
   readonly quotes: readonly string[];
-  /** Nodes that had no new configuration yet. */
-  readonly old: readonly string[];
+  /** Which round each of the other nodes runs, in words. Empty if no other node runs. */
+  readonly others: string;
 }
 
 interface Ways {
@@ -91,10 +92,12 @@ export class Restarts {
   async #some(members: readonly Member[], round: number, begins: boolean, ends: boolean): Promise<string | null> {
     const { cluster, happened, quietSince } = this.#ways;
     const ids = members.map(({ id }) => id);
-    const unhealthy = begins ? null : await cluster.healthy(() => this.#ended());
+    const unhealthy = begins ? null : await cluster.healthy(() => cluster.exited());
     if (unhealthy !== null) return this.#halted([], round, unhealthy);
     if (!begins) cluster.printed.allIsWell();
-    happened(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} ended, and started with the ${round === 0 ? 'old' : 'new'} configuration`);
+    const configuration = round === 0 ? 'old configuration'
+      : roundsOf(cluster.file).length === 1 ? 'new configuration' : `configuration of round ${round}`;
+    happened(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} ended, and started with the ${configuration}`);
     const from = performance.now();
     await Promise.all(members.map((member) => cluster.stop(member)));
     const broken = (): string | null => {
@@ -102,7 +105,7 @@ export class Restarts {
         const error = cluster.printed.repeated(id, Math.max(from, quietSince()));
         if (error !== null) return `${id} repeats the same error for half a minute: ${cluster.named(error)}`;
       }
-      return this.#ended();
+      return cluster.exited();
     };
     const late = await Promise.all(members.map((member) => {
       member.round = round;
@@ -114,17 +117,11 @@ export class Restarts {
     return null;
   }
 
-  /** A node that has ended by itself. */
-  #ended(): string | null {
-    const { cluster } = this.#ways;
-    const found = cluster.members.find(({ running }) => running?.exit != null && !running.told);
-    return found?.running?.exit == null ? null : `${found.id} has ended with ${found.running.exit.signal ?? found.running.exit.code}: ${cluster.reason(found.running.output)}`;
-  }
-
   #halted(nodes: readonly string[], round: number, { why, broken }: Unanswered): string {
     const { cluster } = this.#ways;
-    const old = cluster.members.filter((member) => !nodes.includes(member.id) && member.round < round).map(({ id }) => id);
-    this.halt = { nodes, round, why, certain: broken, quotes: cluster.printed.unusual().map((line) => cluster.named(line)), old };
+    const others = configurationsOf(cluster.members.filter(({ id, running }) => !nodes.includes(id) && running?.exit === null));
+    const quotes = cluster.printed.unusual(nodes).map((line) => cluster.named(line));
+    this.halt = { nodes, round, why, certain: broken, quotes, others };
     return why;
   }
 }

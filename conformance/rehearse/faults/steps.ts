@@ -1,7 +1,8 @@
 /** The steps of a timetable: what each is called, what it needs, and how a person does it by hand. */
+import { Draws } from '../../shared/faults/draws.js';
 import type { TimedStep } from '../../shared/faults/timetable.js';
 import { roundsOf, type ClusterFile } from '../config/schema.js';
-import { needsRounds, type How } from './plans.js';
+import { needsRounds, stagesOf, type How } from './plans.js';
 
 export type Does = 'cutover' | 'kill' | 'freeze' | 'isolate' | 'slow' | 'rotate' | 'encrypt-storage' | 'compact' | 'join' | 'copy' | 'restore';
 export interface Step extends TimedStep<Does> {
@@ -44,6 +45,8 @@ export const KINDS: Readonly<Record<Does, Kind>> = {
 
 const who = (to: string): string => to === 'all' ? 'all nodes' : /^n\d$/.test(to) ? to : `the ${to}`;
 
+export type Restarted = Pick<ClusterFile, 'restart' | 'downtime' | 'nodes'>;
+
 /** What an operator does wrong, or takes back. */
 const HOW_TEXTS: Readonly<Record<How, string>> = {
   'back-after-first': 'restart the first node with the new configuration, and then with the old one again',
@@ -53,13 +56,19 @@ const HOW_TEXTS: Readonly<Record<How, string>> = {
   'node-left-out': 'restart all nodes but one with the new configuration',
 };
 
-/** The timetable for people. */
-export const stepsText = (steps: readonly Step[], file: Pick<ClusterFile, 'restart' | 'downtime'> = {}): readonly string[] => steps.map((step) =>
-  `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the answer: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file) : KINDS[step.does].text(step)}`);
+/** The timetable for people. @param seed that of the run: it has decided which node or round was left out */
+export const stepsText = (steps: readonly Step[], file: Restarted = {}, seed?: number): readonly string[] => steps.map((step) =>
+  `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the answer: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file, seed) : KINDS[step.does].text(step)}`);
 
-function restartText({ how }: Step, file: Pick<ClusterFile, 'restart' | 'downtime'>): string {
-  if (how !== undefined) return HOW_TEXTS[how];
+function restartText({ how }: Step, file: Restarted, seed?: number): string {
   const rounds = roundsOf(file).length;
+  if (how !== undefined) {
+    const nodes = Array.from({ length: file.nodes ?? 3 }, (_, at) => `n${at + 1}`);
+    const stages = seed === undefined ? [] : stagesOf(how, rounds, nodes, new Draws(seed, how));
+    const order = stages.map(({ round, nodes: ids }) => `${round === 0 ? 'original' : `round ${round}`}: ${ids.join(', ')}`);
+    const left = how === 'node-left-out' && stages.length > 0 ? nodes.filter((id) => !stages[0]?.nodes.includes(id)) : [];
+    return `${HOW_TEXTS[how]}${order.length === 0 ? '' : ` (${[...order, ...left.map((id) => `${id} is left out`)].join('; ')})`}`;
+  }
   const once = file.downtime === true ? 'stop all nodes, and start them with the new configuration' : 'restart one node after the other with the new configuration';
   return rounds === 1 ? once : `${once}, in ${rounds} rounds`;
 }

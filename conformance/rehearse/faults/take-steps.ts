@@ -4,11 +4,12 @@ import { Draws } from '../../shared/faults/draws.js';
 import type { Clients } from '../clients/clients.js';
 import type { Cluster, Member } from '../cluster/cluster.js';
 import { roundsOf } from '../config/schema.js';
+import { configurationsOf } from '../cluster/configurations.js';
 import { copyDirectory } from '../cluster/copy.js';
 import { notReplaced } from '../checks/election.js';
 import type { Load } from '../cluster/load.js';
 import { stagesOf } from './plans.js';
-import { tellingLine } from '../cluster/printed.js';
+import { tellingLine } from '../cluster/log-lines.js';
 import { restore, type Fault } from './restore.js';
 import { Restarts, type Halt } from './restarts.js';
 import { KINDS, needsLinks, needsOwnClient, type Does, type Step } from './steps.js';
@@ -201,7 +202,7 @@ export class Steps {
     const rounds = roundsOf(file).length;
     const late = rounds === 0 ? null : await this.#restarts.all(step?.how && stagesOf(step.how, rounds, members.map(({ id }) => id), new Draws(seed, step.how)));
     if (late !== null) return { done: false, said: late };
-    if (file.cutover === undefined) return { done: true, said: 'all nodes run with the new configuration' };
+    if (file.cutover === undefined) return { done: true, said: configurationsOf(members) };
     const lone = step && this.#clients.get(step);
     return lone === undefined ? await store.cutover() : await lone.ask(step?.lasts ?? 0);
   }

@@ -8,52 +8,78 @@ import { pageHead, text } from '../../shared/html.js';
 import { count, printable } from '../../../spec/common/text.js';
 import { FAULTS } from '../faults/faults.js';
 import type { Rehearsal } from './schema.js';
-import { slownessText } from './round-lines.js';
+import { slownessText, titleOf } from './round-lines.js';
 import type { Span, Timeline } from './timeline.js';
 
 type Round = Rehearsal['rounds'][number];
 
 const WORDS: Readonly<Record<Rehearsal['verdict'], string>> = {
-  'conformant': 'survives its cutover', 'nonconformant': 'does not survive its cutover', 'undecided': 'was too slow to judge', 'not-driven': 'could not be run', 'nothing-ran': 'was not tested',
+  'conformant': 'survives its cutover', 'nonconformant': 'does not survive its cutover', 'undecided': 'could not be judged', 'not-driven': 'could not be run', 'nothing-ran': 'was not tested',
 };
 
 export function rehearsalPage(report: Rehearsal, timelines: readonly Timeline[]): string {
   const { name, verdict, rounds, problem, not_tested: notTested, started } = report;
   const passed = rounds.filter((round) => round.verdict === 'conformant').length;
   const anyway = rounds.every((round) => round.verdict !== 'nonconformant' || (round.without_cutover?.failed ?? 0) > 0);
+  const worst = rounds.find((round) => round.verdict === 'nonconformant')
+    ?? rounds.find((round) => round.verdict === 'undecided');
   return [
     ...pageHead(`${name}: ${verdict}`, STYLE), '<body>', '<main>',
     `<h1 class="${verdict}">${shown(name, 100)} ${verdict === 'nonconformant' && anyway ? 'fails, and not only with its cutover' : WORDS[verdict]}</h1>`,
+    ...problem === null ? [] : [`<p class="problem">The cluster could not be run: ${shown(problem)}</p>`, ...lastLinesOf(report)],
+    ...worst === undefined ? [] : [`<p>In the rehearsal <b>${text(titleOf(worst.fault))}</b>:</p>`, ...failureOf(worst)],
     `<p>${passed} of ${count(rounds.length, 'rehearsal')} passed.</p>`,
-    ...problem === null ? [] : [`<p class="problem">The cluster could not be run: ${shown(problem)}</p>`],
-    ...notTested.length === 0 ? [] : ['<p>Not tested:</p>', `<ul>${notTested.map((one) => `<li>${shown(one)}</li>`).join('')}</ul>`],
+    ...rounds.length < 2 ? [] : [`<nav aria-label="Rehearsals"><ol>${rounds.map(({ fault, verdict: each }, at) => `<li><a href="#r${at + 1}">${text(titleOf(fault))}</a>: ${sign(each)}</li>`).join('')}</ol></nav>`],
+    ...notTested.length === 0 ? [] : [
+      `<details${worst === undefined ? ' open' : ''}><summary>Not tested: ${notTested.length}</summary>${list(notTested)}</details>`,
+    ],
+    ...rounds.map((round, at) => sectionOf(round, timelines[at], at + 1, round === worst)),
     `<p class="facts">cutcheck ${text(report.version)} · ${text(started)}</p>`,
-    ...rounds.length < 2 ? [] : [`<nav aria-label="Rehearsals"><ol>${rounds.map(({ fault, verdict: each }, at) => `<li><a href="#r${at + 1}">${text(fault)}</a> ${sign(each)}</li>`).join('')}</ol></nav>`],
-    ...rounds.map((round, at) => sectionOf(round, timelines[at], at + 1)),
     '</main>', '</body>', '</html>', '',
   ].join('\n');
 }
 
-const shown = (of: string, limit = 600): string => text(printable(of, limit));
+const shown = (of: string, limit = 1_500): string => text(printable(of, limit));
 const sign = (verdict: string): string => `<b class="${text(verdict)}">${{ 'conformant': 'passed', 'nonconformant': 'failed', 'nothing-ran': 'not tested' }[verdict] ?? text(verdict)}</b>`;
 const seconds = (ms: number, digits = 1): string => `${(ms / 1000).toFixed(digits)} s`;
+const list = (lines: readonly string[]): string => `<ul>${lines.map((line) => `<li>${shown(line)}</li>`).join('')}</ul>`;
 
-/** What a run that has not passed is about, and what the store said. */
-const causes = ({ verdict, finding, refusals = [], quotes = [], advice, without_cutover: without }: Round): readonly string[] => verdict === 'conformant' ? [] : [
-  ...advice === undefined ? [] : [`<p class="problem">${shown(advice)}</p>`],
-  ...quotes.length === 0 ? [] : ['<p>What the nodes printed, and do not print when all is well:</p>', `<ul>${quotes.map((line) => `<li>${shown(line)}</li>`).join('')}</ul>`],
-  ...without === undefined ? [] : [`<p>Without the cutover ${without.failed} of ${without.runs} runs failed.</p>`],
-  ...finding === undefined ? [] : [`<p>This fault is made for a finding: <code>${text(finding)}</code></p>`],
-  ...refusals.length === 0 ? [] : ['<p>What the store answered most often to calls that failed:</p>', `<ul>${refusals.map(({ what, times }) => `<li>${times} times: ${shown(what)}</li>`).join('')}</ul>`],
+const checkOf = ({ check, verdict, what }: Round['checks'][number]): string =>
+  `<dl class="${verdict}"><dt>${text(check)} <code>${verdict}</code></dt><dd>${shown(what)}</dd></dl>`;
+
+const lastLinesOf = ({ last_lines: all = [] }: Pick<Round, 'last_lines'>): readonly string[] => all.flatMap(({ of, lines }) =>
+  lines.length === 0 ? [] : [`<p>The last lines of ${shown(of)}:</p>`, `<pre>${lines.map((line) => shown(line)).join('\n')}</pre>`]);
+
+/** The checks that decide the verdict. Beside a failed check, undecided ones only follow from it, and stay folded. */
+function decisive({ checks }: Round): Round['checks'] {
+  const failed = checks.filter(({ verdict }) => verdict === 'failed');
+  return failed.length > 0 ? failed : checks.filter(({ verdict, check }) => verdict === 'undecided' || check === 'fault');
+}
+
+/** The first of these checks, the advice, and what the processes printed. */
+const failureOf = (round: Round): readonly string[] => [
+  ...decisive(round).slice(0, 1).map(checkOf),
+  ...round.advice === undefined ? [] : [`<p class="problem">${shown(round.advice)}</p>`],
+  ...lastLinesOf(round),
+  ...round.quotes === undefined ? [] : ['<p>What the nodes printed, and do not print when all is well:</p>', list(round.quotes)],
 ];
 
-function sectionOf(round: Round, timeline: Timeline | undefined, nth: number): string {
+/** What else is known of a run that has not passed. */
+const causes = ({ verdict, finding, refusals = [], configurations, without_cutover: without }: Round): readonly string[] => verdict === 'conformant' ? [] : [
+  ...configurations === undefined ? [] : [`<p>In the end, ${text(configurations)}.</p>`],
+  ...without === undefined ? [] : [`<p>Without the cutover ${without.failed} of ${without.runs} runs failed.</p>`],
+  ...finding === undefined ? [] : [`<p>This fault is made for a finding: <code>${text(finding)}</code></p>`],
+  ...refusals.length === 0 ? [] : ['<p>The most frequent errors of calls:</p>', list(refusals.map(({ what, times }) => `${count(times, 'time')}: ${what}`))],
+];
+
+/** @param opensPage its failure stands at the top of the page already */
+function sectionOf(round: Round, timeline: Timeline | undefined, nth: number, opensPage: boolean): string {
   const { fault, seed, verdict, checks, events, again } = round;
-  const wrong = checks.filter((check) => check.verdict === 'failed' || check.verdict === 'undecided' || check.check === 'fault');
   return [
-    `<section id="r${nth}"><h2>${text(fault)} ${sign(verdict)}</h2>`,
+    `<section id="r${nth}"><h2>${text(titleOf(fault))}: ${sign(verdict)}</h2>`,
     `<p>${text(Object.hasOwn(FAULTS, fault) ? FAULTS[fault as keyof typeof FAULTS].why : '')}</p>`,
-    ...wrong.map(({ check, verdict: each, what }) => `<dl class="${each}"><dt>${text(check)} <code>${each}</code></dt><dd>${shown(what)}</dd></dl>`),
+    ...opensPage ? [] : failureOf(round),
+    ...decisive(round).slice(1).map(checkOf),
     ...causes(round),
     ...timeline === undefined ? [] : [drawn(timeline)],
     `<details${verdict === 'nonconformant' ? ' open' : ''}><summary>What happened</summary><ol class="events">${events.map(({ at, what }) => `<li><b>${seconds(at)}</b> <span>${shown(what)}</span></li>`).join('')}</ol></details>`,
@@ -107,6 +133,7 @@ function drawn({ clients: { calls, failed }, faults, requests, rounds = [], lead
 
 const STYLE = `:root { --cutover: light-dark(#b87900, #dfa02b); --fault: light-dark(#7a5ea8, #b79be0); --link: light-dark(#1558a0, #93bff0) } a { color: var(--link) } :focus-visible { outline: 3px solid var(--link); outline-offset: 2px }
 b.conformant { color: var(--good) } b.nonconformant, .lost { color: var(--bad) } dl.undecided { border-color: var(--line) } nav ol { columns: 16rem; padding-left: 1.5rem } ul, ol { margin: .3rem 0 } details { margin: .5rem 0 }
+pre { margin: .3rem 0; padding-left: .9rem; border-left: 4px solid var(--line); white-space: pre-wrap; font-size: .9rem }
 .run { margin: 1.2rem 0 } .row { display: grid; grid-template-columns: 15rem 1fr; gap: 0 1rem; align-items: center; font-size: .9rem } .track { position: relative; height: 1.7rem; border-bottom: 1px solid var(--line); background: linear-gradient(var(--cutover) 0 0) var(--cut) 0 / 1px 100% no-repeat, linear-gradient(var(--bad) 0 0) var(--error) 0 / 1px 100% no-repeat } .track svg { width: 100%; height: 1.1rem; margin-top: .3rem; display: block }
 path { stroke: var(--good); stroke-width: 1px; vector-effect: non-scaling-stroke } .track i { position: absolute; top: .3rem; height: 1.1rem; min-width: 3px; font-style: normal; overflow: hidden; white-space: nowrap; line-height: 1.1rem }
 i.lost { background: var(--bad); opacity: .45 } i.gap { border: 2px solid var(--soft) } i.cutover { background: var(--cutover) } i.fault { background: var(--fault) } i.round { border: 2px solid var(--cutover); padding-left: .25rem } i.error { background: var(--bad) } i.leads { border-left: 2px solid var(--ink); padding-left: .25rem } i.time { color: var(--soft) } i.last { transform: translateX(-100%) } .row:last-child .track { border: 0; background: none }

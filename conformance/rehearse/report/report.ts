@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { newJunit } from '../../shared/junit-builder.js';
 import type { Check } from '../checks/check.js';
 import { rehearsalPage } from './page.js';
+import { lastLinesText } from './round-lines.js';
 import type { Timeline } from './timeline.js';
 import type { Rehearsal, RehearsalVerdict } from './schema.js';
 
@@ -25,14 +26,20 @@ export function writeReports(directory: string, report: Rehearsal, timelines: re
   writeFileSync(join(directory, 'report.html'), rehearsalPage(report, timelines));
 }
 
-function junitOf({ name, problem, rounds }: Rehearsal): string {
+function junitOf({ name, problem, rounds, last_lines: lastLines, duration_ms: ms }: Rehearsal): string {
   const root = newJunit();
-  if (problem !== null) root.testSuite().name(name).testCase().className(name).name('can be run').failure(problem, 'not-driven').stacktrace(problem);
-  for (const { fault, seed, checks, again } of rounds) {
+  if (problem !== null) {
+    const text = [problem, ...lastLinesText(lastLines)].join('\n');
+    const rest = Math.max(rounds.reduce((left, round) => left - (round.duration_ms ?? 0), ms), 0);
+    root.testSuite().name(name).testCase().className(name).name('can be run').time(rest / 1_000)
+      .failure(text, 'not-driven').stacktrace(text);
+  }
+  for (const { fault, seed, checks, again, quotes = [], last_lines: ofRound, duration_ms: took = 0 } of rounds) {
     const suite = root.testSuite().name(`${fault}, seed ${seed}`);
     for (const { check, verdict, what } of checks) {
-      const one = suite.testCase().className(fault).name(check);
-      const text = `${what}\nagain: ${again}`;
+      // All checks judge the same run, so they share its time equally.
+      const one = suite.testCase().className(fault).name(check).time(took / checks.length / 1_000);
+      const text = [what, ...lastLinesText(ofRound), ...quotes, `again: ${again}`].join('\n');
       // Some CI systems show the attribute, and some the content of the element.
       if (verdict === 'failed') one.failure(text, verdict).stacktrace(text);
       // The builder has no place for a reason in an element that is skipped.

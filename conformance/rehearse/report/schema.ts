@@ -9,6 +9,9 @@ const step = z.object({ at: z.number().describe('Milliseconds after the first st
   how: z.string().optional().describe('The order in which the nodes were restarted, where it was not round by round.'), round: z.number().optional().describe('With "after": its time begins after this round of restarts.'),
 });
 
+const lastLines = z.array(z.object({ of: z.string(), lines: z.array(z.string()).readonly() })).optional()
+  .describe('The last lines of each node that exited by itself, and of the stderr of each client program or command that crashed.');
+
 export const rehearsal = z.object({
   schema: z.literal(1),
   version: z.string(),
@@ -18,18 +21,22 @@ export const rehearsal = z.object({
   seed: z.number(),
   verdict: rehearsalVerdict,
   problem: z.string().nullable().describe('Why the cluster could not be run.'),
+  last_lines: lastLines,
   not_tested: z.array(z.string()).describe('What the cluster file does not declare, or the run could not look at.'),
   rounds: z.array(z.object({
     fault: z.string(), seed: z.number(), steps: z.array(step), verdict: rehearsalVerdict,
     checks: z.array(z.object({ check: z.string(), verdict: z.enum(['passed', 'failed', 'undecided', 'not-tested']), what: z.string() })),
     events: z.array(z.object({ at: z.number(), what: z.string() })),
     longest_gap_ms: z.number().nullable().describe('The longest time without a confirmed write around the cutover.'),
+    duration_ms: z.number().optional(),
+    last_lines: lastLines,
+    configurations: z.string().optional().describe('Which round of "restart" each node runs in the end.'),
     again: z.string().describe('The command that runs it again.'),
     repeats: z.boolean().optional().describe('Did it fail again, when it was run again?'),
     fewest: z.array(step).optional().describe('The fewest steps that still fail.'),
     without_cutover: z.object({ runs: z.number(), failed: z.number() }).optional().describe('The same faults without the cutover: how many runs of how many failed.'),
-    refusals: z.array(z.object({ what: z.string(), times: z.number() })).optional().describe('What the store answered most often to writes and reads that failed.'),
-    quotes: z.array(z.string()).optional().describe('What the nodes printed when one did not come back or ended, without the lines that they print when all is well.'),
+    refusals: z.array(z.object({ what: z.string(), times: z.number() })).optional().describe('The most frequent errors of writes and reads.'),
+    quotes: z.array(z.string()).optional().describe('What the nodes printed where a check failed, without the lines that they print when all is well.'),
     advice: z.string().optional().describe('What a restart that failed means for the change.'),
     slowness: z.object({ proxies_late_ms: z.number(), nodes_waited_ms: z.number() }).optional().describe('How late the proxies were at most, and how long all threads of the nodes waited for a processor.'),
     finding: z.string().optional().describe('The page of the finding that the fault is made for.'),

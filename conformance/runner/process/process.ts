@@ -85,7 +85,7 @@ export class AdapterProcess implements RunningAdapter {
     if (file === undefined || file === '') throw new SpawnError('no command was given');
     let group: Child;
     try {
-      group = Child.group(file, args, { env });
+      group = Child.group(file, args, { env }, ['stderr']);
     } catch (error) {
       throw new SpawnError(spawnProblem(file, error));
     }

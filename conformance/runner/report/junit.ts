@@ -9,12 +9,13 @@ export function junitOf(tallied: Tally): string {
   const { run, end, checks, kept } = tallied;
   const isKnown = knownBy(tallied);
   const root = newJunit();
+  const secondsOf = timesOf(tallied);
   if (end.problem !== null) root.testSuite().name('adapter').testCase().className('adapter').name('can be driven').failure(end.problem, 'not-driven').stacktrace(end.problem);
   for (const shelf of new Set(checks.map(({ check }) => shelfOf(check)))) {
     const suite = root.testSuite().name(shelf);
     for (const each of checks) {
       if (shelfOf(each.check) !== shelf) continue;
-      const testCase = suite.testCase().className(shelf).name(each.check.id);
+      const testCase = suite.testCase().className(shelf).name(each.check.id).time(secondsOf(each));
       const { required } = each.check;
       if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
@@ -26,6 +27,17 @@ export function junitOf(tallied: Tally): string {
     }
   }
   return root.build();
+}
+
+/** The checks of a scenario share its time equally. Vectors and invariants have no time of their own in a tally: 0. */
+function timesOf({ scenarios, checks }: Tally): (check: TalliedCheck) => number {
+  const [ms, sharing] = [new Map<string, number>(), new Map<string, number>()];
+  for (const one of scenarios) ms.set(one.scenario, (ms.get(one.scenario) ?? 0) + one.ms);
+  for (const { check: { scenario = '' }, cases } of checks) {
+    if (cases.length > 0) sharing.set(scenario, (sharing.get(scenario) ?? 0) + 1);
+  }
+  return ({ check: { scenario = '' }, cases }) =>
+    cases.length === 0 ? 0 : (ms.get(scenario) ?? 0) / (sharing.get(scenario) ?? 1) / 1_000;
 }
 
 const replayOf = (run: Tally['run'], file: string | undefined): string[] => file === undefined ? [] : [`replay: ${replay(run, file)}`];

@@ -15,6 +15,8 @@ case $mode in
   *) echo "node.sh: invalid mode $mode: expected plaintext, both or tls" >&2; exit 2 ;;
 esac
 [ "$mode" = plaintext ] || set -- "$@" --cert-file "$tls/node.crt" --key-file "$tls/node.key"
+# Without this, etcd 3.4 refuses to start on arm64.
+case $(uname -m) in aarch64 | arm64) export ETCD_UNSUPPORTED_ARCH=arm64 ;; esac
 exec etcd --name "$id" --data-dir "$dir" --logger zap \
   --listen-peer-urls "http://$address" --initial-advertise-peer-urls "http://$announced" \
   --listen-client-urls "$urls" --advertise-client-urls "${urls##*,}" \

@@ -1,0 +1,11 @@
+/** How much of exported files this process can hold. */
+import { getHeapStatistics } from 'node:v8';
+
+/** The bytes that Node may use for data that stays. The limit that V8 reports includes its young generation. */
+export function heapBytes(): number {
+  const options = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`;
+  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  return Math.min(getHeapStatistics().heap_size_limit, (Number(given) || Infinity) * 2 ** 20);
+}
+
+export const MORE_MEMORY = 'For more, give Node more memory: NODE_OPTIONS=--max-old-space-size=8192';
