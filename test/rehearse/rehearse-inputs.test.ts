@@ -50,7 +50,7 @@ for (const name of ['text/dies', 'text/cluster']) {
     t.notRegex(html + xml, /[^\P{Cc}\n\t]|\p{Bidi_Control}/u);
     t.regex(html, /\\x202e/);
     t.regex(xml, /<testcase /);
-    t.notRegex(xml, /<test(case|suite) (?![^\n]* time="[\d.]+")/);
+    t.notRegex(xml, /<test(case|suite) (?![^\n]*\btime="[\d.]+")/);
   });
 }
 
