@@ -65,7 +65,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   const rounds = (): readonly Rehearsed[] => [...done].sort(([left], [right]) => left - right).map(([, one]) => one);
   const verdicts = (): readonly RehearsalVerdict[] => rounds().map(({ round }) => round.verdict);
   /** Of the processes that kept the cluster from running. */
-  const lastLines: LastLines[] = [];
+  let lastLines: LastLines[] = [];
   /** @param problem why there are no more rounds; null: they are all there */
   const report = (verdict: RehearsalVerdict, problem: string | null): void => writeReports(out, {
     schema: 1, version: packageVersion(), started: started.toISOString(), duration_ms: Math.round(performance.now() - begun), name: file.name, seed, verdict, problem, not_tested: [...notTested], rounds: rounds().map(({ round }) => round),
@@ -104,7 +104,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
       printLines(linesOf(round, file));
     } catch (error) {
       if (!(error instanceof NotDriven)) throw error;
-      if (lastLines.length === 0) lastLines.push(...error.lastLines);
+      if (problem === null) lastLines = [...error.lastLines];
       problem ??= error.message;
     }
   };
