@@ -8,3 +8,9 @@ export { runSuite } from './runner/run-suite.js';
 export type { SuiteOptions } from './runner/options.js';
 export type { Progress } from './runner/progress.js';
 export type { Report } from './runner/report/schema.js';
+
+// The profile `safety`: any store, whatever its design.
+export type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from './adapters/safety/node-adapter.js';
+export type { SafetyReport } from './runner/safety/report.js';
+export { testSafety } from './runner/safety/tests.js';
+export { serveAdapter } from './adapters/safety/kit.js';

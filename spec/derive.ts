@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chaptersOf, registry } from './registry.js';
 
-const CHAPTERS = ['base', '6E-1', '6E-2', '6E-3', 'repair'];
+const CHAPTERS = ['base', '6E-1', '6E-2', '6E-3', 'repair', 'safety'];
 
 const spec = join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'spec');
 const pages = CHAPTERS.flatMap((chapter) =>

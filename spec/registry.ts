@@ -55,7 +55,7 @@ const HEADING = /^#{1,6} /;
 const CLAUSE_HEADING = /^#{2,4} `([^`]+)`$/;
 const LINK = /\[([^\]]+)\]/g;
 const SOURCE_HERE = /^(reading|rules? R\d+.*|holes? [HN]\d+.*|I\d+)$/;
-const CLAUSE_ID = /^(base|6E-1|6E-2|6E-3|repair)\/[a-z0-9]+(-[a-z0-9]+)*$/;
+const CLAUSE_ID = /^(base|6E-1|6E-2|6E-3|repair|safety)\/[a-z0-9]+(-[a-z0-9]+)*$/;
 
 /** Reads the clauses of one page, in order. @throws SpecPageError naming page and line. */
 export function parsePage(page: string, markdown: string): Clause[] {

@@ -84,12 +84,19 @@ export interface Streams {
  *
  * @throws Error on what can have no reply: a line that is no request, or one that is longer than the protocol allows
  */
-export async function serve(handlers: AdapterHandlers, { input, output }: Streams = { input: process.stdin, output: process.stdout }): Promise<void> {
+export async function serve(handlers: AdapterHandlers, streams: Streams = stdio()): Promise<void> {
+  await serveLines((asked) => answer(handlers, asked), streams);
+}
+
+export const stdio = (): Streams => ({ input: process.stdin, output: process.stdout });
+
+/** The same loop around any function from a request to its outcome. */
+export async function serveLines(respond: (asked: Request) => Promise<Outcome>, { input, output }: Streams): Promise<void> {
   // If the runner has gone away, nothing reads our stdout any more. So the adapter ends.
   output.on('error', () => process.exit(1));
   for await (const line of lines(input)) {
     const asked = parseRequest(line);
-    const outcome = await answer(handlers, asked);
+    const outcome = await respond(asked);
     // Backpressure: the next request is not read before this reply was taken.
     if (!output.write(`${JSON.stringify({ id: asked.id, ...outcome })}\n`)) await once(output, 'drain');
     if (asked.op === 'bye') return;
@@ -125,9 +132,9 @@ function parseRequest(line: string): Request {
   return parsed.data;
 }
 
-type Outcome = Reply extends infer R ? (R extends { id: number } ? Omit<R, 'id'> : never) : never;
+export type Outcome = Reply extends infer R ? (R extends { id: number } ? Omit<R, 'id'> : never) : never;
 
-async function answer(handlers: AdapterHandlers, asked: Request): Promise<Outcome> {
+export async function answer(handlers: AdapterHandlers, asked: Request): Promise<Outcome> {
   try {
     switch (asked.op) {
       case 'hello': {
@@ -164,7 +171,7 @@ async function operate(handlers: OperationHandlers, asked: Request): Promise<obj
   return handler.call(handlers, args, asked.node);
 }
 
-function outcomeOf(error: unknown): Outcome {
+export function outcomeOf(error: unknown): Outcome {
   if (error instanceof Unsupported) return { unsupported: { what: error.message } };
   const detail = error instanceof Refused || error instanceof Halted || error instanceof Unknown ? { ...(error.detail !== undefined && { detail: error.detail }) } : {};
   if (error instanceof Refused) return { refused: { reasons: [...error.reasons], ...detail } };
@@ -174,7 +181,7 @@ function outcomeOf(error: unknown): Outcome {
   return { fault: { message: error instanceof Error ? error.message : String(error) } };
 }
 
-function checked<T extends z.ZodType>(schema: T, asked: Request): z.output<T> {
+export function checked<T extends z.ZodType>(schema: T, asked: Request): z.output<T> {
   const parsed = schema.safeParse(asked.args);
   if (!parsed.success) throw new Error(`the arguments of ${asked.op} are not those of the protocol: ${problems(parsed.error)}`);
   return parsed.data;

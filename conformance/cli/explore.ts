@@ -8,15 +8,19 @@ import { explore, type Explored, type Kind } from '../runner/explore/explore.js'
 import { FOLDER } from '../runner/explore/drawn.js';
 import { counts, kindText, reachedText } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
-import { profile as profiles, type Profile } from '../protocol/messages.js';
+import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
 import { NotDriven } from '../runner/process/sessions.js';
 import { withSignals } from '../shared/processes.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { referenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
+import { referenceCommand, referenceFlags, type ReferenceFlags } from '../runner/process/bundled.js';
 import { directoryOf } from './directory.js';
 import { tell } from '../shared/exit.js';
 import { printLines } from '../shared/print.js';
+import { PROFILES } from '../runner/options.js';
+import { SafetyOnly } from '../runner/process/handshake.js';
+import { SCHEDULES } from '../runner/safety/cases.js';
+import { exploreSafety } from './safety.js';
 
 interface Flags extends ReferenceFlags { readonly profile: Profile; readonly seed: number; readonly histories: number; readonly out: string; readonly slow: number }
 
@@ -31,6 +35,9 @@ version of cutcheck and the declaration of the adapter stay the same.
 
 Each kind of difference is reduced to a few steps, and stored as a scenario in DIR/scenarios. "cutcheck replay FILE -- COMMAND" plays
 one, and "cutcheck run --scenarios DIR/scenarios -- COMMAND" all of them.
+
+Under the profile safety, a history is a random schedule, and nothing is compared with the reference. The first seed is the one after those
+of "cutcheck run". Counterexamples are stored in DIR/safety.
 
 Exit codes:
   0    nothing was found, or only what another design explains
@@ -52,14 +59,21 @@ export function register(program: Command): void {
     .description('play long random histories on an implementation, and compare its answers with those of the reference')
     .usage('[options] -- COMMAND [ARG...]')
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
-    .addOption(new Option('--profile <profile>', 'which rules the implementation must follow').choices(profiles.options).default('repaired'))
+    .addOption(new Option('--profile <profile>', 'what the store must conform to; default: safety if the adapter declares only that, else repaired').choices(PROFILES))
     .option('--seed <n>', 'seed of the first history; each further one has the next number', wholeOf('--seed', 0), 1)
     .option('--histories <n>', 'play this many histories', wholeOf('--histories', 1), 150)
     .option('--out <dir>', 'directory for the scenarios', directoryOf('--out'), './cutcheck-report')
     .option('--slow <n>', 'multiply the time limits by n; below 1, the limit of a start stays', slowOf, 1)
     .addHelpText('after', HELP)
-    .action(async (operands: string[], flags: Flags) => {
-      process.exitCode = await found(commandOf(operands, flags), flags);
+    .action(async (operands: string[], given: Omit<Flags, 'profile'> & { profile?: Profile | 'safety' }, self: Command) => {
+      const { profile, ...flags } = given;
+      const command = commandOf(operands, flags);
+      const from = self.getOptionValueSource('seed') === 'default' ? SCHEDULES + 1 : flags.seed;
+      process.exitCode = profile === 'safety' ? await exploreSafety(command, from, flags)
+        : await found(command, { ...flags, profile: profile ?? 'repaired' }).catch((error: unknown) => {
+          if (error instanceof SafetyOnly && profile === undefined) return exploreSafety(command, from, flags);
+          throw error;
+        });
     });
 }
 
@@ -81,7 +95,7 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
     return NOTHING_RAN;
   }
   const { kinds, hello: { implementation: { name, version } } } = explored;
-  const again = (file: string): string => shellWords(['cutcheck', 'replay', file, ...profile === 'repaired' ? [] : ['--profile', profile], ...command === null ? reference(flags) : ['--', ...command]]);
+  const again = (file: string): string => shellWords(['cutcheck', 'replay', file, ...profile === 'repaired' ? [] : ['--profile', profile], ...command === null ? referenceFlags(flags) : ['--', ...command]]);
   for (const kind of kinds) {
     const file = store(out, kind);
     printLines([...kindText(kind, histories, file, again(file)).split('\n'), '']);
@@ -90,8 +104,6 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'nothing found that speaks against it' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;
 }
-
-const reference = ({ aead, composition }: Flags): readonly string[] => [...aead === undefined ? [] : ['--aead', aead], ...composition === undefined ? [] : ['--composition', composition]];
 
 /** @throws InputError where it cannot be written */
 function store(out: string, { name, scenario }: Kind): string {

@@ -1,16 +1,17 @@
 /** `cutcheck init LANGUAGE DIR`: writes a small adapter project, with the kit of its language in the folder `cutcheck`. Nothing is downloaded. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { Argument, type Command } from 'commander';
-import { InputError } from '../../spec/common/errors.js';
+import { Argument, Option, type Command } from 'commander';
+import { InputError, UsageError } from '../../spec/common/errors.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { PROFILES } from '../runner/options.js';
 import { printLines } from '../shared/print.js';
 
 const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 
 /** npm packs no file of the second name. */
-const NAMES: ReadonlyMap<string, string> = new Map([['_gitignore', '.gitignore']]);
+const NAMES: ReadonlyMap<string, string> = new Map([['_gitignore', '.gitignore'], ['_npmrc', '.npmrc']]);
 
 /** The files below a folder, by their paths in it; none where there is no such folder. What a run of them left there is not among them. */
 const filesIn = (folder: string): string[] => !existsSync(folder) ? [] : readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -31,17 +32,34 @@ function checkFree(folder: string): void {
   if (there.length > 0) throw fail(`which has ${there.slice(0, 3).join(', ')}${there.length > 3 ? ', …' : ''}`);
 }
 
-/** Copies the template of a language, and its kit where that is a folder of its own. */
-function writeProject(language: string, folder: string): void {
+/** Files of a kit for Stage 6E that the kit for the profile `safety` uses too. */
+const SHARED: Readonly<Record<string, readonly string[]>> = {};
+
+/** The files of a project, from their paths in it to those in the package. */
+function filesOf(language: string, safety: boolean): ReadonlyMap<string, string> {
+  const template = join(adapters(), safety ? 'safety/templates' : 'templates', language);
+  const kit = join(adapters(), `${language}-kit`);
+  if (!existsSync(template)) {
+    throw new UsageError(safety ? `the profile safety has no kit for ${language}; docs/safety-protocol.md in the package has its protocol`
+      : `${language} has a kit for the profile safety alone; add --profile safety`);
+  }
+  return new Map([
+    ...filesIn(template).map((file) => [file, join(template, file)] as const),
+    ...(safety ? SHARED[language] ?? [] : filesIn(kit)).map((file) => [join('cutcheck', file), join(kit, file)] as const),
+  ]);
+}
+
+/** A project in TypeScript imports its kit from this installation. */
+const content = (source: string): Buffer | string => !source.endsWith('safety/templates/typescript/package.json') ? readFileSync(source)
+  : readFileSync(source, 'utf8').replace('"file:CUTCHECK"', () => JSON.stringify(`file:${packageRoot()}`));
+
+function writeProject(files: ReadonlyMap<string, string>, folder: string): void {
   checkFree(folder);
-  const sources = [[join(adapters(), 'templates', language), folder], [join(adapters(), `${language}-kit`), join(folder, 'cutcheck')]] as const;
   try {
-    for (const [from, to] of sources) {
-      for (const file of filesIn(from)) {
-        const path = join(to, dirname(file), NAMES.get(basename(file)) ?? basename(file));
-        makeDirectory(dirname(path));
-        writeFileSync(path, readFileSync(join(from, file)), { flag: 'wx' });
-      }
+    for (const [file, source] of files) {
+      const path = join(folder, dirname(file), NAMES.get(basename(file)) ?? basename(file));
+      makeDirectory(dirname(path));
+      writeFileSync(path, content(source), { flag: 'wx' });
     }
   } catch (error) {
     const { code, path } = error as NodeJS.ErrnoException;
@@ -52,10 +70,11 @@ function writeProject(language: string, folder: string): void {
 
 export function register(program: Command): void {
   program.command('init').description('write a small adapter project, with everything that it needs')
-    .addArgument(new Argument('<language>', 'of your store').choices(readdirSync(join(adapters(), 'templates'))))
+    .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
-    .action((language: string, folder: string) => {
-      writeProject(language, folder);
+    .addOption(new Option('--profile <profile>', 'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
+    .action((language: string, folder: string, { profile }: { profile?: string }) => {
+      writeProject(filesOf(language, profile === 'safety'), folder);
       printLines([`wrote ${folder}; ${join(folder, 'README.md')} has the command of the first check`]);
     });
 }

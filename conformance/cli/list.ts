@@ -1,11 +1,12 @@
 /** `cutcheck list`: every check of vectors, scenarios and invariants, and every group of vectors that is published and not judged yet. */
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
 import type { Level } from '../protocol/messages.js';
 import { loadSuite, type Suite } from '../suite/scenarios/library.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
 import { columns, printJson, printLines } from '../shared/print.js';
+import { safetyCases } from '../runner/safety/cases.js';
 
 /** One line of the list. */
 export interface Listed {
@@ -36,8 +37,13 @@ export const listed = ({ checks, unjudged, scenarioChecks = [], invariantChecks 
 export function register(program: Command): void {
   program.command('list').option('--json', 'print an array of checks').option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--scenarios <dir>', 'add scenarios of your own', directoryOf('--scenarios'))
+    .addOption(new Option('--profile <profile>', 'list the cases of the profile safety instead').choices(['safety']))
     .description('list all checks, and the vector groups that are not judged')
-    .action(({ json = false, vectors, scenarios }: { json?: boolean; vectors?: string; scenarios?: string }) => {
+    .action(({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
+      if (profile === 'safety') {
+        const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
+        return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
+      }
       const rows = listed(loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) }));
       if (json) return printJson(rows);
       printLines(columns(['id', 'level', 'class', 'profile', 'cases', 'clauses'],

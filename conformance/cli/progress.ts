@@ -3,7 +3,7 @@ import { Presets, SingleBar } from 'cli-progress';
 import type { RunEvent } from '../runner/report/events.js';
 import { count } from '../../spec/common/text.js';
 import type { CrashProgress } from '../runner/crashes/clock.js';
-import { trackProgress } from '../runner/progress.js';
+import type { Progress } from '../runner/progress.js';
 import { tell } from '../shared/exit.js';
 
 const AFTER_MS = 1_000;
@@ -16,10 +16,14 @@ export function crashProgress({ done, of, crashes, leftMs }: CrashProgress): voi
 
 const timeWords = (ms: number): string => ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : ms < 5_400_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;
 
-export interface Progress { onEvent(event: RunEvent): void; stop(): void }
+export interface ProgressBar {
+  readonly onProgress: (progress: Progress) => void;
+  readonly onEvent: (event: RunEvent) => void;
+  readonly stop: () => void;
+}
 
-export function progressBar(stream: NodeJS.WriteStream = process.stderr): Progress {
-  if (!stream.isTTY) return { onEvent: () => undefined, stop: () => undefined };
+export function progressBar(stream: NodeJS.WriteStream = process.stderr): ProgressBar {
+  if (!stream.isTTY) return { onProgress: () => undefined, onEvent: () => undefined, stop: () => undefined };
   const bar = new SingleBar({ format: ' {bar} {value}/{total} cases · {group}', stream, clearOnComplete: true, hideCursor: null }, Presets.shades_grey);
   let [total, done, crashes, group, running] = [0, 0, 0, '', false];
   const begin = setTimeout(() => {
@@ -27,16 +31,16 @@ export function progressBar(stream: NodeJS.WriteStream = process.stderr): Progre
     bar.start(total, done, { group });
   }, AFTER_MS);
   begin.unref();
-  const track = trackProgress((progress) => {
+  const onProgress = (progress: Progress): void => {
     ({ total, done } = progress);
     [group = ''] = progress.current.split('/');
     if (!running) return;
     bar.setTotal(total);
     bar.update(done, { group });
-  });
+  };
   return {
+    onProgress,
     onEvent: (event) => {
-      track(event);
       if (event.type === 'crash') {
         crashes += 1;
         if (running) bar.update(done, { group: count(crashes, 'crash', 'crashes') });

@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Option, type Command } from 'commander';
-import { profile as profiles, type Profile } from '../protocol/messages.js';
+import type { Profile } from '../protocol/messages.js';
 import { readTranscript } from '../runner/report/transcripts.js';
-import { replayScenario, type Replayed, type ReplayEvent, type ReplayOptions } from '../runner/replay/replay.js';
+import { replayScenario, type ReplayEvent } from '../runner/replay/replay.js';
 import { replayTranscript } from '../runner/replay/resend.js';
 import { NotDriven } from '../runner/process/sessions.js';
 import { withSignals } from '../shared/processes.js';
@@ -22,8 +22,10 @@ import { referenceCommand, type ReferenceFlags } from '../runner/process/bundled
 import { tell } from '../shared/exit.js';
 import { replayView } from './replay-view.js';
 import { scenarioIds } from './show-scenario.js';
+import { PROFILES } from '../runner/options.js';
+import { isSafetyCase, replaySafety } from './safety.js';
 
-interface Flags extends ReferenceFlags { readonly profile?: Profile; readonly slow?: number; readonly step?: boolean; readonly json?: boolean }
+interface Flags extends ReferenceFlags { readonly profile?: Profile | 'safety'; readonly slow?: number; readonly step?: boolean; readonly json?: boolean }
 
 const NOT_DRIVEN = 4;
 const NOTHING_RAN = 5;
@@ -50,41 +52,40 @@ export function register(program: Command): void {
     .argument('<file>', 'a scenario, a transcript of a failing case, or the id of a scenario')
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
     .option('--step', 'wait before each step')
-    .addOption(new Option('--profile <profile>', 'which rules the implementation must follow (default: repaired, or as in the transcript)').choices(profiles.options))
+    .addOption(new Option('--profile <profile>', 'which rules the implementation must follow (default: repaired, or as in the transcript)').choices(PROFILES))
     .option('--slow <n>', 'multiply the time limits by n; below 1, the limit of a start stays', slowOf)
     .option('--json', 'print only the events to stdout, one JSON object on each line')
     .addHelpText('after', HELP)
     .action(async (file: string, operands: string[], flags: Flags) => {
       const command = commandOf(operands, flags);
       if (command !== null && command.length > operands.length) throw new UsageError('expected a scenario or a transcript before "--", got nothing');
-      process.exitCode = await replay(file, command, flags);
+      process.exitCode = await withSignals(async (signal) => {
+        const pacing = flags.step === true ? new Pacing(signal) : null;
+        try {
+          return await replay(file, command, flags, signal, () => pacing?.wait() ?? Promise.resolve(true));
+        } catch (error) {
+          if (!(error instanceof NotDriven)) throw error;
+          tell(error.message);
+          return NOT_DRIVEN;
+        } finally {
+          pacing?.end();
+        }
+      });
     });
 }
 
-async function replay(what: string, command: readonly string[] | null, flags: Flags): Promise<number> {
+async function replay(
+  what: string, command: readonly string[] | null, flags: Flags, signal: AbortSignal, pace: () => Promise<boolean>,
+): Promise<number> {
+  if (flags.profile === 'safety' || isSafetyCase(what)) return await replaySafety(what, command, flags, signal, pace);
   const { slow } = flags;
   const source = sourceOf(what);
   const profile = flags.profile ?? ('head' in source ? source.head.profile : 'repaired');
   const show = flags.json === true ? (event: ReplayEvent): void => printJsonLine(event) : replayView(printText, palette());
-  try {
-    const { failed, unable } = await withSignals(async (signal): Promise<Replayed> => {
-      const pacing = flags.step === true ? new Pacing(signal) : null;
-      const options: Omit<ReplayOptions, 'seed' | 'slow' | 'digest'> = {
-        command: command ?? referenceCommand(flags, profile), profile, signal, onEvent: show, pace: () => pacing?.wait() ?? Promise.resolve(true),
-      };
-      try {
-        return 'head' in source ? await replayTranscript(source, { ...options, seed: source.head.seed, slow: slow ?? source.head.slow, digest: source.head.digest })
-          : await replayScenario(source.loaded, { ...options, seed: randomBytes(8).toString('hex'), slow: slow ?? 1, digest: source.digest });
-      } finally {
-        pacing?.end();
-      }
-    });
-    return unable.length > 0 ? NOTHING_RAN : failed ? 1 : 0;
-  } catch (error) {
-    if (!(error instanceof NotDriven)) throw error;
-    tell(error.message);
-    return NOT_DRIVEN;
-  }
+  const options = { command: command ?? referenceCommand(flags, profile), profile, signal, onEvent: show, pace };
+  const { failed, unable } = 'head' in source ? await replayTranscript(source, { ...options, seed: source.head.seed, slow: slow ?? source.head.slow, digest: source.head.digest })
+    : await replayScenario(source.loaded, { ...options, seed: randomBytes(8).toString('hex'), slow: slow ?? 1, digest: source.digest });
+  return unable.length > 0 ? NOTHING_RAN : failed ? 1 : 0;
 }
 
 /** What is meant: a file, where there is one, or else an id. @throws UsageError or InputError */

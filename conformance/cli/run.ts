@@ -1,12 +1,12 @@
 /** `cutcheck run`: judges an adapter, or the bundled reference. */
 import { Option, type Command } from 'commander';
-import { profile as profiles, type Profile } from '../protocol/messages.js';
+import type { Profile } from '../protocol/messages.js';
 import { consoleOf } from '../runner/report/console.js';
 import { isTranscript, type RunEvent } from '../runner/report/events.js';
 import { recordedWords } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
 import { tally } from '../runner/report/tally.js';
-import { MOST_JOBS, SEED } from '../runner/options.js';
+import { MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
 import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
 import { withSignals } from '../shared/processes.js';
 import { TracedSyncs } from '../runner/process/traced-syncs.js';
@@ -19,9 +19,10 @@ import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
+import { printSafety } from './safety.js';
 
 interface Flags extends ReferenceFlags {
-  readonly profile: Profile;
+  readonly profile?: Profile | 'safety';
   readonly run: readonly string[];
   readonly skip: readonly string[];
   readonly vectors?: string;
@@ -72,7 +73,7 @@ export function register(program: Command): void {
     .description('test an implementation through its adapter; without a command, test the bundled reference')
     .usage('[options] -- COMMAND [ARG...]')
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
-    .addOption(new Option('--profile <profile>', 'which rules the implementation must follow: the proposal as written, or with the repairs').choices(profiles.options).default('repaired'))
+    .addOption(new Option('--profile <profile>', 'what the store must conform to: safety (any design), or Stage 6E as published (proposal) or repaired; default: safety if the adapter declares only that, else repaired').choices(PROFILES))
     .option('--run <pattern>', 'run only these checks: * matches within a part of an id, ** across parts; clause:ID means those of a clause; @FILE reads one pattern on each line (repeatable)', also, [])
     .option('--skip <pattern>', 'leave out these checks (repeatable)', also, [])
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
@@ -106,8 +107,9 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const events: RunEvent[] = [];
   const traced = flags.strace === true ? new TracedSyncs() : null;
   const progress = progressBar();
+  const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
-    const report = await withSignals((signal) => judgeAdapter({ ...flags, command: command ?? undefined, signal }, {
+    const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
       record, cache: true, onCrashProgress: crashProgress,
       ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
       ...crashTime !== undefined && { crashMs: crashTime },
@@ -119,6 +121,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     progress.stop();
     if (report.problem !== null) tell(report.problem);
     if (flags.json === true) printJson(report);
+    else if (report.profile === 'safety') printSafety(report, flags.out);
     else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
     if (!record) return exitCodeOf(report.verdict, report.baseline);
     tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);

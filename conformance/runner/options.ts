@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../spec/common/errors.js';
 import { printable } from '../../spec/common/text.js';
+import type { NodeAdapter } from '../adapters/safety/node-adapter.js';
 import { profile, type Profile } from '../protocol/messages.js';
 import { didYouMean } from '../shared/nearest.js';
 import type { Progress } from './progress.js';
@@ -10,8 +11,10 @@ import type { Progress } from './progress.js';
 export interface SuiteOptions {
   /** The adapter: a program and its arguments, started without a shell. Default: the bundled reference. */
   readonly command?: readonly string[] | undefined;
-  /** The rules that the store must follow. Default: `repaired`. */
-  readonly profile?: Profile | undefined;
+  /** A store in this process, in place of `command`. It runs under the profile `safety`. */
+  readonly adapter?: NodeAdapter | undefined;
+  /** What the store must conform to. Default: `safety` if the adapter declares only that, and otherwise `repaired`. */
+  readonly profile?: Profile | 'safety' | undefined;
   /** Patterns over check ids: run only these. Default: all. */
   readonly run?: readonly string[] | undefined;
   /** Patterns over check ids: leave these out. */
@@ -42,6 +45,8 @@ export interface SuiteOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
+/** The released type `Profile` has only those of Stage 6E. */
+export const PROFILES = [...profile.options, 'safety'] as const;
 export const MOST_JOBS = 64;
 export const MOST_SLOW = 1_000;
 export const SEED = /^(?:[0-9a-fA-F]{2}){1,64}$/;
@@ -52,7 +57,8 @@ const patterns = z.array(z.string()).describe('an array of patterns');
 /** The description of each option completes "expected …". */
 const shape = {
   command: z.array(z.string()).min(1).describe('an array with a program and its arguments'),
-  profile: profile.describe(profile.options.map((name) => `"${name}"`).join(' or ')),
+  adapter: z.object({}).describe('a NodeAdapter'),
+  profile: z.enum(PROFILES).describe(PROFILES.map((name) => `"${name}"`).join(' or ')),
   run: patterns,
   skip: patterns,
   vectors: directory,
@@ -76,7 +82,8 @@ const shown = (value: unknown): string =>
         : String(value);
 
 /** @throws UsageError that names the option */
-export function checkOptions(options: unknown, known: Readonly<Record<string, z.ZodType>> = shape): void {
+export function checkOptions(options: unknown): void {
+  const known: Readonly<Record<string, z.ZodType>> = shape;
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
     throw new UsageError(`options: expected an object such as { command: ['./adapter'] }, got ${shown(options)}`);
   }
@@ -88,5 +95,21 @@ export function checkOptions(options: unknown, known: Readonly<Record<string, z.
     if (value !== undefined && !schema.safeParse(value).success) {
       throw new UsageError(`${name}: expected ${schema.description}, got ${shown(value)}`);
     }
+  }
+}
+
+const adapterShape = {
+  name: z.string().min(1).describe('the name of the store'),
+  proposalsOutliveTerm: z.boolean().describe('true, or false if the store checks the term at the append'),
+  encryptsState: z.boolean().optional().describe('true or false'),
+  open: z.function().describe('a function that starts a node'),
+} satisfies Record<keyof NodeAdapter, z.ZodType>;
+
+/** @throws UsageError that names the field */
+export function checkAdapter(adapter: NodeAdapter): void {
+  for (const [name, schema] of Object.entries<z.ZodType>(adapterShape)) {
+    const value: unknown = (adapter as Partial<NodeAdapter> | undefined)?.[name as keyof NodeAdapter];
+    if (schema.safeParse(value).success) continue;
+    throw new UsageError(`adapter.${name}: expected ${schema.description}, got ${shown(value)}`);
   }
 }

@@ -38,7 +38,7 @@ function matching(ids: readonly string[], flag: string, given: readonly string[]
 /** Where a pattern that matches nothing may lead. */
 function hintOf(ids: readonly string[], text: string, from: string): string {
   const added = `${ADDED}${text}`;
-  return ids.some(matcher(added, from)) ? `the ids of what you added begin with "${ADDED}": "${added}" matches` : '`cutcheck list` shows them all';
+  return ids.some(matcher(added, from)) ? `the ids of what you added begin with "${ADDED}": "${added}" matches` : `\`cutcheck list${ids[0]?.startsWith('safety/') === true ? ' --profile safety' : ''}\` shows them all`;
 }
 
 function matcher(text: string, from: string): (id: string) => boolean {

@@ -2,16 +2,26 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { InputError, UsageError } from '../../spec/common/errors.js';
+import type { NodeAdapter } from '../adapters/safety/node-adapter.js';
+import type { Profile } from '../protocol/messages.js';
+import { isOfSafety } from '../suite/safety/files.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { tellFirst } from './explore/first.js';
-import { checkOptions, type SuiteOptions } from './options.js';
+import { checkAdapter, checkOptions, type SuiteOptions } from './options.js';
+import { selectIds } from './patterns.js';
 import { checkIds } from './plan.js';
-import { referenceCommand, type ReferenceFlags } from './process/bundled.js';
-import { trackProgress } from './progress.js';
+import { referenceCommand, referenceFlags, safetyReferenceCommand, type ReferenceFlags } from './process/bundled.js';
+import { SafetyOnly } from './process/handshake.js';
+import { trackProgress, type Progress } from './progress.js';
+import type { Compared } from './report/baseline.js';
 import { knownIn, readBaseline, writeBaseline, type BaselineFile } from './report/baseline-file.js';
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
+import { safetyCases } from './safety/cases.js';
+import { PROPERTY_IDS } from './safety/properties.js';
+import type { SafetyReport } from './safety/report.js';
+import { runSafety } from './safety/run.js';
 
 /**
  * Runs the conformance suite on an adapter, and resolves with the report, whatever its verdict. It prints nothing,
@@ -29,21 +39,26 @@ import { run, type RunOptions } from './run.js';
  * assert.equal(report.verdict, 'conformant');
  * ```
  */
-export async function runSuite(options: SuiteOptions = {}): Promise<Report> {
+export function runSuite(options: SuiteOptions & ({ adapter: NodeAdapter } | { profile: 'safety' })): Promise<SafetyReport>;
+/** A profile of Stage 6E gives a `Report`. So does the bundled reference without a profile. */
+export function runSuite(options?: SuiteOptions & ({ profile: Profile } | Partial<Record<Deciding, never>>)): Promise<Report>;
+/** Without a profile, the adapter decides. `profile` in the report tells the two kinds apart. */
+export function runSuite(options?: SuiteOptions): Promise<Report | SafetyReport>;
+export async function runSuite(options: SuiteOptions = {}): Promise<Report | SafetyReport> {
   checkOptions(options);
   const failed = new AbortController();
   const signal = AbortSignal.any([failed.signal, ...options.signal === undefined ? [] : [options.signal]]);
   // The callback may abort, so it must not run in the middle of a request.
-  const onEvent = trackProgress((progress) => queueMicrotask(() => {
+  const onProgress = (progress: Progress): void => queueMicrotask(() => {
     try {
       if (!signal.aborted) options.onProgress?.(progress);
     } catch (error) {
       failed.abort(error);
     }
-  }));
+  });
   signal.throwIfAborted();
   try {
-    return await judgeAdapter({ ...options, signal }, { onEvent });
+    return await judgeAdapter({ ...options, signal, onProgress }, {});
   } finally {
     signal.throwIfAborted();
   }
@@ -51,25 +66,77 @@ export async function runSuite(options: SuiteOptions = {}): Promise<Report> {
 
 /** What `cutcheck run` has beyond the options of `runSuite`. */
 export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced' | 'crashMs' | 'onCrashProgress'> {
-  readonly onEvent: (event: RunEvent) => void;
+  readonly onEvent?: (event: RunEvent) => void;
   /** Write the failures into the list of known failures, if the run has a verdict. */
   readonly record?: boolean;
   /** Cache the parsed suite in the package, for the next command. */
   readonly cache?: boolean;
 }
 
-/** @throws UsageError, InputError, Interrupted */
-export async function judgeAdapter(
-  options: SuiteOptions & { readonly signal: AbortSignal }, { record = false, cache = false, ...more }: CommandOptions,
+type Deciding = 'command' | 'adapter' | 'profile';
+type Options = SuiteOptions & { readonly signal: AbortSignal };
+
+/** Runs the profile that the options name, or that the adapter declares. @throws UsageError, InputError, Interrupted */
+export async function judgeAdapter(options: Options, more: CommandOptions): Promise<Report | SafetyReport> {
+  const { adapter, profile, scenarios, run: only = [], skip = [] } = options;
+  const namesSafety = [...only, ...skip].some((pattern) => pattern.startsWith('safety/'))
+    || (scenarios !== undefined && isOfSafety(scenarios));
+  const isOpen = profile === undefined && options.command !== undefined;
+  if (profile === 'safety' || adapter !== undefined || (isOpen && namesSafety)) {
+    return await judgeSafety(options, more);
+  }
+  try {
+    return await judgeStage6E({ ...options, profile: profile ?? 'repaired' }, more);
+  } catch (error) {
+    if (error instanceof SafetyOnly && isOpen) return await judgeSafety(options, more);
+    throw error;
+  }
+}
+
+async function judgeSafety(options: Options, { record = false, ...more }: CommandOptions): Promise<SafetyReport> {
+  const { adapter, command, profile = 'safety', crash = 'none' } = options;
+  if (adapter !== undefined) {
+    checkAdapter(adapter);
+    if (command !== undefined) throw new UsageError('expected adapter or command, got both');
+    if (profile !== 'safety') throw new UsageError(`profile: expected "safety" for a NodeAdapter, got "${profile}"`);
+  }
+  const [foreign] = Object.entries({
+    vectors: options.vectors, crash: crash === 'none' ? undefined : crash, 'crash-time': more.crashMs,
+    strace: more.traced, seed: options.seed,
+  }).filter(([, value]) => value !== undefined).map(([name]) => name);
+  if (foreign !== undefined) {
+    const hint = foreign === 'seed' ? '; its seeds are fixed, and "cutcheck explore" takes others' : '; leave it out';
+    throw new UsageError(`--${foreign} is no option of the profile safety${hint}`);
+  }
+  const cases = safetyCases(options.scenarios);
+  const ids = [...cases.keys()];
+  const baseline = baselineOf(options, record, ids.flatMap((id) => PROPERTY_IDS.map((name) => `${id}/${name}`)));
+  const report = await runSafety({
+    ...options, cases, selected: selectIds(ids, options.run ?? [], options.skip ?? []),
+    target: adapter ?? command ?? safetyReferenceCommand(more),
+    replayWith: command === undefined ? referenceFlags(more) : undefined,
+    baseline: baseline === null ? undefined : { file: baseline.path, known: knownIn(baseline) },
+  });
+  if (record && baseline !== null && isRecordable(report)) writeBaseline(baseline, report.baseline);
+  return report;
+}
+
+async function judgeStage6E(
+  options: Options & { readonly profile: Profile }, { record = false, cache = false, ...more }: CommandOptions,
 ): Promise<Report> {
+  const track = trackProgress(options.onProgress ?? (() => {}));
   const { command, vectors, scenarios, signal } = options;
-  const { profile = 'repaired', run: only = [], skip = [], crash = 'none', slow = 1, failFast = false } = options;
+  const { profile, run: only = [], skip = [], crash = 'none', slow = 1, failFast = false } = options;
   const library = loadSuite({ vectors, scenarios, cache });
   const baseline = baselineOf(options, record, checkIds(library));
   const isWhole = only.length + skip.length === 0 && !failFast;
   const report = await run({
     ...more, library, signal, profile, run: only, skip, crash, slow, failFast,
     command: command ?? referenceCommand(more, profile),
+    onEvent: (event) => {
+      track(event);
+      more.onEvent?.(event);
+    },
     data: options.data ?? null,
     out: options.out ?? null,
     seed: options.seed?.toLowerCase() ?? randomBytes(8).toString('hex'),
@@ -86,7 +153,7 @@ export async function judgeAdapter(
 }
 
 /** Has the run a verdict that a list of known failures can be written from? */
-export const isRecordable = (report: Report): report is Report & { baseline: NonNullable<Report['baseline']> } =>
+export const isRecordable = <Of extends Report | SafetyReport>(report: Of): report is Of & { baseline: Compared } =>
   report.baseline !== undefined && report.verdict !== 'nothing-ran';
 
 function baselineOf(options: SuiteOptions, record: boolean, checks: readonly string[]): BaselineFile | null {

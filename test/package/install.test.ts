@@ -60,7 +60,8 @@ const INFERRED = "import { decodeProposal } from 'cutcheck/base/proposal-envelop
   + 'export const { id } = decodeProposal(new Uint8Array(9).fill(1));';
 
 /** Compiles the examples of the API pages and of the guide as a strict project, and runs them. */
-async function examplesRun(t: ExecutionContext, folder: string): Promise<void> {
+async function examplesRun(t: ExecutionContext, project: string): Promise<void> {
+  const folder = mkdtempSync(join(project, 'examples-'));
   const guide = blocksOf('docs/api.md').filter(({ kind }) => kind === 'ts').map(({ text }) => text);
   const examples = [...apiExamples(root), ...guide];
   t.true(guide.length >= 2 && examples.length >= 9);

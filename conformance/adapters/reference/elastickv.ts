@@ -25,7 +25,8 @@ export function elastickvAdapter(aead: Aead, rules: Rules, options: ReferenceOpt
     const own = has('gateLeftClosed') ? gateLeftClosed(handlers) : handlers;
     return has('oneCallAtATime') ? oneCallAtATime(own) : own;
   };
-  const started = has('startReplica') ? raisingEarly(Replica.open) : Replica.open;
+  const { open: given = Replica.open } = options;
+  const started = has('startReplica') ? raisingEarly(given) : given;
   const { design, open } = has('applyCutoverEntry') ? writingRowsOnce(designOf(rules), started) : { design: designOf(rules), open: started };
   const adapter = referenceAdapter(aead, design, { ...options, open, around: (handlers) => (options.around ?? ((same) => same))(around(handlers)) });
   // It has one cutover for a process, and refuses it where there are several Raft groups.

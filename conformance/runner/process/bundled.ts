@@ -11,6 +11,14 @@ const MAIN = [process.execPath, fileURLToPath(new URL('../../adapters/reference/
 export const referenceCommand = ({ aead = 'node', composition }: ReferenceFlags, profile: Profile): readonly string[] =>
   [...MAIN, '--aead', aead, '--profile', profile, ...composition === undefined ? [] : ['--composition', composition]];
 
+/** The reference under the profile `safety`. */
+export const safetyReferenceCommand = ({ aead = 'node', composition = 'repaired' }: ReferenceFlags): readonly string[] =>
+  [...MAIN, '--aead', aead, '--composition', composition, '--safety'];
+
+/** The same as flags of a command. */
+export const referenceFlags = ({ aead, composition }: ReferenceFlags): string[] =>
+  [...aead === undefined ? [] : ['--aead', aead], ...composition === undefined ? [] : ['--composition', composition]];
+
 /** A composition on virtual disks, which are fast and deterministic. */
 export const baseCommand = (base: Composition): readonly string[] => [...MAIN, '--virtual', '--composition', base];
 

@@ -5,6 +5,7 @@
  * Input: a command. Output: a session, that is a client and what its adapter declared; or what it did instead.
  */
 import { createHash, randomBytes } from 'node:crypto';
+import { UsageError } from '../../../spec/common/errors.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import { helloReply, PROTOCOL, type HelloReply, type Profile } from '../../protocol/messages.js';
 import { printable } from '../../../spec/common/text.js';
@@ -28,6 +29,13 @@ export class HandshakeError extends Error {
   constructor(message: string, final: boolean) {
     super(message);
     this.final = final;
+  }
+}
+
+/** The adapter declares the profile `safety`, and no level. A command that has that profile goes on with it. */
+export class SafetyOnly extends UsageError {
+  constructor() {
+    super('expected an adapter for Stage 6E, got one that declares only the profile safety; use --profile safety');
   }
 }
 
@@ -72,6 +80,7 @@ function readHello(answer: Answer, client: Client, started: number): HelloReply 
   if (answer.kind !== 'reply') throw new HandshakeError(`answered hello with ${answer.detail}`, true);
   const { reply, outcome } = answer;
   if (!('ok' in reply)) throw new HandshakeError(`answered hello with "${outcome}": ${printable(JSON.stringify(reply))}`, true);
+  if ('safety' in reply.ok && !('level' in reply.ok)) throw new SafetyOnly();
   const read = helloReply.safeParse(reply.ok);
   if (!read.success) {
     const issues = read.error.issues.slice(0, 3).map(({ path, message }) => `${path.join('.')}: ${message}`).join('; ');

@@ -106,7 +106,7 @@ const WHY: Readonly<Record<string, string>> = {
   EEXIST: 'something else is there', ENOTDIR: 'part of the path is not a directory', ENOSPC: 'the disk is full',
 };
 
-function writable<T>(out: string, write: () => T): T {
+export function writable<T>(out: string, write: () => T): T {
   try {
     return write();
   } catch (error) {

@@ -1,0 +1,103 @@
+/** report.html and junit.xml of the profile `safety`. The page is one file, and plays each counterexample. */
+import { createHash } from 'node:crypto';
+import { pageHead, text } from '../../shared/html.js';
+import { newJunit } from '../../shared/junit-builder.js';
+import type { Frame, NodeView } from './play.js';
+import { nameOf } from './properties.js';
+import { failureLines, propertyRow, type SafetyFailure, type SafetyReport } from './report.js';
+
+/** Without the script, a counterexample shows its last step. */
+const SCRIPT = `for (const player of document.querySelectorAll('.player')) {
+  const [steps, frames] = ['ol button', '.frame'].map((what) => [...player.querySelectorAll(what)]);
+  let at = steps.length - 1;
+  const show = (to) => {
+    at = Math.max(0, Math.min(to, steps.length - 1));
+    frames.forEach((frame, nth) => { frame.hidden = nth !== at; });
+    steps.forEach((step, nth) => step.setAttribute('aria-current', String(nth === at)));
+  };
+  steps.forEach((step, nth) => step.addEventListener('click', () => show(nth)));
+  for (const button of player.querySelectorAll('[data-by]')) {
+    button.addEventListener('click', () => show(at + Number(button.dataset.by)));
+  }
+  show(at);
+}`;
+
+const STYLE = `main { max-width: 70rem } table { border-collapse: collapse } th { text-align: left }
+th, td { padding: .3rem 1rem .3rem 0; vertical-align: top; border-bottom: 1px solid var(--line); overflow-wrap: normal }
+.held { color: var(--good) } .violated { color: var(--bad); font-weight: 600 }
+.player { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 24rem), 1fr)); gap: 1rem 2rem }
+.player ol { margin: 0; padding-left: 1.8rem } button { font: inherit; color: inherit; background: none; cursor: pointer }
+ol button { border: 0; text-align: left; vertical-align: top; padding: 0 .4rem .4rem }
+[aria-current=true] { font-weight: 700 }
+[data-by] { min-height: 2.5rem; padding: 0 1rem; border: 1px solid var(--line); border-radius: 8px }
+.frame h3 { font-size: 1rem; margin: .7rem 0 .2rem } .log { display: flex; flex-wrap: wrap; gap: .3rem }
+.log span { padding: .1rem .4rem; font-size: .8rem; border: 2px dashed var(--soft); border-radius: 6px }
+.log .committed { border-style: solid } .log .applied { border: 2px solid var(--ink); background: var(--line) }
+.log b { display: block; font-weight: 600 }`;
+
+/** A long log is shown from this many entries before its end. */
+const SHOWN_ENTRIES = 16;
+
+function nodeHtml({ id, role, commit, applied, compacted, log }: NodeView): string {
+  const from = Math.max(compacted, log.length - SHOWN_ENTRIES);
+  const entries = log.slice(from).map(({ term, bytes, reads }, at) => {
+    const index = from + at + 1;
+    const state = index <= applied ? 'applied' : index <= commit ? 'committed' : 'uncommitted';
+    const content = bytes === 0 ? 'no-op' : reads.length > 0 ? `${reads.join(', ')} in plaintext` : `${bytes} bytes`;
+    return `<span class="${state}" title="${state}"><b>${index} · term ${term}</b>${text(content)}</span>`;
+  });
+  const before = from === 0 ? '' : `<span class="applied"><b>1 to ${from}</b>${from > compacted ? '…' : 'snapshot'}</span>`;
+  return `<h3>${id} <span class="facts">${role} · commit ${commit} · applied ${applied}</span></h3>`
+    + `<div class="log">${before}${entries.join('')}</div>`;
+}
+
+const failureHtml = (failure: SafetyFailure, frames: readonly Frame[]): string => [
+  `<section><h2>Violated: ${nameOf(failure.property)}</h2>`,
+  `<dl><dt>${text(failure.case)}</dt><dd><b>Expected</b> ${text(failure.expected)}</dd>`,
+  `<dd class="got"><b>Got</b> ${text(failure.got)}</dd></dl><div class="player"><ol>`,
+  ...frames.map(({ sentence }) => `<li><button>${text(sentence)}</button></li>`),
+  '</ol><div><button data-by="-1">Back</button> <button data-by="1">Next</button>',
+  ...frames.map(({ nodes }, at) =>
+    `<div class="frame"${at === frames.length - 1 ? '' : ' hidden'}>${nodes.map(nodeHtml).join('')}</div>`),
+  '<p class="facts">Dashed entries are uncommitted, and filled ones are applied.</p></div></div>',
+  failure.again === undefined ? '' : `<p class="facts">Again: <code>${text(failure.again)}</code></p>`,
+  '</section>',
+].join('\n');
+
+const list = (title: string, lines: readonly string[]): string => lines.length === 0 ? ''
+  : `<section><h2>${title}</h2><ul>${lines.map((line) => `<li>${text(line)}</li>`).join('')}</ul></section>`;
+
+/** @param frames of the counterexamples, by the id of their case */
+export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, readonly Frame[]>): string {
+  const { verdict, headline, problem, failures, properties } = report;
+  const rows = properties.map((one) => {
+    const [name, result, meaning] = propertyRow(one);
+    return `<tr><th scope="row">${name}</th><td class="${one.verdict}">${result}</td><td>${meaning}</td></tr>`;
+  });
+  return [
+    ...pageHead(verdict, STYLE, `'sha256-${createHash('sha256').update(SCRIPT).digest('base64')}'`),
+    `<body><main><h1 class="${verdict}">${text(headline)}</h1>`,
+    problem === null ? '' : `<p class="problem">${text(problem)}</p>`,
+    ...failures.filter((one) => frames.has(one.case)).map((one) => failureHtml(one, frames.get(one.case) ?? [])),
+    `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
+    list('More failures', failures.filter((one) => !frames.has(one.case)).map((one) => `${one.case}: ${one.got}`)),
+    list('Not tested', report.not_tested),
+    list('Notes', report.notes),
+    `</main><script>${SCRIPT}</script></body></html>`, '',
+  ].join('\n');
+}
+
+export function safetyJunit({ cases, failures, problem, baseline }: SafetyReport): string {
+  const root = newJunit();
+  const suite = root.testSuite().name('safety');
+  if (problem !== null) suite.testCase().className('adapter').name('can be driven').failure(problem, 'not-driven');
+  for (const { id, verdict, ms } of cases) {
+    const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
+    const failure = failures.find((one) => one.case === id);
+    const isKnown = baseline?.differing.every(({ check }) => check !== failure?.check) === true;
+    if (failure !== undefined && !isKnown) {
+      testCase.failure(failure.got, failure.property).stacktrace(failureLines(failure).join('\n'));
+    } else if (verdict !== 'passed') testCase.skipped();
+  }
+  return root.build();
+}

@@ -1,0 +1,44 @@
+/** Random schedules. The same seed gives the same schedule on the same store. */
+import { Draws } from '../../shared/faults/draws.js';
+import { canTake, NODE_IDS, type SafetyScenario, type Step } from '../../suite/safety/scenario.js';
+import { leads, type Cluster } from './cluster.js';
+
+const STEPS = 70;
+
+const WEIGHTS: Readonly<Record<Step['op'], number>> = {
+  write: 6, admit: 8, replicate: 8, commit: 5, apply: 8, sync: 3, elect: 3, cutover: 3,
+  cancel: 1, rotate: 1, tick: 1, compact: 2, restart: 1, partition: 1, heal: 1, pause: 1, resume: 1,
+};
+/** No schedule leaves out an operation of this weight. */
+const ESSENTIAL = 3;
+/** These go to the newest leader most of the time, and otherwise to any node, such as a stale leader. */
+const OF_A_LEADER: readonly Step['op'][] = ['write', 'cutover', 'rotate', 'cancel', 'admit', 'replicate', 'commit', 'sync'];
+
+export const endingOf = (seed: number): SafetyScenario['ends'] => ([undefined, 'bit-flip', 'wrong-key'] as const)[seed % 3];
+
+/** Draws each step by the state after the one before. As in swarm testing, each schedule has its own mix of steps. */
+export function* drawSchedule(seed: number, cluster: Cluster): Generator<Step> {
+  const draws = new Draws(seed, 'safety');
+  const ops = (Object.entries(WEIGHTS) as [Step['op'], number][]).flatMap(([op, weight]) => {
+    const times = weight * draws.pick([0, 1, 1, 3]) + Number(weight >= ESSENTIAL);
+    return Array.from({ length: canTake(cluster.declared, op) ? times : 0 }, () => op);
+  });
+  yield { on: 'n1', op: 'elect' };
+  yield { on: 'n1', op: 'sync' };
+  for (let count = 0; count < STEPS; count += 1) {
+    const op = draws.pick(ops);
+    const leader = cluster.nodes.find((node) => leads(node) && node.term === cluster.term);
+    const node = leader !== undefined && OF_A_LEADER.includes(op) && draws.percent(75) ? leader
+      : (op === 'heal' ? cluster.isolated : null) ?? draws.pick(cluster.nodes);
+    const [on, other] = [node.id, draws.pick(NODE_IDS.filter((id) => id !== node.id))];
+    if (leader === undefined && draws.percent(50)) yield { on, op: 'elect', voter: other };
+    switch (op) {
+      case 'elect': yield { on, op, voter: other }; break;
+      case 'admit': yield { on, op, nth: 1 + draws.below(cluster.pendingAt(node).length) }; break;
+      case 'replicate': yield { on, op, to: other, ...draws.percent(25) && { entries: 1 } }; break;
+      case 'tick': yield { on, op, ms: draws.pick([100, 1_000, 60_000]) }; break;
+      case 'write': case 'cutover': case 'rotate': yield { on, op, ...draws.percent(10) && { retry: true } }; break;
+      default: yield { on, op };
+    }
+  }
+}

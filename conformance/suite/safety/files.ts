@@ -1,0 +1,53 @@
+/** Scenario files of the profile `safety`: those that a run saves, and those that users write. */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { InputError } from '../../../spec/common/errors.js';
+import { printable } from '../../../spec/common/text.js';
+import { parseJson } from '../../shared/read-json.js';
+import { readText } from '../../shared/read-text.js';
+import { SAFETY_SCENARIO, safetyScenario, type SafetyScenario } from './scenario.js';
+
+/** One step on each line. */
+export function safetyScenarioText({ steps, ...rest }: SafetyScenario): string {
+  const head = JSON.stringify({ $schema: SAFETY_SCENARIO, ...rest }, null, 2).slice(0, -2);
+  return `${head},\n  "steps": [\n${steps.map((step) => `    ${JSON.stringify(step)}`).join(',\n')}\n  ]\n}\n`;
+}
+
+/** @throws InputError that names the file and the field */
+export function readSafetyScenario(file: string): SafetyScenario {
+  const { data, error } = safetyScenario.safeParse(parseJson(file, readText(file)));
+  if (error !== undefined) {
+    const [{ path = [], message = '' } = {}] = error.issues;
+    throw new InputError(`${file}: ${path.join('.') || 'the scenario'}: ${printable(message)}; `
+      + 'docs/safety-protocol.md in the package describes the format');
+  }
+  const { $schema: _, ...scenario } = data;
+  return scenario;
+}
+
+/** The JSON files below a directory, by their paths in it. @throws InputError */
+function filesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => /\.json$/i.test(name)).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new InputError(`--scenarios: expected a directory, got "${directory}", which cannot be read (${code})`);
+  }
+}
+
+/** The scenarios below a directory, by id. @throws InputError */
+export function readSafetyScenarios(directory: string): ReadonlyMap<string, SafetyScenario> {
+  const names = filesIn(directory);
+  if (names.length === 0) throw new InputError(`--scenarios: expected JSON files in "${directory}", got none`);
+  return new Map(names.map((name) => [`extra/${name.slice(0, -5)}`, readSafetyScenario(join(directory, name))]));
+}
+
+/** Is this a scenario file of the profile, or a directory whose first file is one? What cannot be read is not. */
+export function isOfSafety(path: string): boolean {
+  try {
+    const file = statSync(path).isDirectory() ? join(path, filesIn(path)[0] ?? '') : path;
+    return /\.json$/i.test(file) && statSync(file).isFile() && readText(file).includes(SAFETY_SCENARIO);
+  } catch {
+    return false;
+  }
+}
