@@ -1,0 +1,68 @@
+// Package cutcheck runs a store under the profile safety. It plays the Raft library of three nodes in one process.
+package cutcheck
+
+import "context"
+
+// NodeAdapter is a store, as the suite starts it.
+type NodeAdapter struct {
+	Name string
+	// ProposalsOutliveTerm: a pending proposal can be appended in a later term. True for most Raft libraries.
+	ProposalsOutliveTerm bool
+	// EncryptsState: snapshots and files are encrypted from the cutover on. The suite then searches them too.
+	EncryptsState bool
+	// Open starts a node as a follower, for the first time or after a crash. An error refuses the start.
+	Open func(NodeContext) (Node, error)
+}
+
+// NodeContext is what a node is started with. Directory survives a crash. MasterKey has 32 bytes.
+type NodeContext struct {
+	ID, Directory string
+	MasterKey     []byte
+	Raft          *Raft
+}
+
+// Entry is a log entry or a snapshot. Data is empty in the no-op of a new leader.
+type Entry struct {
+	Index, Term uint64
+	Data        []byte
+}
+
+// Node is one running node. Methods with a context are calls of clients: each has its own goroutine, may wait for
+// Raft, and may fail. The others must not wait for Raft, and their errors are halts. So is a panic in any method.
+// A node that is an io.Closer is closed at a crash, and should flush nothing.
+type Node interface {
+	// Apply applies a committed entry. No-ops are left out, unless the node is a LogKeeper.
+	Apply(index uint64, data []byte) error
+	// OnLeadership reports a change. A new leader may not have applied its log yet: see Raft.Barrier.
+	OnLeadership(leads bool, term uint64)
+	Write(ctx context.Context, key, value string) error
+	// Read reads the applied state, on a follower too.
+	Read(key string) (value string, found bool, err error)
+	// EnableEncryption returns when the cutover is done, by this call or an earlier one.
+	EnableEncryption(ctx context.Context) error
+}
+
+// A Node may also implement any of these.
+type (
+	// Snapshotter takes a snapshot at or below the applied index, and restores one. Both may return ErrLater.
+	Snapshotter interface {
+		Snapshot() (index uint64, data []byte, err error)
+		Restore(snapshot Entry) error
+	}
+	// Recoverer has recovered an applied index from its files. Raft replays the log from there.
+	Recoverer interface{ Applied() uint64 }
+	// Rotator rotates its data key.
+	Rotator interface {
+		RotateKey(ctx context.Context) error
+	}
+	// Ticker has timers. Under the suite they run on this clock alone.
+	Ticker interface{ Tick(ms uint32) error }
+	// LogKeeper keeps its own log: the entries replace it from the first one's index on.
+	LogKeeper interface{ OnAppend(entries []Entry) error }
+	// Callee answers Raft.CallLeader.
+	Callee interface {
+		OnCall(ctx context.Context, request []byte) ([]byte, error)
+	}
+	// Idler waits for real timers, sockets or processes. Idle returns when only Raft or a tick can make it do more.
+	Idler interface{ Idle() }
+)
