@@ -26,7 +26,7 @@ const ticket = z.string().describe('The name of a pending proposal, chosen by th
 /** What every `ok` of a node reports, about all nodes, once they are idle. */
 export const activity = z.object({
   pending: z.array(z.object({ node: z.string(), ticket })).default([])
-    .describe('All proposals that wait for `admit`, oldest first.'),
+    .describe('All proposals that wait for `admit`; those of one node oldest first.'),
   answers: z.array(z.object({ call, error: z.string().optional() })).default([])
     .describe('The calls that have ended since the last reply. A call without `error` is acknowledged.'),
 });

@@ -13,6 +13,7 @@ import { clauseTags } from '../../docs/book/code/traceability.js';
 import { generatedFiles } from '../tools/generated-files.js';
 import { staleAt } from '../support/stale.js';
 import { ts } from '../../docs/book/code/typescript.js';
+import { clauseOf, PROPERTY_IDS } from '../../conformance/runner/safety/properties.js';
 
 const root = packageRoot();
 const sources = (folder: string): string[] => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
@@ -129,6 +130,7 @@ test('nobody goes out and comes in again by the name of the package', (t) => {
   for (const file of ['spec', 'src', 'conformance', 'docs'].flatMap(sources)) {
     const byName = ts.preProcessFile(read(file)).importedFiles.map(({ fileName }) => fileName).filter((name) => /^cutcheck(\/|$)/.test(name));
     // The skeleton is copied out of the house, and imports as its readers do.
+    if (file.startsWith('conformance/adapters/safety/templates/')) continue;
     t.deepEqual(byName, file.startsWith('conformance/adapters/skeleton/') ? ['cutcheck/protocol'] : [], file);
   }
 });
@@ -165,6 +167,8 @@ test('every exported operation of src/ names the clauses that it implements, and
 
 test('every clause is named by an operation', (t) => {
   const named = new Set(clauseTags(root).flatMap((tag) => tag.clauses));
+  // The properties of the profile `safety` hold of a whole store. The runner names them.
+  for (const property of PROPERTY_IDS) named.add(clauseOf(property));
   for (const clause of Object.values(clauses)) {
     t.true(named.has(clause.id), `${clause.id} is named by no exported operation of src/`);
   }

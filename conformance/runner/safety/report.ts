@@ -97,14 +97,13 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'not_test
   };
 }
 
-const OUTLIVING = 'Proposals can outlive their term. So a write that began at a deposed leader may be committed in '
-  + 'plaintext after the cutover; "no plaintext" exempts it.';
+const OUTLIVING = 'Proposals can outlive their term: a write begun at a deposed leader may still commit in plaintext.';
 const FENCED = 'Assumed, as the adapter declares: a pending proposal is dropped when its node loses the term.';
 
 function gapsOf(declared: SafetyDeclaration, blind: readonly Place[], deselected: number): string[] {
   return [
-    ...blind.map((place) => `plaintext in ${place}: the search did not find a write from before the cutover either `
-      + '(compression?)'),
+    ...blind.map((place) => `plaintext in ${place}: a write from before the cutover was not found either `
+      + '(compressed, or always encrypted?)'),
     ...declared.encryptsState ? [] : ['plaintext in snapshots and files: the store does not claim to encrypt them'],
     ...declared.snapshots ? [] : ['compaction and snapshot installs: the store has no snapshots'],
     ...declared.rotation ? [] : ['key rotation: the store has none'],

@@ -41,6 +41,7 @@ const PARTS: readonly Part[] = [
       'base/snapshot-container', 'base/replica', 'base/leader', '6E-1/admin-service',
     ),
   },
+  { id: 'safety', title: 'Any design', says: 'What a store must guarantee, whatever its design.', pages: spec('safety/properties') },
   { id: 'reviews', title: 'Reviews', says: 'What can go wrong in each milestone, and what tests it.', pages: spec('6E-1/review', '6E-2/review', '6E-3/review') },
   { id: 'spec', title: 'The spec as one document', says: 'All of its pages in one table, and how to read a clause.', pages: spec('README') },
 ];
@@ -60,7 +61,7 @@ const markdownIn = (root: string, folder: string): string[] => readdirSync(join(
 /** The chapters, then the findings by damage, then the guides. @throws Error for a page that has no place */
 export function contentsOf(root: string): { readonly chapters: readonly Part[]; readonly findings: Part; readonly guides: Part } {
   const placed = new Set(PARTS.flatMap(({ pages }) => pages));
-  const chapters = ['6E-1', '6E-2', '6E-3', 'base', 'repair'].flatMap((chapter) => markdownIn(root, `spec/${chapter}`));
+  const chapters = ['6E-1', '6E-2', '6E-3', 'base', 'repair', 'safety'].flatMap((chapter) => markdownIn(root, `spec/${chapter}`));
   const lost = chapters.filter((page) => !placed.has(page));
   if (lost.length > 0) throw new Error(`docs/book/pages/contents.ts: expected a place for every page of the spec, and found none for ${lost.join(', ')}`);
   const table = readFileSync(join(root, 'spec/findings/README.md'), 'utf8');
