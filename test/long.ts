@@ -11,6 +11,8 @@ export const LONG: Readonly<Record<string, string>> = {
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',
   'killed-node': 'a node that is killed under load, or asked by hostile callers',
   'several-groups': 'three groups are cut over while clients write and a leader dies',
+  'safety-commands': 'the profile safety on the command line: the TypeScript example, and the reference',
+  'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',
   'models': 'the models, checked by TLC',
   'second-models': 'the models under a second checker',
@@ -66,7 +68,7 @@ export const LONG: Readonly<Record<string, string>> = {
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
-  'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-wrapper', 'vector-commands',
+  'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-wrapper', 'vector-commands',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */

@@ -11,6 +11,7 @@ import { benchGroup } from './group.js';
 import { benchGroups } from './groups.js';
 import { benchNode } from './node.js';
 import { benchRoundTrip } from './round-trip.js';
+import { benchSafety } from './safety.js';
 import { benchSizes } from './sizes.js';
 import { benchRun } from './whole-run.js';
 import { benchWrites } from './writes.js';
@@ -26,6 +27,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   sizes: [benchSizes, 'start, compaction and a new member, with 26 MB and with ten times as much'],
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
+  safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };
 

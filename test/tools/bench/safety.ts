@@ -1,0 +1,30 @@
+/** A default run of the profile `safety` on the TypeScript example, against `cutcheck run` on the reference. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { packageRoot } from '../../../spec/common/package-root.js';
+import { aim, median, table } from './figures.js';
+
+const ROUNDS = 3;
+
+export async function benchSafety(): Promise<void> {
+  const built = (file: string): string => join(packageRoot(), 'dist/conformance', file);
+  const out = mkdtempSync(join(tmpdir(), 'cutcheck-bench-'));
+  const seconds = (...adapter: readonly string[]): number => {
+    const began = performance.now();
+    execFileSync(process.execPath, [built('cli/main.js'), 'run', '--out', out, ...adapter], { stdio: 'ignore' });
+    return (performance.now() - began) / 1_000;
+  };
+  const rounds = Array.from({ length: ROUNDS }, () => ({
+    reference: seconds(),
+    example: seconds('--', process.execPath, built('adapters/safety/templates/typescript/adapter.js')),
+  }));
+  rmSync(out, { recursive: true });
+  const [reference, example] = [median(rounds.map((one) => one.reference)), median(rounds.map((one) => one.example))];
+  console.log(`\nA default run, median of ${ROUNDS} by turns`);
+  table(['', 's', 'ratio', 'aim'], [
+    ['cutcheck run on the reference', reference.toFixed(1), '1.00', ''],
+    ['the profile safety on the example', example.toFixed(1), (example / reference).toFixed(2), aim(example / reference, 1)],
+  ]);
+}
