@@ -19,6 +19,7 @@ import { tagsOfFile, traceability } from '../../docs/book/code/traceability.js';
 import { titleOf } from '../../docs/book/pages/markdown.js';
 import { anchorOf } from '../../docs/book/pages/anchors.js';
 import { blocksOf, documents, hasCommands, isRun, testOf } from '../support/page-blocks.js';
+import { safetyCases } from '../../conformance/runner/safety/cases.js';
 
 const root = packageRoot();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -134,7 +135,7 @@ test('every page counts the findings as their own pages do', (t) => {
 
 test('a pattern of --run on a page matches a check', (t) => {
   const { checks, scenarioChecks, invariantChecks } = loadSuite();
-  const known = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id);
+  const known = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id).concat([...safetyCases().keys()]);
   const named = documents.flatMap((page) => [...read(page).matchAll(/--run '?([a-z0-9][^\s'`)]*)/g)].map(([, pattern = '']) => ({ page, pattern }))).filter(({ pattern }) => !pattern.startsWith('extra/'));
   t.true(named.length > 5);
   t.deepEqual(named.filter(({ pattern }) => {
@@ -235,7 +236,7 @@ test('a test runs every block of commands, except those that say why not', (t) =
 
 test('a page says how to get cutcheck before its first command, and the install command stands once', (t) => {
   // The command itself writes the pages of templates and examples into the directory of their reader.
-  const guides = documents.filter((page) => !/^conformance\/(adapters\/templates|rehearse\/examples\/(nats|etcd|zookeeper))\//.test(page));
+  const guides = documents.filter((page) => !/^conformance\/(adapters\/(safety\/)?templates|rehearse\/examples\/(nats|etcd|zookeeper))\//.test(page));
   t.deepEqual(guides.filter((page) => {
     const first = blocksOf(page).find((block) => hasCommands(block) && /^(\$ )?(npx )?cutcheck |&& cutcheck /m.test(block.text));
     return first !== undefined && !/README\.md#install\)|^## Install$/m.test(first.before);

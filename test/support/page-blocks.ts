@@ -35,6 +35,9 @@ const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] =
   [/^tla\/README\.md$/, 'console', 'questions'],
   [/^docs\/ci\.md$/, 'sh', 'baseline'],
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
+  [/^conformance\/adapters\/safety\/templates\/go\//, 'sh', 'safety-go'],
+  [/^conformance\/adapters\/safety\/templates\/rust\//, 'sh', 'safety-rust'],
+  [/^conformance\/adapters\/safety\/templates\/typescript\//, 'sh', 'safety-commands'],
   [/^conformance\/rehearse\/examples\/(nats|etcd|zookeeper)\//, 'sh', 'rehearse-examples'],
 ];
 
