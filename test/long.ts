@@ -41,6 +41,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'kept-cases': 'failing cases that are kept, and sent again',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
+  'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'go-adapter': 'the adapter in Go conforms',
   'replay-scenarios': 'more scenarios that are replayed, and what cannot be',
   'other-designs': 'stores of other designs are judged fairly',
