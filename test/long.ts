@@ -21,6 +21,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'shown-runs': 'pages say what comes of their runs',
   'walk-keys': 'the reference does what the model of the keys of a node does',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
+  'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'upgrade': 'a group whose members become new ones, one after the other',
   'explore-stores': 'random histories accuse no honest store',
   'player-page': 'the player in a browser: mouse, keyboard, phone, light and dark',

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime"
 )
 
 type object = map[string]any
@@ -38,6 +39,9 @@ type request struct {
 
 // Main serves the store on stdin and stdout, and exits when the suite is done. What the store prints goes to stderr.
 func Main(adapter NodeAdapter) {
+	if os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(1) // quiesce stops the world at each step, which is slow with several threads.
+	}
 	stdout, err := takeStdout()
 	must(err)
 	k, requests, replies := &kit{NodeAdapter: adapter}, json.NewDecoder(os.Stdin), json.NewEncoder(stdout)
