@@ -46,6 +46,7 @@ test.serial('a failure is shrunk, saved, replayed, and can be listed as known', 
   const { code, text } = await cutcheck('run', ...only, ...BAD);
   t.is(code, 1);
   t.true(text.includes(shownInGuide('FAIL ')), text);
+  t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(shownInGuide('FAIL ')));
   t.regex(read('cutcheck-report/report.html'), /k01 in plaintext<\/span>/);
   t.regex(read('cutcheck-report/junit.xml'), /<failure/);
   const file = 'cutcheck-report/safety/leader-unapplied.json';

@@ -168,21 +168,25 @@ async function clone(t: ExecutionContext): Promise<string> {
 const filesOf = (folder: string): string[] => readdirSync(folder, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile()).map((entry) => relative(folder, join(entry.parentPath, entry.name))).filter((name) => name !== 'dist/suite.json').sort();
 
-test.serial('from git the same is installed; without the compiler a clone installs and builds nothing', async (t) => {
+test.serial('from git the same is installed; without the compiler the install of a clone says what to type', async (t) => {
   const repository = await clone(t);
   const folder = await project(t, 'from-git', `git+file://${repository}`);
   t.deepEqual(filesOf(installed(folder)), filesOf(installed(packed)));
   t.regex(await says(t, folder, command(folder), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
   await examplesRun(t, folder);
 
-  await says(t, repository, 'npm', ['ci', '--omit=dev']);
-  t.deepEqual([existsSync(join(repository, 'node_modules/zod')), existsSync(join(repository, 'dist'))], [true, false]);
+  for (const args of [['start'], ['ci', '--omit=dev']]) {
+    const { code, stderr } = await run(repository, 'npm', args);
+    t.not(code, 0);
+    t.regex(stderr, /npm ci --include=dev/);
+  }
+  t.false(existsSync(join(repository, 'dist')));
 });
 
 test.serial('the install command of the README makes cutcheck a command everywhere', async (t) => {
   const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
   mkdirSync(join(prefix, 'lib'), { recursive: true });
-  const install = blocksOf('README.md').find(({ kind }) => kind === 'sh')?.text ?? '';
+  const install = blocksOf('README.md').find(({ text }) => text.includes('npm link'))?.text ?? '';
   await promisify(execFile)('sh', ['-c', install], { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 });
   t.regex(await says(t, home, join(prefix, 'bin/cutcheck'), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
 });

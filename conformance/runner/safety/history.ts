@@ -31,7 +31,9 @@ export class History {
   /** The term in which the cutover was first acknowledged; null before that. */
   cutoverTerm: number | null = null;
   /** By applied index: the values of the first replica that was read there. */
-  readonly #states = new Map<number, { readonly node: string; readonly values: ReadonlyMap<string, string | null> }>();
+  readonly #states = new Map<number, { readonly node: string; readonly values: ReadonlyMap<string, string | null> }>([
+    [0, { node: 'a new node', values: new Map() }],
+  ]);
 
   begin(kind: Call['kind'], node: Call['node']): Call {
     const call: Call = { name: `c${this.calls.length + 1}`, node, kind, state: 'running' };
