@@ -13,9 +13,11 @@ const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 /** npm packs no file of the second name. */
 const NAMES: ReadonlyMap<string, string> = new Map([['_gitignore', '.gitignore'], ['_npmrc', '.npmrc']]);
 
+const LEFT_BY_A_RUN = /\/(__pycache__|target|node_modules)(\/|$)/;
+
 /** The files below a folder, by their paths in it; none where there is no such folder. What a run of them left there is not among them. */
 const filesIn = (folder: string): string[] => !existsSync(folder) ? [] : readdirSync(folder, { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && basename(entry.parentPath) !== '__pycache__').map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)).sort();
+  .filter((entry) => entry.isFile() && !LEFT_BY_A_RUN.test(entry.parentPath.slice(folder.length))).map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)).sort();
 
 /** @throws InputError where something is there already, or nothing can be written */
 function checkFree(folder: string): void {

@@ -45,8 +45,8 @@ export class Cluster {
   readonly declared: SafetyDeclaration;
   readonly history = new History();
   readonly search: Search;
-  /** The answers to calls, in words, that no sentence has told yet. */
-  readonly answers: string[] = [];
+  /** Answers to calls and overwritten entries, in words, that no sentence has told yet. */
+  readonly events: string[] = [];
   /** The node that is partitioned from the other two. */
   isolated: Node | null = null;
   /** The highest term of any node. */
@@ -90,7 +90,7 @@ export class Cluster {
     }
     const { pending, answers } = parsed(activity, response.ok, op);
     this.#pending = pending;
-    this.answers.push(...answers.flatMap((answer) => this.history.answer(answer) ?? []));
+    this.events.push(...answers.flatMap((answer) => this.history.answer(answer) ?? []));
     if (op !== 'read') this.searchFiles(node, op === 'close');
     return parsed(safetyOperations[op].ok, response.ok, op) as SafetyOk<Op>;
   }
@@ -210,9 +210,9 @@ export class Cluster {
     if (entries.length === 0 && knew && commit <= to.commit) return null;
     to.commit = Math.max(to.commit, commit);
     if (entries.length === 0) return `${leader.id} sends a heartbeat to ${to.id}`;
-    const replaces = to.log.length > matched ? ', and overwrites its uncommitted entries' : '';
+    if (to.log.length > matched) this.events.push(`${to.id} loses its uncommitted ${range(matched + 1, to.log.length)}`);
     await this.append(to, matched, entries);
-    return `${leader.id} replicates ${range(matched + 1, to.log.length)} to ${to.id}${replaces}`;
+    return `${leader.id} replicates ${range(matched + 1, to.log.length)} to ${to.id}`;
   }
 
   /** Replaces the log of a follower after an index. */

@@ -75,7 +75,7 @@ export class Player {
       try {
         return await work();
       } finally {
-        cluster.answers.length = 0;
+        cluster.events.length = 0;
         await tell(sentence);
       }
     };
@@ -128,7 +128,7 @@ export class Player {
 function frameOf(cluster: Cluster, sentence: string): Frame {
   const capital = (words: string): string => `${/^n\d/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)}.`;
   return {
-    sentence: [sentence, ...cluster.answers.splice(0)].map(capital).join(' '),
+    sentence: [sentence, ...cluster.events.splice(0)].map(capital).join(' '),
     nodes: cluster.nodes.map((node): NodeView => ({
       id: node.id,
       role: [

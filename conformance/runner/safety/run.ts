@@ -127,9 +127,9 @@ class Judge {
 
     const queue: [string, Script][] = [];
     for (const [id, script] of cases) {
-      if (selected?.has(id) === false) continue;
-      if (lackedBy(safety, script) === undefined) queue.push([id, script]);
-      else this.results.set(id, { id, title: script.title, ms: 0, verdict: 'unsupported', flipsBit: false });
+      if (lackedBy(safety, script) !== undefined) {
+        this.results.set(id, { id, title: script.title, ms: 0, verdict: 'unsupported', flipsBit: false });
+      } else if (selected?.has(id) !== false) queue.push([id, script]);
     }
     const total = queue.length;
     onProgress?.({ done: 0, total, current: '' });
