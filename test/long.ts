@@ -49,6 +49,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'tlc-wrapper': 'tlc, sany and pcal with libraries and other builds',
   'service-tls': 'TLS, and what its errors say',
   'leader-run': 'how scenarios of level L2 are run',
+  'wrong-directory': 'a member with the directory of another cluster stops, and the others go on',
   'group-moves': 'members that have joined, moved and left find each other again',
   'side-by-side': 'several adapter processes at once',
   'trace-rules': 'what a node does without a rule is not explained by the models',

@@ -14,6 +14,7 @@ import type { Replica } from '../node/replica.js';
 
 const VOTE = new TextEncoder().encode('vote'); // term, vote
 const MEMBERS = new TextEncoder().encode('members'); // the index as of which, the members as the core has them
+const COMMIT = new TextEncoder().encode('commit'); // a commit index; earlier versions leave it as it is
 const U64 = 8;
 
 /** The members as of an index: what the log changes after it is not in them. */
@@ -27,6 +28,21 @@ export const voteRow = ({ term, vote }: HardState): StoreChange => ({ key: VOTE,
 
 /** @clause base/leader-role */
 export const membersRow = ({ index, members }: KeptMembers): StoreChange => ({ key: MEMBERS, value: concat(u64be(index), members) });
+
+/** @clause base/leader-role */
+export const commitRow = (commit: bigint): StoreChange => ({ key: COMMIT, value: u64be(commit) });
+
+/**
+ * The commit index of the last run. After a crash, the applied index can be far below it.
+ *
+ * @clause base/leader-role
+ * @throws Refusal `log-unreadable`
+ */
+export function keptCommit(replica: Replica): RaftIndex {
+  const found = rowAt(replica, COMMIT, 'commit');
+  const commit = found === null ? 0n : view(found).getBigUint64(0);
+  return commit > replica.applied && commit <= replica.last ? commit as RaftIndex : replica.applied;
+}
 
 /** @clause base/leader-role @throws Refusal `log-unreadable` */
 export function keptMembers(replica: Replica): KeptMembers | null {

@@ -7,9 +7,10 @@
 import type { AdminAnswer, AdminNext } from '../6E-1/admin-answers.js';
 import type { AdminMessage, AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
 import type { AdminService } from '../6E-1/admin-service.js';
-import { refusalIn } from '../base/errors.js';
+import { refusalIn, refuse } from '../base/errors.js';
 import { deriveNodeId } from '../base/ids.js';
 import type { Admin } from '../node/admin-node.js';
+import { withCapabilityReason } from './capability-reasons.js';
 import { changeMember, type GroupChange } from './group-members.js';
 import type { MemberLoop } from './member-loop.js';
 import type { Membership } from './membership.js';
@@ -52,17 +53,20 @@ export class GroupAdmin {
     return await changeMember({
       log: loop.core, members: () => membership.members, run: (operation) => loop.run(operation), until: (holds) => loop.until(holds, gone),
       join: (member) => this.#drive((service) => service.join(member), gone),
-      capability: (member) => this.#capability(member),
+      capability: (member) => this.#capability(member), upToDate: () => loop.core.reads.upToDate(gone),
     }, change, raftId);
   }
 
-  /** Takes over the keys of the leader, for a member that has joined late or has lost its own. @throws Refusal */
-  async fetchKeys(): Promise<void> {
+  /** Takes over the keys of a leader, before its snapshot is installed. @throws Refusal */
+  async fetchKeys(from = this.#parts.loop.core.standing.leader): Promise<void> {
     const { peers, raftId, admin, loop, membership } = this.#parts;
-    const leader = membership.nameOf(loop.core.standing.leader);
-    if (peers === undefined || leader === null) return;
+    if (peers === undefined) return;
+    const leader = membership.nameOf(from) ?? `${from}`;
     const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, new AbortController().signal);
-    if (answer.is === 'response') await loop.run(() => admin.resync(answer.response));
+    if (answer.is === 'response') return await loop.run(() => admin.resync(answer.response));
+    refuse('snapshot-key-missing', {
+      clause: 'repair/keys-first', field: `keys of ${leader}`, expected: 'all of them', got: `none: ${answer.message}`,
+    });
   }
 
   /** Time goes by: members that do not answer count as silent. */
@@ -78,6 +82,7 @@ export class GroupAdmin {
     let { nextChange } = this.#parts.loop;
     const begun = await this.#ask(ask);
     const { call } = begun;
+    const reports = new Map<string, AdminMessage<'CapabilityReport'> | null>();
     const expire = (): void => { void this.#ask((service) => service.expire(call)).catch(() => {}); };
     gone.addEventListener('abort', expire, { once: true });
     if (gone.aborted) expire();
@@ -85,7 +90,7 @@ export class GroupAdmin {
       for (let next: AdminNext = begun.next; ; next = await this.#ask((service) => service.poll(call))) {
         switch (next.is) {
           case 'answer':
-            return next.answer;
+            return withCapabilityReason(next.answer, reports);
           case 'forward': {
             const answer = forward(next.to);
             if (answer === undefined) throw new Error(`a group of one has no other leader, and ${next.to} was named as one`);
@@ -95,6 +100,7 @@ export class GroupAdmin {
           case 'probes':
             await Promise.all(next.members.map(async ({ raftId }) => {
               const report = await this.#capability(raftId);
+              reports.set(raftId, report);
               await this.#ask((service) => service.capability(call, raftId, report));
             }));
             break;

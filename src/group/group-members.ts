@@ -9,8 +9,10 @@ import type { AdminMessage } from '../6E-1/admin-messages.js';
 import type { Member } from '../6E-1/admin-node.js';
 import { Refusal, refuse } from '../base/errors.js';
 import { deriveNodeId, type RaftIndex } from '../base/ids.js';
-import { checkLeads } from '../base/leader-role.js';
+import { checkLeads, checkReady } from '../base/leader-role.js';
+import type { Replica } from '../node/replica.js';
 import type { MemberChange } from '../ports/raft-core.js';
+import { FateUnknown } from './fate-unknown.js';
 import type { MemberCore } from './member-core.js';
 import type { OpenNode } from './node-queue.js';
 
@@ -27,6 +29,8 @@ export interface MemberWays {
   readonly capability: (member: string) => Promise<AdminMessage<'CapabilityReport'> | null>;
   /** Waits until something holds. @throws Refusal on which the node has halted; what the caller went with */
   readonly until: (holds: (node: OpenNode) => boolean) => Promise<void>;
+  /** The read barrier: waits until all that was committed at the call is applied. @throws as `until` */
+  readonly upToDate?: () => Promise<void>;
 }
 
 const CLAUSE = 'base/pre-registration';
@@ -36,21 +40,25 @@ const CLAUSE = 'base/pre-registration';
  *
  * @clause base/pre-registration repair/bound-evidence repair/no-transfer
  * @returns the index of the entry that did; 0: there was nothing to change
- * @throws Refusal `no-majority`, `not-leader`, `cutover-in-progress`, `configuration-changed`, `members-unknown`, `member-unreachable`, `member-not-capable`, `node-id16-taken`
+ * @throws Refusal `no-majority`, `not-leader`, `cutover-in-progress`, `configuration-changed`, `members-unknown`, `member-unreachable`, `member-not-capable`, `node-id16-taken`,
+ *   `leader-not-ready`; FateUnknown
  */
 export async function changeMember(ways: MemberWays, change: GroupChange, raftId: string): Promise<RaftIndex> {
   const id = deriveNodeId(raftId);
-  const known = ways.members().find((member) => member.fullNodeId === id);
+  const find = (): Member | undefined => ways.members().find((member) => member.fullNodeId === id);
+  const isDone = (member = find()): boolean =>
+    change === 'promote' ? member?.learner === false : change === (member === undefined ? 'remove' : 'add');
   // The raft core puts an empty entry in the place of a change that comes before what earlier leaders have written is applied.
   await ways.until(({ leader: { standing: { leads, ownTermApplied } } }) => ownTermApplied || !leads);
   const keyless = await ways.run((node) => {
     checkLeads(node.leader.standing.leads);
     return storageKey(node) === 0;
   });
-  if (change === 'transfer') return await transfer(ways, known ?? stranger(raftId), raftId);
-  const done = { add: known !== undefined, promote: known?.learner === false, remove: known === undefined }[change];
-  if (done) return 0n as RaftIndex;
-  if (change === 'promote' && known === undefined) stranger(raftId);
+  if (change === 'transfer') return await transfer(ways, find() ?? stranger(raftId), raftId);
+  // "Nothing to change" is a read: a deposed leader does not know the members of today.
+  if (isDone()) await ways.upToDate?.();
+  if (isDone()) return 0n as RaftIndex;
+  if (change === 'promote' && find() === undefined) stranger(raftId);
   if (change === 'remove') await checkMajority(ways, id);
   if (change !== 'remove') {
     const answer = await ways.join({ raftId, fullNodeId: id, learner: change === 'add' });
@@ -75,17 +83,37 @@ async function checkMajority({ log, members, until }: MemberWays, gone: bigint):
 
 /** The entry, and what it leads to. Before the first keys, a new member joins without an answer about them. If the keys have come meanwhile, the change is refused. */
 async function propose({ run, log, until }: MemberWays, change: MemberChange, unasked: boolean): Promise<RaftIndex> {
-  const index = await run((node) => {
+  const { index, term } = await run((node) => {
     const { replica, leader } = node;
     checkLeads(leader.standing.leads);
+    // It may lead a later term than when the call began.
+    checkReady(leader.standing.ownTermApplied, 'repair/append-rule');
     if (unasked && (storageKey(node) !== 0 || !leader.standing.keysSettled)) {
       refuse('configuration-changed', { clause: 'repair/bound-evidence', field: 'keys', expected: 'none, as when the call began', got: 'the first ones; make the call again' });
     }
     if (log.changing > replica.applied) refuse('configuration-changed', { clause: CLAUSE, field: 'change of the members', expected: 'one at a time', got: `another at ${log.changing}, which is not applied yet` });
-    return log.proposeChange(change) ?? refuse('not-leader', { clause: 'base/leader-role', field: 'role', expected: 'leader', got: 'one that hands over' });
+    const placed = log.proposeChange(change) ?? refuse('not-leader', { clause: 'base/leader-role', field: 'role', expected: 'leader', got: 'one that hands over' });
+    return { index: placed, term: log.standing.term };
   });
-  await until(({ replica }) => replica.applied >= index);
+  await until(({ replica }) => isApplied(replica, index, term));
   return index;
+}
+
+/**
+ * Is the entry of this term applied at this index? Another leader may have put its own entry there.
+ *
+ * @throws Refusal `not-leader` if it never will be; FateUnknown if a snapshot of a later term has replaced the index
+ */
+function isApplied(replica: Replica, index: RaftIndex, term: bigint): boolean {
+  const { applied, base, baseTerm } = replica;
+  const at = applied < index ? applied : index;
+  const found = replica.termAt(at) ?? baseTerm;
+  if (found === term || (at < index && found < term)) return at === index;
+  const refusal = new Refusal('not-leader', {
+    clause: 'repair/honest-outcomes', field: `entry at ${index}`, expected: `the change of term ${term}`,
+    got: at < base ? 'a snapshot in its place' : 'that of another leader',
+  });
+  throw at < base ? new FateUnknown(refusal) : refusal;
 }
 
 async function transfer({ run, log, until }: MemberWays, { learner }: Member, raftId: string): Promise<RaftIndex> {

@@ -22,8 +22,10 @@ import { decodeMembers } from '../ports/raft-core-members.js';
 import { bundledCore } from '../ports/raft-core-module.js';
 import type { AppliedDigest } from './applied-digests.js';
 import type { SnapshotPart } from './arriving-snapshot.js';
-import { coreStart, keptMembers, membersRow, type KeptMembers } from './core-start.js';
+import { coreStart, keptCommit, keptMembers, membersRow, type KeptMembers } from './core-start.js';
 import { GroupAdmin } from './group-admin.js';
+import { readOwner, type Owner } from './group-file.js';
+import { GroupIdentity } from './group-identity.js';
 import { GroupLog } from './group-log.js';
 import type { GroupChange } from './group-members.js';
 import type { GroupOptions, GroupPorts, GroupStanding, MemberProgress } from './group-options.js';
@@ -45,8 +47,13 @@ const PASSING: ReadonlySet<Reason> = new Set(['cutover-in-progress', 'form-not-d
 const LEASE = 0x02;
 /** So many puts share a batch of the state's store. */
 const GATHERED = 1_000;
-/** The core counts in ticks. Without a word from a leader for ten to twenty of them it stands for election. */
+/**
+ * The core counts in ticks. Without a word from a leader for ten to twenty of them it stands for election. The defaults
+ * of raft-rs, 20 and 2, have the same ratio. With these, a group has a new leader within about 2 s.
+ */
 const [TICK_MS, ELECTION_TICKS, HEARTBEAT_TICKS] = [100n, 10, 1];
+/** So long a compaction waits until the member has caught up. */
+const CATCH_UP_MS = 5_000n;
 
 /** What `open` has started. */
 interface Started extends Pick<MemberLoopParts, 'core' | 'size' | 'terms' | 'whyEnded'> {
@@ -54,6 +61,7 @@ interface Started extends Pick<MemberLoopParts, 'core' | 'size' | 'terms' | 'why
   readonly replica: Replica<KeyValues>;
   readonly admin: Admin;
   readonly members: KeptMembers;
+  readonly owner: Owner | null;
 }
 
 /**
@@ -68,29 +76,42 @@ export class GroupNode {
   readonly #loop: MemberLoop;
   readonly #admin: GroupAdmin;
   readonly #log: GroupLog;
+  readonly #identity: GroupIdentity;
+  readonly #leader: OpenNode['leader'];
+  /** The compactions that wait, each with the time that it has left. */
+  readonly #catchingUp = new Map<AbortController, bigint>();
   #ms = 0n;
   #registering: Promise<unknown> | null = null;
 
-  private constructor(ports: GroupPorts, options: GroupOptions, { replica, admin, members, ...parts }: Started) {
+  private constructor(ports: GroupPorts, options: GroupOptions, { replica, admin, members, owner, ...parts }: Started) {
     const { raftId, voters = [], groups = 1, peers } = this.#options = options;
-    const { network, random, others = othersCome, log: say = () => {}, membersChange = () => {} } = ports;
+    const { files, random, others = othersCome, log: say = () => {}, membersChange = () => {} } = ports;
     this.#replica = replica;
+    this.#leader = parts.node.leader;
     this.#log = new GroupLog(raftId, say);
     const membership = this.#membership = new Membership(parts.core, members, [raftId, ...voters], groups, (configuration) => {
       admin.configured(configuration);
       membersChange();
     });
-    const loop = this.#loop = new MemberLoop({ ...parts, membership, network, random, others, say, log: this.#log, fetchKeys: () => this.#admin.fetchKeys() });
+    const identity = this.#identity = new GroupIdentity({
+      files, random, options, node: parts.node, membership, say, leader: () => this.#loop.core.standing.leader,
+      propose: (payload) => this.#propose('client-write', payload), end: (why) => this.#loop.end(why),
+    }, owner);
+    const loop = this.#loop = new MemberLoop({
+      ...parts, membership, network: identity.stamping(ports.network), random, others, say, log: this.#log,
+      fetchKeys: (leader) => this.#admin.fetchKeys(leader), applied: (entry) => identity.applied(entry),
+    });
     this.#admin = new GroupAdmin({ admin, loop, membership, raftId, peers });
   }
 
   /**
    * Starts the node of a directory. A member of a group follows until there is a leader; one that is alone leads.
    *
-   * @throws Refusal with a start-up reason
+   * @throws Refusal with a start-up reason; `state-differs` for the directory of another member
    */
   static async open(design: Design, ports: GroupPorts, options: GroupOptions): Promise<GroupNode> {
     const { raftId, voters = [raftId], prefix } = options;
+    const owner = readOwner(ports.files, options.directory, raftId);
     const replica = await Replica.open(design, ports, { gathers: GATHERED, members: voters, ...options, requests: (parts) => new KeyValues(design, parts) });
     try {
       const known = keptMembers(replica);
@@ -100,13 +121,17 @@ export class GroupNode {
       if (known === null) await replica.append([], [membersRow(members)]);
       const size = new LogSize(replica.base, options.longestLog ?? null);
       const start = { id: deriveNodeId(raftId), electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, ...await coreStart(replica, members, (entries) => size.add(entries)) };
+      // The only voter commits its whole log anew. A committed, unapplied membership change would delay its election.
+      const commit = decodeMembers(members.members).voters.length === 1 ? replica.applied : keptCommit(replica);
       let said = '';
-      const core = (ports.startCore ?? bundledCore)(start, { random: ports.random, tell: (text) => { said = text; } });
+      const core = (ports.startCore ?? bundledCore)({ ...start, hard: { ...start.hard, commit } }, { random: ports.random, tell: (text) => { said = text; } });
       const leader = await openLeader(design, replica, prefix, new CoreLogEnd(core));
       const node = new GroupNode(ports, options, {
         node: { replica, leader }, replica, admin: openAdmin(design, replica, leader, options), core, members, size, terms: new LogTerms(replica, start.terms), whyEnded: (error) => notGoingOn(said, error),
+        owner,
       });
       await node.#membership.begin(replica);
+      await node.#identity.begin();
       const [first, ...others] = decodeMembers(node.#membership.kept.members).voters;
       if (first === start.id && others.length === 0) node.#loop.core.tell(() => core.campaign());
       return node;
@@ -125,6 +150,11 @@ export class GroupNode {
     return this.#options.raftId;
   }
 
+  /** The random id of its group, in hex; null until this member learns it. */
+  get groupId(): string | null {
+    return this.#identity.id;
+  }
+
   /** Who belongs to the group, and what a node begins with that joins it. */
   get members(): { readonly members: readonly Member[]; readonly kept: KeptMembers } {
     return { members: this.#membership.members, kept: this.#membership.kept };
@@ -137,7 +167,11 @@ export class GroupNode {
 
   /** How far the others are; only a leader knows. */
   get progress(): readonly MemberProgress[] {
-    return this.#loop.core.progress.members.map(({ id, has, active, installs }) => ({ raftId: this.#membership.nameOf(id) ?? `${id}`, reached: active, has: has as RaftIndex, installs }));
+    const { progress } = this.#loop.core;
+    return progress.members.map(({ id, has, active, installs }) => ({
+      raftId: this.#membership.nameOf(id) ?? `${id}`, reached: active, has: has as RaftIndex, installs,
+      stalled: progress.isStalled(id),
+    }));
   }
 
   /** What it has applied, for the members that follow it; null: it does not lead. */
@@ -165,9 +199,10 @@ export class GroupNode {
     this.#loop.core.tell((core) => core.unreachable(id));
   }
 
-  /** A message of another member. */
+  /** A message of another member. One from another group does not reach the raft core. */
   receive(message: Uint8Array): void {
-    this.#loop.core.receive(message);
+    const admitted = this.#identity.admit(message);
+    if (admitted !== null) this.#loop.core.receive(admitted);
   }
 
   /** The same with the snapshot that it belongs to. False: it was not taken. */
@@ -178,7 +213,9 @@ export class GroupNode {
   /** The same for one that comes in parts, one after the other. @param message comes with the last part */
   async receivePart(part: SnapshotPart, message: Uint8Array | null): Promise<boolean> {
     const { core } = this.#loop;
-    return (message === null || core.agrees(message)) && await core.snapshots.receive(part, message);
+    if (message === null) return await core.snapshots.receive(part, null);
+    const admitted = this.#identity.admit(message);
+    return admitted !== null && core.agrees(admitted) && await core.snapshots.receive(part, admitted);
   }
 
   /**
@@ -203,8 +240,7 @@ export class GroupNode {
 
   /** The value of a key as of now: it includes every write that any member acknowledged before the call. @throws Refusal; what `gone` was aborted with */
   async read(key: Uint8Array, gone?: AbortSignal): Promise<Uint8Array | null> {
-    // The only voter has applied all that it has acknowledged.
-    if (!this.alone) await this.#loop.core.reads.upToDate(gone);
+    if (!this.#leadsAlone) await this.#loop.core.reads.upToDate(gone);
     return this.get(key);
   }
 
@@ -222,9 +258,11 @@ export class GroupNode {
    * Cuts the log off, and has the files written anew. Then none of them holds a value that was overwritten, also not in the clear from before the envelopes.
    *
    * @clause base/compaction
-   * @throws Refusal `store-failure`; SnapshotUnderWay
+   * @throws Refusal `store-failure`, and the node halts; `member-unreachable` if it does not catch up; SnapshotUnderWay
    */
   async compact(): Promise<void> {
+    // A value stays in the files until this member has applied the write that replaces it.
+    if (!this.#leadsAlone) await this.#catchUp();
     await this.#loop.core.snapshots.compact(async () => {
       await this.#loop.compact();
       // Not between two turns of the loop: it may take long, and the node goes on meanwhile.
@@ -234,7 +272,14 @@ export class GroupNode {
 
   /** Time goes by. */
   async tick(ms: bigint): Promise<void> {
-    for (this.#ms += ms; this.#ms >= TICK_MS; this.#ms -= TICK_MS) this.#loop.core.tick();
+    for (this.#ms += ms; this.#ms >= TICK_MS; this.#ms -= TICK_MS) {
+      this.#loop.core.tick();
+      this.#identity.tick();
+    }
+    for (const [wait, left] of this.#catchingUp) {
+      if (left > ms) this.#catchingUp.set(wait, left - ms);
+      else wait.abort(notCaughtUp(this.name));
+    }
     void this.#log.tick(ms, () => this.#replica.size()).catch(() => {}); // A store that fails says so where something hangs on it.
     await this.#loop.run(({ leader }) => leader.tick(ms));
     await this.#admin.tick(ms);
@@ -262,6 +307,18 @@ export class GroupNode {
     await this.#loop.until(holds, gone);
   }
 
+  /** Then it has applied every acknowledged write. A follower that has just become the only member may lack some. */
+  get #leadsAlone(): boolean {
+    return this.alone && this.#leader.standing.leads && this.#leader.standing.ownTermApplied;
+  }
+
+  /** The read barrier, with a time limit. */
+  async #catchUp(): Promise<void> {
+    const wait = new AbortController();
+    this.#catchingUp.set(wait, CATCH_UP_MS);
+    await this.#loop.core.reads.upToDate(wait.signal).finally(() => this.#catchingUp.delete(wait));
+  }
+
   /** Proposes until it is appended and applied, or refused for good. */
   async #propose(caller: CallerClass, data: Uint8Array | null, gone?: AbortSignal): Promise<RaftIndex> {
     for (;;) {
@@ -271,7 +328,7 @@ export class GroupNode {
         return await this.#loop.write(caller, data, gone);
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
-        if (error.reason === 'writer-not-registered' && data !== null) await this.#register();
+        if (error.reason === 'writer-not-registered' && data !== null) await unlessAborted(this.#register(), gone);
         else if (PASSING.has(error.reason)) await nextChange;
         else throw error;
       }
@@ -284,3 +341,19 @@ export class GroupNode {
     await this.#registering;
   }
 }
+
+/** Waits for work that goes on for other callers. @throws what `gone` was aborted with */
+function unlessAborted(work: Promise<void>, gone?: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const left = (): void => reject(gone?.reason);
+    if (gone?.aborted === true) left();
+    gone?.addEventListener('abort', left, { once: true });
+    void work.then(resolve, reject).finally(() => gone?.removeEventListener('abort', left));
+  });
+}
+
+const notCaughtUp = (name: string): Refusal => new Refusal('member-unreachable', {
+  clause: 'base/compaction', field: `member ${name}`, expected: 'one that has applied all acknowledged writes',
+  got: `one that has not caught up with a leader within ${CATCH_UP_MS / 1000n} s`,
+  remedy: 'Nothing was compacted. Repeat the call when the group is healthy',
+});

@@ -35,6 +35,8 @@ export interface MemberProgress {
   readonly has: RaftIndex;
   /** It is getting a snapshot. */
   readonly installs: boolean;
+  /** It lacks entries, and has taken none for 5 seconds. */
+  readonly stalled?: boolean;
 }
 
 /** Whose node it is, and where. */

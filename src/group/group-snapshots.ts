@@ -2,16 +2,17 @@
  * Group snapshots: what a member sends to one that lacks more than the log has, and what it takes from another. Neither holds all values at once, and writes go on
  * meanwhile.
  *
- * Uses repair/snapshot-adoption (spec/repair/snapshot-adoption.md). A member that has none of the keys asks the leader for them first.
+ * Uses repair/snapshot-adoption (spec/repair/snapshot-adoption.md). A member asks the leader for its keys before each install.
  */
 import { join } from '../base/bytes.js';
-import { Refusal } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { Network } from '../ports/network.js';
+import { senderOf } from '../ports/raft-core-message.js';
 import type { CoreMessage, RaftCore } from '../ports/raft-core.js';
 import { ArrivingSnapshot, type SnapshotPart } from './arriving-snapshot.js';
 import type { LogLevel } from './group-log.js';
 import type { Snapshot } from '../node/kept-state.js';
+import { readSnapshot } from '../node/snapshots.js';
 import type { OpenNode } from './node-queue.js';
 import { encodeInParts, type ValuePages } from '../node/value-rows.js';
 
@@ -26,7 +27,7 @@ export interface SnapshotWays {
   readonly nameOf: (id: bigint) => string;
   readonly say: (level: LogLevel, line: string) => void;
   /** Takes the keys over that the leader has. @throws Refusal */
-  readonly fetchKeys: () => Promise<void>;
+  readonly fetchKeys: (leader?: bigint) => Promise<void>;
 }
 
 interface Taken {
@@ -144,24 +145,22 @@ export class GroupSnapshots {
 
   async #install(message: Uint8Array): Promise<boolean> {
     const { run, log, fetchKeys, say } = this.#ways;
-    for (let asked = false; ; asked = true) {
-      try {
-        await run(async ({ replica }) => {
-          const snapshot = await this.#arriving.whole(replica.aside);
-          if (snapshot.index > replica.applied) replica.checkSnapshot(snapshot);
-          if (!log().tell((core) => { core.step(message); }, snapshot)) {
-            this.#arriving.over();
-            await replica.aside.clear();
-          }
-        });
-        return true;
-      } catch (error) {
-        const lacksKeys = error instanceof Refusal && error.reason === 'snapshot-key-missing' && !asked;
-        if (lacksKeys && await fetchKeys().then(() => true, () => false)) continue;
-        this.#arriving.over();
-        say('warning', `the snapshot cannot be taken: ${error instanceof Error ? error.message : 'unknown'}`);
-        return false;
-      }
+    try {
+      const snapshot = await run(({ replica }) => this.#arriving.whole(replica.aside));
+      // A snapshot names only the active keys. Its values may also need a key that was active for a while.
+      if (readSnapshot(snapshot).body.keys.active.storage !== 0) await fetchKeys(senderOf(message).id);
+      await run(async ({ replica }) => {
+        if (snapshot.index > replica.applied) replica.checkSnapshot(snapshot);
+        if (!log().tell((core) => { core.step(message); }, snapshot)) {
+          this.#arriving.over();
+          await replica.aside.clear();
+        }
+      });
+      return true;
+    } catch (error) {
+      this.#arriving.over();
+      say('warning', `the snapshot cannot be taken: ${error instanceof Error ? error.message : 'unknown'}`);
+      return false;
     }
   }
 

@@ -11,7 +11,7 @@ import type { LogEntry } from '../base/log-entry.js';
 import type { Snapshot } from '../node/kept-state.js';
 import type { Leader } from '../node/leader.js';
 import type { LogEnd } from '../node/log-end.js';
-import { leaderMessage, termOfConfirmation } from '../ports/raft-core-message.js';
+import { acknowledgedIndex, isMisplacedAppend, leaderMessage, termOfConfirmation } from '../ports/raft-core-message.js';
 import type { CoreMessage, CoreWork, MemberChange, RaftCore } from '../ports/raft-core.js';
 import { coreEntry } from './core-start.js';
 import type { LogLevel } from './group-log.js';
@@ -65,7 +65,7 @@ export interface MemberCoreParts extends Pick<GroupPorts, 'network' | 'random'> 
   /** Answers when all callers of this moment have come: they share a message and a sync. */
   readonly others: () => Promise<unknown>;
   /** Takes over the keys of the leader. @throws Refusal */
-  readonly fetchKeys: () => Promise<void>;
+  readonly fetchKeys: (leader?: bigint) => Promise<void>;
 }
 
 /** The loop that does what the core asks for. */
@@ -149,9 +149,11 @@ export class MemberCore {
     this.tell(() => {});
   }
 
-  /** A message of another member. */
+  /** A message of another member. One that would make a leader count entries that a follower lacks is dropped. */
   receive(message: Uint8Array): void {
-    if (this.agrees(message)) this.tell((core) => { core.step(message); });
+    if (isMisplacedAppend(message) || !this.agrees(message)) return;
+    const acknowledged = acknowledgedIndex(message);
+    this.tell((core) => { if (acknowledged === 0n || acknowledged <= core.status.last) core.step(message); });
   }
 
   /** Does a message of the leader fit the log of this member? If not, the node ends, and the core must not get the message (log-terms.ts). */

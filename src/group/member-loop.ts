@@ -13,7 +13,7 @@ import type { Leader } from '../node/leader.js';
 import type { LogWatcher, Replica } from '../node/replica.js';
 import type { HardState } from '../ports/raft-core.js';
 import { AppliedDigests, type AppliedDigest } from './applied-digests.js';
-import { logEntry, membersRow, voteRow } from './core-start.js';
+import { commitRow, logEntry, membersRow, voteRow } from './core-start.js';
 import { FateUnknown } from './fate-unknown.js';
 import type { GroupLog } from './group-log.js';
 import { MemberCore, type Asked, type CoreLoop, type MemberCoreParts } from './member-core.js';
@@ -40,6 +40,8 @@ export interface MemberLoopParts extends MemberCoreParts {
   readonly log: GroupLog;
   /** The refusal that stands for a failure of the core. */
   readonly whyEnded: (error: unknown) => Refusal;
+  /** Told of each applied entry, after the leader side. */
+  readonly applied?: (entry: LogEntry) => void;
 }
 
 /**
@@ -107,15 +109,15 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     // Each work is one batch of the raft core: what to store, what to send, and what is committed.
     const works = core.collected();
     if (works.length > 0) {
-      // 3. Store: all entries in one batch, with term and vote.
-      const entries = await this.#store(replica, works);
+      // 3. Store: all entries in one batch, with term, vote and commit index.
+      const committed = works.findLast((work) => work.committed !== null)?.committed?.to ?? null;
+      const entries = await this.#store(replica, works, committed);
       // 4. Send: a follower confirms what it has stored.
       core.stored(works, entries);
       await core.tellRole(leader);
       core.sendAndCollect();
       // 5. Commit, and 6. apply: `applied` is called for each entry, and 7. answers its caller.
-      const committed = works.findLast((work) => work.committed !== null)?.committed;
-      if (committed) await this.#apply(replica, committed.to as RaftIndex);
+      if (committed !== null) await this.#apply(replica, committed as RaftIndex);
       for (const { index, context } of works.flatMap(({ reads }) => reads)) core.reads.readable(context, index as RaftIndex, replica.applied);
       this.changed();
     }
@@ -140,8 +142,8 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     }
   }
 
-  /** Step 3 of a turn: stores the snapshots, entries, term and vote that the raft core has handed out. */
-  async #store(replica: Replica, works: readonly Asked[]): Promise<readonly LogEntry[]> {
+  /** Step 3 of a turn: stores the snapshots, entries, term, vote and commit index that the raft core has handed out. */
+  async #store(replica: Replica, works: readonly Asked[], committed: bigint | null): Promise<readonly LogEntry[]> {
     const { size, membership } = this.#parts;
     for (const { snapshot, arrived } of works) {
       if (snapshot === null || arrived === null) continue;
@@ -154,7 +156,11 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     const entries = together(works);
     const hard = works.findLast((work) => work.hard !== null)?.hard;
     const voted = hard && (hard.term !== this.#hard.term || hard.vote !== this.#hard.vote) ? hard : null;
-    if (entries.length > 0 || voted) await replica.append(entries, voted ? [voteRow(voted)] : []);
+    // The commit index is written before a write is acknowledged, so a killed member still knows which entries must
+    // stay (log-terms.ts). Raft is safe without it: it needs no fsync of its own, and the only member does not need it.
+    const commit = committed === null || membership.members.length === 1 ? [] : [commitRow(committed)];
+    if (entries.length > 0 || voted) await replica.append(entries, voted ? [voteRow(voted), ...commit] : commit);
+    else if (commit.length > 0) await replica.append([], commit, false);
     this.#hard = voted ?? this.#hard;
     size.add(entries);
     membership.appended(entries);
@@ -182,6 +188,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     const { node: { leader, replica }, membership } = this.#parts;
     if (entry.type === 'conf-change') membership.applied(entry);
     leader.applied(entry, refused);
+    this.#parts.applied?.(entry);
     this.#goOnUnless(this.#digests.applied({ index: entry.index, digest: replica.chain }));
   }
 

@@ -25,6 +25,7 @@ import { Sealing } from './sealing.js';
 import { checkSnapshot, compactLog, headerNow, installSnapshot, takeSnapshot, type ReadSnapshot, type SnapshotParts } from './snapshots.js';
 import { startReplica, type Started } from './start-replica.js';
 import type { ReplicaStateMachine, Snapshot } from './state-machine.js';
+import { reportingFailures } from './store-failures.js';
 import type { ValuePages } from './value-rows.js';
 import type { ValuesAside } from './values-aside.js';
 import { rejectedEntry } from '../repair/refuse-before-append.js';
@@ -114,7 +115,14 @@ export class Replica<Of extends Requests = Requests> {
    * @throws Refusal with a start-up reason; what was opened is closed again
    */
   static async open<Of extends Requests = Requests>(design: Design, ports: ReplicaPorts, options: ReplicaOptions<Of>): Promise<Replica<Of>> {
-    return new Replica(design, ports, options, await startReplica(design, ports, options));
+    let replica: Replica<Of> | null = null;
+    // During the start, a failure refuses the start.
+    const openStore = reportingFailures((path) => ports.openStore(path), options.directory, (failure) => {
+      if (replica !== null) replica.#halt(replica.#logApplier.next, failure);
+    });
+    const { files, clock, random, sync, tell = () => {} } = ports;
+    const started = await startReplica(design, { files, clock, random, sync, tell, openStore }, options);
+    return replica = new Replica(design, ports, options, started);
   }
 
   /**
@@ -122,21 +130,17 @@ export class Replica<Of extends Requests = Requests> {
    * unknown what it has, and the replica halts.
    *
    * @param beside rows of the raft core, which become durable with them
+   * @param sync false for rows that need not survive a loss of power
    * @throws Refusal `log-gap`, `log-committed`, `store-failure`, `replica-halted`
    */
-  async append(entries: readonly LogEntry[], beside: readonly StoreChange[] = []): Promise<RaftIndex> {
+  async append(entries: readonly LogEntry[], beside: readonly StoreChange[] = [], sync = true): Promise<RaftIndex> {
     refuseHalted(this.#halted);
     const { applied } = this.#machine;
-    try {
-      return await this.#alone(async () => {
-        const last = await this.#log.append(entries, greater(applied, this.#commit), this.#ports.sync, beside);
-        this.#watcher?.appended(entries);
-        return last;
-      });
-    } catch (error) {
-      if (error instanceof Refusal && error.reason === 'store-failure') this.#halt(this.#logApplier.next, error);
-      throw error;
-    }
+    return await this.#alone(async () => {
+      const last = await this.#log.append(entries, greater(applied, this.#commit), sync && this.#ports.sync, beside);
+      this.#watcher?.appended(entries);
+      return last;
+    });
   }
 
   /**
@@ -213,6 +217,11 @@ export class Replica<Of extends Requests = Requests> {
   /** The term of the last entry; 0 where there is none. @throws Refusal `log-unreadable` */
   get lastTerm(): bigint {
     return this.#log.termAt(this.#log.last) ?? 0n;
+  }
+
+  /** The term of an entry, or of the base; null for any other index. @throws Refusal `log-unreadable` */
+  termAt(index: RaftIndex): bigint | null {
+    return this.#log.termAt(index);
   }
 
   /** The recorded cutover by which it dispatches; 0: none. */
@@ -299,6 +308,7 @@ export class Replica<Of extends Requests = Requests> {
 
   /**
    * Has its stores write their files anew: what was overwritten or cut off is in none of them then. The replica goes on meanwhile.
+   * If a store fails, the replica halts.
    *
    * @clause base/compaction
    * @throws Refusal `store-failure`

@@ -23,7 +23,8 @@ export interface LeaderMessage {
 }
 
 const [APPEND, SNAPSHOT, HEARTBEAT, READ_ANSWER] = [3n, 7n, 8n, 16n];
-const MESSAGE = { type: 1, from: 3, term: 4, logTerm: 5, index: 6, entries: 7, commit: 8, snapshot: 9 } as const;
+const [APPEND_ANSWER, HEARTBEAT_ANSWER] = [4n, 9n];
+const MESSAGE = { type: 1, from: 3, term: 4, logTerm: 5, index: 6, entries: 7, commit: 8, snapshot: 9, reject: 10 } as const;
 const ENTRY = { term: 2, index: 3 } as const;
 const SNAPSHOT_METADATA = 2;
 const METADATA = { index: 2, term: 3 } as const;
@@ -47,6 +48,37 @@ export function leaderMessage(message: Uint8Array): LeaderMessage | null {
  */
 export const termOfConfirmation = (message: Uint8Array): bigint =>
   numberIn(message, MESSAGE.type) === HEARTBEAT && numberIn(message, MESSAGE.commit) > 0n ? numberIn(message, MESSAGE.term) : 0n;
+
+/** Who has sent a message, and as what. `other` is the role in an election, a transfer or a read. */
+export interface Sender {
+  readonly id: bigint;
+  readonly role: 'leader' | 'follower' | 'other';
+}
+
+/** @clause base/leader-role */
+export function senderOf(message: Uint8Array): Sender {
+  const [id, type] = [numberIn(message, MESSAGE.from), numberIn(message, MESSAGE.type)];
+  if (type === APPEND || type === SNAPSHOT || type === HEARTBEAT) return { id, role: 'leader' };
+  return { id, role: type === APPEND_ANSWER || type === HEARTBEAT_ANSWER ? 'follower' : 'other' };
+}
+
+/**
+ * Is it an append whose entries do not follow its previous index? Leaders of earlier versions, which run with
+ * `batch_append`, can send one. The core would acknowledge the previous index plus the number of entries.
+ *
+ * @clause base/leader-role
+ */
+export function isMisplacedAppend(message: Uint8Array): boolean {
+  if (numberIn(message, MESSAGE.type) !== APPEND) return false;
+  const [first] = partsOf(message, MESSAGE.entries);
+  return first !== undefined && numberIn(first, ENTRY.index) !== numberIn(message, MESSAGE.index) + 1n;
+}
+
+/** The index up to which a follower acknowledges the log; 0 for any other message. @clause base/leader-role */
+export function acknowledgedIndex(message: Uint8Array): bigint {
+  const accepts = numberIn(message, MESSAGE.type) === APPEND_ANSWER && numberIn(message, MESSAGE.reject) === 0n;
+  return accepts ? numberIn(message, MESSAGE.index) : 0n;
+}
 
 const pointIn = (bytes: Uint8Array, { index, term }: { readonly index: number; readonly term: number }): LogPoint => ({ index: numberIn(bytes, index), term: numberIn(bytes, term) });
 

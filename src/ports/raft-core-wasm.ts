@@ -14,11 +14,20 @@ const CHANGES: readonly MemberChange['becomes'][] = ['voter', 'gone', 'learner']
 const [SNAPSHOT_MESSAGE, HEARTBEAT_ANSWER] = [7, 9];
 const PROGRESS_LENGTH = 20; // id, index, flags
 /**
- * Pre-vote: a member that was cut off and comes back does not end the term of the leader. Check quorum: a leader that is cut off steps
- * down. Batches: if the leader appends several entries in one turn, it sends them to a member in one message.
+ * The settings that differ from the defaults of raft-rs 0.7.0. The ticks are in group-node.ts, and `applied` is no
+ * choice: without it, a restart would hand out applied entries again.
+ *
+ * - `pre_vote` (1): a member that returns from a partition does not end the term of the leader.
+ * - `check_quorum` (2): a partitioned leader steps down, so its clients move on. Reads do not rely on it: they keep the
+ *   default `ReadOnlyOption::Safe`, which asks a quorum each time.
+ * - `batch_append` (8) must stay off. `try_batching` adds entries to a queued message without entries, whatever its
+ *   previous index. The follower then acknowledges entries that it does not have.
  */
-const FLAGS = 0b1011;
-const [MESSAGE_BYTES, MESSAGES_AT_ONCE, CACHE_BYTES] = [512 * 1024, 256, 4 * 1024 * 1024];
+const FLAGS = 0b0011;
+/** `max_size_per_msg`. The default, 0, sends one entry in each message, also to a member that is far behind. */
+const MESSAGE_BYTES = 512 * 1024;
+/** `max_inflight_msgs`, as by default; and how much of the end of the log the module keeps in memory. */
+const [MESSAGES_AT_ONCE, CACHE_BYTES] = [256, 4 * 1024 * 1024];
 /** The code in front of what is said before a panic and on an error. */
 const WORST = 2;
 

@@ -99,9 +99,11 @@ function storeOver(level: Level<Uint8Array, Uint8Array>, log: LevelLog | null): 
     compact: async () => {
       // The library leaves a table as it is, old versions included, until a newer one overlaps it: the first pass makes tables of all there
       // is, and the second merges them with one that spans them.
-      await files.compactRange(FIRST, LAST);
-      await batch([FIRST, LAST].map((key) => ({ key, value: null })), { sync: true });
-      await files.compactRange(FIRST, LAST);
+      // A pass reports no error. If it has failed, the batch after it does.
+      for (let pass = 0; pass < 2; pass += 1) {
+        await files.compactRange(FIRST, LAST);
+        await batch([FIRST, LAST].map((key) => ({ key, value: null })), { sync: true });
+      }
     },
 
     size: () => files.approximateSize(FIRST, LAST),

@@ -3,6 +3,7 @@
  * and says for each problem what to do.
  */
 import { status } from '@grpc/grpc-js';
+import { reasons } from '../../spec/reasons.js';
 import { adminMessage, type AdminMessage } from '../6E-1/admin-messages.js';
 import { deriveNodeId } from '../base/ids.js';
 import { CallFailed, type NodeClient } from './client.js';
@@ -82,7 +83,7 @@ async function sayingOf(client: NodeClient): Promise<Omit<Asked, 'address'>> {
 
 /** The health of the group, from all answers. */
 export function healthOf(asked: readonly Asked[]): GroupHealth {
-  const views = asked.flatMap(({ view }) => view ?? []);
+  const { views, foreign } = ofOneGroup(asked);
   const leading = newest(views.filter((view) => leaderIn(view) === view.self && view.self !== ''));
   const view = leading ?? newest(views.filter(({ standing }) => standing !== 'removed')) ?? newest(views);
   const strange = asked.flatMap(({ address, alone }) => alone === undefined ? [] :
@@ -102,14 +103,36 @@ export function healthOf(asked: readonly Asked[]): GroupHealth {
       behind: leading === null || has === undefined ? null : has > leading.applied ? 0n : leading.applied - has,
     };
   });
+  const voters = members.filter(({ role }) => role !== 'learner');
+  const sound = voters.filter(({ id, reached }) => reached && !lines.some((line) => line.id === id && line.stopped));
+  const group = { led: leading !== null, hasQuorum: sound.length * 2 > voters.length };
   const problems = [
     ...strange,
+    ...foreign.map(({ problem }) => problem),
     ...leading === null ? withoutLeader(members, views) : [],
-    ...members.flatMap((member, at) => problemOf(member, lines[at], leading !== null) ?? []),
+    ...members.flatMap((member, at) => foreign.some(({ address }) => address === member.address) ? [] : problemOf(member, lines[at], group) ?? []),
     ...views.flatMap((own) => strangerIn(own, members) ?? []),
     ...fewerGroups(views),
   ];
   return { leader: leading?.self ?? null, members, problems };
+}
+
+/** The views of the group that most nodes belong to, and the nodes with another group id. On a tie, a leader decides. */
+function ofOneGroup(asked: readonly Asked[]): {
+  readonly views: readonly GroupView[]; readonly foreign: readonly { readonly address: string; readonly problem: string }[];
+} {
+  const all = asked.flatMap(({ view }) => view ?? []);
+  const weight = (view: GroupView): number =>
+    2 * all.filter(({ groupId }) => groupId === view.groupId).length + Number(leaderIn(view) !== null);
+  const id = all.filter(({ groupId }) => groupId).sort((a, b) => weight(b) - weight(a))[0]?.groupId;
+  const isOwn = ({ groupId }: GroupView): boolean => !groupId || groupId === id;
+  const named = all.filter(({ groupId }) => groupId === id).map(({ self }) => self).join(', ');
+  const foreign = asked.flatMap(({ address, view }) => view === null || isOwn(view) ? [] : [{
+    address,
+    problem: `${view.self} at ${address} has a directory of group ${view.groupId}, and ${named} of group ${id}. `
+      + 'These are two clusters: check --endpoint, and start each member with its own directory',
+  }]);
+  return { views: all.filter(isOwn), foreign };
 }
 
 const leaderIn = ({ members }: GroupView): string | null => members.find(({ leads }) => leads)?.id ?? null;
@@ -132,15 +155,28 @@ function withoutLeader(members: readonly MemberHealth[], views: readonly GroupVi
   return [`there is no leader: ${why.join('; ')}. If a member is at another address, tell it: "cutcheck admin add-member ID=HOST:PORT --endpoint" with the address of the node that does not reach it`];
 }
 
-function problemOf({ id, address, role, reached, behind }: MemberHealth, seen: MemberLine | undefined, led: boolean): string | null {
-  if (seen?.stopped) return `${id} at ${address || 'an unknown address'} has stopped for good: ${seen.stopped}`;
+/** Without a quorum of sound members, those that have stopped may have the only copies of acknowledged writes. */
+const KEEP = 'Keep its directory: without a quorum of running members, it may have the only copy of acknowledged '
+  + 'writes. Check that the running members have their own directories, or restore all members from one backup';
+
+function problemOf(
+  { id, address, role, reached, behind }: MemberHealth, seen: MemberLine | undefined,
+  { led, hasQuorum }: { readonly led: boolean; readonly hasQuorum: boolean },
+): string | null {
+  if (seen?.stopped) {
+    const why = hasQuorum ? seen.stopped : seen.stopped.replace(reasons['state-differs'].remedy ?? KEEP, KEEP);
+    return `${id} at ${address || 'an unknown address'} has stopped for good: ${why}`;
+  }
   if (!reached) {
     const why = seen?.why ? ` (${seen.why})` : '';
-    return `${id} at ${address || 'an unknown address'} does not answer${why}. Start its node again${led ? '. If it is lost, remove it with "cutcheck admin remove-member", and add another' : ''}`;
+    return `${id} at ${address || 'an unknown address'} does not answer${why}. Start its node again${led && hasQuorum ? '. If it is lost, remove it with "cutcheck admin remove-member", and add another' : ''}`;
   }
   // A learner may always lack entries.
   if (role === 'learner') return null;
   if (seen?.installs === true) return `${id} is getting a snapshot. Wait until it has caught up before you stop another member`;
+  if (seen?.stalled === true) {
+    return `${id} lacks entries and makes no progress. Check its log and its disk before you stop another member`;
+  }
   return behind !== null && behind > NEAR ? `${id} lacks ${behind} entries. Wait until it has caught up before you stop another member` : null;
 }
 

@@ -33,11 +33,15 @@ export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: rea
     return node.members.members.some(({ fullNodeId }) => fullNodeId === id);
   };
   return {
-    Send: async ({ from, to, addresses, parts, continues, unfinished, digestIndex, digest, number }) => {
+    Send: async ({ from, to, addresses, parts, continues, unfinished, digestIndex, digest, number, groupId = '' }) => {
       checkTo(to);
-      network.heard(from, addresses);
-      stopped.heard(from);
-      if (digestIndex > 0n) node.compare(from, { index: digestIndex as RaftIndex, digest });
+      const isForeign = groupId !== '' && node.groupId !== null && groupId !== node.groupId;
+      // The node checks each message itself. Here the addresses and digests of another cluster are kept out.
+      if (!isForeign) {
+        network.heard(from, addresses);
+        stopped.heard(from);
+        if (digestIndex > 0n) node.compare(from, { index: digestIndex as RaftIndex, digest });
+      }
       const first = begun.get(from);
       // A call of an earlier connection may come late. Its part belongs to another message.
       const before = !continues ? [] : first?.next === number ? first.whole : undefined;
@@ -48,6 +52,10 @@ export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: rea
         if (unfinished && at === parts.length - 1) begun.set(from, { whole, next: number === 0n ? 0n : number + 1n });
         else if (whole.some(({ length }) => length > 0)) node.receive(Buffer.concat(whole));
       });
+      if (isForeign) {
+        const why = `it has a directory of another cluster: expected group ${groupId}, got ${node.groupId}`;
+        throw new CallError(status.FAILED_PRECONDITION, why);
+      }
       // Without a leader it may not know the newest members.
       return { response: { taken: true, outsider: node.standing.leader !== null && !belongs(from) } };
     },
@@ -79,7 +87,7 @@ export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: rea
       const { leader, applied, term } = node.standing;
       const progress = new Map(node.progress.map((one) => [one.raftId, one]));
       return { response: {
-        index, kept, self: node.name, applied, term, standing: standingOf(node, network), groups,
+        index, kept, self: node.name, applied, term, standing: standingOf(node, network), groups, groupId: node.groupId ?? '',
         members: members.map(({ raftId, learner }) => {
           const [reach, far] = [network.reach(raftId), progress.get(raftId)];
           // A call that fails says so at once; the raft core waits for a while.
@@ -88,6 +96,7 @@ export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: rea
             id: raftId, address: network.addressOf(raftId) ?? '', role: learner ? 'learner' : 'voter', leads: raftId === leader,
             reach: raftId === node.name || answers === true ? 'reached' : answers === false ? 'unreached' : '',
             has: far?.has ?? 0n, installs: far?.installs ?? false, why: reach?.why ?? '', stopped: stopped.why(raftId),
+            stalled: far?.stalled ?? false,
           };
         }),
       } };

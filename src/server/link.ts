@@ -32,6 +32,8 @@ export interface LinkWays {
   readonly tls: TlsMaterial | null;
   readonly group: string;
   readonly addresses: () => readonly string[];
+  /** The group id of this member; empty if it has none. */
+  readonly groupId: () => string;
   /** Called when messages are lost. */
   readonly lost: () => void;
   /** Called when the member has another address. */
@@ -150,7 +152,7 @@ export class Link {
         const [other, digest] = [this.#other, this.#digest];
         this.#digest = null;
         const { response } = await this.#client.call(groupService, 'Send', {
-          ...messageTo(this.#peer.name, this.#ways.self), addresses: this.#ways.addresses(), parts, continues, unfinished: rest !== null, number: this.#number += 1n,
+          ...messageTo(this.#peer.name, this.#ways), addresses: this.#ways.addresses(), parts, continues, unfinished: rest !== null, number: this.#number += 1n,
           ...digest !== null && { digestIndex: digest.index, digest: digest.digest },
         });
         this.#answered(response.outsider);
@@ -202,14 +204,15 @@ export class Link {
 }
 
 /** A call without messages. Only the member that it names accepts it, so it shows who answers at an address. */
-const messageTo = (to: string, from: string): GroupCalls['Send']['request'] =>
-  ({ from, to, addresses: [], parts: [], continues: false, unfinished: false, digestIndex: 0n, digest: NOTHING, number: 0n });
+const messageTo = (to: string, { self: from, groupId }: Pick<LinkWays, 'self' | 'groupId'>): GroupCalls['Send']['request'] =>
+  ({ from, to, addresses: [], parts: [], continues: false, unfinished: false, digestIndex: 0n, digest: NOTHING, number: 0n, groupId: groupId() });
 
 /** Checks whether a member answers at an address. @returns null if it does; otherwise the reason, as the end of a sentence */
-export async function whyNotAt({ name, address }: Peer, { self, tls, group }: Pick<LinkWays, 'self' | 'tls' | 'group'>): Promise<string | null> {
+export async function whyNotAt({ name, address }: Peer, ways: Pick<LinkWays, 'self' | 'tls' | 'group' | 'groupId'>): Promise<string | null> {
+  const { tls, group } = ways;
   const client = new NodeClient(address, { tls, group, timeoutMs: TIMEOUT_MS });
   try {
-    await client.call(groupService, 'Send', messageTo(name, self));
+    await client.call(groupService, 'Send', messageTo(name, ways));
     return null;
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error;

@@ -16,6 +16,7 @@ import type { LogEntry } from '../base/log-entry.js';
 import { raftUnwrap } from '../base/raft-envelope.js';
 import { decodeProposal } from '../base/proposal-envelope.js';
 import { ReplicaLog, type LogPoint } from '../base/replica-log.js';
+import { decodeGroupId } from '../group/group-id-formats.js';
 import { refusalOfDamage } from '../node/damaged-state.js';
 import { decodePut, type KeyValue } from '../node/key-values.js';
 import { replicaPaths } from '../node/replica-paths.js';
@@ -92,6 +93,7 @@ function seenEntry({ index, term, type, data }: LogEntry, keys: KeyStore | null)
 }
 
 const kindOf = (payload: Uint8Array): string => {
+  if (decodeGroupId(payload) !== null) return 'group id';
   const kind = classifyPayload(payload);
   return kind === 'request' ? 'put' : kind;
 };

@@ -32,7 +32,7 @@ export interface NetworkWords {
 }
 
 /** What the network needs from its node. */
-type OwnNode = Pick<GroupNode, 'members' | 'knows' | 'unreached'>;
+type OwnNode = Pick<GroupNode, 'members' | 'knows' | 'unreached' | 'groupId'>;
 
 /** The other members over gRPC. */
 export class PeerNetwork implements Network, Peers {
@@ -50,6 +50,7 @@ export class PeerNetwork implements Network, Peers {
   #lasting = false;
   /** Null while the node is opening. */
   #node: OwnNode | null = null;
+  readonly #groupId = (): string => this.#node?.groupId ?? '';
 
   constructor(self: string, members: readonly KnownPeer[], way: NetworkWay, words: NetworkWords) {
     this.self = self;
@@ -111,7 +112,7 @@ export class PeerNetwork implements Network, Peers {
    * @returns null if it does; otherwise the reason, as the end of a sentence
    */
   async take(peer: Peer): Promise<string | null> {
-    const why = await whyNotAt(peer, { self: this.self, ...this.#way });
+    const why = await whyNotAt(peer, { self: this.self, ...this.#way, groupId: this.#groupId });
     if (why !== null) return why;
     this.#coming.add(peer.name);
     const link = this.#links.get(peer.name);
@@ -194,7 +195,7 @@ export class PeerNetwork implements Network, Peers {
     this.#names.set(id, peer.name);
     this.#links.set(peer.name, new Link(peer, {
       self: this.self, ...this.#way, addresses: () => this.#addresses(), lost: () => this.#node?.unreached(id), tell: this.#words.tell,
-      moved: (to) => this.#words.log('info', `${peer.name} is at ${addressText(to)} now`),
+      groupId: this.#groupId, moved: (to) => this.#words.log('info', `${peer.name} is at ${addressText(to)} now`),
     }));
     this.#node?.knows(peer.name);
   }

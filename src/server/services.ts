@@ -84,16 +84,16 @@ export const keyValueService = serviceOf<KeyValueCalls>('key_value.proto', 'cutc
 export const GROUP_MESSAGES = {
   RaftMessages: {
     from: [1, 'string'], to: [2, 'string'], addresses: [3, 'repeated string'], parts: [4, 'repeated bytes'], continues: [5, 'bool'], unfinished: [6, 'bool'],
-    digestIndex: [7, 'uint64'], digest: [8, 'bytes'], number: [9, 'uint64'],
+    digestIndex: [7, 'uint64'], digest: [8, 'bytes'], number: [9, 'uint64'], groupId: [10, 'string'],
   },
   SnapshotPart: { from: [1, 'string'], to: [2, 'string'], offset: [3, 'uint64'], data: [4, 'bytes'], message: [5, 'bytes'] },
   Taken: { taken: [1, 'bool'], outsider: [2, 'bool'] },
   StopNotice: { from: [1, 'string'], to: [2, 'string'], why: [3, 'string'] },
   ForwardedCall: { call: [1, 'string'], request: [2, 'bytes'] },
   ForwardedAnswer: { code: [1, 'string'], message: [2, 'string'], response: [3, 'bytes'], outcome: [4, 'string'], proposer: [5, 'string'] },
-  Member: { id: [1, 'string'], address: [2, 'string'], role: [3, 'string'], leads: [4, 'bool'], reach: [5, 'string'], has: [6, 'uint64'], installs: [7, 'bool'], why: [8, 'string'], stopped: [9, 'string'] },
+  Member: { id: [1, 'string'], address: [2, 'string'], role: [3, 'string'], leads: [4, 'bool'], reach: [5, 'string'], has: [6, 'uint64'], installs: [7, 'bool'], why: [8, 'string'], stopped: [9, 'string'], stalled: [10, 'bool'] },
   MembersRequest: {},
-  MembersResponse: { members: [1, 'repeated Member'], index: [2, 'uint64'], kept: [3, 'bytes'], self: [4, 'string'], applied: [5, 'uint64'], term: [6, 'uint64'], standing: [7, 'string'], groups: [8, 'repeated string'] },
+  MembersResponse: { members: [1, 'repeated Member'], index: [2, 'uint64'], kept: [3, 'bytes'], self: [4, 'string'], applied: [5, 'uint64'], term: [6, 'uint64'], standing: [7, 'string'], groups: [8, 'repeated string'], groupId: [9, 'string'] },
   ChangeMembersRequest: { change: [1, 'Change'], id: [2, 'string'], address: [3, 'string'] },
   ChangeMembersResponse: { appliedIndex: [1, 'uint64'] },
 } as const satisfies MessageTable;
@@ -116,6 +116,8 @@ export interface MemberLine {
   readonly why: string;
   /** Why it has stopped for good; empty: it has not. Left out: an earlier version. */
   readonly stopped?: string;
+  /** It lacks entries and makes no progress, as its leader knows. */
+  readonly stalled?: boolean;
 }
 
 /** What a node says of its group. */
@@ -131,6 +133,8 @@ export interface GroupView {
   readonly standing: '' | 'member' | 'joining' | 'removed';
   /** All groups of the node that says it, where it has several and this is the first; left out: an earlier version. */
   readonly groups?: readonly string[];
+  /** The group id of the node that says it; empty or left out: it has none. */
+  readonly groupId?: string;
 }
 
 /** Calls between the members of a group, and those of its operator about them. */
@@ -138,7 +142,7 @@ export type GroupCalls = {
   readonly Send: {
     readonly request: {
       readonly from: string; readonly to: string; readonly addresses: readonly string[]; readonly parts: readonly Uint8Array[]; readonly continues: boolean; readonly unfinished: boolean;
-      readonly digestIndex: bigint; readonly digest: Uint8Array; readonly number: bigint;
+      readonly digestIndex: bigint; readonly digest: Uint8Array; readonly number: bigint; readonly groupId?: string;
     };
     readonly response: { readonly taken: boolean; readonly outsider: boolean };
   };

@@ -1,12 +1,12 @@
 /** A group is upgraded member by member: nodes of the last release and of today work together, under a leader of either version. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { fill, keyOf } from '../tools/operate/data.js';
 import { LocalGroup } from '../tools/operate/local-group.js';
-import { addMember, done, leaderOf, valuesAt } from '../tools/operate/steps.js';
+import { addMember, compact, done, leaderOf, valuesAt, within } from '../tools/operate/steps.js';
 import { CallFailed } from '../../src/server/client.js';
 import { addressText } from '../../src/server/listen.js';
 import { keyValueService } from '../../src/server/services.js';
@@ -90,6 +90,52 @@ test.serial('each of three members becomes a new one while clients write, the le
   await writing.goesOn();
   await upgrade(last);
   await writing.goesOn();
+  const confirmed = await writing.stop();
+  for (const name of NAMES) t.deepEqual(await valuesAt(group, name, confirmed), confirmed, name);
+});
+
+test.serial('a group of 67fc15a gets its id during an upgrade under writes, and keeps it through a rollback', async (t) => {
+  const released = await earlierVersion('67fc15a', join(home, 'without-id'));
+  const group = await groupOf(t, 'group-id');
+  const idOf = (name: string): unknown => {
+    const file = join(group.dataOf(name), 'group.json');
+    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { group: unknown }).group : null;
+  };
+  const restart = async (name: string, version?: string): Promise<void> => {
+    await group.stop(name);
+    await group.start(name, undefined, version);
+    await writing.goesOn();
+    t.deepEqual(await valuesAt(group, name, ['before']), ['v'], name);
+  };
+  const lead = (name: string): Promise<unknown> => within(LONG_MS, `${name} leads`, async () =>
+    (await group.admin(NAMES, ['transfer-leader', name])).code === 0 || null);
+  await Promise.all(NAMES.map((name) => group.start(name, { peers: NAMES.filter((other) => other !== name) }, released)));
+  await done(group, ['put', 'before', 'v']);
+  for (const call of [['bootstrap', '--kek', group.kek], ['enable-raft-envelope']]) await done(group, call);
+  const writing = new Writing(group);
+  t.teardown(() => writing.stop());
+
+  // A new leader appends the id above the cutover, and two released members apply the entry.
+  await restart('n1');
+  await lead('n1');
+  const id = await within(LONG_MS, 'an id', () => Promise.resolve(idOf('n1')));
+  t.deepEqual(NAMES.map(idOf), [id, null, null]);
+  // One of them finds it in its log, and the other one has compacted that.
+  await valuesAt(group, 'n3', ['before']);
+  await compact(group, 'n3');
+  for (const name of ['n2', 'n3']) await restart(name);
+  t.deepEqual(NAMES.map(idOf), [id, id, id]);
+
+  // The rollback. A released member also takes a snapshot of a new leader.
+  await group.stop('n3');
+  await writing.goesOn();
+  for (const name of ['n1', 'n2']) await compact(group, name);
+  await group.start('n3', undefined, released);
+  t.deepEqual(await valuesAt(group, 'n3', ['before']), ['v']);
+  await lead('n3');
+  for (const name of ['n1', 'n2']) await restart(name, released);
+  await restart('n3');
+  t.deepEqual(NAMES.map(idOf), [id, id, id]);
   const confirmed = await writing.stop();
   for (const name of NAMES) t.deepEqual(await valuesAt(group, name, confirmed), confirmed, name);
 });

@@ -137,6 +137,18 @@ export class TestGroup {
     }
   }
 
+  /** So much time goes by. */
+  async wait(ms: number): Promise<void> {
+    const end = this.#world.now + ms;
+    await this.until(() => this.#world.now >= end);
+  }
+
+  /** From now on, every write to the state store of a member fails. Its log still has room. */
+  fillDisk(name: string): void {
+    const machine = this.#group.members.get(name)?.machine;
+    if (machine !== undefined) machine.full = { until: Infinity, only: replicaPaths(DIRECTORY).fsm };
+  }
+
   /** The same while something is under way, and its result. */
   async during<T>(work: Promise<T>): Promise<T> {
     let over = false;

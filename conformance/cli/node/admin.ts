@@ -1,5 +1,4 @@
 /** `cutcheck admin`: the operator's calls to a node, one subcommand each. The first word of an answer is meant for scripts. */
-import { buffer } from 'node:stream/consumers';
 import { Option, type Command } from 'commander';
 import { status } from '@grpc/grpc-js';
 import { UsageError } from '../../../spec/common/errors.js';
@@ -7,10 +6,11 @@ import { tell } from '../../shared/exit.js';
 import type { Purpose } from '../../../src/base/sidecar.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { newKey, type WrappedKey, type Writer } from '../../../src/server/operator.js';
+import { MESSAGE_LIMIT, metadataOf, outcome } from '../../../src/server/server.js';
 import { keyValueService } from '../../../src/server/services.js';
 import { answerLines, statusLines } from './admin-text.js';
 import { asked, askedOfEach, CALL_HELP, callsOf, numberOf, REFUSED } from './asked.js';
-import { bytesAsJson, bytesOf } from './bytes.js';
+import { bytesAsJson, bytesUpTo } from './bytes.js';
 import { kekOf } from './flags.js';
 import { registerLines } from './lines.js';
 import { registerMembers } from './members.js';
@@ -74,10 +74,15 @@ export function register(program: Command): void {
     }));
 
   call('put', 'store a value').argument('<key>').argument('[value]', 'text; other bytes come with --file')
-    .option('--file <file>', 'the file that holds the value; "-" is standard input')
+    .option('--file <file>', 'the file that holds the value; "-" is standard input. A key has at most 1024 bytes, and the whole request 1 MiB')
     .action(asked(async ({ client }, { file }: { file?: string }, key: string, value?: string) => {
       if ((value === undefined) === (file === undefined)) throw new UsageError(`put: expected a value or --file, got ${file === undefined ? 'neither' : 'both'}`);
-      const bytes = file === undefined ? Buffer.from(value ?? '') : file === '-' ? await buffer(process.stdin) : bytesOf('--file', file);
+      const bytes = file === undefined ? Buffer.from(value ?? '') : await bytesUpTo('--file', file, MESSAGE_LIMIT);
+      if (bytes === null) {
+        const details = `expected a request of at most ${MESSAGE_LIMIT} bytes, got a longer value from --file`;
+        const metadata = metadataOf(outcome('not-appended'));
+        throw new CallFailed('Put', { code: status.RESOURCE_EXHAUSTED, details, metadata });
+      }
       const { response: { appliedIndex } } = await client.call(keyValueService, 'Put', { key: Buffer.from(key), value: bytes });
       return answerLines('stored', { applied_index: appliedIndex });
     }));

@@ -1,6 +1,6 @@
 /** Keys and values are bytes; here they come in and go out as they are. */
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { createReadStream, readFileSync } from 'node:fs';
 import { InputError } from '../../../spec/common/errors.js';
 import { systemCode } from '../../../src/base/errors.js';
 
@@ -22,6 +22,24 @@ export function bytesOf(flag: string, path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new InputError(`${flag}: expected a file that can be read, got ${path} (${systemCode(error) ?? 'a failure'})`);
+    throw unreadable(flag, path, error);
   }
 }
+
+/** The same; "-" is standard input. Null if it is longer than `most`: the rest is not read. @throws InputError */
+export async function bytesUpTo(flag: string, path: string, most: number): Promise<Buffer | null> {
+  try {
+    const chunks: Buffer[] = [];
+    let length = 0;
+    for await (const chunk of (path === '-' ? process.stdin : createReadStream(path)) as AsyncIterable<Buffer>) {
+      if ((length += chunk.length) > most) return null;
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+  } catch (error) {
+    throw unreadable(flag, path, error);
+  }
+}
+
+const unreadable = (flag: string, path: string, error: unknown): InputError =>
+  new InputError(`${flag}: expected a file that can be read, got ${path} (${systemCode(error) ?? 'a failure'})`);

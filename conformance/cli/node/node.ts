@@ -19,7 +19,11 @@ interface Flags extends TlsFlags { readonly data: string; readonly kek?: string;
   readonly peer?: readonly Peer[]; readonly join?: boolean; readonly composition?: keyof typeof compositions;
 }
 
-const NOT_STARTED = 1;
+const [NOT_STARTED, STAYS_STOPPED] = [1, 2];
+
+/** A restart cannot help a member that differs from its group, so a service manager must not try one. */
+const exitCodeOf = (why: unknown): number =>
+  why instanceof Refusal && why.reason === 'state-differs' ? STAYS_STOPPED : NOT_STARTED;
 
 const HELP = `
 It prints "ready" and its address when it accepts calls, and stops on SIGINT or SIGTERM. You can kill it at any moment: after the next start it still has
@@ -30,7 +34,7 @@ What happens to it stands on stderr, a line each: time, level (info, warning or 
 Exit codes:
   0    it stopped on a signal
   1    it did not start, or its replica halted; it prints the reason, and what to do
-  2    usage or input error; or this member differs from its leader, and has stopped for good
+  2    usage or input error; the directory of another member or cluster; or this member differs from its leader, and has stopped for good
   70   an internal error of cutcheck`;
 
 export function register(program: Command): void {
@@ -64,7 +68,7 @@ async function serve({ data, kek, id, listen, insecureListen = false, groups, pe
   const halted = await Promise.race([running.halted, signalled]);
   if (halted !== null) {
     tell(`the replica has halted, and the node stops: ${whyHalted(halted, data)}`);
-    process.exitCode = NOT_STARTED;
+    process.exitCode = exitCodeOf(halted);
   }
   await running.close();
   // A peer may hold its connection open for as long as it likes.
@@ -76,7 +80,7 @@ async function started(options: Parameters<typeof startNode>[0]): Promise<Runnin
   try {
     return await startNode(options);
   } catch (error) {
-    process.exitCode = NOT_STARTED;
+    process.exitCode = exitCodeOf(error);
     tell(`the node did not start: ${whyOf(error, options.data)}`);
     return null;
   }

@@ -104,6 +104,9 @@ test('an operator is told in one word what happened, and a script by the exit co
     t.deepEqual((await ran(['admin', 'get', 'piped', ...at])).bytes, bytes);
     const long = await ran(['admin', 'put', 'long', '--file', '-', ...at], { input: Buffer.alloc(2 ** 20) });
     t.deepEqual([long.code, long.stderr], [1, 'cutcheck: Put: RESOURCE_EXHAUSTED: expected a request of at most 1048576 bytes, got 1048586\n']);
+    // A file without an end: the command must not read all of it.
+    const endless = await ran(['admin', 'put', 'long', '--file', '/dev/zero', ...at]);
+    t.deepEqual([endless.code, endless.stderr], [1, 'cutcheck: Put: RESOURCE_EXHAUSTED: expected a request of at most 1048576 bytes, got a longer value from --file\n']);
 
     const [values, logged] = await manyCommands([['log', 'node', '--values'], ['log', join(home, 'node'), '--json']], home);
     t.regex(values?.stdout ?? '', /\n {4}7 {5}1 {2}plaintext {2}put "piped", hex 0001ff0d0a200a\n$/);

@@ -4,9 +4,11 @@ import type { Draws } from '../../../conformance/shared/faults/draws.js';
 import { isRefusal, type SimulatedGroup } from './group.js';
 import type { World } from './world.js';
 
-const KEYS = ['a', 'b', 'c'];
+export const KEYS = ['a', 'b', 'c'];
 const PAUSE_MS = [50, 600] as const;
 const PATIENCE_MS = 2_000;
+/** In a burst, so many writes come within the first time, and reads at every member within the second. */
+const [BURST, WRITES_MS, READS_MS] = [3, 30, 400];
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export class Clients {
@@ -42,6 +44,17 @@ export class Clients {
     });
   }
 
+  /** Writes to one member at nearly the same time, and reads their keys at all members soon after. */
+  burst(at: string): void {
+    const soon = (ms: number, call: () => Promise<string>): void => {
+      this.#world.after(this.#draws.below(ms), () => { void call().then((told) => this.#tell(`a client ${told}`)); });
+    };
+    for (const key of KEYS.slice(0, BURST)) {
+      soon(WRITES_MS, () => this.write(at, key));
+      for (const name of this.#group.members.keys()) soon(READS_MS, () => this.read(name, key));
+    }
+  }
+
   /** Writes a value that no other write has, and returns the result in words. */
   async write(at: string, key: string): Promise<string> {
     const value = `v${this.#values += 1}`;
@@ -63,13 +76,17 @@ export class Clients {
 
   /** Calls a node until it answers, it dies, or the client loses its patience. */
   async #call<Value>(at: string, ask: (node: NonNullable<ReturnType<SimulatedGroup['node']>>, gone: AbortSignal) => Promise<Value>): Promise<[Answer<Value>, number]> {
-    const process = this.#group.members.get(at)?.process;
+    const member = this.#group.members.get(at);
+    const process = member?.process;
     const node = process?.node;
-    if (!node) return [{ refused: true, told: 'nobody is there' }, this.#world.moment()];
+    if (!member || !node) return [{ refused: true, told: 'nobody is there' }, this.#world.moment()];
     const gone = new AbortController();
     const answer = await new Promise<Answer<Value>>((answered) => {
-      ask(node, gone.signal).then((value) => answered({ refused: false, told: 'done', value }), (error: unknown) => {
-        answered({ refused: isRefusal(error), told: isRefusal(error) ? error.reason : `unknown, ${error instanceof Error ? error.name : 'error'}` });
+      this.#group.deliver(member, () => {
+        if (process.life.over) return;
+        ask(node, gone.signal).then((value) => answered({ refused: false, told: 'done', value }), (error: unknown) => {
+          answered({ refused: isRefusal(error), told: isRefusal(error) ? error.reason : `unknown, ${error instanceof Error ? error.name : 'error'}` });
+        });
       });
       process.life.whenOver(() => answered({ refused: false, told: 'unknown, the node died' }));
       this.#world.after(PATIENCE_MS, () => gone.abort(new Error('the client has gone')), process.life);

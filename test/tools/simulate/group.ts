@@ -6,8 +6,10 @@ import { Refusal } from '../../../src/base/errors.js';
 import { deriveNodeId } from '../../../src/base/ids.js';
 import type { Kek } from '../../../src/base/kek.js';
 import type { Peers } from '../../../src/group/group-admin.js';
+import { splitMessage } from '../../../src/group/group-id-formats.js';
 import { GroupNode, type GroupOptions } from '../../../src/group/group-node.js';
 import type { Network } from '../../../src/ports/network.js';
+import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import { DIRECTORY, SimulatedMachine, type DiskImage } from './machine.js';
 import type { Watch } from './watch.js';
 import { Life, type World } from './world.js';
@@ -30,8 +32,19 @@ const [RESTORE_TRIES, RESTORE_MS] = [20, 150];
 /** In many groups the log is short, so that a member that was away needs a snapshot. */
 const LONGEST_LOGS = [12, 60, 2_000];
 
-/** What can be wrong with the link of a member, each until a time. */
-type Trouble = 'cut' | 'slow' | 'bad' | 'narrow';
+/** A server reports a failed call to the core after this time. */
+const REPORT_MS = [1, 30] as const;
+/** A busy event loop takes its events so seldom. The messages of a late member take this time. */
+const [TURN_MS, LATE_MS] = [[10, 40], [20, 150]] as const;
+/** A process ends so soon after its replica has halted, and is started again after the second time. */
+const [EXIT_MS, RESTART_MS] = [10, 200];
+
+/**
+ * What can be wrong with a member or its link, each until a time. `reset`: calls arrive, and some of their responses
+ * are lost. `late`: what it sends is delayed. `busy`: several events share one turn of its event loop.
+ */
+type Trouble = 'cut' | 'slow' | 'bad' | 'narrow' | 'reset' | 'late' | 'busy';
+const NO_TROUBLE: Readonly<Record<Trouble, number>> = { cut: 0, slow: 0, bad: 0, narrow: 0, reset: 0, late: 0, busy: 0 };
 
 export interface Member {
   readonly name: string;
@@ -40,6 +53,10 @@ export interface Member {
   readonly trouble: Record<Trouble, number>;
   /** Messages of the raft core that do not reach it. */
   loses?: (message: Uint8Array) => boolean;
+  /** The events that wait for the next turn of its busy event loop. */
+  readonly waiting: (() => void)[];
+  /** Its own disks, while it runs with those of another cluster. */
+  own?: DiskImage;
   /** The process that runs; null: it is down. */
   process: { readonly life: Life; node: GroupNode | null } | null;
 }
@@ -59,7 +76,8 @@ export interface GroupParts {
 }
 
 /** What hears of the members. */
-export type Watcher = Pick<Watch, 'cores' | 'watched' | 'gone' | 'halted' | 'refusedStart' | 'settled'>;
+export type Watcher = Pick<Watch, 'cores' | 'watched' | 'gone' | 'halted' | 'refusedStart' | 'settled'>
+  & Partial<Pick<Watch, 'found'>>;
 
 export class SimulatedGroup {
   readonly members = new Map<string, Member>();
@@ -99,18 +117,40 @@ export class SimulatedGroup {
     if (member.process !== null || this.retired.has(name)) return;
     const life = new Life();
     const process: NonNullable<Member['process']> = member.process = { life, node: null };
-    const { kek, design, watch, tell, options: given, quiet } = this.#parts;
-    const ports = { ...member.machine.ports(life), network: this.#network(member, life), others: () => Promise.resolve(), startCore: watch.cores(name) };
+    const { world, kek, design, watch, tell, options: given, quiet } = this.#parts;
+    // The invariants are about this cluster. What a member with a wrong directory does shows at the others.
+    const isForeign = member.own !== undefined;
+    let [failed, halted] = [false, false];
+    const exits = (): void => {
+      if (process.node !== null && !halted) watch.found?.('halt', `a write of ${name} has failed, and it runs on`);
+      if (watch.found === undefined) return;
+      this.kill(name, 'process');
+      world.after(RESTART_MS, () => this.start(name));
+    };
+    const machine = member.machine.ports(life, () => {
+      if (!failed) world.after(EXIT_MS, exits, life);
+      failed = true;
+    });
+    const ports = {
+      ...machine, network: this.#network(member, life), others: () => world.nextTurn(life),
+      startCore: isForeign ? bundledCore : watch.cores(name),
+    };
     const options = { directory: DIRECTORY, raftId: name, kek, peers: this.#peers(member, life), voters: this.#voters, longestLog: this.#longestLog, ...given, ...more };
-    const watched = watch.watched(design, name);
+    const watched = isForeign ? design : watch.watched(design, name);
     GroupNode.open(watched, ports, options).then((node) => {
       tell(`${name} has started`);
       process.node = node;
       for (const known of this.members.keys()) for (const one of this.nodes) one.knows(known);
       this.#tick(node, life);
       if (quiet !== true) this.#renew(node, life);
-      void node.halted.then((refusal) => { watch.halted(name, refusal); });
+      void node.halted.then((refusal) => {
+        halted = true;
+        const isDue = refusal.reason === 'store-failure' ? failed : isForeign && refusal.field === 'data directory';
+        if (isDue) tell(`${name} halts: ${refusal.message}`);
+        else watch.halted(name, refusal);
+      });
     }, (error: unknown) => {
+      if (failed) return;
       const complete = watch.refusedStart(name, error);
       if (complete === null || life.over) return;
       this.kill(name, 'process');
@@ -133,6 +173,37 @@ export class SimulatedGroup {
   trouble(name: string, trouble: Trouble, ms: number): void {
     const member = this.members.get(name);
     if (member !== undefined) member.trouble[trouble] = Math.max(member.trouble[trouble], this.#parts.world.now + ms);
+  }
+
+  /** Starts a member with the disks of another cluster, unless that would make it a quorum or nobody could tell. */
+  swapDirectory(name: string, foreign: DiskImage): boolean {
+    const [member, all] = [this.members.get(name), [...this.members.values()]];
+    const isKnown = all.every((one) => one.own === undefined && (this.retired.has(one.name) || one.process?.node?.groupId));
+    if (member === undefined || !isKnown) return false;
+    this.kill(name, 'process');
+    member.own = member.machine.image();
+    member.machine.restore(foreign);
+    this.start(name);
+    return true;
+  }
+
+  /** The member gets its own disks back, if it has others. */
+  returnDirectory(name: string): void {
+    const member = this.members.get(name);
+    if (member?.own === undefined) return;
+    this.kill(name, 'process');
+    member.machine.restore(member.own);
+    delete member.own;
+    this.start(name);
+  }
+
+  /** An event reaches the process of a member: at once, or with others in the next turn of a busy event loop. */
+  deliver({ trouble, waiting }: Member, event: () => void): void {
+    const { world } = this.#parts;
+    if (waiting.length === 0 && trouble.busy <= world.now) return event();
+    if (waiting.length === 0) world.after(this.#draws.between(...TURN_MS), () => { for (const one of waiting.splice(0)) one(); });
+    // An event loop takes its sockets in any order.
+    waiting.splice(this.#draws.below(waiting.length + 1), 0, event);
   }
 
   /** It does not belong to the group any more. */
@@ -170,14 +241,18 @@ export class SimulatedGroup {
       && standings.every(({ applied, term }) => applied === standings[0]?.applied && term === standings[0].term);
   }
 
-  /** All links are good again. */
+  /** All links are good again, and all members have their own disks, with room. */
   heal(): void {
-    for (const { trouble } of this.members.values()) Object.assign(trouble, { cut: 0, slow: 0, bad: 0, narrow: 0 });
+    for (const { name, trouble, machine } of this.members.values()) {
+      Object.assign(trouble, NO_TROUBLE);
+      if (machine.full.until < Infinity) machine.full = { until: 0 };
+      this.returnDirectory(name);
+    }
   }
 
   #add(name: string): Member {
     const { world, seed } = this.#parts;
-    const member: Member = { name, id: deriveNodeId(name), machine: new SimulatedMachine(world, seed, name), trouble: { cut: 0, slow: 0, bad: 0, narrow: 0 }, process: null };
+    const member: Member = { name, id: deriveNodeId(name), machine: new SimulatedMachine(world, seed, name), trouble: { ...NO_TROUBLE }, waiting: [], process: null };
     this.members.set(name, member);
     return member;
   }
@@ -202,16 +277,19 @@ export class SimulatedGroup {
     }, life);
   }
 
-  /** Carries something from one member to another; it may come late, twice, or never. */
-  #carry(from: Member, to: Member | undefined, arrives: (node: GroupNode) => void, bytes = 0): void {
+  /** Carries something from one member to another; it may come late, twice, or never. False: the call fails for its caller. */
+  #carry(from: Member, to: Member | undefined, arrives: (node: GroupNode) => void, bytes = 0): boolean {
     const { world } = this.#parts;
     const is = (trouble: Trouble): boolean => [from, to].some((member) => (member?.trouble[trouble] ?? 0) > world.now);
-    if (to === undefined || is('cut') || (bytes > NARROW && is('narrow')) || (is('bad') && this.#draws.percent(LOST))) return;
+    if (to === undefined || is('cut') || (bytes > NARROW && is('narrow')) || (is('bad') && this.#draws.percent(LOST))) return false;
     const era = this.#era;
     const times = is('bad') && this.#draws.percent(DOUBLED) ? 2 : 1;
     for (let time = 0; time < times; time += 1) {
-      world.after(this.#draws.between(...is('slow') ? SLOW_MS : DELAY_MS), () => { if (era === this.#era && to.process?.node) arrives(to.process.node); });
+      const [least, most] = is('slow') ? SLOW_MS : from.trouble.late > world.now ? LATE_MS : DELAY_MS;
+      const event = (): void => { if (era === this.#era && to.process?.node) arrives(to.process.node); };
+      world.after(this.#draws.between(least, most), () => this.deliver(to, event));
     }
+    return to.process !== null && !(is('reset') && this.#draws.percent(LOST));
   }
 
   /** Asks another member, and answers as it does, or with what stands for no answer. */
@@ -233,7 +311,10 @@ export class SimulatedGroup {
       // A process that died in the middle of something has still come to its end.
       send: (to, message) => {
         const member = this.#byId(to);
-        if (!life.over && member?.loses?.(message) !== true) this.#carry(from, member, (node) => node.receive(message), message.length);
+        if (life.over || member?.loses?.(message) === true) return;
+        if (this.#carry(from, member, (node) => node.receive(message), splitMessage(message).message.length)) return;
+        const report = (): void => { if (!life.over) from.process?.node?.unreached(to); };
+        this.#parts.world.after(this.#draws.between(...REPORT_MS), () => this.deliver(from, report), life);
       },
       sendSnapshot: (to, message, snapshot) => this.#ask(from, life, this.#byId(to), (node) => node.receiveSnapshot(message, snapshot), false),
     };

@@ -28,16 +28,18 @@ export class SimulatedMachine {
   readonly #draws: Draws;
   readonly #stores = new MemoryStores();
   readonly #files = new FaultyDisk();
+  /** Until this time, every write fails: of all stores, or of the one at a path. */
+  full: { readonly until: number; readonly only?: string } = { until: 0 };
 
   constructor(world: World, seed: number, name: string) {
     this.#world = world;
     this.#draws = new Draws(seed, `machine ${name}`);
   }
 
-  /** What a process has of it, as long as that lives. */
-  ports(life: Life): ReplicaPorts {
+  /** What a process has of it, as long as that lives. @param failed told of each write that fails */
+  ports(life: Life, failed: () => void = () => {}): ReplicaPorts {
     return {
-      files: this.#files, openStore: this.#opening(life), clock: { now: () => new Date(BEGINNING + this.#world.now) },
+      files: this.#files, openStore: this.#opening(life, failed), clock: { now: () => new Date(BEGINNING + this.#world.now) },
       random: (length) => this.#draws.bytes(length), sync: true,
     };
   }
@@ -76,17 +78,29 @@ export class SimulatedMachine {
     this.#files.put(sidecar, Buffer.from(text.replace(/("raft_applied_index": )\d+/, `$1${index}`)));
   }
 
-  #opening(life: Life): OpenStore {
+  #opening(life: Life, failed: () => void): OpenStore {
     return async (path) => {
       const store = await this.#stores.open(path);
+      // Like LevelDB, a store takes no batch after one has failed.
+      let broken = false;
+      const checkRoom = (): void => {
+        broken ||= this.full.until > this.#world.now && path === (this.full.only ?? path);
+        if (!broken) return;
+        failed();
+        throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+      };
       const slow: Store = {
+        compact: async () => checkRoom(),
         get: (key) => store.get(key),
         rows: (from, to) => store.rows(from, to),
         close: () => store.close(),
         batch: async (changes, { sync }) => {
+          checkRoom();
           await store.batch(changes, { sync: false });
           if (!sync) return;
           await this.#world.sleep(this.#draws.between(...SYNC_MS), life);
+          // The batch may be there although its fsync fails.
+          checkRoom();
           await store.batch([], { sync: true });
         },
       };

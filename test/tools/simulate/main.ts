@@ -30,7 +30,7 @@ const groupsOf = (given: string): number => {
 };
 
 const command = new Command('npm run simulate --')
-  .description('run groups of three members in memory, each with a cutover and 30 faults that its seed decides, and look after each event whether everything holds')
+  .description('run groups of three members in memory, each with a cutover and 30 or more faults that its seed decides, and look after each event whether everything holds')
   .argument('[seeds]', 'so many groups', whole, 300)
   .option('--from <seed>', 'the first seed', whole, 1)
   .option('--groups <n>', 'so many groups share the three members of a run; some faults are for the messages of one group alone', groupsOf, 1)

@@ -5,6 +5,7 @@ import { ADMIN_PURPOSE, type AdminRequest, type AdminRpc } from '../../../src/6E
 import { deriveNodeId } from '../../../src/base/ids.js';
 import type { Kek } from '../../../src/base/kek.js';
 import type { GroupChange } from '../../../src/group/group-members.js';
+import type { GroupNode } from '../../../src/group/group-node.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';
 import type { SimulatedGroup } from './group.js';
 import type { Watch } from './watch.js';
@@ -28,6 +29,8 @@ export interface OperatorParts {
 export class Operator {
   readonly #parts: OperatorParts;
   #keys = 0;
+  /** The index of the last membership change that reported success. */
+  #changed = 0n;
   /** So many calls for the cutover are under way, and were begun. */
   #calls = { open: 0, begun: 0 };
   /** Cutover entries of calls that were answered "not appended". */
@@ -98,7 +101,22 @@ export class Operator {
     if (leader === null) return 'nobody leads';
     const gone = new AbortController();
     world.after(patienceMs, () => gone.abort(new Error('the operator has gone')));
-    return await this.#settled(leader.name, leader.changeMember(change, name, gone.signal).then((index) => `done at ${index}`, reasonOf));
+    const before = this.#changed;
+    return await this.#settled(leader.name, leader.changeMember(change, name, gone.signal).then((index) => {
+      if (change !== 'transfer') this.#checkChange(leader, change, name, index, before);
+      return `done at ${index}`;
+    }, reasonOf));
+  }
+
+  /** A change that reported success is in effect, unless a later one is. @param before as `#changed`, at the call */
+  #checkChange(at: GroupNode, change: GroupChange, name: string, index: bigint, before: bigint): void {
+    const { members, kept } = at.members;
+    const member = members.find(({ fullNodeId }) => fullNodeId === deriveNodeId(name));
+    const holds = change === 'promote' ? member?.learner === false : (member === undefined) === (change === 'remove');
+    if (index > this.#changed) this.#changed = index;
+    if (kept.index >= before && (holds || (index > 0n && kept.index > index))) return;
+    const listed = members.map(({ raftId }) => raftId).join(', ');
+    this.#parts.watch.found('membership', `${at.name} reports "${change} ${name}" as done at ${index}, and has ${listed} as of ${kept.index}`);
   }
 
   /** A node of an empty directory joins, and votes once it has caught up. */
@@ -112,13 +130,21 @@ export class Operator {
     return `${added}; as a voter: ${await this.change('promote', name, patienceMs)}`;
   }
 
-  /** A member goes, and its machine with it. */
+  /** A member goes. Its machine goes when the others know it: until then they may need its vote. */
   async removeMember(name: string, patienceMs: number): Promise<string> {
-    const { group } = this.#parts;
+    const { group, world } = this.#parts;
     if (!group.members.has(name)) return 'not now';
     const told = await this.change('remove', name, patienceMs);
     // At 0 there was nothing to change: it may come in yet.
-    if (told.startsWith('done') && told !== 'done at 0') group.retire(name);
+    if (!told.startsWith('done') || told === 'done at 0') return told;
+    const retire = (): void => {
+      const { leader } = group;
+      const isKnown = leader !== null && leader.name !== name && leader.members.members.every(({ raftId }) =>
+        group.node(raftId)?.members.members.some((member) => member.raftId === name) === false);
+      if (isKnown) group.retire(name);
+      else world.after(ASK_MS, retire);
+    };
+    retire();
     return told;
   }
 

@@ -2,7 +2,8 @@
 import { Draws } from '../../../conformance/shared/faults/draws.js';
 import { drawTimetable, type StepKind, type TimedStep } from '../../../conformance/shared/faults/timetable.js';
 import type { Composition } from '../../../spec/rules.js';
-import { inGroup, type CallStep, type FaultStep, type SimulatedStep } from './steps.js';
+import { withServerFaults } from './server-faults.js';
+import { inGroup, SERVER_STEPS, type CallStep, type FaultStep, type SimulatedStep } from './steps.js';
 
 export const VOTERS = ['n1', 'n2', 'n3'];
 /** There may be so many groups, and no more. */
@@ -39,7 +40,7 @@ const CALLS: Readonly<Record<CallStep, StepKind>> = {
   'remove member': { weight: 1, to: ['n4'], lasts: [1_000, 3_000] },
 };
 
-export const KINDS = [...Object.keys(FAULTS), ...Object.keys(CALLS)] as readonly SimulatedStep[];
+export const KINDS = [...Object.keys(FAULTS), ...Object.keys(CALLS), ...SERVER_STEPS] as readonly SimulatedStep[];
 
 export type Timetable = readonly TimedStep<SimulatedStep>[];
 
@@ -107,7 +108,7 @@ function planOne(seed: number, composition: Composition): RunPlan {
     ...draws.percent(LATE_ENTRY) ? [{ at: 0, does: draws.pick(['delay messages', 'lose large messages'] as const), to: 'all', lasts: draws.between(300, 6_000), after: CUTOVER_ENTRY } as const] : [],
     ...before ?? [], ...(after ?? []).map((step) => ({ ...step, at: step.at + 1, after: CUTOVER_ENTRY })),
   ];
-  return { seed, composition, steps: steps.toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at) };
+  return { seed, composition, steps: withServerFaults(seed, VOTERS, steps).toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at) };
 }
 
 /** The same kinds, of which some do not happen. */

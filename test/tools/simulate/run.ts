@@ -10,6 +10,7 @@ import { Clients } from './clients.js';
 import { SimulatedGroup } from './group.js';
 import { watchedAead } from './nonces.js';
 import { Operator } from './operator.js';
+import { otherCluster } from './other-cluster.js';
 import { AFTER_MS, BEFORE_MS, GROUPS, VOTERS, type RunPlan } from './plan.js';
 import { carryOut, type StepParts } from './steps.js';
 import { Watch, type Finding } from './watch.js';
@@ -26,6 +27,8 @@ const RECOVERY_MS = 10_000;
 const LONGEST_WAIT_MS = 30_000;
 /** A call that was refused is made again after this time, and so many times. */
 const [AGAIN_MS, TRIES] = [300, 10];
+/** The other cluster is in the first term, as this one is at first, or in a higher one than this one. */
+const FOREIGN_TERMS = [1, 12];
 
 export interface RunReport {
   readonly finding: Finding | null;
@@ -37,13 +40,14 @@ export interface RunReport {
 
 /** One group, and all that is about it: several share the members, and nothing else. */
 interface Scene extends StepParts {
-  readonly clients: Clients;
   readonly watch: Watch;
 }
 
 /** @param tell takes each line of the transcript */
 export async function simulate({ seed, composition, groups = 1, steps }: RunPlan, tell: (line: string) => void = () => {}): Promise<RunReport> {
   const world = new World();
+  const swaps = steps.some(({ does }) => does === 'swap directory');
+  const foreign = swaps ? await otherCluster(VOTERS, new Draws(seed, 'other cluster').pick(FOREIGN_TERMS)) : new Map();
   const digest = createHash('sha256');
   const say = (line: string): void => {
     const timed = `${(world.now / 1000).toFixed(3).padStart(8)} s  ${line}`;
@@ -63,7 +67,7 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
     const group = new SimulatedGroup({ world, seed: own, design, kek, watch, tell: says }, VOTERS);
     const clients = new Clients(world, group, new Draws(own, 'clients'), says);
     const operator = new Operator({ world, group, design, kek, draws: new Draws(own, 'operator'), watch });
-    scenes.push({ name, world, group, operator, tell: says, clients, watch });
+    scenes.push({ name, world, group, operator, tell: says, clients, foreign, watch });
   }
   const found = (): boolean => scenes.some(({ watch }) => watch.finding !== null);
   const until = (holds: () => boolean, most = LONGEST_WAIT_MS): Promise<boolean> => world.until(() => found() || holds(), most, () => { for (const { watch } of scenes) watch.look(); });

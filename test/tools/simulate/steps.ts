@@ -1,13 +1,19 @@
 /** The steps of a timetable, as a simulated group carries them out. */
 import type { TimedStep, Whom } from '../../../conformance/shared/faults/timetable.js';
+import type { Clients } from './clients.js';
 import type { SimulatedGroup } from './group.js';
 import type { DiskImage } from './machine.js';
 import type { Operator } from './operator.js';
+import type { Directories } from './other-cluster.js';
 import type { World } from './world.js';
 
 export type FaultStep = 'kill' | 'cut power' | 'isolate' | 'delay messages' | 'lose messages' | 'lose large messages' | 'copy disk' | 'restore disk';
 export type CallStep = 'call cutover' | 'encrypt storage' | 'rotate key' | 'transfer leadership' | 'add member' | 'remove member';
-export type SimulatedStep = FaultStep | CallStep;
+/** The steps that only server-faults.ts draws. */
+export const SERVER_STEPS = [
+  'batch events', 'lose responses', 'delay responses', 'write and read', 'fill disk', 'compact', 'swap directory',
+] as const;
+export type SimulatedStep = FaultStep | CallStep | typeof SERVER_STEPS[number];
 
 /** One group, as the steps reach it. */
 export interface StepParts {
@@ -15,6 +21,9 @@ export interface StepParts {
   readonly world: World;
   readonly group: SimulatedGroup;
   readonly operator: Operator;
+  readonly clients: Clients;
+  /** The directories of another cluster. */
+  readonly foreign: Directories;
   readonly tell: (line: string) => void;
 }
 
@@ -34,7 +43,7 @@ export function carryOut(step: TimedStep<SimulatedStep>, scenes: readonly StepPa
   for (const name of names) for (const scene of meant) carryOutAt(name, step, scene);
 }
 
-function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { world, group, operator, tell }: StepParts): void {
+function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { world, group, operator, clients, foreign, tell }: StepParts): void {
   if (group.retired.has(name)) return;
   const line = `${does} ${name}`;
   const answers = (call: Promise<string>): void => { void call.then((told) => tell(`${line}: ${told}`)); };
@@ -52,6 +61,26 @@ function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { w
       return group.trouble(name, 'bad', lasts);
     case 'lose large messages':
       return group.trouble(name, 'narrow', lasts);
+    case 'batch events':
+      return group.trouble(name, 'busy', lasts);
+    case 'lose responses':
+      return group.trouble(name, 'reset', lasts);
+    case 'delay responses':
+      return group.trouble(name, 'late', lasts);
+    case 'write and read':
+      return clients.burst(name);
+    case 'fill disk': {
+      const machine = group.members.get(name)?.machine;
+      if (machine !== undefined) machine.full = { until: world.now + lasts };
+      return;
+    }
+    case 'compact':
+      return answers(group.node(name)?.compact().then(() => 'done', String) ?? Promise.resolve('nobody is there'));
+    case 'swap directory': {
+      const image = foreign.get(name);
+      if (image === undefined || !group.swapDirectory(name, image)) return tell(`${line}: not now`);
+      return world.after(lasts, () => group.returnDirectory(name));
+    }
     case 'call cutover':
       return answers(operator.cutOver(name, lasts));
     case 'encrypt storage':

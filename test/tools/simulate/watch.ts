@@ -4,17 +4,20 @@
  */
 import { hex } from '../../../src/base/bytes.js';
 import { Refusal } from '../../../src/base/errors.js';
+import { deriveNodeId } from '../../../src/base/ids.js';
 import { decodeProposal } from '../../../src/base/proposal-envelope.js';
 import type { Design } from '../../../src/node/design.js';
 import type { Leader } from '../../../src/node/leader.js';
 import type { Replica } from '../../../src/node/replica.js';
+import { acknowledgedIndex } from '../../../src/ports/raft-core-message.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { CoreEntry, RaftCore, StartCore } from '../../../src/ports/raft-core.js';
 import { holeOf, type Written } from './holes.js';
 import { showing } from '../../support/shown-parts.js';
 
 /** What the watch can find broken: invariants by their numbers, what clients see, and a program that fails. */
-export type Broken = 'I1' | 'I2' | 'I5' | 'I6' | 'I8' | 'I11' | 'I12' | 'I13' | 'I14' | 'H6' | 'log' | 'history' | 'error';
+export type Broken = 'I1' | 'I2' | 'I5' | 'I6' | 'I8' | 'I11' | 'I12' | 'I13' | 'I14' | 'H6' | 'log' | 'history' | 'error'
+  | 'match index' | 'membership' | 'halt';
 
 export interface Finding {
   readonly broken: Broken;
@@ -25,6 +28,7 @@ export interface Finding {
 
 interface Watched {
   readonly name: string;
+  readonly id: bigint;
   replica: Replica | null;
   leader: Leader | null;
   core: RaftCore | null;
@@ -97,7 +101,12 @@ export class Watch {
     return (start, host) => {
       const core = bundledCore(start, host);
       this.#member(name).core = core;
-      const work = core.work.bind(core);
+      const [work, step] = [core.work.bind(core), core.step.bind(core)];
+      core.step = (message) => {
+        const taken = step(message);
+        if (acknowledgedIndex(message) > 0n) this.#checkMatchIndexes(name, core);
+        return taken;
+      };
       core.work = () => {
         const found = work();
         if (found === null) return found;
@@ -199,6 +208,16 @@ export class Watch {
 
   // The log
 
+  /** A leader never counts a follower of its term for more entries than it has. A replaced disk ends the term here. */
+  #checkMatchIndexes(leader: string, core: RaftCore): void {
+    const [progress, { term }] = [core.progress?.() ?? [], core.status];
+    for (const { name, id, core: follower } of this.#members.values()) {
+      const [counted, own] = [progress.find((one) => one.id === id), follower?.status];
+      if (counted === undefined || counted.installs || own?.term !== term || counted.has <= own.last) continue;
+      this.found('match index', `${leader} counts ${name} for ${counted.has} entries, and its log ends at ${own.last}`);
+    }
+  }
+
   #appended(name: string, core: RaftCore, entries: readonly CoreEntry[]): void {
     const { role, term } = core.status;
     const log = this.#logs.get(name) ?? new Map<bigint, string>();
@@ -265,7 +284,7 @@ export class Watch {
   }
 
   #member(name: string): Watched {
-    const member = this.#members.get(name) ?? { name, replica: null, leader: null, core: null, busy: 0, crossed: false };
+    const member = this.#members.get(name) ?? { name, id: deriveNodeId(name), replica: null, leader: null, core: null, busy: 0, crossed: false };
     this.#members.set(name, member);
     return member;
   }

@@ -32,6 +32,14 @@ export class World {
   /** In the order of their times; of two at one time that which was planned first comes first. */
   readonly #planned: Happening[] = [];
 
+  /** Who waits for the next turn of an event loop. */
+  readonly #immediates: (() => void)[] = [];
+
+  /** As `setImmediate`: answers after the events of this turn, each caller with all that follows from it at once. */
+  nextTurn(life: Life): Promise<void> {
+    return new Promise((done) => { this.#immediates.push(() => { if (!life.over) done(); }); });
+  }
+
   /** A moment that no other has. */
   moment(): number {
     return this.#moments += 1;
@@ -59,6 +67,11 @@ export class World {
     for (const end = this.now + most; ;) {
       // Nothing here waits for the machine: when the event loop comes round, all that follows from an event has happened.
       await new Promise((settled) => { setImmediate(settled); });
+      const immediate = this.#immediates.shift();
+      if (immediate !== undefined) {
+        immediate();
+        continue;
+      }
       look();
       if (holds()) return true;
       const next = this.#planned[0];
