@@ -136,11 +136,17 @@ export class Replica<Of extends Requests = Requests> {
   async append(entries: readonly LogEntry[], beside: readonly StoreChange[] = [], sync = true): Promise<RaftIndex> {
     refuseHalted(this.#halted);
     const { applied } = this.#machine;
-    return await this.#alone(async () => {
-      const last = await this.#log.append(entries, greater(applied, this.#commit), sync && this.#ports.sync, beside);
-      this.#watcher?.appended(entries);
-      return last;
-    });
+    try {
+      return await this.#alone(async () => {
+        const last = await this.#log.append(entries, greater(applied, this.#commit), sync && this.#ports.sync, beside);
+        this.#watcher?.appended(entries);
+        return last;
+      });
+    } catch (error) {
+      // A failed write has halted it already (store-failures.ts). An append also reads.
+      if (error instanceof Refusal && error.reason === 'store-failure') this.#halt(this.#logApplier.next, error);
+      throw error;
+    }
   }
 
   /**

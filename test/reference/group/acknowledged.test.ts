@@ -91,21 +91,21 @@ test('a partitioned leader does not report that there is nothing to change', asy
 });
 
 test('a follower that has just become the only member returns no stale value', async (t) => {
-  let reached = 0;
-  for (let delay = 0; delay <= 6; delay += 1) {
-    const { group, leader, second, last } = await started(['n1', 'n2']);
-    await group.wait(1_500);
-    // It hears that the removal is committed, and of no later entry.
-    group.loses(second, (message) => (field(message, COMMIT) as bigint) > last + 1n);
-    let acknowledged = false;
-    group.node(leader).changeMember('remove', leader, never).catch(() => {});
-    group.after(delay, () => { group.node(leader).put({ key: text('k'), value: text('new') }).then(() => { acknowledged = true; }, () => {}); });
-    await group.wait(100);
-    if (!acknowledged || !group.node(second).alone) continue;
-    reached += 1;
-    t.is(await group.read(second, 'k'), 'new');
-  }
-  t.true(reached > 0);
+  const { group, leader, second, last } = await started(['n1', 'n2']);
+  await group.wait(1_500);
+  // It hears that the removal is committed, and of no later entry.
+  group.loses(second, (message) => (field(message, COMMIT) as bigint) > last + 1n);
+  const held: Uint8Array[] = [];
+  group.loses(leader, (message) => held.push(message) > 0);
+  group.node(leader).changeMember('remove', leader, never).catch(() => {});
+  await group.wait(20);
+  const put = group.node(leader).put({ key: text('k'), value: text('new') });
+  await group.wait(20);
+  for (const message of held) group.node(leader).receive(message);
+  await group.during(put);
+  await group.until(() => group.node(second).alone);
+  t.deepEqual(group.node(second).get(text('k')), text('old'));
+  t.is(await group.read(second, 'k'), 'new');
 });
 
 test('a killed leader that alone has acknowledged writes stops when it returns', async (t) => {

@@ -71,8 +71,8 @@ test('three groups on the same members hold through their cutovers and the same 
 
 /** A seed that shows each hole. */
 const SHOWN: readonly (readonly [hole: string, Composition, seed: number])[] = [
-  ['H7', 'proposal', 3], ['H5', 'proposal', 6], ['H2', 'proposal', 23], ['H3', 'proposal', 440], ['H24', 'proposal', 52],
-  ['H12', 'upstream', 2], ['H2', 'upstream', 6], ['H3', 'upstream', 33], ['H5', 'upstream', 29], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
+  ['H7', 'proposal', 4], ['H5', 'proposal', 6], ['H2', 'proposal', 23], ['H3', 'proposal', 440], ['H24', 'proposal', 52],
+  ['H12', 'upstream', 2], ['H2', 'upstream', 3], ['H3', 'upstream', 33], ['H5', 'upstream', 29], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
 ];
 
 for (const [hole, composition, seed] of SHOWN) {
@@ -116,10 +116,10 @@ test('a run that fails is reduced, stored and run again', async (t) => {
 test('the command reduces what fails to the steps that matter, and names the file', async (t) => {
   const main = join(packageRoot(), 'dist/test/tools/simulate/main.js');
   const { code, out } = await new Promise<{ readonly code: unknown; readonly out: string }>((done) => {
-    execFile(process.execPath, [main, '1', '--from', '3', '--composition', 'proposal'], (error, text, err) => done({ code: error?.code ?? 0, out: text + err }));
+    execFile(process.execPath, [main, '1', '--from', '4', '--composition', 'proposal'], (error, text, err) => done({ code: error?.code ?? 0, out: text + err }));
   });
   t.is(code, 1, out);
-  t.regex(out, /^H7: 1 groups, the first with seed 3$/m);
+  t.regex(out, /^H7: 1 groups, the first with seed 4$/m);
   const [, file = ''] = /--replay (.+)$/m.exec(out) ?? [];
   t.true(readPlan(file).steps.length < 10);
   rmSync(dirname(file), { recursive: true });
