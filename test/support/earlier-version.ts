@@ -33,6 +33,8 @@ export async function earlierVersion(commit: string, folder: string): Promise<st
     // The commands of the suite, which no node needs.
     external: ['./suite.js'],
   });
+  // The bundle is one folder deeper than the file that looks for the module of the raft core.
+  symlinkSync(join(folder, 'src'), join(folder, 'dist/src'));
   const program = join(folder, 'dist/conformance/cli/main.js');
   if (errors.length > 0 || !existsSync(program)) throw new Error(`commit ${commit} could not be built`);
   return program;
