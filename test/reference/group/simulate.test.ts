@@ -71,8 +71,8 @@ test('three groups on the same members hold through their cutovers and the same 
 
 /** A seed that shows each hole. */
 const SHOWN: readonly (readonly [hole: string, Composition, seed: number])[] = [
-  ['H7', 'proposal', 4], ['H5', 'proposal', 6], ['H2', 'proposal', 23], ['H3', 'proposal', 440], ['H24', 'proposal', 52],
-  ['H12', 'upstream', 2], ['H2', 'upstream', 3], ['H3', 'upstream', 33], ['H5', 'upstream', 29], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
+  ['H7', 'proposal', 4], ['H5', 'proposal', 11], ['H2', 'proposal', 30], ['H3', 'proposal', 440], ['H24', 'proposal', 52],
+  ['H12', 'upstream', 2], ['H2', 'upstream', 3], ['H3', 'upstream', 33], ['H5', 'upstream', 6], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
 ];
 
 for (const [hole, composition, seed] of SHOWN) {
