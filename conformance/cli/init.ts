@@ -17,7 +17,8 @@ const LEFT_BY_A_RUN = /\/(__pycache__|target|node_modules)(\/|$)/;
 
 /** The files below a folder, by their paths in it; none where there is no such folder. What a run of them left there is not among them. */
 const filesIn = (folder: string): string[] => !existsSync(folder) ? [] : readdirSync(folder, { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && !LEFT_BY_A_RUN.test(entry.parentPath.slice(folder.length))).map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)).sort();
+  .filter((entry) => entry.isFile() && !LEFT_BY_A_RUN.test(entry.parentPath.slice(folder.length)))
+  .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)).sort();
 
 /** @throws InputError where something is there already, or nothing can be written */
 function checkFree(folder: string): void {
@@ -44,17 +45,20 @@ function filesOf(language: string, safety: boolean): ReadonlyMap<string, string>
   const template = join(adapters(), safety ? 'safety/templates' : 'templates', language);
   const kit = join(adapters(), `${language}-kit`);
   if (!existsSync(template)) {
-    throw new UsageError(safety ? `the profile safety has no kit for ${language}; docs/safety-protocol.md in the package has its protocol`
+    throw new UsageError(safety
+      ? `the profile safety has no kit for ${language}; docs/safety-protocol.md in the package has its protocol`
       : `${language} has a kit for the profile safety alone; add --profile safety`);
   }
   return new Map([
     ...filesIn(template).map((file) => [file, join(template, file)] as const),
-    ...(safety ? SHARED[language] ?? [] : filesIn(kit)).map((file) => [join('cutcheck', file), join(kit, file)] as const),
+    ...(safety ? SHARED[language] ?? [] : filesIn(kit))
+      .map((file) => [join('cutcheck', file), join(kit, file)] as const),
   ]);
 }
 
 /** A project in TypeScript imports its kit from this installation. */
-const content = (source: string): Buffer | string => !source.endsWith('safety/templates/typescript/package.json') ? readFileSync(source)
+const content = (source: string): Buffer | string =>
+  !source.endsWith('safety/templates/typescript/package.json') ? readFileSync(source)
   : readFileSync(source, 'utf8').replace('"file:CUTCHECK"', () => JSON.stringify(`file:${packageRoot()}`));
 
 function writeProject(files: ReadonlyMap<string, string>, folder: string): void {
@@ -76,7 +80,8 @@ export function register(program: Command): void {
   program.command('init').description('write a small adapter project, with everything that it needs')
     .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
-    .addOption(new Option('--profile <profile>', 'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
+    .addOption(new Option('--profile <profile>',
+      'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
     .action((language: string, folder: string, { profile }: { profile?: string }) => {
       writeProject(filesOf(language, profile === 'safety'), folder);
       printLines([`wrote ${folder}; ${join(folder, 'README.md')} has the command of the first check`]);

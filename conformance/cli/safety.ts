@@ -41,13 +41,19 @@ export function printSafety(report: SafetyReport, out: string): void {
   ]);
 }
 
-interface ExploreFlags extends ReferenceFlags { readonly histories: number; readonly out: string; readonly slow: number }
+interface ExploreFlags extends ReferenceFlags {
+  readonly histories: number;
+  readonly out: string;
+  readonly slow: number;
+}
 
 /** A run holds the ids and results of all its schedules. */
 const MOST_SCHEDULES = 100_000;
 
 /** Plays the schedules from a seed on. @returns the exit code */
-export async function exploreSafety(command: readonly string[] | null, from: number, flags: ExploreFlags): Promise<number> {
+export async function exploreSafety(
+  command: readonly string[] | null, from: number, flags: ExploreFlags,
+): Promise<number> {
   const { histories, out, slow } = flags;
   if (histories > MOST_SCHEDULES) {
     throw new UsageError(`--histories: expected at most ${MOST_SCHEDULES} under the profile safety, got ${histories}; `
@@ -89,7 +95,8 @@ class Quit extends Error {}
  * @throws NotDriven, Interrupted
  */
 export async function replaySafety(
-  what: string, command: readonly string[] | null, flags: ReplayFlags, signal: AbortSignal, pace: () => Promise<boolean>,
+  what: string, command: readonly string[] | null, flags: ReplayFlags, signal: AbortSignal,
+  pace: () => Promise<boolean>,
 ): Promise<number> {
   const script = scriptOf(what);
   const directories = Directories.below(null);
@@ -112,8 +119,10 @@ export async function replaySafety(
         if (!await pace()) throw new Quit();
       },
     });
-    const line = violation === null ? 'nothing failed' : `Violated "${nameOf(violation.property)}": ${violation.message}`;
-    show({ type: 'replayed', failed: violation !== null, property: violation?.property, got: violation?.message }, line);
+    const line = violation === null ? 'nothing failed'
+      : `Violated "${nameOf(violation.property)}": ${violation.message}`;
+    show({ type: 'replayed', failed: violation !== null, property: violation?.property, got: violation?.message },
+      line);
     return violation === null ? 0 : 1;
   } catch (error) {
     if (error instanceof Quit) return 0;

@@ -39,9 +39,13 @@ import { runSafety } from './safety/run.js';
  * assert.equal(report.verdict, 'conformant');
  * ```
  */
-export function runSuite(options: SuiteOptions & ({ adapter: NodeAdapter } | { profile: 'safety' })): Promise<SafetyReport>;
+export function runSuite(
+  options: SuiteOptions & ({ adapter: NodeAdapter } | { profile: 'safety' }),
+): Promise<SafetyReport>;
 /** A profile of Stage 6E gives a `Report`. So does the bundled reference without a profile. */
-export function runSuite(options?: SuiteOptions & ({ profile: Profile } | Partial<Record<Deciding, never>>)): Promise<Report>;
+export function runSuite(
+  options?: SuiteOptions & ({ profile: Profile } | Partial<Record<Deciding, never>>),
+): Promise<Report>;
 /** Without a profile, the adapter decides. `profile` in the report tells the two kinds apart. */
 export function runSuite(options?: SuiteOptions): Promise<Report | SafetyReport>;
 export async function runSuite(options: SuiteOptions = {}): Promise<Report | SafetyReport> {

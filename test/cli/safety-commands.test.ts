@@ -12,7 +12,8 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-safety-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const node = (...args: string[]) => new Promise<{ code: unknown; text: string }>((resolve) => {
-  execFile(process.execPath, args, { cwd: home }, (error, out, err) => resolve({ code: error?.code ?? 0, text: out + err }));
+  execFile(process.execPath, args, { cwd: home }, (error, out, err) =>
+    resolve({ code: error?.code ?? 0, text: out + err }));
 });
 const cutcheck = (...args: string[]) => node(join(root, 'dist/conformance/cli/main.js'), ...args);
 const read = (file: string) => readFileSync(join(home, file), 'utf8');
@@ -86,7 +87,8 @@ test.serial('the profile and the adapter must fit', async (t) => {
 });
 
 test.serial('the reference passes, and the published design and elastickv do not', async (t) => {
-  const some = ['run', '--profile', 'safety', '--run', 'safety/{appended,rotation,keys}/*', '--run', 'safety/random/seed-1'];
+  const some =
+    ['run', '--profile', 'safety', '--run', 'safety/{appended,rotation,keys}/*', '--run', 'safety/random/seed-1'];
   t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 15 scenarios/m);
   for (const [composition, id] of [['proposal', 'cutover/no-faults'], ['upstream', 'snapshot/at-the-cutover']]) {
     const args = ['--profile', 'safety', '--composition', composition!];
@@ -95,7 +97,8 @@ test.serial('the reference passes, and the published design and elastickv do not
 });
 
 test.serial('finding N8: the reference skips an entry with a flipped version byte, and loses its write', async (t) => {
-  const scenario = { $schema: 'urn:cutcheck:schema:safety-scenario:1', title: 'N8', steps: [], ends: 'bit-flip', offset: 0 };
+  const scenario =
+    { $schema: 'urn:cutcheck:schema:safety-scenario:1', title: 'N8', steps: [], ends: 'bit-flip', offset: 0 };
   writeFileSync(join(home, 'n8.json'), JSON.stringify(scenario));
   t.regex((await cutcheck('replay', 'n8.json')).text, /Violated "integrity": .* byte 0, and has no value/);
 });

@@ -109,6 +109,13 @@ test.serial('the packed tarball installs, and its commands work', async (t) => {
 
 test.serial('the examples of the API compile and run against the packed tarball', (t) => examplesRun(t, packed));
 
+test.serial('the TypeScript project of the profile safety installs and passes, as its README says', async (t) => {
+  await says(t, packed, command(packed), ['init', 'typescript', '../store', '--profile', 'safety']);
+  t.is(blocksOf('conformance/adapters/safety/templates/typescript/README.md')[0]?.text, 'npm install\nnpm start\n');
+  await says(t, join(home, 'store'), 'npm', ['install']);
+  t.regex(await says(t, join(home, 'store'), 'npm', ['start']), /^conformant: my-store, profile safety/m);
+});
+
 test.serial('a node of the packed tarball serves, and takes the calls of an operator', async (t) => {
   const node = spawn(command(packed), ['node', '--data', 'data', '--listen', '127.0.0.1:0'], { cwd: packed, env, stdio: 'pipe' });
   let told = '';

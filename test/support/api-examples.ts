@@ -17,15 +17,19 @@ export function exportsOf(files: readonly string[]): readonly ReadonlyMap<string
   });
 }
 
-export const entryPoints = (root: string) => ['conformance', 'src'].map((folder) => join(root, 'dist', folder, 'index.d.ts'));
+export const entryPoints =
+  (root: string) => ['conformance', 'src'].map((folder) => join(root, 'dist', folder, 'index.d.ts'));
 
 /** The program of every `@example` of the two entry points. */
 export function apiExamples(root: string): string[] {
   const files = entryPoints(root);
-  const texts = [...files.map((file) => ts.sys.readFile(file) ?? ''), ...exportsOf(files).flatMap((one) => [...one.values()])];
+  const texts =
+    [...files.map((file) => ts.sys.readFile(file) ?? ''), ...exportsOf(files).flatMap((one) => [...one.values()])];
   return texts.flatMap((text) => text.split('@example').slice(1).map((example) => {
     const code = /^[^\n]*\n```ts\n(.*?)^```/ms.exec(example.replace(/^ *\* ?/gm, ''))?.[1];
-    if (code === undefined) throw new Error(`expected a whole program in a block of "ts", got @example${example.slice(0, 80)}`);
+    if (code === undefined) {
+      throw new Error(`expected a whole program in a block of "ts", got @example${example.slice(0, 80)}`);
+    }
     return code;
   }));
 }

@@ -37,7 +37,7 @@ const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] =
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
   [/^conformance\/adapters\/safety\/templates\/go\//, 'sh', 'safety-go'],
   [/^conformance\/adapters\/safety\/templates\/rust\//, 'sh', 'safety-rust'],
-  [/^conformance\/adapters\/safety\/templates\/typescript\//, 'sh', 'safety-commands'],
+  [/^conformance\/adapters\/safety\/templates\/typescript\//, 'sh', 'install'],
   [/^conformance\/rehearse\/examples\/(nats|etcd|zookeeper)\//, 'sh', 'rehearse-examples'],
 ];
 

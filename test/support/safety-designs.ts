@@ -16,7 +16,8 @@ const json = (value: unknown) => Buffer.from(JSON.stringify(value));
 const parse = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString());
 const tagged = (key: Uint8Array, on: boolean, value: unknown) =>
   Buffer.concat([Buffer.of(Number(on)), on ? seal(key, json(value)) : json(value)]);
-const untagged = (key: Uint8Array, bytes: Uint8Array) => parse(bytes[0] ? open(key, bytes.subarray(1)) : bytes.subarray(1));
+const untagged =
+  (key: Uint8Array, bytes: Uint8Array) => parse(bytes[0] ? open(key, bytes.subarray(1)) : bytes.subarray(1));
 const until = (promise: Promise<unknown>, signal: AbortSignal) => new Promise((resolve, reject) => {
   promise.then(resolve, reject);
   signal.addEventListener('abort', () => reject(signal.reason));
@@ -31,7 +32,8 @@ export const byIndex = (bug = ''): NodeAdapter => ({
     let state = existsSync(file) ? untagged(masterKey, readFileSync(file)) : { applied: 0, cutover: 0, values: {} };
     let [wraps, ready, holds, term] = [state.cutover > 0 && bug !== 'switch-not-restored', false, 0, 0];
     const inFlight = new Set<Promise<void>>();
-    const save = () => writeFileSync(file, tagged(masterKey, state.cutover > 0 && bug !== 'plaintext-state-file', state));
+    const save =
+      () => writeFileSync(file, tagged(masterKey, state.cutover > 0 && bug !== 'plaintext-state-file', state));
     // This bug shows only in a store that keeps the cutover index and replays its log.
     if (bug === 'greater-or-equal') state = { ...state, applied: 0, values: {} };
     return {
@@ -66,7 +68,8 @@ export const byIndex = (bug = ''): NodeAdapter => ({
         await until(steps, signal);
       },
       apply(index, data) {
-        const sealed = state.cutover > 0 && (bug === 'greater-or-equal' ? index >= state.cutover : index > state.cutover);
+        const sealed =
+          state.cutover > 0 && (bug === 'greater-or-equal' ? index >= state.cutover : index > state.cutover);
         let entry;
         try {
           entry = parse(sealed ? open(masterKey, data) : data);

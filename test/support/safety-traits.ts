@@ -51,7 +51,8 @@ export const withTrait = (trait: string): NodeAdapter => ({
     const keepsState = is('real file I/O') || is('encrypts only its log') || is('plaintext state, claimed encrypted');
     const persists = keepsState || is('applies entries twice');
     const hidesState = !is('encrypts only its log') && !is('plaintext state, claimed encrypted');
-    let state = persists && existsSync(stateFile) ? decode(readFileSync(stateFile)) : { on: false, applied: 0, values: {} };
+    let state = persists && existsSync(stateFile) ? decode(readFileSync(stateFile))
+      : { on: false, applied: 0, values: {} };
     const save = () => persists ? writeFile(stateFile, encode(state.on && hidesState, state)) : undefined;
     let checkpoint: { index: number; data: Uint8Array } | null = null;
     let [registered, offers] = [false, 0];
@@ -81,7 +82,9 @@ export const withTrait = (trait: string): NodeAdapter => ({
         state.on ||= entry.on === true;
         if (entry.key) state.values[entry.key] = entry.value;
         state.applied = index;
-        if (is('snapshot of an earlier index') && index % 2 === 0) checkpoint = { index, data: encode(state.on, state) };
+        if (is('snapshot of an earlier index') && index % 2 === 0) {
+          checkpoint = { index, data: encode(state.on, state) };
+        }
         await save();
       },
       snapshot() {

@@ -51,7 +51,8 @@ export const safetyReference = (aead: Aead, composition: Composition): NodeAdapt
     const operations = adapter.operations as Required<OperationHandlers>;
     await operations.open({ disk: 'dir', directory: context.directory, sync: false }, context.id);
     const { applied } = await operations.state({}, context.id);
-    return new ReferenceNode(context, new Kek(aead, 'master', context.masterKey), operations, replica as Replica<KeyValues>, applied);
+    return new ReferenceNode(context, new Kek(aead, 'master', context.masterKey), operations,
+      replica as Replica<KeyValues>, applied);
   },
 });
 
@@ -76,7 +77,8 @@ class ReferenceNode implements StoreNode {
   #leaseMs = 0n;
 
   constructor(
-    { id, raft }: NodeContext, kek: Kek, operations: Required<OperationHandlers>, replica: Replica<KeyValues>, applied: string,
+    { id, raft }: NodeContext, kek: Kek, operations: Required<OperationHandlers>, replica: Replica<KeyValues>,
+    applied: string,
   ) {
     [this.#id, this.#raft, this.#kek, this.#operations, this.#replica] = [id, raft, kek, operations, replica];
     this.applied = Number(applied);
@@ -95,7 +97,8 @@ class ReferenceNode implements StoreNode {
 
   #until(holds: () => Promise<boolean>): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#conditions.add(() => holds().then((over) => over && (resolve(), true), (error: unknown) => (reject(error), true)));
+      this.#conditions.add(() => holds()
+        .then((over) => over && (resolve(), true), (error: unknown) => (reject(error), true)));
     });
   }
 
@@ -124,7 +127,8 @@ class ReferenceNode implements StoreNode {
     // A leader has stored its entries itself.
     if (this.#term !== 0) return;
     await this.#ask('append', {
-      entries: entries.map(({ index, term, data }) => ({ index: `${index}`, term: `${term}`, type: 'normal', data: hex(data) })),
+      entries: entries.map(({ index, term, data }) =>
+        ({ index: `${index}`, term: `${term}`, type: 'normal', data: hex(data) })),
     });
   }
 
@@ -167,11 +171,13 @@ class ReferenceNode implements StoreNode {
     if (this.#replica.sealing.raftKey === 0) {
       const rows = NODE_IDS.flatMap((id) =>
         [STORAGE_KEY, FIRST_RAFT_KEY].map((keyId) => ({ keyId, node: deriveNodeId(id), epoch: 0 })));
-      const [storage, raft] = [{ keyId: STORAGE_KEY, wrapped: this.#newKey() }, { keyId: FIRST_RAFT_KEY, wrapped: this.#newKey() }];
+      const [storage, raft] =
+        [{ keyId: STORAGE_KEY, wrapped: this.#newKey() }, { keyId: FIRST_RAFT_KEY, wrapped: this.#newKey() }];
       await this.#propose('bootstrap', bootstrap({ storage, raft, rows }));
     }
     if ((await this.#ask('state', {})).sidecar?.storage !== true) {
-      await this.#propose('storage-cutover', this.#keyEntry(SUB_TAGS.storageCutover, 'storage', STORAGE_KEY, new Uint8Array()));
+      await this.#propose('storage-cutover',
+        this.#keyEntry(SUB_TAGS.storageCutover, 'storage', STORAGE_KEY, new Uint8Array()));
     }
     if (this.#replica.recorded > 0n) await this.#propose('registration');
   }
@@ -213,7 +219,8 @@ class ReferenceNode implements StoreNode {
           const { entry } = await step();
           if (entry === undefined) throw new Error('the call appends nothing');
           return bytes(entry.data);
-        }).catch(() => this.#ask('cutover.poll', { call }).then(note, ignore).then(() => { proposing = this.#term === 0; }));
+        }).catch(() => this.#ask('cutover.poll', { call }).then(note, ignore)
+          .then(() => { proposing = this.#term === 0; }));
       }
       return phase === 'idle';
     }).catch(ignore);

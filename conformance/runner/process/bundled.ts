@@ -12,7 +12,8 @@ export const referenceCommand = ({ aead = 'node', composition }: ReferenceFlags,
   [...MAIN, '--aead', aead, '--profile', profile, ...composition === undefined ? [] : ['--composition', composition]];
 
 /** The reference under the profile `safety`. */
-export const safetyReferenceCommand = ({ aead = 'node', composition = 'repaired' }: ReferenceFlags): readonly string[] =>
+export const safetyReferenceCommand =
+  ({ aead = 'node', composition = 'repaired' }: ReferenceFlags): readonly string[] =>
   [...MAIN, '--aead', aead, '--composition', composition, '--safety'];
 
 /** The same as flags of a command. */

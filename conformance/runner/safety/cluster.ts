@@ -86,7 +86,8 @@ export class Cluster {
     const response = await this.#connection.request(op, args, node.id);
     if ('stopped' in response) {
       const { stopped, hung } = response;
-      throw Object.assign(new Violation('no-halt', `${node.id} ${hung ? 'hangs' : 'halts'} ${when}`, stopped), { hung });
+      throw Object.assign(new Violation('no-halt', `${node.id} ${hung ? 'hangs' : 'halts'} ${when}`, stopped),
+        { hung });
     }
     const { pending, answers } = parsed(activity, response.ok, op);
     this.#pending = pending;
@@ -210,7 +211,9 @@ export class Cluster {
     if (entries.length === 0 && knew && commit <= to.commit) return null;
     to.commit = Math.max(to.commit, commit);
     if (entries.length === 0) return `${leader.id} sends a heartbeat to ${to.id}`;
-    if (to.log.length > matched) this.events.push(`${to.id} loses its uncommitted ${range(matched + 1, to.log.length)}`);
+    if (to.log.length > matched) {
+      this.events.push(`${to.id} loses its uncommitted ${range(matched + 1, to.log.length)}`);
+    }
     await this.append(to, matched, entries);
     return `${leader.id} replicates ${range(matched + 1, to.log.length)} to ${to.id}`;
   }

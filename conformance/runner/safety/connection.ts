@@ -145,7 +145,8 @@ export class Connection {
 export function parsed<Schema extends z.ZodType>(schema: Schema, fields: unknown, op: string): z.output<Schema> {
   const { data, error } = z.safeParse(schema, fields);
   if (error === undefined) return data;
-  throw new NotDriven(`the reply to "${op}" does not match the protocol (${printable(problems(error), 300)}); ${HELP}.`);
+  const wrong = printable(problems(error), 300);
+  throw new NotDriven(`the reply to "${op}" does not match the protocol (${wrong}); ${HELP}.`);
 }
 
 function helloOf(reply: Outcome | Breakdown): SafetyHello {

@@ -60,7 +60,9 @@ async function catchUp(cluster: Cluster, leader: Node): Promise<void> {
   for (let waited = 0; ; waited += 1) {
     const lagging = cluster.nodes.find(({ applied }) => applied < commit);
     if (lagging === undefined) return;
-    if (waited === ATTEMPTS) throw new Violation('progress', `${lagging.id} keeps refusing the snapshot of ${leader.id}`);
+    if (waited === ATTEMPTS) {
+      throw new Violation('progress', `${lagging.id} keeps refusing the snapshot of ${leader.id}`);
+    }
     await wait(cluster, leader);
   }
 }
@@ -96,7 +98,8 @@ export async function flipBit(cluster: Cluster, leader: Node, offset?: number): 
   const [at, index] = [Math.min(offset ?? longest >> 1, longest - 1), follower.log.length + hit + 1];
   const damaged = entries.map(({ term, data }, nth) =>
     ({ term, data: Buffer.from(data.map((byte, place) => nth === hit && place === at ? byte ^ 1 : byte)) }));
-  const values = await valuesUnlessHalted(cluster, follower, () => cluster.append(follower, follower.log.length, damaged));
+  const values =
+    await valuesUnlessHalted(cluster, follower, () => cluster.append(follower, follower.log.length, damaged));
   if (values === null || values.at(-1) === write.value) return;
   throw new Violation('integrity', `${follower.id} goes past entry ${index} with a bit flipped in byte ${at}, and has `
     + `${values.at(-1) === null ? 'no value' : 'a wrong value'} for ${write.key}`);
@@ -115,7 +118,9 @@ export async function changeMasterKey(cluster: Cluster, leader: Node): Promise<v
   const check = (values: readonly (string | null)[] | null): void => {
     const read = cluster.history.writes.find((write, at) =>
       values?.[at] === write.value && (write === last || (write.secret && cluster.declared.encryptsState)));
-    if (read !== undefined) throw new Violation('no-plaintext', `${follower.id} reads ${read.key} with another master key`);
+    if (read !== undefined) {
+      throw new Violation('no-plaintext', `${follower.id} reads ${read.key} with another master key`);
+    }
   };
   check(await valuesUnlessHalted(cluster, follower, async () => {
     await cluster.open(follower, kekOf('another'));

@@ -26,7 +26,8 @@ const STYLE = `main { max-width: 70rem } table { border-collapse: collapse } th 
 th, td { padding: .3rem 1rem .3rem 0; vertical-align: top; border-bottom: 1px solid var(--line); overflow-wrap: normal }
 .held { color: var(--good) } .violated { color: var(--bad); font-weight: 600 }
 .player { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 24rem), 1fr)); gap: 1rem 2rem }
-.player ol { margin: 0; padding-left: 1.8rem } button { font: inherit; color: inherit; background: none; cursor: pointer }
+.player ol { margin: 0; padding-left: 1.8rem }
+button { font: inherit; color: inherit; background: none; cursor: pointer }
 ol button { border: 0; text-align: left; vertical-align: top; padding: 0 .4rem .4rem }
 [aria-current=true] { font-weight: 700 }
 [data-by] { min-height: 2.5rem; padding: 0 1rem; border: 1px solid var(--line); border-radius: 8px }
@@ -46,7 +47,8 @@ function nodeHtml({ id, role, commit, applied, compacted, log }: NodeView): stri
     const content = bytes === 0 ? 'no-op' : reads.length > 0 ? `${reads.join(', ')} in plaintext` : `${bytes} bytes`;
     return `<span class="${state}" title="${state}"><b>${index} · term ${term}</b>${text(content)}</span>`;
   });
-  const before = from === 0 ? '' : `<span class="applied"><b>1 to ${from}</b>${from > compacted ? '…' : 'snapshot'}</span>`;
+  const before = from === 0 ? ''
+    : `<span class="applied"><b>1 to ${from}</b>${from > compacted ? '…' : 'snapshot'}</span>`;
   return `<h3>${id} <span class="facts">${role} · commit ${commit} · applied ${applied}</span></h3>`
     + `<div class="log">${before}${entries.join('')}</div>`;
 }

@@ -107,7 +107,8 @@ export class Player {
     const reset = await this.#connection.reset();
     if (reset !== null) violation ??= new Violation('no-halt', 'a node halts when all are closed', reset);
     this.#directories.done(directory, violation !== null);
-    const acknowledged = cluster.history.writes.filter(({ call }) => call.state === 'acknowledged').map(({ key }) => key);
+    const acknowledged = cluster.history.writes.filter(({ call }) => call.state === 'acknowledged')
+      .map(({ key }) => key);
     return { violation, steps, recovery, search: cluster.search, acknowledged };
   }
 
@@ -120,13 +121,15 @@ export class Player {
     const all = [...steps, ...recovery];
     const stepsOnly = await fails({ ...rest, steps: all }, true);
     const base = stepsOnly || ends === undefined || await fails({ ...rest, steps }, false) ? rest : script;
-    const fewest = await shrink(stepsOnly ? all : steps, (fewer) => fails({ ...base, steps: fewer }, stepsOnly), MOST_TRIES);
+    const fewest =
+      await shrink(stepsOnly ? all : steps, (fewer) => fails({ ...base, steps: fewer }, stepsOnly), MOST_TRIES);
     return { ...base, steps: fewest };
   }
 }
 
 function frameOf(cluster: Cluster, sentence: string): Frame {
-  const capital = (words: string): string => `${/^n\d/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)}.`;
+  const capital =
+    (words: string): string => `${/^n\d/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)}.`;
   return {
     sentence: [sentence, ...cluster.events.splice(0)].map(capital).join(' '),
     nodes: cluster.nodes.map((node): NodeView => ({

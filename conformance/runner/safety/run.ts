@@ -123,7 +123,8 @@ class Judge {
     const first = this.#connect();
     const { safety } = this.hello = await first.hello();
     const player = new Player(first, this.#directories);
-    this.blind = blindPlaces(await player.play({ title: '', steps: controlSteps() }, { control: true, stepsOnly: true }));
+    this.blind =
+      blindPlaces(await player.play({ title: '', steps: controlSteps() }, { control: true, stepsOnly: true }));
 
     const queue: [string, Script][] = [];
     for (const [id, script] of cases) {
@@ -175,7 +176,8 @@ class Judge {
       const scenario = await player.shrink(script, failed);
       const frames: Frame[] = [];
       const again = await player.play(scenario, { onFrame: (frame) => { frames.push(frame); } });
-      const got = again.violation?.message ?? `${violation.message} (not repeated on replay: does the store report idle?)`;
+      const got = again.violation?.message
+        ?? `${violation.message} (not repeated on replay: does the store report idle?)`;
       this.shrunk.set(id, { scenario: { ...scenario, steps: again.steps }, frames, got });
     }
   }
@@ -230,7 +232,8 @@ function compare(
     differing: [
       ...failures.filter(({ check }) => listed?.has(check) !== true)
         .map(({ check }) => ({ check, is: 'new' as const, now: 'answer' })),
-      ...over.map(({ check, gone, fails }) => ({ check, is: gone === true ? 'gone' as const : 'passes' as const, known: fails })),
+      ...over.map(({ check, gone, fails }) =>
+        ({ check, is: gone === true ? 'gone' as const : 'passes' as const, known: fails })),
     ],
   };
 }

@@ -12,9 +12,11 @@ const WEIGHTS: Readonly<Record<Step['op'], number>> = {
 /** No schedule leaves out an operation of this weight. */
 const ESSENTIAL = 3;
 /** These go to the newest leader most of the time, and otherwise to any node, such as a stale leader. */
-const OF_A_LEADER: readonly Step['op'][] = ['write', 'cutover', 'rotate', 'cancel', 'admit', 'replicate', 'commit', 'sync'];
+const OF_A_LEADER: readonly Step['op'][] =
+  ['write', 'cutover', 'rotate', 'cancel', 'admit', 'replicate', 'commit', 'sync'];
 
-export const endingOf = (seed: number): SafetyScenario['ends'] => ([undefined, 'bit-flip', 'wrong-key'] as const)[seed % 3];
+export const endingOf =
+  (seed: number): SafetyScenario['ends'] => ([undefined, 'bit-flip', 'wrong-key'] as const)[seed % 3];
 
 /** Draws each step by the state after the one before. As in swarm testing, each schedule has its own mix of steps. */
 export function* drawSchedule(seed: number, cluster: Cluster): Generator<Step> {

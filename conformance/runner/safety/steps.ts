@@ -30,7 +30,9 @@ export async function wait(cluster: Cluster, leader: Node): Promise<void> {
 }
 
 /** Repeats a call as a patient client does. @returns the last attempt; null if the node does not lead */
-export async function complete(cluster: Cluster, node: Node, kind: Call['kind'], length?: number): Promise<Call | null> {
+export async function complete(
+  cluster: Cluster, node: Node, kind: Call['kind'], length?: number,
+): Promise<Call | null> {
   let call: Call | null = null;
   await sync(cluster, node);
   for (let attempt = 0; attempt < ATTEMPTS && leads(node) && call?.state !== 'acknowledged'; attempt += 1) {

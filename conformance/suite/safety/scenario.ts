@@ -16,7 +16,8 @@ const step = z.discriminatedUnion('op', [
     on, op: z.enum(['write', 'cutover', 'rotate']),
     retry: z.boolean().optional().describe('Run Raft, and repeat the call, until it is acknowledged.'),
   }),
-  z.strictObject({ on, op: z.literal('admit'), nth: z.int().min(1).optional().describe('1, the default: the oldest.') }),
+  z.strictObject({ on, op: z.literal('admit'), nth: z.int().min(1).optional()
+    .describe('1, the default: the oldest.') }),
   z.strictObject({
     on, op: z.literal('replicate'), to: on, entries: z.int().min(1).optional().describe('At most this many.'),
   }),

@@ -22,9 +22,10 @@ export async function benchSafety(): Promise<void> {
   }));
   rmSync(out, { recursive: true });
   const [reference, example] = [median(rounds.map((one) => one.reference)), median(rounds.map((one) => one.example))];
+  const ratio = example / reference;
   console.log(`\nA default run, median of ${ROUNDS} by turns`);
   table(['', 's', 'ratio', 'aim'], [
     ['cutcheck run on the reference', reference.toFixed(1), '1.00', ''],
-    ['the profile safety on the example', example.toFixed(1), (example / reference).toFixed(2), aim(example / reference, 1)],
+    ['the profile safety on the example', example.toFixed(1), ratio.toFixed(2), aim(ratio, 1)],
   ]);
 }
