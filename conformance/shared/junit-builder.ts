@@ -29,9 +29,8 @@ const rounded = (seconds: number): number => Math.round(seconds * 1_000) / 1_000
 
 function suiteOf(element: TestSuite): JunitSuite {
   let total = 0;
-  element.time(0);
   const suite: JunitSuite = {
-    name: (name) => { element.name(reportText(name)); return suite; },
+    name: (name) => { element.name(reportText(name)).time(rounded(total)); return suite; },
     testCase: () => caseOf(element.testCase(), (seconds) => { element.time(rounded(total += seconds)); }),
   };
   return suite;

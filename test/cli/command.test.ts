@@ -19,6 +19,7 @@ import { shellQuote } from '../../spec/common/text.js';
 import { requiredClauses } from '../../conformance/runner/plan.js';
 import { manyCommands } from '../support/many-commands.js';
 import { declares, home } from '../support/puppet-run.js';
+import { trackProgress } from '../../conformance/runner/progress.js';
 
 // ── Reports ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -141,9 +142,10 @@ test('progress shows on a terminal only, and only when it takes long', async (t)
     const stream = Object.assign(new PassThrough(), { isTTY, columns: 80 });
     const progress = progressBar(stream as unknown as NodeJS.WriteStream);
     const [plan] = told([['a/g/c', '1', 'passed']]).filter(({ type }) => type === 'plan');
-    if (plan !== undefined) progress.onEvent(plan);
+    const onEvent = trackProgress(progress.onProgress);
+    if (plan !== undefined) onEvent(plan);
     await after(ms);
-    progress.onEvent({ type: 'request', process: 1, id: 1, op: 'vec', args: {}, case: 'g/1' });
+    onEvent({ type: 'request', process: 1, id: 1, op: 'vec', args: {}, case: 'g/1' });
     progress.stop();
     return String(stream.read() ?? '');
   };
