@@ -14,6 +14,7 @@ import { storeOf } from '../../conformance/rehearse/clients/store.js';
 import { unusedEntries } from '../../conformance/rehearse/config/unused.js';
 import { home, start, TOY } from '../support/toy-cluster.js';
 import { alive } from '../support/puppet-run.js';
+import { rehearsal } from '../../conformance/rehearse/report/schema.js';
 
 for (const [signal, exitCode] of [['SIGINT', 130], ['SIGQUIT', 131]] as const) {
   test(`after ${signal}, no process and no file is left`, async (t) => {
@@ -23,6 +24,7 @@ for (const [signal, exitCode] of [['SIGINT', 130], ['SIGQUIT', 131]] as const) {
     run.kill(signal);
     const { code, output, report } = await run.ran;
     t.is(code, exitCode, output);
+    t.notThrows(() => rehearsal.parse(report));
     t.deepEqual([report.verdict, report.problem], ['undecided', `${signal} has ended it`]);
     t.deepEqual([alive(run.temporary), readdirSync(run.temporary)], [[], ['runs']]);
   });
