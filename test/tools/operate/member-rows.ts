@@ -101,6 +101,10 @@ export const memberRows: Readonly<Record<string, Row>> = {
       // It may stop before it is ready.
       await group.start('n1').catch((error: unknown) => { why.push(String(error)); });
       const alike = await within(patient(DIFFER_MS), 'members that are alike, or one that stops', async () => {
+        // After a split vote, n1 has the later term and wins. Both others stop, and n1 has no quorum for a read.
+        const differs = (name: string): boolean =>
+          group.said.some((line) => line.startsWith(`${name}: `) && line.includes('state-differs'));
+        if (group.running.join() === 'n1' && differs('n2') && differs('n3')) return 'no quorum';
         const found = await Promise.all(group.running.map(async (name) => {
           const values = await valuesAt(group, name, ['precious', 'other'], 5_000).catch(() => null);
           return values === null ? null : `precious=${values[0]} other=${values[1]}`;
