@@ -39,7 +39,7 @@ const freePort = (): Promise<number> => new Promise((resolve) => {
 });
 
 test('commands end with the exit codes of the release', async (t) => {
-  const wire = ['--', process.execPath, join(import.meta.dirname, '../../test/released/program/wire.mjs')];
+  const wire = ['--', process.execPath, join(import.meta.dirname, '../../../test/released/program/wire.mjs')];
   const own = ['--scenarios', 'scenarios', '--vectors', 'golden', '--run', 'extra/proposal-envelope/**', '--run', 'extra/compaction/**'];
   const table: readonly (readonly [code: number, ...args: readonly string[]])[] = [
     [0, 'run', ...own],

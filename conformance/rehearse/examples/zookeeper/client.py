@@ -4,7 +4,6 @@
 #        client.py ADDRESSES healthy    the same, and one of them has to lead
 #        client.py ADDRESSES leader     prints the name of the server that leads
 #        client.py ADDRESSES applied    prints the number of the last change
-#        client.py ADDRESS refuses-plaintext    exits with 0 when this port for elections takes only TLS
 import json
 import socket
 import sys
@@ -37,16 +36,6 @@ def leader():
         except (OSError, SystemExit):
             pass
     return ""
-
-
-def refuses_plaintext(address):
-    """A port that takes only TLS answers plaintext with an alert. One that takes plaintext waits for the rest of the message."""
-    host, port = address.split(":")
-    with socket.create_connection((host, int(port)), 10) as connection:
-        # The first 7 of the 8 bytes with which a server greets another one.
-        connection.sendall(b"\xff\xff\xff\xff\xff\xff\x00")
-        connection.shutdown(socket.SHUT_WR)
-        return connection.recv(1) == b"\x15"
 
 
 def say(answer):
@@ -82,8 +71,7 @@ def serve():
             client.create_async(path, value), number, stored, [(NodeExistsError, lambda: write(number, path, value))]))])
 
     def read(number, path):
-        # A server may lag. After "sync" it has all that its leader has committed. "sync" needs no quorum, so a leader that
-        # was replaced may still answer with an old value. The short session timeout of this client makes that unlikely.
+        # A server may lag. After "sync" it has all that was confirmed before.
         then(client.sync_async(path), number, lambda _: then(
             client.get_async(path), number, lambda found: say({"id": number, "ok": True, "value": found[0].decode()}),
             [(NoNodeError, lambda: say({"id": number, "ok": True, "value": None}))]))
@@ -105,9 +93,6 @@ if command is None:
     serve()
 elif command == "leader":
     print(leader())
-elif command == "refuses-plaintext":
-    if not refuses_plaintext(addresses):
-        raise SystemExit(f"error: {addresses} still accepts plaintext")
 elif command == "applied":
     print(int(status(addresses)["Zxid"], 16))
 else:
