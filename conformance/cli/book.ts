@@ -7,6 +7,7 @@ import type { Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
 import { InputError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { milestoneNamed } from '../../spec/milestones.js';
 import { clauseNamed } from './explain.js';
 import { tell } from '../shared/exit.js';
 import { printLines } from '../shared/print.js';
@@ -19,9 +20,13 @@ function build(book: string): void {
   for (const step of steps) execFileSync(process.execPath, [step], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
-/** The page of the book for a finding or a clause, and its first page for neither. The heading of a clause has its id as anchor, without the slash. */
+/** The page of the book for a milestone, guide, finding or clause; without a name, its first page. The heading of a clause has its id as anchor, without the slash. */
 function placeOf(name: string | undefined, book: string): string {
   if (name === undefined) return 'index.html';
+  const milestone = milestoneNamed(name);
+  if (milestone !== undefined) return `clauses.html#chapter-${milestone.toLowerCase()}`;
+  const guide = /^[a-z-]+$/.test(name) && [`docs/${name}.html`, `${name}.html`].find((page) => existsSync(join(book, page)));
+  if (guide) return guide;
   const findings = join(book, 'spec', 'findings');
   const finding = existsSync(findings) && readdirSync(findings).find((page) => page.startsWith(`${name.toLowerCase()}-`));
   if (finding) return `spec/findings/${finding}`;
@@ -52,7 +57,7 @@ const opens = (command: string, address: string): Promise<boolean> => new Promis
 });
 
 export function register(program: Command): void {
-  program.command('book').argument('[name]', 'open the page of this clause or finding').description('open the book in a browser: each clause beside the code that implements it, and the player')
+  program.command('book').argument('[name]', 'a milestone such as 6E-2, a clause, a finding, a guide such as backup, or "guides"').description('open the book in a browser: the spec beside the reference implementation, the models, and the guides')
     .action(async (name?: string) => {
       const address = addressOf(name);
       const command = opener(process.env);

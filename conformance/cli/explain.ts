@@ -1,10 +1,12 @@
-/** `cutcheck explain CLAUSE`: what a clause says, and everything that is tied to it: reasons, checks, mutants, source. */
+/** `cutcheck explain CLAUSE`: what a clause says, and everything that is tied to it: reasons, checks, mutants, source, models. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { reasons } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { milestoneNamed, MILESTONES } from '../../spec/milestones.js';
+import { modelsOf, type ClauseModel } from '../models/clause-models.js';
 import { OF_CLAUSE } from '../runner/patterns.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { UsageError } from '../../spec/common/errors.js';
@@ -13,6 +15,8 @@ import { referenceFiles } from '../../spec/common/reference-files.js';
 import { didYouMean } from '../shared/nearest.js';
 import { knownFaults } from './known-faults.js';
 import { meaningOf, meanings } from './lookup.js';
+import { milestoneLines, milestoneSummary } from './milestone.js';
+import { pagePath } from '../shared/manual.js';
 import { printJson, printLines } from '../shared/print.js';
 import { show } from './show.js';
 
@@ -39,6 +43,7 @@ interface Explained {
   /** Wrong implementations that a check of this clause finds out. */
   readonly mutants: readonly string[];
   readonly symbols: readonly SourceSymbol[];
+  readonly models: readonly ClauseModel[];
 }
 
 /** A clause by its id or an earlier one. @throws UsageError with the nearest ids */
@@ -47,7 +52,7 @@ export function clauseNamed(id: string): ClauseId {
   const known = Object.entries(clauses) as [ClauseId, (typeof clauses)[ClauseId]][];
   const renamed = known.find(([, clause]) => clause.aliases.includes(id));
   if (renamed !== undefined) return renamed[0];
-  const others = [...meanings(), ...known.flatMap(([name, { aliases }]) => [name, ...aliases])];
+  const others = [...MILESTONES, ...meanings(), ...known.flatMap(([name, { aliases }]) => [name, ...aliases])];
   throw new UsageError(`expected a clause, a check, or another name that a run prints, got "${id}"${didYouMean(id, others)}`);
 }
 
@@ -66,6 +71,7 @@ export function explained(given: string): Explained {
     notJudged: suite.unjudged.filter((group) => group.clauses.includes(id)).map((group) => group.id),
     mutants: mutantsKilledBy(new Set(checks.map((check) => check.id))),
     symbols: symbolsOf(id),
+    models: modelsOf(id),
   };
 }
 
@@ -97,10 +103,15 @@ export function symbolsOf(id: ClauseId): SourceSymbol[] {
 }
 
 export function register(program: Command): void {
-  program.command('explain').argument('<name>', 'a clause such as base/raft-aad, or a check, hole, invariant, reason or known fault that a run printed')
+  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, or a check, finding, invariant, reason or mutant')
     .option('--json', 'print it as JSON')
-    .description('explain a name; for a clause: its text, source, reasons, checks and mutants, and the code that implements it')
+    .description('explain a milestone, or a name that a run printed; for a clause: its text, code, TLA+ models, reasons, checks and mutants')
     .action((id: string, { json = false }: { json?: boolean }) => {
+      const milestone = milestoneNamed(id);
+      if (milestone !== undefined) {
+        const summary = milestoneSummary(milestone);
+        return json ? printJson(summary) : printLines(milestoneLines(summary));
+      }
       const other = meaningOf(id);
       if (other !== null) return json ? printJson({ id, text: other.join('\n') }) : printLines(other);
       if (isCheck(id)) return show(id, json);
@@ -115,11 +126,12 @@ function page(found: Explained): string[] {
     ['', lines.length === 0 ? `${title}: ${none}` : title, ...lines.map((line) => `  ${line}`)];
   return [
     `${found.id} · ${found.keyword} · ${found.level ?? 'no level'} · ${found.source}`,
-    `spec/${found.page}`, ...found.links, '', found.text,
+    pagePath(`spec/${found.page}`), ...found.links, '', found.text,
     ...(found.choices.length === 0 ? [] : ['', `An implementation declares its choice: ${found.choices.join(' or ')}.`]),
     ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),
-    ...list('Implemented in', found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
+    ...list(`Implemented in ${packageRoot()}`, found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
+    ...list('Models', found.models.flatMap(modelLines), 'none covers it'),
     ...list('Reasons', found.reasons.map(({ reason, what }) => `${reason}: ${what}`), 'none'),
     ...list('Checks', found.checks.map((check) => `${check.id} (${casesOf(check)})`), 'none yet'),
     ...found.checks.length === 0 ? [] : ['', `To run exactly these: ${commandOf(found)}`],
@@ -127,6 +139,12 @@ function page(found: Explained): string[] {
     ...list('Mutants that its checks catch', found.mutants, 'none recorded'),
   ];
 }
+
+const modelLines = ({ model, module, definitions, properties }: ClauseModel): string[] => [
+  `${pagePath(module)} (cutcheck model ${model})`,
+  ...definitions.length === 0 ? [] : [`  modelled by ${definitions.join(', ')}`],
+  ...properties.length === 0 ? [] : [`  checked by ${properties.join(', ')}`],
+];
 
 /** Add `--` and the command of an adapter to test that. */
 const commandOf = ({ id, checks }: Explained): string => shellWords(['cutcheck', 'run', '--run', `${OF_CLAUSE}${id}`, ...checks.some(({ crashes }) => crashes) ? ['--crash', 'all'] : []]);

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { pagePath } from '../shared/manual.js';
 import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
 import { knownFaults } from './known-faults.js';
 
@@ -28,7 +29,7 @@ function hole(name: string): readonly string[] | null {
   const [title = '', ...rest] = blocks;
   const [facts = '', ...first] = rest.filter((block) => !/^[#<|]/.test(block.trim())).slice(0, 3);
   return [
-    title.replace(/^# /, ''), plain(facts), '', ...first.flatMap((block) => [plain(block), '']), `The whole finding: spec/findings/${found.page}`,
+    title.replace(/^# /, ''), plain(facts), '', ...first.flatMap((block) => [plain(block), '']), `The whole finding: ${pagePath(`spec/findings/${found.page}`)}`,
     ...scenariosOf(found.id).map((id) => `Run its scenario: cutcheck run --run '${id}/*' -- COMMAND`),
   ];
 }

@@ -1,24 +1,33 @@
 /** The commands of the suite: one file a subcommand; here they are put together. */
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import { packageVersion } from '../../spec/common/package-root.js';
 import { COMMANDS } from './commands.js';
-import { EXIT_CODES } from '../shared/exit.js';
+import { DESCRIPTION, helpFooter, SUMMARIES } from './help.js';
 import { COMMANDER_OUTPUT } from '../shared/print.js';
-import { NODE_COMMANDS } from './node-commands.js';
-
-/** A command is loaded when it is named, and all of them where none is. */
-const named = Object.entries(COMMANDS).filter(([name]) => name === process.argv[2]);
 
 const program = new Command('cutcheck')
-  .description('Tests whether a Raft store can switch its log from plaintext to encrypted entries without losing a write, halting a replica or leaking plaintext.')
+  .description(DESCRIPTION)
   .version(packageVersion())
   .showHelpAfterError('(--help lists the commands and options)')
-  .addHelpText('after', EXIT_CODES)
+  .addHelpText('after', helpFooter)
+  // An option that may be repeated starts as an empty list, which is no default worth printing.
+  .configureHelp({ optionDescription: (option) => new Help().optionDescription(option).replace(' (default: [])', '') })
   .configureOutput(COMMANDER_OUTPUT)
   .exitOverride();
 
-for (const [, load] of named.length > 0 ? named : Object.entries(COMMANDS)) (await load()).register(program);
-// The commands of a node that runs are only listed here. If the user names one, main.ts loads them without the suite.
-for (const [name, description] of Object.entries(NODE_COMMANDS)) program.command(name).description(description);
+const loaders = new Map(Object.entries(COMMANDS));
+const named = loaders.get(process.argv[2] ?? '');
+if (named !== undefined) (await named()).register(program);
+else {
+  for (const [name, [group, summary]] of Object.entries(SUMMARIES)) {
+    const load = loaders.get(name);
+    // The commands of a node that runs are only listed here. If the user names one, main.ts loads them without the suite.
+    if (load === undefined) program.command(name).description(summary);
+    else (await load()).register(program);
+    program.commands.find((command) => command.name() === name)?.summary(summary).helpGroup(group);
+  }
+  program.commandsGroup('Help:').helpCommand('help [command]', 'print the help of a command');
+  program.configureHelp({ subcommandTerm: (command) => command.name() });
+}
 
 await program.parseAsync();

@@ -53,6 +53,30 @@ test('the headline names the level that was judged, not the one that is claimed,
   t.is(headline('L3', { undeclared: ['b/g/c'] }), 'conformant: toy 9, level L0 (it claims L3, which this version cannot test), profile repaired, 1 of 2 formats: a');
 });
 
+test('the verdict line fits in 120 columns, says "in part" beside the verdict, and has its details below it', (t) => {
+  const linesOf = (events: RunEvent[]): string[] =>
+    consoleOf(tally(events), reportOf(tally(events)), null, pc.createColors(false)).split('\n');
+  const formats = Array.from({ length: 20 }, (_, at) => `a-long-format-${at}`);
+  const crowded = told(formats.map((format) => [`${format}/g/c`, '1', 'passed']), { deselected: ['x/g/c'], undeclared: ['y/g/c'] })
+    .map((event): RunEvent => event.type !== 'hello' ? event
+      : { ...event, declared: { ...event.declared, level: 'L3', profile: 'proposal', implementation: { name: '🙂'.repeat(50) } } });
+  const lines = linesOf(crowded);
+  t.regex(lines[0] ?? '', /^conformant: in part \(20 of 21 checks\), (🙂)+…, level L0, profile repaired, 21 of 22 formats$/u);
+  t.deepEqual(lines.slice(1, 4), [
+    "  selected by: --run 'a/**'", '  level: it claims L3, which this version cannot test', '  profile: it claims proposal',
+  ]);
+  const details = lines.slice(0, lines.findIndex((line) => line.startsWith('20 required checks passed')));
+  t.deepEqual(details.filter((line) => line.length > 120), []);
+  t.is(details.slice(4).map((line) => line.trim()).join(' '), `formats: ${[...formats, 'x'].join(', ')}`);
+
+  const whole = told([['a/g/c', '1', 'passed']]);
+  t.is(linesOf(whole)[0], 'conformant: toy 9, level L0, profile repaired, its one format');
+  for (const [end, detail] of [[{ stopped: 'interrupted' }, 'interrupted'], [{ crashes_left: 3 }, 'only some of the crashes were run']] as const) {
+    const [verdict, below] = linesOf(whole.map((event) => event.type === 'end' ? { ...event, ...end } : event));
+    t.deepEqual([verdict?.split(', ')[0], below], ['conformant: in part', `  ${detail}`]);
+  }
+});
+
 test('verdict, summary and exit code follow from the events', (t) => {
   const table: [string, RunEvent[], Partial<Report>, number][] = [
     ['all passed', told([['a/g/c', '1', 'passed'], ['a/g/c', '2', 'passed']]),
@@ -95,7 +119,9 @@ test('the three renderings tell the same', (t) => {
        got      <invalid> & "more"
      again: cutcheck run --run a/g/c -- './my node' 'it'\\''s'
 
-nonconformant: toy 9, level L0, profile repaired, 3 of 4 formats: a, b, d, in part: 2 of 3 required checks were run (--run 'a/**')
+nonconformant: in part (2 of 3 checks), toy 9, level L0, profile repaired, 3 of 4 formats
+  selected by: --run 'a/**'
+  formats: a, b, d
 1 required check did not pass. Begin with the first one above.
 L0 · 3 checks: 1 passed, 1 failed, 1 deselected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
 proposal 1/2 · repair 0/0 (none at this level) · holes exposed: none looked for at this level
@@ -211,7 +237,7 @@ test.serial('help tells the exit codes, and the version is that of the package',
 test.serial('a run of the bundled reference ends with its verdict', async (t) => {
   const sound = await cutcheck(['run', '--out', join(home, 'cli-sound'), '--run', 'proposal-envelope/**', '--seed', 'AB']);
   t.is(sound.code, 0, sound.stderr);
-  t.regex(sound.stdout, /^conformant: cutcheck reference .*, level L2, profile repaired, all \d+ formats, in part: /m);
+  t.regex(sound.stdout, /^conformant: in part \(\d+ of \d+ checks\), cutcheck reference .*, level L2, profile repaired, all \d+ formats$/m);
   t.notRegex(sound.stdout, /\u001b/, 'no colour where it is piped');
   t.is(sound.stderr, '', 'and no progress');
   t.regex(sound.stdout, / · seed ab · /);

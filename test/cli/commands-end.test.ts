@@ -69,7 +69,7 @@ const ended = ({ args, env = {}, input = '' }: Row): Promise<{ readonly code: nu
 test('every command ends where it fails', async (t) => {
   t.timeout(10 * LIMIT_MS);
   const [port, http2] = [await mute(createServer(() => undefined)), await mute(createHttp2Server().on('stream', () => undefined))];
-  const rows: Readonly<Record<keyof typeof COMMANDS | Exclude<keyof typeof NODE_COMMANDS, 'rehearse'>, readonly Row[]>> = {
+  const rows: Readonly<Record<keyof typeof COMMANDS | Exclude<(typeof NODE_COMMANDS)[number], 'rehearse'>, readonly Row[]>> = {
     'run': [{ args: ['run', '--out', 'report', '--', process.execPath, silent], code: 4, says: /did not answer hello/ }],
     'replay': [
       { args: ['replay', 'cutover/recorded', '--', process.execPath, silent], code: 4, says: /did not answer hello/ },

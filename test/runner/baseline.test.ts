@@ -184,7 +184,7 @@ test('the script for CI works as the page has it, from the first day to the last
   t.true(known.length > 5);
   const green = await job();
   t.is(green.code, 0, green.said);
-  t.regex(green.said, /^nonconformant: .*\nknown-failures\.txt: \d+ known failures, and nothing else$/m);
+  t.regex(green.said, /^nonconformant: .*\n {2}formats: proposal-envelope\nknown-failures\.txt: \d+ known failures, and nothing else$/m);
   t.true(existsSync(join(folder, 'report/junit.xml')), 'where the jobs look for it');
 
   writeFileSync(list, known.slice(1).join('\n'));

@@ -2,6 +2,7 @@
 import type { Palette } from '../../shared/print.js';
 import { comparedLines, knownBy } from './baseline.js';
 import { causesOf, sizeOf, type Cause } from './causes.js';
+import { verdictDetails, verdictLine } from './headline.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import { again, caseWords, replay } from './report-json.js';
 import type { Report } from './schema.js';
@@ -78,7 +79,7 @@ function meaning({ verdict, partial, summary: { passed, failed, unsupported } }:
 function closing(tallied: Tally, report: Report, out: string | null, colors: Palette, { records, figures }: { readonly records: boolean; readonly figures: boolean }): string {
   const { hello, plan, end, crashes } = tallied;
   const { summary, clauses, vectors, unjudged } = report;
-  const lines = [(report.verdict === 'conformant' ? colors.green : colors.red)(report.headline)];
+  const lines = [(report.verdict === 'conformant' ? colors.green : colors.red)(verdictLine(tallied, report)), ...verdictDetails(tallied, report)];
   if (report.baseline !== undefined && !records) lines.push(...comparedLines(report.baseline));
   else if (report.problem === null) lines.push(meaning(report));
   if (hello !== null) {

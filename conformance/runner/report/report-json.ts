@@ -3,8 +3,9 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { rules } from '../../../spec/rules.js';
 import { comparedWith } from './baseline.js';
 import { DISKS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { headline } from './headline.js';
 import type { Report, Verdict } from './schema.js';
-import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
+import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
 export function reportOf(tallied: Tally): Report {
@@ -41,7 +42,7 @@ export function reportOf(tallied: Tally): Report {
     command: run.command,
     implementation: hello === null ? null : { ...hello.implementation, level: hello.level, profile: hello.profile, formats: hello.formats, choices: hello.choices },
     verdict,
-    headline: headline(verdict, run, hello, plan, summary, checks.some(({ check, verdict: each }) => check.id === SYNCS_CHECK && each === 'passed')) + (end.stopped === 'interrupted' ? ', interrupted' : '') + (end.crashes_left === undefined ? '' : ', with a part of the crashes'),
+    headline: headline(tallied, verdict, summary),
     problem: end.problem,
     partial,
     summary,
@@ -90,48 +91,6 @@ function verdictOf({ passed, failed, unsupported }: Report['summary']): Exclude<
 export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): number {
   if (baseline === undefined || verdict === 'not-driven' || verdict === 'nothing-ran') return { 'conformant': 0, 'nonconformant': 1, 'not-driven': 4, 'nothing-ran': 5 }[verdict];
   return baseline.differing.some(({ is }) => is === 'new' || is === 'changed') ? 1 : baseline.differing.length > 0 ? 3 : 0;
-}
-
-function headline(verdict: Verdict, run: EventOf<'run'>, hello: Tally['hello'], plan: Tally['plan'], { total, passed, failed, unsupported, deselected }: Report['summary'], syncsSeen: boolean): string {
-  if (hello === null) return `${verdict}: ${shellWords(run.command)}`;
-  const { name, version } = hello.implementation;
-  const claims = hello.profile === run.profile ? '' : ` (it claims ${hello.profile})`;
-  const part = deselected === 0 ? '' : `, in part: ${passed + failed + unsupported} of ${total} required checks were run${selectionWords(run.selection)}`;
-  return `${verdict}: ${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}, level ${levelWords(hello, plan)}, profile ${run.profile}${claims}${formatWords(plan)}${capabilityWords(plan, syncsSeen)}${part}`;
-}
-
-/** The level that was judged. If the adapter claims a higher one, the text says so, since the run has not tested that one. */
-const levelWords = (hello: NonNullable<Tally['hello']>, plan: Tally['plan']): string => plan === null || plan.level === hello.level ? hello.level
-  : `${plan.level} (it claims ${hello.level}, which this version cannot test)`;
-
-/** From L1 on it holds without the capabilities that checks wanted and the adapter does not have. A store with one Raft group lacks nothing. */
-function capabilityWords(plan: Tally['plan'], syncsSeen: boolean): string {
-  if (plan === null || plan.level === 'L0') return '';
-  const lacking = [...new Set(plan.checks.flatMap(({ lacks }) => lacks ?? []))].filter((what) => !what.startsWith('level ') && what !== 'groups');
-  // Only a disk of the adapter's own loses what was not synced.
-  const durable = !lacking.includes('disk.virtual') ? '' : syncsSeen ? ', durability tested only by the syncs of the log' : ', durability not tested';
-  return lacking.length === 0 ? '' : `, without ${lacking.join(', ')}${durable}`;
-}
-
-/** A verdict holds for the formats that were declared, and for no others. */
-function formatWords(plan: Tally['plan']): string {
-  const vectors = plan?.checks.filter(({ kind }) => kind === undefined) ?? [];
-  if (vectors.length === 0) return '';
-  const all = new Set(vectors.map(shelfOf));
-  const judged = [...new Set(vectors.filter(({ required }) => required).map(shelfOf))];
-  const untested = [...new Set(vectors.flatMap(({ class: of, format, lacks }) => lacks === undefined ? [] : [`class ${of} of ${format} (${lacks.join()})`]))];
-  if (untested.length > 0) return `${judgedWords(judged, all.size)}, not tested: ${untested.join(', ')}`;
-  return judgedWords(judged, all.size);
-}
-
-function judgedWords(judged: readonly string[], all: number): string {
-  if (judged.length === 0) return ', no format';
-  return judged.length === all ? `, ${all === 1 ? 'its one format' : `all ${all} formats`}` : `, ${judged.length} of ${count(all, 'format')}: ${judged.join(', ')}`;
-}
-
-function selectionWords({ run, skip, fail_fast: failFast }: EventOf<'run'>['selection']): string {
-  const words = shellWords([...run.flatMap((pattern) => ['--run', pattern]), ...skip.flatMap((pattern) => ['--skip', pattern]), ...(failFast ? ['--fail-fast'] : [])]);
-  return words === '' ? '' : ` (${words})`;
 }
 
 const named = (member: string | undefined, value: string): string => member === undefined ? value : `${member}: ${value}`;

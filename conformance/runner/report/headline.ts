@@ -1,0 +1,118 @@
+/** The verdict and what it covers: as one sentence for report.json, and as a short line with details for the console. Pure. */
+import { count, printable, shellWords } from '../../../spec/common/text.js';
+import { SYNCS_CHECK } from './events.js';
+import type { Report, Verdict } from './schema.js';
+import { shelfOf, type Tally } from './tally.js';
+
+const COLUMNS = 120;
+
+/** What a verdict holds for. A text is empty where there is nothing to say. */
+interface Scope {
+  readonly name: string;
+  /** The level that was tested. */
+  readonly level: string;
+  readonly claimedLevel: string;
+  readonly claimedProfile: string;
+  /** Such as `2 of 11 formats`. A verdict holds for the declared formats alone. */
+  readonly formatCount: string;
+  /** Their names, unless all or none are declared. */
+  readonly formats: string;
+  readonly untestedClasses: string;
+  /** Capabilities that checks need and the adapter lacks. */
+  readonly lacking: string;
+  readonly durability: string;
+  /** The options that left checks out. */
+  readonly selection: string;
+}
+
+function scopeOf({ run, plan, checks }: Tally, hello: NonNullable<Tally['hello']>): Scope {
+  const { name, version } = hello.implementation;
+  const level = plan?.level ?? hello.level;
+  const vectors = plan?.checks.filter(({ kind }) => kind === undefined) ?? [];
+  const all = new Set(vectors.map(shelfOf)).size;
+  const declared = [...new Set(vectors.filter(({ required }) => required).map(shelfOf))];
+  // Capabilities count from L1 on. A store with one Raft group lacks nothing.
+  const lacking = [...new Set(level === 'L0' ? [] : plan?.checks.flatMap(({ lacks }) => lacks ?? []))]
+    .filter((what) => !what.startsWith('level ') && what !== 'groups');
+  const syncsSeen = checks.some(({ check, verdict }) => check.id === SYNCS_CHECK && verdict === 'passed');
+  const { run: only, skip, fail_fast: failFast } = run.selection;
+  return {
+    name: printable([name, version].filter((word) => word !== undefined).join(' '), 100),
+    level,
+    claimedLevel: level === hello.level ? '' : `it claims ${hello.level}, which this version cannot test`,
+    claimedProfile: hello.profile === run.profile ? '' : `it claims ${hello.profile}`,
+    formatCount: formatCount(declared.length, all),
+    formats: declared.length === all ? '' : declared.join(', '),
+    untestedClasses: [...new Set(vectors.flatMap(({ class: of, format, lacks }) =>
+      lacks === undefined ? [] : [`class ${of} of ${format} (${lacks.join()})`]))].join(', '),
+    lacking: lacking.join(', '),
+    // Only a virtual disk loses what was not synced.
+    durability: !lacking.includes('disk.virtual') ? ''
+      : syncsSeen ? 'durability tested only by the syncs of the log' : 'durability not tested',
+    selection: shellWords([
+      ...only.flatMap((pattern) => ['--run', pattern]), ...skip.flatMap((pattern) => ['--skip', pattern]),
+      ...failFast ? ['--fail-fast'] : [],
+    ]),
+  };
+}
+
+function formatCount(declared: number, all: number): string {
+  if (all === 0) return '';
+  if (declared === 0) return 'no format';
+  if (declared < all) return `${declared} of ${count(all, 'format')}`;
+  return all === 1 ? 'its one format' : `all ${all} formats`;
+}
+
+/** A text between two others; nothing if the text is empty. */
+const around = (before: string, text: string, after = ''): string => text === '' ? '' : `${before}${text}${after}`;
+
+/** `headline` of report.json: one sentence of any length. */
+export function headline(tallied: Tally, verdict: Verdict, { total, deselected }: Report['summary']): string {
+  const { run, hello, end } = tallied;
+  const ending = (end.stopped === 'interrupted' ? ', interrupted' : '')
+    + (end.crashes_left === undefined ? '' : ', with a part of the crashes');
+  if (hello === null) return `${verdict}: ${shellWords(run.command)}${ending}`;
+  const scope = scopeOf(tallied, hello);
+  const part = `, in part: ${total - deselected} of ${total} required checks were run${around(' (', scope.selection, ')')}`;
+  return [
+    `${verdict}: ${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
+    `, profile ${run.profile}`, around(' (', scope.claimedProfile, ')'),
+    around(', ', scope.formatCount), around(': ', scope.formats), around(', not tested: ', scope.untestedClasses),
+    around(', without ', scope.lacking), around(', ', scope.durability), deselected === 0 ? '' : part, ending,
+  ].join('');
+}
+
+/** Did the run leave out required checks or crash runs? */
+export const isPartial = ({ end }: Tally, { summary }: Report): boolean =>
+  summary.deselected > 0 || end.stopped === 'interrupted' || end.crashes_left !== undefined;
+
+/** The verdict line of the console. It fits in 120 columns: a name or command that is too long is cut. */
+export function verdictLine(tallied: Tally, report: Report): string {
+  const { run, hello } = tallied;
+  const { total, deselected } = report.summary;
+  const share = deselected === 0 ? '' : ` (${total - deselected} of ${count(total, 'check')})`;
+  const start = `${report.verdict}: ${isPartial(tallied, report) ? `in part${share}, ` : ''}`;
+  const scope = hello === null ? null : scopeOf(tallied, hello);
+  const end = scope === null ? '' : `, level ${scope.level}, profile ${run.profile}${around(', ', scope.formatCount)}`;
+  const name = scope?.name ?? shellWords(run.command);
+  const room = COLUMNS - start.length - end.length;
+  return `${start}${name.length <= room ? name : `${name.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`}${end}`;
+}
+
+/** What the verdict line has no room for, as indented lines. */
+export function verdictDetails(tallied: Tally, { summary }: Report): string[] {
+  const { hello, end } = tallied;
+  if (hello === null) return [];
+  const scope = scopeOf(tallied, hello);
+  const list = (title: string, items: string): string[] => items === '' ? []
+    : `${title}: ${items}`.match(new RegExp(`\\S.{0,${COLUMNS - 5}}(?:,(?= )|$)|\\S+`, 'g'))
+      ?.map((line, at) => at === 0 ? line : `  ${line}`) ?? [];
+  return [
+    summary.deselected === 0 ? '' : around('selected by: ', scope.selection),
+    end.stopped === 'interrupted' ? 'interrupted' : '',
+    end.crashes_left === undefined ? '' : 'only some of the crashes were run',
+    around('level: ', scope.claimedLevel), around('profile: ', scope.claimedProfile),
+    ...list('formats', scope.formats), ...list('not tested', scope.untestedClasses), ...list('without', scope.lacking),
+    scope.durability,
+  ].filter((line) => line !== '').map((line) => `  ${line}`);
+}
