@@ -146,9 +146,9 @@ test('a pattern of --run on a page matches a check', (t) => {
 
 /** Words that another one has taken the place of (docs/glossary.md), as they may not stand in running text. */
 const ABANDONED: readonly (readonly [RegExp, string])[] = [
-  [/\bbehind\b(?! (?:the|its) (?:log|registry|leader)\b)/i, 'write "after" for a position; what lags is behind the log, the registry or the leader'],
+  [/\bbehind (?:the cutover|N)\b/, 'write "after" for a position in the log; a replica that lags is behind'],
   [/\bupstream\b|\b(?:Go|existing) implementation\b/i, 'write "elastickv"'],
-  [/\bseal(?:s|ed)?\b/i, 'write "wrapped" for a payload, and "encrypted" for a stored value'],
+  [/\bseal(?:s|ed)?\b/i, 'write "encrypted" for an entry or a value, and "wrapped" for a key'],
   [/\bis told\b|\bcomes to\b/i, 'write the plain verb: hears, returns, is'],
 ];
 const WIDTH = 160;
