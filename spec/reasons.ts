@@ -76,7 +76,7 @@ export const reasons = {
   // Sidecar
   'json-syntax': row(null, 'base/sidecar-json-syntax', 'not one JSON document', NEWEST_COPY),
   'json-number': row(null, 'base/sidecar-u64', 'a number that is not plain digits', NEWEST_COPY),
-  'json-type': row(null, 'base/sidecar-types', 'a member of the wrong type or out of range', NEWEST_COPY),
+  'json-type': row(null, 'base/sidecar-types', 'a field of the wrong type or out of range', NEWEST_COPY),
   'json-depth': row(null, 'base/sidecar-json', 'nesting above the limit', NEWEST_COPY),
   'json-strict': row(null, 'base/sidecar-json', 'a feature that the alternative strict refuses', NEWEST_COPY),
   'base64': row(null, 'base/sidecar-base64', 'a wrapped key that is not padded base64', NEWEST_COPY),
@@ -155,7 +155,7 @@ export const reasons = {
   'log-committed': row(null, 'base/log-append', 'other bytes for an entry that is committed or applied'),
   'commit-beyond-log': row(null, 'base/log-append', 'a commit index above the end of the log'),
   'log-unreadable': row(null, 'base/log-append', 'a log, or a state, that cannot be opened or read', ONE_COPY),
-  'state-differs': row(null, 'base/applied-index', 'a member that has other entries than its leader, or fewer than it has confirmed',
+  'state-differs': row(null, 'base/applied-index', 'a member that has other entries than its leader, or fewer than it has acknowledged',
     'Remove this member from the group, and let it join anew with an empty directory'),
   'log-identity-missing': row(
     null, 'repair/log-identity', 'the identity of the log is missing at one of its two places, or at both beside a recorded cutover',
@@ -203,7 +203,7 @@ export const reasons = {
   'member-not-capable': row(null, '6E-1/capability-check', 'a member that cannot take the cutover', 'Update that member, and start it with its KEK'),
   'members-unknown': row(null, '6E-1/capability-check', 'a configuration that is empty or cannot be read', REPEAT),
   'key-change-pending': row(null, 'repair/refuse-before-append', 'another entry that changes keys is not applied yet', REPEAT),
-  'no-majority': row(null, 'base/leader-role', 'a change of members after which no majority of the voters would be there',
+  'no-majority': row(null, 'base/leader-role', 'a change of members after which no quorum of voters would be reachable',
     'Start the members that are down, or add others, and repeat the call'),
   'configuration-changed': row(null, 'repair/bound-evidence', 'the configuration has changed since its members were asked, or a change is pending',
     'Repeat the call when no change of members is pending'),

@@ -15,7 +15,7 @@ import type { SidecarEntry, SidecarState } from '../base/sidecar.js';
  * Takes over the keys from the leader's answer to ResyncSidecar, and nothing else. Only its log or a snapshot tells a member which key is
  * active and where the cutover is.
  *
- * @clause repair/keys-first
+ * @clause repair/keys-first repair/resync-keeps-all
  * @throws Refusal `kek-not-configured`, `unwrap-length`, `kek-unwrap-failed`, `key-id-rebound`: then nothing is written; as writing the
  *   sidecar refuses
  */
@@ -40,7 +40,7 @@ export function takeKeys(
  * The sidecar that a replica writes before it cuts its log off up to an index. The applied index of this sidecar is at least that index,
  * and says that the sidecar has all keys up to there. So there is never a gap between sidecar and log whose entries no start can check.
  *
- * @clause repair/watermark
+ * @clause repair/watermark repair/sidecar-covers-the-cut
  */
 export const sidecarBeforeCut = (state: SidecarState, cutTo: RaftIndex): SidecarState =>
   state.raftAppliedIndex >= cutTo ? state : { ...state, raftAppliedIndex: cutTo };

@@ -66,9 +66,9 @@ test('a fault becomes a short scenario that the reference passes and the store f
 test('what the spec leaves open stands beside its clause, and the comparison knows it', (t) => {
   const known = FREEDOMS.map(({ clause }) => clause);
   for (const clause of known) t.true(clauses[clause].free.length + clauses[clause].choices.length > 0, `${clause} leaves nothing open`);
-  // What is no vector shows in histories; results of entries that are applied again are not compared.
+  // What is no vector shows in histories.
   const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
-  t.deepEqual(open.filter((id) => !known.some((one) => one === id)), ['6E-2/replay-from-applied']);
+  t.deepEqual(open.filter((id) => !known.some((one) => one === id)), []);
 });
 
 test('a step with "if" counts a call of the service from its beginning', async (t) => {

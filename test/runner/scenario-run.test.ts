@@ -41,6 +41,14 @@ test('a check that fails says at which step, what was due and what came, and sto
   t.deepEqual(answers, [{ result: 'ok', reasons: [] }, { result: 'broken', reasons: [] }]);
 });
 
+test('a wrong chain is explained by the first entry that differs, which one apply of three entries hides', async (t) => {
+  const { report } = await run('chain-wrong', [one]);
+  t.deepEqual(report.failures.map(({ expected, got }) => [expected, got]), [
+    ['chain: a chain with the plaintext of "boot" at 1, the first entry that differs (n1, step 4)', 'chain: other bytes were hashed for it'],
+    ['a chain with the plaintext of "boot" at 1, the first entry that differs', 'other bytes were hashed for it'],
+  ]);
+});
+
 test('a step that does not come to what it may fails the checks behind it, in words', async (t) => {
   const { report } = await run('append-refused', [one]);
   t.true(report.failures.every(({ kind }) => kind === 'setup'), kinds(report).join());
@@ -81,12 +89,12 @@ test('a second answer turns the verdicts of its scenario', async (t) => {
 test('what was not declared is not sent, and the report says what it would need', async (t) => {
   const find: Small = { ...still, id: 'toy/find', steps: [...begin, { on: 'n1', op: 'close' }, { on: 'n1', find: { text: 'canary', in: ['log'] }, checks: [{ check: 'found', clause: 'base/log-append', says: 'It is there.', expect: { ok: { found: true } } }] }] };
   const { report, events } = await run('well', [find, still], { declared: { caps: [] } });
-  // The last one is the search of the disks.
-  t.like(report, { verdict: 'conformant', summary: { passed: 1 + 7 }, notRequired: { unsupported: 1 + ofLeaders.checks + 1 } });
+  // The last two are the search of the disks, and I18, which needs a compaction.
+  t.like(report, { verdict: 'conformant', summary: { passed: 1 + 7 }, notRequired: { unsupported: 1 + ofLeaders.checks + 2 } });
   t.deepEqual(report.undeclared, [{ what: 'disk.dir', checks: 1 }, ofLeaders]);
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(7 checks\)/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(9 checks\)/);
   const below = await run('well', [still], { declared: { level: 'L0' } });
-  t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 7 + 1 }, ofLeaders] });
+  t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 7 + 2 }, ofLeaders] });
   const silent = await run('state-without-sidecar', [one], { skip: ['invariants/*'] });
   t.deepEqual(kinds(silent.report), ['extra/toy/one unsupported']);
   t.is(silent.report.failures[0]?.check, 'extra/toy/one/recorded');

@@ -284,7 +284,8 @@ test('published scenarios: what suspends an invariant does what the design could
   for (const { invariant, scenarios, level } of suite.invariantChecks.filter(({ crashes }) => !crashes)) {
     t.true(scenarios.length > 0, invariant);
     t.deepEqual(scenarios, suite.scenarios.filter(({ scenario }) => scenario.level >= level && !scenario.suspends.includes(invariant)
-      && (invariant !== 'I15' || randomTextsOf(scenario).length > 0)).map(({ scenario }) => scenario.id));
+      && (invariant !== 'I15' || randomTextsOf(scenario).length > 0)
+      && scenario.steps.some((step) => ({ I16: /^snapshot.install$/, I17: /resync/, I18: /^(compact|snapshot.install)$/ }[invariant as string] ?? /./).test('op' in step ? step.op : '-'))).map(({ scenario }) => scenario.id));
   }
 });
 

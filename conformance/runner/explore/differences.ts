@@ -22,6 +22,8 @@ export interface Difference {
   readonly pending: boolean;
   /** The node starts with an older copy of its state or its sidecar. */
   readonly older?: true;
+  /** The node takes a snapshot directly after its start, and has applied more or less again than the reference. */
+  readonly starting?: true;
   /** Of a call of the service. */
   readonly rpc?: string;
   /** The members that lead to it; none: the outcome is another one. */
@@ -68,6 +70,9 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         if (stopped?.step === number) yield { ...place, of: 'answer', path: [], expected: one.answer, got: { [stopped.kind]: stopped.got } };
         else if ('ok' in outcome) yield { ...place, of: 'answer', path: [], expected: one.answer, got: LEFT_OUT };
         continue;
+      }
+      if (op === 'snapshot.take' && starting.has(on) && one.state !== null && there.state !== null && isBehind(one.state, there.state)) {
+        yield { ...place, starting: true, of: 'state', path: ['applied'], expected: one.state['applied'], got: there.state['applied'] };
       }
       for (const found of outcomes(one.answer, there.answer, ownWire)) yield { ...place, of: 'answer', ...found };
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;

@@ -59,7 +59,7 @@ export const explore = (options: ExploreOptions): Promise<Explored | null> => wi
   const { found, ...searched } = await search(players, options);
   const kinds: Kind[] = [];
   for (const { first, seeds } of found) {
-    const { due, finding } = await shorten(first, players.reference, players.tested);
+    const { due, finding } = await explained(await shorten(first, players.reference, players.tested), players.tested);
     const as = finding.breaks === null ? await players.sameAs({ due, finding }) : null;
     const name = `seed-${seeds[0] ?? 0}`;
     kinds.push({ finding, seeds, steps: due.history.steps.length, as, name, scenario: written(name, titleOf(finding, seeds[0] ?? 0), due, finding) });
@@ -67,6 +67,9 @@ export const explore = (options: ExploreOptions): Promise<Explored | null> => wi
   }
   return { ...searched, kinds: kinds.sort((one, other) => rank(one) - rank(other)) };
 });
+
+const explained = async ({ due, finding }: Shown, tested: Player): Promise<Shown> =>
+  ({ due, finding: { ...finding, breaks: finding.breaks && await tested.explained(due.history, finding.breaks) } });
 
 /** What breaks an invariant comes first, and what another design explains last. */
 const rank = ({ finding, as }: Kind): number => finding.breaks !== null ? 0 : as === null ? 1 : 2;
@@ -119,7 +122,7 @@ async function search({ reference, tested, hello }: Players, { from, histories, 
     const finding = findingOf(due, await tested.play(due.history));
     const known = finding === null ? undefined : found.get(finding.kind);
     if (known !== undefined) known.seeds.push(seed);
-    else if (finding !== null) found.set(finding.kind, { first: { due, finding }, seeds: [seed] });
+    else if (finding !== null) found.set(finding.kind, { first: await explained({ due, finding }, tested), seeds: [seed] });
     onProgress?.({ histories: seed - from + 1, kinds: found.size, reduced: 0 });
   }
   return { hello, histories, reached, found: [...found.values()] };

@@ -34,6 +34,7 @@ export const FREEDOMS: readonly Freedom[] = [
   // A start that only one of them makes also takes epochs.
   { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
   { clause: 'base/older-state', holds: ({ older }) => older === true },
+  { clause: '6E-2/replay-from-applied', parts: true, holds: ({ starting }) => starting === true },
   { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
 ];
 

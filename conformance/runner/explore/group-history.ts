@@ -3,8 +3,9 @@ import type { AdminRpc } from '../../protocol/admin-operations.js';
 import type { Caller } from '../../protocol/leader-operations.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { NodeName, Payload, Step } from '../../suite/scenarios/schema.js';
+import { longLifeBeforeTheKeys, missedRotations, snapshotAtStart } from './catch-up.js';
 import { Group, type Given } from './group.js';
-import { ANY, KEYS, PROPOSING, REFUSABLE, type Steps } from './story.js';
+import { ANY, KEYS, PROPOSING, REFUSABLE, type Purpose, type Steps } from './story.js';
 
 type Message = NonNullable<Extract<Step, { op: 'admin' }>['request']>;
 
@@ -24,9 +25,10 @@ export class GroupHistory extends Group {
     yield* this.someoneLeads();
     if (this.draws.percent(96)) {
       yield* this.spread(100);
-      yield* this.#bootstrap();
+      yield* this.draws.percent(40) ? longLifeBeforeTheKeys(this) : this.bootstrap();
       yield* this.spread(100);
       if (this.draws.percent(50)) yield* this.#cutover();
+      if (this.draws.percent(50)) yield* missedRotations(this);
     }
     // A majority is left without it.
     const spared = this.voters.length > 2 ? this.voters.slice(1) : this.nodes.slice(this.voters.length);
@@ -36,7 +38,7 @@ export class GroupHistory extends Group {
       yield* move();
     }.bind(this);
     yield* this.moves(([
-      [6, () => this.#write()], [1, () => this.#lease()], [2, () => this.register()], [1, () => this.#bootstrap()], [1, () => this.#storage()], [6, () => this.#rotate()],
+      [6, () => this.write()], [1, () => this.#lease()], [2, () => this.register()], [1, () => this.bootstrap()], [1, () => this.#storage()], [6, () => this.#rotate()],
       [2, () => this.#late()], [4, () => this.#again()], [4, () => this.spread()], [3, () => this.elect()], [3, () => this.restart()], [1, () => this.stop()],
       [2, () => this.#cutover()], [3, () => this.#goOn()], [1, () => this.#time()], [4, () => this.#operator()], [1, () => this.snapshot()], [2, () => this.compact()],
       [5, () => this.catchUp()], [2, () => this.member()], [1, () => this.files()], [1, () => this.backup()], [1, () => this.#joins()], [1, () => this.#transfer()], [1, () => this.#failingWrite()], [1, () => this.#missesSome()],
@@ -56,14 +58,19 @@ export class GroupHistory extends Group {
     if (this.leading === null) return;
     yield* this.spread(100);
     yield* this.register();
-    yield* this.#write();
+    yield* this.write();
     yield* this.spread(100);
     yield* this.#call('ResyncSidecar');
     yield* this.#call('EnableRaftEnvelope');
-    yield* this.#write();
+    yield* this.write();
     for (const node of this.members) if (this.works(node)) yield* this.restart(node);
     yield* this.someoneLeads();
     yield* this.spread(100);
+    // After the restarts, the key of a write shows which one the leader takes for the active one.
+    yield* this.register();
+    yield* this.spread(100);
+    yield* this.write();
+    yield* snapshotAtStart(this);
   }
 
   /** A voter does not hear of some changes, gets a snapshot of them, and leads. */
@@ -71,7 +78,7 @@ export class GroupHistory extends Group {
     const others = this.voters.filter((node) => node !== this.leading && this.works(node));
     if (this.leading === null || others.length < 2) return;
     const on = this.slow = this.draws.pick(others);
-    for (let left = this.draws.between(1, 3); left > 0; left -= 1) yield* this.draws.pick([() => this.#write(), () => this.#rotate(), () => this.#rotate()])();
+    for (let left = this.draws.between(1, 3); left > 0; left -= 1) yield* this.draws.pick([() => this.write(), () => this.#rotate(), () => this.#rotate()])();
     yield* this.install(on);
     this.slow = null;
     yield* this.elect(on);
@@ -113,14 +120,14 @@ export class GroupHistory extends Group {
   /** Elects a leader if there is none, and writes. If no node can lead, there is no write. */
   protected *goesOn(): Steps {
     yield* this.someoneLeads();
-    yield* this.#write();
+    yield* this.write();
     yield* this.spread(100);
   }
 
-  *#write(): Steps { yield* this.#propose(this.draws.pick(['client-write', 'client-write', 'forwarded-write'] as const), { text: this.text() }); }
+  *write(): Steps { yield* this.#propose(this.draws.pick(['client-write', 'client-write', 'forwarded-write'] as const), { text: this.text() }); }
   *#lease(): Steps { yield* this.#propose('lease-renewal', { lease: `${this.draws.between(1, 90) * 1000}` }); }
-  protected *register(): Steps { yield* this.#propose('registration', null); }
-  *#bootstrap(): Steps {
+  *register(): Steps { yield* this.#propose('registration', null); }
+  *bootstrap(): Steps {
     const writers = this.nodes.flatMap((node) => ['storage-1', 'raft-1'].map((key) => ({ key, node, epoch: 0 })));
     yield* this.#propose('bootstrap', { bootstrap: { storage: 'storage-1', raft: 'raft-1', writers } });
   }
@@ -131,7 +138,11 @@ export class GroupHistory extends Group {
   *#rotate(): Steps {
     if (this.leading === null) return;
     const purpose = this.draws.percent(80) ? 'raft' : 'storage';
-    const key = this.nextKey(purpose);
+    yield* this.rotate(purpose, this.nextKey(purpose));
+  }
+
+  *rotate(purpose: Purpose, key: string): Steps {
+    if (this.leading === null) return;
     if (this.draws.percent(50)) yield* this.#propose('rotation', { rotation: { key, purpose, proposer: { node: this.leading, epoch: 0 } } });
     else yield* this.#call('RotateDEK', { purpose: PURPOSE[purpose], new_dek_id: KEYS[key] ?? 0, wrapped_new_dek: { $wrapped: key }, ...this.#proposer(this.leading) });
     if (this.draws.percent(this.settles)) yield* this.register();
@@ -140,7 +151,7 @@ export class GroupHistory extends Group {
   /** Something is written while the disk of a node fails. */
   *#failingWrite(): Steps {
     const on = this.draws.pick(this.members);
-    if (this.works(on)) yield* this.onFailingDisk(on, () => this.draws.percent(50) ? this.#write() : this.#rotate());
+    if (this.works(on)) yield* this.onFailingDisk(on, () => this.draws.percent(50) ? this.write() : this.#rotate());
   }
 
   // ── The cutover ───────────────────────────────────────────────────────────────────────────────────────────
@@ -184,7 +195,7 @@ export class GroupHistory extends Group {
 
   /** Others do not know of the cutover: what they ask for is held, refused or let through. */
   *#meanwhile(): Steps {
-    if (this.draws.percent(50)) yield* this.draws.pick([() => this.#write(), () => this.#write(), () => this.#lease(), () => this.register(), () => this.#rotate(), () => this.#late(), () => this.#time()])();
+    if (this.draws.percent(50)) yield* this.draws.pick([() => this.write(), () => this.write(), () => this.#lease(), () => this.register(), () => this.#rotate(), () => this.#late(), () => this.#time()])();
   }
 
   *#time(): Steps { if (this.leading !== null) yield { on: this.leading, op: 'tick', ms: this.draws.pick([1000, 10_000, 60_000]), may: REFUSABLE }; }

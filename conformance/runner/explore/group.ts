@@ -7,7 +7,7 @@
 import type { Draws } from '../../shared/faults/draws.js';
 import type { Cluster } from '../scenarios/cluster.js';
 import type { NodeName, Step } from '../../suite/scenarios/schema.js';
-import { ANY, REFUSABLE, Story, type Steps } from './story.js';
+import { ANY, REFUSABLE, Story, type Purpose, type Steps } from './story.js';
 
 /** A ticket or a call, which live as long as the process of their node. */
 export interface Given { readonly name: string; readonly on: NodeName; readonly start: number | undefined }
@@ -18,6 +18,8 @@ export abstract class Group extends Story {
   leader: NodeName | null = null;
   /** One that is cut off, and hears of the rest by a snapshot now and then. */
   slow: NodeName | null = null;
+  /** One that gets no entry at all. */
+  partitioned: NodeName | null = null;
   /** So often, of 100 times, others hear of what was done before the next move comes. */
   readonly settles: number;
   /** What was asked for, to be asked for again. */
@@ -36,7 +38,10 @@ export abstract class Group extends Story {
 
   /** Asks the leader for the keys, and gives the name of the call where it gave them. */
   abstract keysFor(node: NodeName): Steps<string | null>;
-  protected abstract register(): Steps;
+  abstract register(): Steps;
+  abstract write(): Steps;
+  abstract bootstrap(): Steps;
+  abstract rotate(purpose: Purpose, key: string): Steps;
 
   get members(): readonly NodeName[] { return [...this.voters, ...this.learners]; }
   /** The node that leads, and works. */
@@ -55,6 +60,11 @@ export abstract class Group extends Story {
   *start(node: NodeName): Steps {
     if (!this.cluster.starts.has(node) && !this.voters.includes(node) && this.draws.percent(25)) this.#unencrypted.add(node);
     yield { on: node, op: 'open', ...this.#unencrypted.has(node) && { as: { encryption: false, kek: 'none' } }, may: REFUSABLE };
+    yield* this.rejoin(node);
+  }
+
+  /** A node that has started hears of the members, and applies what is committed. */
+  *rejoin(node: NodeName): Steps {
     if (!this.works(node)) return;
     yield this.#told(node);
     const known = this.log(node).findLast(({ index, term }) => this.#committed.get(index) === term);
@@ -100,7 +110,7 @@ export abstract class Group extends Story {
   /** What the leader has goes to one node: by a snapshot where its log does not reach back so far. */
   *bring(on: NodeName): Steps {
     const from = this.leading;
-    if (from === null || on === from || !this.works(on) || this.#hasSameEnd(on, from)) return;
+    if (from === null || on === from || on === this.partitioned || !this.works(on) || this.#hasSameEnd(on, from)) return;
     const cannot = (): boolean => typeof this.cluster.book.lacking(on, { from, to: this.cluster.book.last(from) }) === 'string';
     if (cannot() || on === this.slow) yield* this.install(on);
     if (this.leading === from && this.works(on) && !cannot()) yield { on, op: 'replicate', from, may: REFUSABLE };
@@ -124,19 +134,28 @@ export abstract class Group extends Story {
   // ── Snapshots and members ─────────────────────────────────────────────────────────────────────────────────
 
   *snapshot(on = this.draws.pick(this.nodes)): Steps {
-    if (!this.works(on) || this.cluster.running.get(on)?.commit === 0n) return;
+    if (this.cluster.running.get(on)?.commit !== 0n) yield* this.takeSnapshot(on);
+  }
+
+  /** Of a node that has applied something, in this run or an earlier one. Returns the name of the snapshot. */
+  *takeSnapshot(on: NodeName): Steps<string | null> {
+    if (!this.works(on)) return null;
     const snapshot = this.name('state');
     const came = yield { on, op: 'snapshot.take', snapshot, may: REFUSABLE };
-    if (came !== null && 'ok' in came) this.#snapshots.push(snapshot);
+    if (came === null || !('ok' in came)) return null;
+    this.#snapshots.push(snapshot);
+    return snapshot;
+  }
+
+  *resync(on: NodeName): Steps {
+    const from = yield* this.keysFor(on);
+    if (from !== null && this.works(on)) yield { on, op: 'sidecar.resync', from, may: REFUSABLE };
   }
 
   /** Keys from the leader, then a snapshot, mostly a new one, on a disk that may fail in between. */
   *install(on: NodeName): Steps {
     if (this.leading === null || on === this.leading || !this.works(on)) return;
-    if (this.draws.percent(85)) {
-      const from = yield* this.keysFor(on);
-      if (from !== null && this.works(on)) yield { on, op: 'sidecar.resync', from, may: REFUSABLE };
-    }
+    if (this.draws.percent(85)) yield* this.resync(on);
     if (this.leading !== null && this.draws.percent(85)) yield* this.snapshot(this.leading);
     const snapshot = this.draws.percent(85) ? this.#snapshots.at(-1) : this.hasSnapshot ? this.draws.pick(this.#snapshots) : undefined;
     if (snapshot === undefined || !this.works(on)) return;

@@ -32,6 +32,11 @@ export class LogHistory extends Story {
   *steps(): Steps {
     for (const node of this.nodes) yield* this.start(node);
     this.#leads();
+    // A long life before the first keys.
+    for (let left = this.draws.pick([0, 0, 4]); left > 0; left -= 1) {
+      yield* this.goesOn(this.draws.pick(this.nodes));
+      yield* this.compact();
+    }
     if (this.draws.percent(90)) this.#bootstrap();
     if (this.draws.percent(50)) this.#cutover();
     yield* this.moves([

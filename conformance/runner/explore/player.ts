@@ -3,8 +3,10 @@ import { Draws } from '../../shared/faults/draws.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import { Directories } from '../scenarios/directories.js';
 import { kekOf } from '../process/handshake.js';
+import { chainExplanation } from '../invariants/chain.js';
+import type { Broken } from '../invariants/violation.js';
 import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
-import type { Play } from '../scenarios/play.js';
+import type { Play, PlayOptions } from '../scenarios/play.js';
 import type { Played } from '../scenarios/played.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { playOnce, prepared, type Prepared } from '../scenarios/run.js';
@@ -54,6 +56,13 @@ export class Player {
     return this.#told(history, await this.#once(this.#ready(scenarioOf(history))));
   }
 
+  /** Plays a history one entry at a time, to name the entry behind a wrong chain. @throws NotDriven, Interrupted */
+  async explained<Of extends Broken>(history: Drawn, broken: Of): Promise<Of> {
+    if (broken.about !== 'chain') return broken;
+    const played = await this.#once(this.#ready(scenarioOf(history)), undefined, { oneByOne: true });
+    return { ...broken, ...chainExplanation([played], broken.node, broken.step) };
+  }
+
   /**
    * Draws a history: each step is chosen when the one before it is over.
    *
@@ -100,10 +109,11 @@ export class Player {
     return prepared({ loaded: { scenario, file: '' }, checks: [], invariants: [], ofCrashes: [] }, this.#kek);
   }
 
-  async #once(ready: Prepared, chosen?: (play: Play) => Iterable<Followed>): Promise<Played> {
+  async #once(ready: Prepared, chosen?: (play: Play) => Iterable<Followed>, play: PlayOptions = {}): Promise<Played> {
     const { caps } = await this.hello();
     const { played } = await playOnce(ready, { sessions: this.#sessions, directories: this.#directories }, {
       disk: caps.includes('disk.virtual') ? 'virtual' : 'dir', sync: false, asked: new ScenarioAsked(ready.scenario.id), impatient: false, until: Infinity, ...chosen !== undefined && { chosen },
+      play,
     });
     return played;
   }

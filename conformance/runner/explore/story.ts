@@ -18,14 +18,17 @@ export const REFUSABLE: Kind[] = ['ok', 'refused'];
 export const PROPOSING: Kind[] = ['ok', 'refused', 'unknown'];
 export const ANY: Kind[] = ['ok', 'refused', 'halted', 'unknown'];
 
+/** The ids of rotated keys, in the order of time. They rise and fall, and sort differently as numbers and as text. */
+const RAFT_IDS = [10, 9, 100, 3, 21, 2000, 5, 12, 70_000, 11, 1, 256, 13, 99, 2, 65_536, 14, 101];
+const STORAGE_IDS = [31, 4, 200, 30, 6, 1000, 32];
+const named = (name: string, ids: readonly number[]): Record<string, number> =>
+  Object.fromEntries(ids.map((id, at) => [`${name}-${at + 2}`, id]));
+
 /**
  * The keys of all histories by their names. `again-3` is another key under the id of `raft-3`: the id of a rotation that was lost may be given again.
  */
 export const KEYS: Readonly<Record<string, number>> = {
-  'storage-1': 7, 'raft-1': 8,
-  ...Object.fromEntries(Array.from({ length: 13 }, (_, at) => [`raft-${at + 2}`, at + 9])),
-  ...Object.fromEntries(Array.from({ length: 3 }, (_, at) => [`storage-${at + 2}`, at + 31])),
-  ...Object.fromEntries(Array.from({ length: 13 }, (_, at) => [`again-${at + 2}`, at + 9])),
+  'storage-1': 7, 'raft-1': 8, ...named('raft', RAFT_IDS), ...named('storage', STORAGE_IDS), ...named('again', RAFT_IDS),
 };
 export type Purpose = 'raft' | 'storage';
 

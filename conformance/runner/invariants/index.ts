@@ -9,6 +9,8 @@
 import { lastOf, type Followed } from '../../suite/scenarios/follow.js';
 import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
+import { CatchUpWatch } from './catch-up.js';
+import { Chains } from './chain.js';
 import { LeaderWatch } from './leader.js';
 import { LogWatch } from './log.js';
 import { ReplicaWatch } from './replica.js';
@@ -27,6 +29,7 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
   const groups = new Map<string, readonly Watcher[]>();
   /** The applied indexes of the states that were kept, by the names of the copies. */
   const kept = new Map<string, bigint>();
+  const chains = new Chains(before);
   const steps = new Map(followed.map(({ number, step }) => [`${number} ${step.on}`, step]));
   for (const moment of moments) {
     const { node, op } = moment;
@@ -34,8 +37,8 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     if (step === undefined) continue;
     const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, edited: false, restored: null };
     nodes.set(node, watched);
-    const found: Found = (invariant, expected, got) => {
-      if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got });
+    const found: Found = (invariant, expected, got, about) => {
+      if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got, ...about && { about } });
     };
     // What may lie behind the recorded cutover again: a file that was put back, or taken away.
     if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) Object.assign(watched, { cutover: 0n, edited: true });
@@ -49,7 +52,8 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
       if (!watched.outcomes.has(BigInt(index)) || outcome === 'apply') watched.outcomes.set(BigInt(index), outcome);
     }
     if (op === 'snapshot.install' && 'ok' in moment.outcome) Object.assign(watched, { installed: installedIndex(moment), restored: null });
-    const watchers = groups.get(groupOf(node)) ?? [new ReplicaWatch(), new ResultWatch(before), new LogWatch(), new LeaderWatch()];
+    const watchers = groups.get(groupOf(node))
+      ?? [new ReplicaWatch(), new ResultWatch(chains), new LogWatch(), new LeaderWatch(), new CatchUpWatch(chains)];
     groups.set(groupOf(node), watchers);
     for (const watcher of watchers) watcher.see({ moment, step, watched, found });
     for (const state of moment.states) {

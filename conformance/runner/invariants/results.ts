@@ -3,12 +3,11 @@
  * same entry alike (I3), and that what is handed to the state machine is what was meant for it, with all that was
  * acknowledged in it (I13).
  */
-import { chained, EMPTY_CHAIN } from '../../suite/oracle/chain.js';
 import type { StateMessage } from '../../protocol/operations.js';
-import { lastOf } from '../../suite/scenarios/follow.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import { outcomeText } from '../scenarios/nodes.js';
-import { Along, Places } from './places.js';
+import type { Chains } from './chain.js';
+import { Places } from './places.js';
 import { resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';
 
 /** What a node said of itself at a place. */
@@ -27,11 +26,10 @@ export class ResultWatch implements Watcher {
   readonly #tickets = new Map<string, { readonly name: string; entry: Standing | null }>();
   readonly #acknowledged: Acknowledged[] = [];
   readonly #places = new Places();
-  readonly #chains: Along<Chain>;
+  readonly #chains: Chains;
 
-  /** @param before so many indexes a log leaves out before its first entry */
-  constructor(before: bigint) {
-    this.#chains = chains(before);
+  constructor(chains: Chains) {
+    this.#chains = chains;
   }
 
   see(seen: Seen): void {
@@ -69,30 +67,23 @@ export class ResultWatch implements Watcher {
     const applied = BigInt(state.applied);
     const place = this.#places.place(log, applied);
     if (state.chain !== undefined) {
-      const expected = this.#chainOf(log, applied, watched);
-      if (expected !== null && expected !== state.chain) found('I13', `the chain of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain));
+      const expected = this.#chains.at(log, applied, watched.outcomes);
+      if (expected !== null && expected !== state.chain) found('I13', `the chain of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain), 'chain');
       // What a snapshot brought was not replayed: such a node is compared with itself.
       const by = watched.installed === 0n ? place : `${place} by ${node}`;
-      this.#same(`chain at ${applied}`, by, state.chain, found);
+      this.#same(`chain at ${applied}`, by, state.chain, found, 'chain');
       // Rows may be durable before the applied index is: they are compared where nothing is left to be applied again.
       if (state.registry !== undefined && applied >= highest) this.#same(`registry at ${applied}`, by, JSON.stringify(state.registry), found);
     }
     this.#alike(node, state, watched, place, found);
   }
 
-  /** The chain that the state machine should have; null where the suite cannot know. */
-  #chainOf(log: readonly Standing[], applied: bigint, { outcomes }: Watched): string | null {
-    if (lastOf(log) < applied || log.length === 0) return null;
-    const { chain, unread } = this.#chains.at(log, applied) ?? NONE;
-    return chain === null || unread.some((index) => outcomes.get(index) === 'apply') ? null : Buffer.from(chain).toString('hex');
-  }
-
   /** Two looks at the same place of the same log have to show the same. */
-  #same(what: string, place: string, value: string, found: Found): void {
+  #same(what: string, place: string, value: string, found: Found, about?: 'chain'): void {
     const key = `${what} of ${place}`;
     const before = this.#seen.get(key);
     if (before === undefined) this.#seen.set(key, value);
-    else if (before !== value) found('I10', `the ${what} as it was before: ${short(before)}`, short(value));
+    else if (before !== value) found('I10', `the ${what} as it was before: ${short(before)}`, short(value), about);
   }
 
   /** I3: two replicas that have applied the same entries dispatch the next one alike, and have come to the same. */
@@ -107,7 +98,7 @@ export class ResultWatch implements Watcher {
     }
     if (other.node === node) return;
     if (other.mode !== mode) found('I3', `entries after ${applied} treated as "${other.mode}", as on ${other.node}`, `as "${mode}"`);
-    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the chain at ${applied} as that of ${other.node}: ${short(other.chain)}`, short(chain));
+    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the chain at ${applied} as that of ${other.node}: ${short(other.chain)}`, short(chain), 'chain');
   }
 
   // ── What was acknowledged ─────────────────────────────────────────────────────────────────────────────────
@@ -136,14 +127,3 @@ export class ResultWatch implements Watcher {
     }
   }
 }
-
-/** The chain up to an entry; null: the suite cannot know it. */
-interface Chain { readonly chain: Uint8Array | null; /** Entries without a plaintext that the suite can read. */ readonly unread: readonly bigint[] }
-const NONE: Chain = { chain: EMPTY_CHAIN, unread: [] };
-
-/** @param before so many indexes a log leaves out before its first entry */
-const chains = (before: bigint): Along<Chain> => new Along<Chain>(({ chain, unread } = NONE, { type, data, plain, sealed, opens, index }) => {
-  if (type === 'conf-change' || data === '') return { chain, unread };
-  if (plain === null) return { chain, unread: [...unread, index] };
-  return { chain: chain === null || (sealed && !opens) ? null : chained(chain, index + before, Buffer.from(plain, 'hex')), unread };
-});

@@ -22,7 +22,8 @@ export interface Watched {
   restored: bigint | null;
 }
 
-export type Found = (invariant: Invariant, expected: string, got: string) => void;
+/** @param about `chain`: the words only compare two hashes */
+export type Found = (invariant: Invariant, expected: string, got: string, about?: 'chain') => void;
 
 /** A moment with what it belongs to. */
 export interface Seen {

@@ -116,7 +116,7 @@ class Resending {
     const find = stepShapes.find.safeParse({ on: node, ...does });
     if (edit.success) return (await this.#files.edit(nodes, node, edit.data.file, edit.data.edit))?.got ?? null;
     if (!find.success) return 'an unknown edit';
-    const told = await this.#files.find(nodes, node, find.data.find.text, find.data.find.in);
+    const told = await this.#files.find(nodes, node, find.data.find);
     return 'stop' in told ? told.stop.got : null;
   }
 

@@ -56,7 +56,7 @@ export class Acting {
       return stop === null ? { outcome: { ok: {} } } : { stop };
     }
     if ('find' in step) {
-      const told = await this.#files.find(cluster.nodes, on, step.find.text, step.find.in);
+      const told = await this.#files.find(cluster.nodes, on, step.find);
       cluster.nodes.noteFiles(on, { find: step.find }, 'stop' in told ? { problem: told.stop.got } : 'outcome' in told ? told.outcome['ok'] as { found: boolean } : {});
       return told;
     }

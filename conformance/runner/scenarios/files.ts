@@ -6,11 +6,11 @@
  * nothing would leave a check that passes and says nothing.
  */
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, posix, relative, sep } from 'node:path';
 import picomatch from 'picomatch';
 import type { FileRole } from '../../protocol/operations.js';
 import { count, printable } from '../../../spec/common/text.js';
-import type { Edit } from '../../suite/scenarios/schema.js';
+import type { Edit, Step } from '../../suite/scenarios/schema.js';
 import type { Nodes, Stop, Told } from './nodes.js';
 
 /** A file that was there, by its path below the directory of its node. */
@@ -74,19 +74,27 @@ export class ScenarioFiles {
       else {
         const { path, bytes } = await largest(disk, there);
         if ('temporary' in edit) await disk.write(path + edit.temporary, Buffer.from('stale'));
-        else await disk.write(path, changed(bytes, asWritten(nodes, edit), `${role} of ${node} (${printable(path)})`));
+        else if ('rename' in edit) {
+          await disk.write(path + edit.rename, bytes);
+          await disk.remove(path);
+        } else await disk.write(path, changed(bytes, asWritten(nodes, edit), `${role} of ${node} (${printable(path)})`));
       }
     });
   }
 
-  /** Whether the bytes of a text stand in a file of these roles. */
-  async find(nodes: Nodes, node: string, text: string, roles: readonly FileRole[]): Promise<Told> {
+  /** Whether the bytes of a text stand in a file of these roles, or with `names` in the name of a file next to them. */
+  async find(nodes: Nodes, node: string, { text, in: roles, names }: Extract<Step, { find: unknown }>['find']): Promise<Told> {
     let found = false;
     const stop = await attempt(async () => {
       const disk = filesOf(nodes, node);
       const wanted = Buffer.from(text);
       for (const role of roles) {
         const place = placeOf(nodes, role);
+        if (names === true) {
+          const beside = await matching(disk, posix.join(picomatch.scan(posix.dirname(place)).base, '**'));
+          found ||= beside.some((path) => posix.basename(path).includes(text));
+          continue;
+        }
         const there = await matching(disk, place);
         if (there.length === 0) throw trouble(`the role ${role} (${printable(place)}) finds no file of ${node} to search`);
         for (const path of there) found ||= (await disk.read(path)).includes(wanted);
@@ -128,7 +136,7 @@ async function largest(disk: NodeFiles, paths: readonly string[]): Promise<Held>
   return all.reduce((one, other) => other.bytes.length > one.bytes.length ? other : one);
 }
 
-type Change = Exclude<Edit, { keep: string } | { restore: string } | { remove: true } | { empty: true } | { unreadable: true } | { temporary: string }>;
+type Change = Exclude<Edit, { keep: string } | { restore: string } | { remove: true } | { empty: true } | { unreadable: true } | { temporary: string } | { rename: string }>;
 
 /** The indexes in a text are those of the node. */
 const asWritten = ({ first }: Nodes, edit: Change): Change =>
@@ -136,6 +144,7 @@ const asWritten = ({ first }: Nodes, edit: Change): Change =>
 
 function changed(bytes: Buffer, edit: Change, what: string): Buffer {
   if ('text' in edit) return Buffer.from(edit.text);
+  if ('pad' in edit) return Buffer.concat([Buffer.alloc(edit.pad, ' '), bytes]);
   if ('truncate' in edit) {
     if (edit.truncate >= bytes.length) throw trouble(`${what} has ${count(bytes.length, 'byte')}, and cannot be cut to ${edit.truncate}`);
     return bytes.subarray(0, edit.truncate);

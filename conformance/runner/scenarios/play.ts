@@ -188,7 +188,7 @@ export class Play {
     if ('ok' in outcome && had.length > 0) return had;
     const told = ((op === 'open' || op === 'compact') && 'ok' in outcome) || (op === 'apply' && !('refused' in outcome));
     if (this.#options.unwatched === true) return had;
-    const asked = told || (this.#statesAtAll && (isLeaderOp(op) || LOGGED.has(op)));
+    const asked = told || (this.#statesAtAll && (isLeaderOp(op) || LOGGED.has(op) || op === 'sidecar.resync'));
     if (!asked || !this.#cluster.running.has(node)) return had;
     const state = await this.#cluster.nodes.state(node);
     return 'kind' in state ? { ...state, got: `${node}.state, asked for after ${op}: ${state.got}` } : [...had, state];

@@ -13,6 +13,7 @@ import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Directories } from './directories.js';
+import { chainExplanation } from '../invariants/chain.js';
 import { brokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../invariants/violation.js';
 import { Nodes, stopUnlessOk, type Disk, type Stop } from './nodes.js';
@@ -84,11 +85,24 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     probation.on = played.stopped?.kind === 'timed-out' && again.played.stopped?.kind === 'timed-out';
     await sessions.close();
   }
+  // The protocol returns one hash. To find the entry that makes it wrong, the entries are applied one at a time.
+  const stepwise = context.brief === true || brokeDown(played) || !hasWrongChain(ready, played) ? undefined
+    : (await playOnce(ready, context, {
+      ...once, asked: ledger.asked(scenario.id + ONCE_MORE), play: { oneByOne: true }, discarded: true,
+    })).played;
+  if (stepwise !== undefined && brokeDown(stepwise)) await sessions.close();
   emit({ type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun) });
-  const verdicts = verdictsOn(ready, played, orderDependent);
+  const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
   if (verdicts.some(({ failure }) => failure !== null)) context.record?.(scenario.id, scenario, played, verdicts);
   ledger.settle(asked, verdicts);
 }
+
+const isAboutChain = (failure: Failure | null): boolean =>
+  failure?.kind === 'answer' && failure.member === 'chain';
+
+const hasWrongChain = ({ followed }: Prepared, played: Played): boolean =>
+  [...played.verdicts.values()].some(isAboutChain)
+  || [...brokenInvariants(followed, played).values()].some(({ about }) => about === 'chain');
 
 /** Stops of which the process knows nothing: it answered as an adapter does. */
 const HARMLESS: ReadonlySet<string> = new Set(['setup', 'malformed', 'not-sent', 'suite-fault', 'not-run', 'unsupported', 'unknown', 'fault']);
@@ -101,6 +115,8 @@ export interface Once {
   readonly sync: boolean;
   readonly asked: Asked;
   readonly impatient: boolean;
+  /** Its directory is removed, even if a check fails. */
+  readonly discarded?: boolean;
   /** The moment at which it has had its time; absent: that of a group from now. */
   readonly until?: number;
   readonly play?: PlayOptions;
@@ -127,7 +143,8 @@ export async function playOnce(ready: Prepared, { sessions, directories }: Pick<
   const late = brokeDown(played) ? null : await forget(sessions, once.asked);
   if (late !== null) played = blamed(played, late);
   // On a virtual disk nothing was made there.
-  if (once.disk === 'dir') directories.done(directory, [...played.verdicts.values()].some((failure) => failure !== null));
+  const failed = [...played.verdicts.values()].some((failure) => failure !== null);
+  if (once.disk === 'dir') directories.done(directory, failed && once.discarded !== true);
   return { played, play };
 }
 
@@ -169,19 +186,30 @@ function blamed(played: Played, stop: Stop): Played {
   return { ...played, verdicts };
 }
 
-/** The verdicts on its selected checks, and on the invariants that are watched in it. */
-export function verdictsOn({ batch, scenario, followed }: Prepared, played: Played, orderDependent = false): ScenarioVerdict[] {
+/**
+ * The verdicts on its selected checks, and on the invariants that are watched in it.
+ *
+ * @param stepwise the same scenario, played with `oneByOne`: it explains a wrong chain
+ */
+export function verdictsOn(
+  { batch, scenario, followed }: Prepared, played: Played, orderDependent = false, stepwise?: Played,
+): ScenarioVerdict[] {
+  const plays = stepwise === undefined ? [played] : [stepwise, played];
+  const explained = (failure: Failure): Failure =>
+    ({ ...failure, ...failure.step && chainExplanation(plays, failure.step.node, failure.step.number) });
   const ofChecks = batch.checks.flatMap(({ id, says }): ScenarioVerdict[] => {
     const failure = played.verdicts.get(id.slice(scenario.id.length + 1));
     if (failure === null) return [{ check: id, failure: null }];
     // The check was not asked: what it asks for was lost when a node died.
     if (failure === undefined && played.stopped === null) return [];
     const found: Failure = failure ?? { kind: played.stopped?.kind ?? 'not-run', expected: says, got: played.stopped?.got ?? 'not run' };
-    return [{ check: id, failure: { ...withHoles(found, scenario), ...(orderDependent && { order_dependent: true }) } }];
+    const told = isAboutChain(found) ? explained(found) : found;
+    return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
   });
   const broken = brokenInvariants(followed, played);
   const ofInvariants = batch.invariants.flatMap(({ id, invariant }): ScenarioVerdict[] => {
     const found = broken.get(invariant);
+    if (found?.about === 'chain') return [{ check: id, failure: explained(brokenFailure(found, scenario)) }];
     if (found !== undefined) return [{ check: id, failure: brokenFailure(found, scenario) }];
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
     return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];

@@ -10,6 +10,19 @@ const keyRead = 'return orFailed(provider, () => file.read(KEY_LENGTH + 1));';
 const raised = 'writeSidecarFile(files, path, { ...state, keys: new Map(state.keys).set(name, { ...entry, localEpoch: raised }) });';
 
 export const fileMutants: readonly EditedMutant[] = [
+  ...edited({ format: 'scenarios' }, [
+    ['sidecar-read-once', 'base/sidecar-file-state', 'reads only the first 64 KiB of a sidecar', sidecarFile('chunks.at(-1)?.length === CHUNK', 'false')],
+    ['unreadable-identity-missing', 'repair/log-identity', 'treats an identity file that cannot be read as missing',
+      ['repair/log-identity-places', "code === 'ENOENT'", 'true']],
+    ['identity-keeps-its-temporary-name', 'repair/log-identity', 'does not rename an identity file that still has its temporary name',
+      ['node/start-replica', "if (identity === 'finish') publishIdentity(places);", '']],
+    ['failed-probe-stays', 'base/filesystem-probe', 'leaves the file of a probe that failed',
+      ['base/filesystem-probe', 'for (const left of [probe, renamed]) quietly(() => files.remove(left));', '']],
+  ]),
+  ...edited({ format: 'sidecar' }, [
+    ['depth-falls-at-any-character', 'base/sidecar-json', 'lowers the depth at every character that opens nothing',
+      ['base/strict-json', 'character === 0x5d', 'true']],
+  ]),
   ...edited({ format: 'kek-wrap' }, [
     ['kek-file-permissions-unchecked', 'base/kek-file-checks', 'reads a KEK file that other users may read', kekFile('permissions !== null && (permissions & OTHERS) !== 0', 'false')],
     ['kek-file-length-first', 'base/kek-file-checks', 'checks the length of a KEK file before its permissions',

@@ -65,6 +65,10 @@ export const incidentMutants: readonly EditedMutant[] = [
         "this.#requested = [...this.#requests?.take(request) ?? [], { key: new TextEncoder().encode(`trace|${this.#index}`), value: Uint8Array.from(request) }];"]],
   ]),
   ...edited({ format }, [
+    ['earlier-call-releases-the-block', 'repair/gate', 'releases the block of a later call when an earlier call ends',
+      ['repair/gate', 'hold.call === call', 'true']],
+    ['stale-storage-cutover-succeeds', '6E-1/admin-entries', 'reports success for a storage cutover whose entry had no effect',
+      ['6E-1/admin-entries', '!after.storageEnvelopeActive', 'false']],
     ['leftover-stops-the-next-install', 'repair/snapshot-adoption', 'refuses every snapshot after the install of one was interrupted',
       ['node/start-replica', 'return { ...await start(design, ports, options, opened), close };', 'return $use.installsIn(ports, options, { ...await start(design, ports, options, opened), close });'],
       ['node/snapshots', 'return finishInstall(design, parts, await parts.machine.stage(snapshot, parts.sync), read);',

@@ -7,6 +7,7 @@ import { appendRuleMutants } from './append-rule.js';
 import { applyHookMutants } from './apply-hook.js';
 import { barrierMutants } from './barrier.js';
 import { callerMutants } from './callers.js';
+import { catchUpMutants } from './catch-up.js';
 import { compactionMutants } from './compaction.js';
 import { cutoverEntryMutants } from './cutover-entry.js';
 import { durableWriteMutants } from './durable-write.js';
@@ -97,4 +98,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...keyEntryMutants,
   ...incidentMutants,
   ...groupMutants,
+  ...catchUpMutants,
 ]);

@@ -45,6 +45,7 @@ export const storageEnvelopeMutants = edited({ format: 'storage-envelope' }, [
   // Writes
   ['write-cutover-gate-open', 'base/write-decision', 'encrypts values before the storage cutover is applied', write('cutoverGate === false', 'false')],
   ['write-unregistered-sealed', 'base/write-decision', 'encrypts a direct write before this run is registered', write("path === 'direct' && registrationGate === false", 'false')],
+  ['write-replicated-held-back', 'base/write-decision', 'holds a committed entry back until this run is registered', write("path === 'direct' &&", 'true &&')],
   ['write-unregistered-before-cutover-gate', 'base/write-decision', 'checks the registration before it checks the storage cutover',
     write('cutoverGate === false', "cutoverGate === false && !(path === 'direct' && registrationGate === false)")],
   ['write-key-not-loaded-clear', 'base/write-decision', 'stores a value in plaintext if its key is missing', write('!decision.sealed', '!decision.sealed || keys.get(decision.keyId) === null')],

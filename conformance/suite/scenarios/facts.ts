@@ -72,7 +72,8 @@ export function unnatural(expanded: ExpandedScenario): string[] {
   const { scenario: { steps, entries, keys } } = expanded;
   const edits = steps.flatMap((step, at) => !('file' in step) || 'keep' in step.edit || 'temporary' in step.edit ? [] : [`step ${at + 1} edits the ${step.file}`]);
   const started = steps.flatMap((step, at) => 'op' in step && step.op === 'open' && step.as !== undefined ? [`step ${at + 1} starts ${[step.on].flat().join(', ')} with other options than the run`] : []);
-  const failing = steps.flatMap((step, at) => 'op' in step && step.op === 'disk.fail' ? [`step ${at + 1} makes writes fail`] : []);
+  const failing = steps.flatMap((step, at) => 'op' in step && (step.op === 'disk.fail' || (step.op === 'open' && step.fails !== undefined))
+    ? [`step ${at + 1} makes writes fail`] : []);
   const zero = Object.entries(keys).flatMap(([name, id]) => id === 0 ? [`the key "${name}" has the id 0`] : []);
   const proposed = steps.flatMap((step): [string, ScenarioEntry][] => 'op' in step && step.op === 'propose' && step.payload !== undefined ? [[step.ticket, { plain: step.payload }]] : []);
   const strange = [...Object.entries(entries), ...proposed].flatMap(([name, entry]) => strangeness(entry).map((what) => `"${name}" ${what}`));

@@ -130,13 +130,23 @@ function diesBesideALeader(scenario: Scenario): boolean {
   });
 }
 
+/** The operations without which an invariant says nothing. */
+const BROKEN_BY: Partial<Record<Invariant, readonly string[]>> = {
+  I16: ['snapshot.install'], I17: ['sidecar.resync'], I18: ['compact', 'snapshot.install'],
+};
+
+/** Does a scenario do what an invariant is about? If none does that an adapter can play, the invariant is not tested. */
+const canBreak = (scenario: Scenario, invariant: Invariant): boolean => invariant === 'I15'
+  ? randomTextsOf(scenario).length > 0
+  : BROKEN_BY[invariant]?.some((op) => scenario.steps.some((step) => 'op' in step && step.op === op)) ?? true;
+
 /** The checks of the invariants over scenarios, and behind them the one of the crash runs. */
 export const invariantChecks = (scenarios: readonly Scenario[]): InvariantCheck[] => [
   ...(Object.keys(INVARIANTS) as Invariant[]).map((invariant): InvariantCheck => {
     const { clause, level, says } = INVARIANTS[invariant];
     return {
       id: `invariants/${invariant.toLowerCase()}-${clause.slice(clause.indexOf('/') + 1)}`, kind: 'invariant', clause, level, profile: 'repaired', says, invariant, crashes: false,
-      scenarios: scenarios.filter((one) => one.level >= level && !one.suspends.includes(invariant) && (invariant !== 'I15' || randomTextsOf(one).length > 0)).map(({ id }) => id), needs: [],
+      scenarios: scenarios.filter((one) => one.level >= level && !one.suspends.includes(invariant) && canBreak(one, invariant)).map(({ id }) => id), needs: [],
     };
   }),
   {

@@ -42,6 +42,8 @@ export const edit = z.union([
   z.strictObject({ restore: slug.describe('Put a kept copy back, also one of another node.') }),
   z.strictObject({ text: z.string().describe('Write this text.') }),
   z.strictObject({ replace: z.strictObject({ this: z.string(), by: z.string() }).describe('This must occur exactly once in the text.') }),
+  z.strictObject({ pad: z.int().min(1).max(1 << 20).describe('Put this many spaces before its content.') }),
+  z.strictObject({ rename: z.string().regex(/^[\w.-]+$/).describe('Append this to its name.') }),
   z.strictObject({ temporary: z.string().describe('Leave a file next to it, with this after its name. It contains `stale`.') }),
 ]).meta({ id: 'ScenarioEdit' });
 export type Edit = z.infer<typeof edit>;
@@ -68,7 +70,13 @@ export const stepShapes = {
   }).describe('Writes to the files of this role fail while the node runs.'),
   'disk.heal': z.strictObject({ on: replica, op: z.literal('disk.heal') }),
   'file': z.strictObject({ on: replica, file: role, edit }).describe('Edit the file of a role while the node is closed.'),
-  'find': z.strictObject({ on: replica, find: z.strictObject({ text: z.string(), in: z.array(role).min(1) }), checks })
+  'find': z.strictObject({
+    on: replica, checks,
+    find: z.strictObject({
+      text: z.string(), in: z.array(role).min(1),
+      names: z.literal(true).optional().describe('Search the names of all files in the directories of these roles instead.'),
+    }),
+  })
     .describe('Search the files of these roles for the bytes of a text. Answers ok `{found}`.'),
   ...leaderStepShapes,
   ...adminStepShapes,
@@ -116,6 +124,9 @@ export const INVARIANTS = {
   I13: { clause: 'repair/no-sealed-bytes', level: 'L1', says: 'wrapped bytes never reach a state machine, and every replica has every acknowledged write' },
   I14: { clause: 'repair/nonce-once', level: 'L2', says: 'no key and nonce encrypt two different texts' },
   I15: { clause: 'repair/nothing-readable', level: 'L1', says: 'after both cutovers, no value of a later write is in plaintext on the disk of a node' },
+  I16: { clause: 'repair/install-equals-apply', level: 'L2', says: 'a node that installs a snapshot has the state of the log at its index' },
+  I17: { clause: 'repair/resync-keeps-all', level: 'L2', says: 'after a resync, a node has at least the keys of the answer' },
+  I18: { clause: 'repair/sidecar-covers-the-cut', level: 'L1', says: 'after a compaction or an install, the sidecar index reaches the beginning of the log' },
 } as const satisfies Record<string, { readonly clause: ClauseId; readonly level: Level; readonly says: string }>;
 export type Invariant = keyof typeof INVARIANTS;
 const invariant = z.enum(Object.keys(INVARIANTS) as Invariant[]);

@@ -6,7 +6,7 @@ import { compact } from './words.js';
 export function stepWords(step: WrittenStep | Step): string {
   const on = [step.on].flat().join(', ');
   if ('file' in step) return `${on} ${step.file}: ${edited(step.edit)}`;
-  if ('find' in step) return `${on} find ${compact(step.find.text)} in ${step.find.in.join(', ')}`;
+  if ('find' in step) return `${on} find ${compact(step.find.text)} in ${step.find.names === true ? 'the file names next to ' : ''}${step.find.in.join(', ')}`;
   const may = 'may' in step && step.may !== undefined ? ` (may be ${step.may.join(' or ')})` : '';
   const kept = 'save' in step && step.save !== undefined ? `, saved as ${step.save}` : '';
   const when = 'if' in step && step.if !== undefined ? `, if there is ${step.if}` : '';

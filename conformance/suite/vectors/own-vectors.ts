@@ -208,6 +208,14 @@ function corners(): OwnCase[] {
       document(`"version":2,"x":"\\"${'['.repeat(100)}"`), { result: 'valid', observed: { state: NOTHING_BUT_VERSION } }),
     corner('sidecar', 'read-accepts', 'unknown-member-siblings', 'base/sidecar-defaults', 'an unknown member with 100 values side by side, each with a nesting of its own',
       document(`"version":2,"x":[${Array.from({ length: 50 }, () => '[],{}').join()}]`), { result: 'valid', observed: { state: NOTHING_BUT_VERSION } }),
+    corner('sidecar', 'json-rules', 'objects-nested-65', 'base/sidecar-json', 'objects with a nesting of 65',
+      document(`"version":2,"x":${'{"x":'.repeat(64)}1${'}'.repeat(64)}`), onlyLenient),
+    corner('sidecar', 'json-rules', 'spaced-arrays-nested-65', 'base/sidecar-json', 'arrays with a nesting of 65, and spaces between their brackets',
+      document(`"version":2,"x":${'[ '.repeat(64)}${' ]'.repeat(64)}`), onlyLenient),
+    corner('storage-envelope', 'write-decision', 'replicated-before-the-registration', 'base/write-decision',
+      'a committed entry is not held back while the registration gate is shut',
+      { active_key: 'loaded', cutover_gate: true, has_cipher: true, path: 'replicated', registration_gate: false },
+      { result: 'valid', observed: { sealed: true, nonces_used: 1 } }),
     corner('sidecar', 'json-rules', 'repeated-in-an-array', 'base/sidecar-json', 'a member name that an object in an array has twice', document('"version":2,"x":[{"a":1,"a":2}]'), onlyLenient),
     corner('sidecar', 'json-rules', 'lone-surrogate-unknown', 'base/sidecar-json', 'half of a surrogate pair in an unknown member', document('"version":2,"x":["\\ud800"]'), onlyLenient),
   ];
@@ -229,7 +237,7 @@ export function ownVectorFiles(): ReadonlyMap<string, string> {
       groups: [...new Set(mine.map(({ group }) => group))].map((group) => {
         const ofGroup = mine.filter((one) => one.group === group);
         return {
-          id: group, description: 'Cases of our own beside the golden ones of this group.', class: format === 'raft-dispatch' ? 'machine' as const : 'codec' as const,
+          id: group, description: 'Cases of our own beside the golden ones of this group.', class: format === 'raft-dispatch' || group === 'write-decision' ? 'machine' as const : 'codec' as const,
           clauses: (Object.keys(clauses) as ClauseId[]).filter((clause) => ofGroup.some((one) => one.clause === clause)),
           cases: ofGroup.map(({ slug, clause, why, input, expect }) => ({
             id: `${group}/${slug}`, ...'alternatives' in expect ? { sort: 'choice' as const, clause, why, input, ...expect } : { sort: 'normative' as const, clause, why, input, expect },

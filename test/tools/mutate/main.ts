@@ -15,6 +15,7 @@ import { copyWith, removeCopy } from './copy.js';
 import { linesOfDecisions } from './decisions.js';
 import { mutationsOf, type Mutation } from './mutations.js';
 import { isHistory } from './pieces.js';
+import { partOf, shareLines, shareOf } from './shares.js';
 import { Trying } from './trying.js';
 
 const SHARE = 0.9;
@@ -30,10 +31,11 @@ const command = new Command('npm run mutate --')
   .option('--out <dir>', 'directory for the results; a run that was stopped goes on from there', 'cutcheck-report')
   .addHelpText('after', `
 Mutations that change nothing, or only the words of a message, are listed in test/tools/mutate/equivalent.json, each with a
-reason. They are not counted.
+reason. They are not counted. The share is also reported for each part of the reference: clauses (the folders of src/ that
+are chapters of the spec), plumbing (src/node and the designs) and ports. The spec says little about the last two.
 
 Exit codes:
-  0    at least ${SHARE * 100} % were caught
+  0    at least ${SHARE * 100} % were caught: of a sample, those in clauses; otherwise, of all
   1    fewer were`)
   .parse();
 const { sample, seed, since, at: places, decisions = false, jobs, out } = command.opts<{ sample: number; seed: number; since?: string; at: readonly string[]; decisions?: true; jobs: number; out: string }>();
@@ -123,20 +125,23 @@ try {
     for (const [number, one] of left) {
       results.tried[number] = await worker.failure(number, promising(number, one), REAL.test(one.file), atLoad?.reached.has(number) === true);
       keep();
-      const tried = chosen.filter(([each]) => results.tried[each] !== undefined).length;
-      if (tried % 20 === 0) console.error(`${tried} of ${chosen.length}`);
+      const done = chosen.filter(([each]) => results.tried[each] !== undefined).length;
+      if (done % 20 === 0) console.error(`${done} of ${chosen.length}`);
     }
   }));
 
   const missed = chosen.filter(([number]) => results.tried[number] === null);
   for (const [number, one] of missed) {
     const same = !pieces.some(({ differing }) => differing.has(number));
-    console.log(`MISSED ${placeOf(one)}  ${one.from} → ${one.to}${same ? '  (comes to the same in every check)' : ''}\n       ${lineOf(one)}`);
+    console.log(`MISSED ${partOf(one.file)} ${placeOf(one)}  ${one.from} → ${one.to}${same ? '  (comes to the same in every check)' : ''}\n       ${lineOf(one)}`);
   }
-  const share = chosen.length === 0 ? 1 : 1 - missed.length / chosen.length;
+  const tried = chosen.map(([number, { file }]) => ({ file, caught: results.tried[number] !== null }));
+  const share = shareOf(tried);
   const byHistories = chosen.filter(([number]) => isHistory(results.tried[number]?.piece ?? '')).length;
   console.log(`${chosen.length - missed.length} of ${chosen.length} caught: ${(share * 100).toFixed(0)} %, ${byHistories} of them only by the histories of "cutcheck explore"`);
-  process.exitCode = share >= SHARE ? 0 : 1;
+  for (const line of shareLines(tried)) console.log(line);
+  const judged = decisions || chosenPlaces.length > 0 ? tried : tried.filter(({ file }) => partOf(file) === 'clauses');
+  process.exitCode = shareOf(judged) >= SHARE ? 0 : 1;
 } finally {
   end();
 }
