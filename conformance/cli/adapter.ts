@@ -7,7 +7,7 @@ import { MOST_SLOW } from '../runner/options.js';
 
 export const referenceOptions = (command: Command): Command => command
   .addOption(new Option('--aead <provider>', 'cipher of the bundled reference').choices(['node', 'noble']))
-  .addOption(new Option('--composition <name>', 'how the bundled reference is built (default: as the profile demands)').choices(Object.keys(COMPOSITIONS)));
+  .addOption(new Option('--composition <name>', 'design variant of the bundled reference (default: that of the profile)').choices(Object.keys(COMPOSITIONS)));
 
 /** The adapter's command, or null for the bundled reference. It stands behind `--`, so that nothing is started by mistake. */
 export function commandOf(operands: readonly string[], flags: ReferenceFlags): readonly string[] | null {

@@ -24,8 +24,8 @@ function build(book: string): void {
 function placeOf(name: string | undefined, book: string): string {
   if (name === undefined) return 'index.html';
   const milestone = milestoneNamed(name);
-  if (milestone !== undefined) return `clauses.html#chapter-${milestone.toLowerCase()}`;
-  const guide = /^[a-z-]+$/.test(name) && [`docs/${name}.html`, `${name}.html`].find((page) => existsSync(join(book, page)));
+  if (milestone !== undefined) return `docs/design-map.html#milestone-${milestone.toLowerCase()}`;
+  const guide = /^[a-z-]+$/i.test(name) && [`docs/${name.toLowerCase()}.html`, `${name.toLowerCase()}.html`].find((page) => existsSync(join(book, page)));
   if (guide) return guide;
   const findings = join(book, 'spec', 'findings');
   const finding = existsSync(findings) && readdirSync(findings).find((page) => page.startsWith(`${name.toLowerCase()}-`));

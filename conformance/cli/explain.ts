@@ -46,12 +46,13 @@ interface Explained {
   readonly models: readonly ClauseModel[];
 }
 
-/** A clause by its id or an earlier one. @throws UsageError with the nearest ids */
+/** A clause by its id or an earlier one, in any letter case. @throws UsageError with the nearest ids */
 export function clauseNamed(id: string): ClauseId {
   if (Object.hasOwn(clauses, id)) return id as ClauseId;
   const known = Object.entries(clauses) as [ClauseId, (typeof clauses)[ClauseId]][];
-  const renamed = known.find(([, clause]) => clause.aliases.includes(id));
+  const renamed = known.find(([name, { aliases }]) => [name, ...aliases].some((one) => one.toLowerCase() === id.toLowerCase()));
   if (renamed !== undefined) return renamed[0];
+  if (/^6e[^/]*$/i.test(id)) throw new UsageError(`expected one of the milestones ${MILESTONES.join(', ')}, got "${id}"`);
   const others = [...MILESTONES, ...meanings(), ...known.flatMap(([name, { aliases }]) => [name, ...aliases])];
   throw new UsageError(`expected a clause, a check, or another name that a run prints, got "${id}"${didYouMean(id, others)}`);
 }

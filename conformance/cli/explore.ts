@@ -29,11 +29,11 @@ const NOTHING_RAN = 5;
 const MOST = 1_000_000_000;
 
 const HELP = `
-A history is a long list of steps that a correct group can come to: writes, rotations, cutovers, restarts, snapshots, other leaders and
-members, calls and keys that come again. The reference plays the same history. The same seed gives the same histories, as long as the
+A history is a long sequence of steps that a correct cluster can take: writes, rotations, cutovers, restarts, snapshots, leader and
+membership changes, repeated calls and reused keys. The reference runs the same history. The same seed gives the same histories, as long as the
 version of cutcheck and the declaration of the adapter stay the same.
 
-Each kind of difference is reduced to a few steps, and stored as a scenario in DIR/scenarios. "cutcheck replay FILE -- COMMAND" plays
+Each kind of difference is shrunk to a few steps, and stored as a scenario in DIR/scenarios. "cutcheck replay FILE -- COMMAND" plays
 one, and "cutcheck run --scenarios DIR/scenarios -- COMMAND" all of them.
 
 Under the profile safety, a history is a random schedule, and nothing is compared with the reference. The first seed is the one after those
@@ -41,10 +41,10 @@ of "cutcheck run". Counterexamples are stored in DIR/safety.
 
 Exit codes:
   0    nothing was found, or only what another design explains
-  1    the adapter differs from the reference, or breaks an invariant
+  1    the adapter differs from the reference, or violates an invariant
   2    usage or input error
   4    the adapter could not be driven
-  5    nothing was played: the adapter declares level L0
+  5    nothing ran: the adapter declares level L0
   70   an internal error of cutcheck
   129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM`;
 
@@ -56,14 +56,14 @@ const wholeOf = (flag: string, least: number) => (text: string): number => {
 
 export function register(program: Command): void {
   referenceOptions(program.command('explore'))
-    .description('play long random histories on an implementation, and compare its answers with those of the reference')
+    .description('randomized differential testing: run long histories on an implementation and on the reference, and compare')
     .usage('[options] -- COMMAND [ARG...]')
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
     .addOption(new Option('--profile <profile>', 'what the store must conform to; default: safety if the adapter declares only that, else repaired').choices(PROFILES))
     .option('--seed <n>', 'seed of the first history; each further one has the next number', wholeOf('--seed', 0), 1)
-    .option('--histories <n>', 'play this many histories', wholeOf('--histories', 1), 150)
+    .option('--histories <n>', 'run this many histories', wholeOf('--histories', 1), 150)
     .option('--out <dir>', 'directory for the scenarios', directoryOf('--out'), './cutcheck-report')
-    .option('--slow <n>', 'multiply the time limits by n; below 1, the limit of a start stays', slowOf, 1)
+    .option('--slow <n>', 'multiply the timeouts by n; the start-up timeout never shrinks', slowOf, 1)
     .addHelpText('after', HELP)
     .action(async (operands: string[], given: Omit<Flags, 'profile'> & { profile?: Profile | 'safety' }, self: Command) => {
       const { profile, ...flags } = given;

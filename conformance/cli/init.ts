@@ -6,6 +6,7 @@ import { InputError, UsageError } from '../../spec/common/errors.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { PROFILES } from '../runner/options.js';
+import { pagePath } from '../shared/manual.js';
 import { printLines } from '../shared/print.js';
 
 const adapters = (): string => join(packageRoot(), 'conformance/adapters');
@@ -46,7 +47,7 @@ function filesOf(language: string, safety: boolean): ReadonlyMap<string, string>
   const kit = join(adapters(), `${language}-kit`);
   if (!existsSync(template)) {
     throw new UsageError(safety
-      ? `the profile safety has no kit for ${language}; docs/safety-protocol.md in the package has its protocol`
+      ? `the profile safety has no kit for ${language}; ${pagePath('docs/safety-protocol.md')} has its protocol`
       : `${language} has a kit for the profile safety alone; add --profile safety`);
   }
   return new Map([
@@ -77,7 +78,7 @@ function writeProject(files: ReadonlyMap<string, string>, folder: string): void 
 }
 
 export function register(program: Command): void {
-  program.command('init').description('write a small adapter project, with everything that it needs')
+  program.command('init').description('create a self-contained adapter project')
     .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',

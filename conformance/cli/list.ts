@@ -38,7 +38,7 @@ export function register(program: Command): void {
   program.command('list').option('--json', 'print an array of checks').option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--scenarios <dir>', 'add scenarios of your own', directoryOf('--scenarios'))
     .addOption(new Option('--profile <profile>', 'list the cases of the profile safety instead').choices(['safety']))
-    .description('list all checks, and the vector groups that are not judged')
+    .description('list all checks, and the vector groups that no check uses')
     .action(({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
       if (profile === 'safety') {
         const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));

@@ -15,6 +15,9 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 // Otherwise Node would end with 1, which reads as a verdict.
 process.on('uncaughtException', (error) => process.exit(tellError(error)));
 
+// The suite only lists the commands of a node, so `help node` has to reach the command itself.
+if (process.argv[2] === 'help' && isNodeCommand(process.argv[3])) process.argv = [...process.argv.toSpliced(2, 1), '--help'];
+
 try {
   // A node that runs is the reference, which the suite does not know: it is loaded by its place, into a process that has nothing of the suite.
   await import(isNodeCommand(process.argv[2]) ? new URL('./node/main.js', import.meta.url).href : './suite.js');

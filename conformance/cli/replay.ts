@@ -32,13 +32,13 @@ const NOTHING_RAN = 5;
 
 const HELP = `
 FILE is a scenario (*.json), the transcript of a failing case (*.ndjson, in the directory fail/ of a report), or the id of a scenario or of
-one of its checks. A transcript is sent again with the seed, profile and time limits of its run, and the answers are compared with the recorded ones.
+one of its checks. A transcript is sent again with the seed, profile and timeouts of its run, and the answers are compared with the recorded ones.
 
 With --step, press Enter for the next step, "c" to continue to the end, "q" to quit.
 
 Exit codes:
   0    nothing failed; for a transcript: no required check fails again
-  1    a required check failed, or an invariant broke; for a transcript: a required check fails again, or the adapter broke down
+  1    a required check failed, or an invariant was violated; for a transcript: a required check fails again, or the adapter crashed or hung
   2    usage or input error
   4    the adapter could not be driven
   5    the scenario needs something that the adapter does not declare
@@ -53,7 +53,7 @@ export function register(program: Command): void {
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
     .option('--step', 'wait before each step')
     .addOption(new Option('--profile <profile>', 'which rules the implementation must follow (default: repaired, or as in the transcript)').choices(PROFILES))
-    .option('--slow <n>', 'multiply the time limits by n; below 1, the limit of a start stays', slowOf)
+    .option('--slow <n>', 'multiply the timeouts by n; the start-up timeout never shrinks', slowOf)
     .option('--json', 'print only the events to stdout, one JSON object on each line')
     .addHelpText('after', HELP)
     .action(async (file: string, operands: string[], flags: Flags) => {

@@ -47,12 +47,12 @@ function readWhole(): readonly WholeMinusOne[] {
 
 export function register(program: Command): void {
   program.command('selftest')
-    .description('test the suite itself: it must catch wrong versions of the reference (mutants), and handle a misbehaving adapter (puppet)')
+    .description('test the suite itself: it must kill the mutants of the reference, and handle a misbehaving adapter (puppet)')
     .addOption(new Option('--only <part>', 'run one part').choices(['mutants', 'rules', 'puppet']))
     .option('--mutant <id...>', 'run only these mutants')
-    .option('--full', 'run every mutant through all checks, not only those that must catch it; and the reference without each rule')
+    .option('--full', 'run every mutant through all checks, not only those that must kill it; and the reference without each rule')
     .option('--record', 'write the results into conformance/selftest/mutants/kills.json and whole-minus-one.json instead of comparing them; checks that did not run keep their results')
-    .option('--json', 'print one document for programs')
+    .option('--json', 'print the result as JSON')
     .action(selftest);
 }
 

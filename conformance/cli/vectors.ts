@@ -16,7 +16,7 @@ export function register(program: Command): void {
 
   vectors.command('import').argument('<dir>', 'directory of golden files (*.json)')
     .option('--into <dir>', 'directory for the published files (default in a checkout: its golden vectors)')
-    .description('sort golden cases and write them in the published format')
+    .description('classify golden cases and write them in the published format')
     .action((dir: string, options: { into?: string }) => {
       const into = options.into ?? goldenOfCheckout();
       const imported = importDirectory(dir);

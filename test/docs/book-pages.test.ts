@@ -7,7 +7,7 @@ import { barriers, open, overhang, turn, withBrowser } from '../support/browser.
 const book = join(packageRoot(), 'dist/book');
 
 /** One of each kind. */
-const KINDS = ['index.html', 'spec/6E-2/apply-hook.html', 'spec/repair/invariants.html', 'spec/findings/README.html', 'spec/findings/h2-new-leader.html', 'docs/adapter-guide.html', 'clauses.html', 'rules.html'];
+const KINDS = ['index.html', 'spec/6E-2/apply-hook.html', 'spec/repair/invariants.html', 'spec/findings/README.html', 'spec/findings/h2-new-leader.html', 'docs/adapter-guide.html', 'clauses.html', 'rules.html', 'docs/design-map.html'];
 
 withBrowser('pages of every kind open without an error or a barrier, and fit on a phone', async (t, browser) => {
   const wrong: string[] = [];
@@ -35,5 +35,17 @@ withBrowser('the code of the clause or step that is read is lit and in view, and
   for (const [words, found] of [['dispatch strict', 'apply-hook.html#6e-2dispatch-is-strict'], ['h2', 'h2-new-leader.html'], ['new leader', 'h2-new-leader.html'], ['unwrapping entries strictly', 'apply-hook.html#6e-2dispatch-is-strict'], ['cutover-in-progress', 'quiescence-barrier.html#6e-2barrier-1-block']] as const) {
     await page.getByRole('searchbox').fill(words);
     t.true((await page.locator('.search a').first().getAttribute('href'))?.endsWith(found), words);
+  }
+});
+
+withBrowser('at 1440 px the action of the clause that is read is in view, and no part of a statement wraps', async (t, browser) => {
+  for (const [name, action] of [['quiescence-barrier.html#6e-2barrier-2-drain', 'DrainStep(n, c)'], ['apply-hook.html#6e-2dispatch-is-strict', 'i > recorded']]) {
+    const { page } = await open(browser, join(book, `spec/6E-2/${name ?? ''}`), { width: 1440 });
+    const lit = page.locator('.docked .lit', { hasText: action ?? '' });
+    await lit.waitFor();
+    t.true(await lit.evaluate((line) => line.getBoundingClientRect().left > innerWidth / 3 && line.getBoundingClientRect().bottom <= innerHeight));
+    const heights = await page.locator('.source .declaration u').evaluateAll((parts) => parts.map((part) => part.getBoundingClientRect().height));
+    t.true(heights.length > 0 && Math.max(...heights) < 1.5 * Math.min(...heights), heights.join());
+    await page.close();
   }
 });

@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import test from 'ava';
 import MarkdownIt from 'markdown-it';
+import { lineBreaks } from '../../docs/book/code/line-breaks.js';
+import { paintTypeScript } from '../../docs/book/code/paint-typescript.js';
+import { definitionOf } from '../../docs/book/code/tla-definitions.js';
 import { clauseTags } from '../../docs/book/code/traceability.js';
 import { pageOfClause } from '../../docs/book/pages/places.js';
 import { stepsHtml } from '../../docs/book/pages/steps.js';
@@ -87,4 +90,39 @@ test('a guide that follows the code shows each function that it names, and fails
   const gone = '### One step\n\n[`Leader.#takes`](../src/node/leader.ts) takes it.';
   const parts = { markdown: new MarkdownIt(), sourceOf: () => t.fail(), read: (path: string) => readFileSync(join(root, path), 'utf8') };
   t.throws(() => stepsHtml(gone, { source: 'docs/code.md', page: 'docs/code.html', asks: () => {}, findings: new Map() }, parts as never), { message: /expected Leader\.#takes in src\/node\/leader\.ts/ });
+});
+
+test('the first page, the bar and the head of a chapter lead to milestones, models and the API', (t) => {
+  const [bar = '', first = ''] = (html.get('index.html') ?? '').split('</header>');
+  for (const page of ['docs/design-map.html', 'models.html', 'docs/api.html']) t.true(bar.includes(`href="${page}"`), page);
+  t.regex(first.slice(0, first.indexOf('</p>')), /href="docs\/design-map\.html"/);
+  t.regex(first, /The apply hook<\/a> <small>6E-2 · /);
+  t.regex(html.get('spec/6E-2/quiescence-barrier.html') ?? '', /design-map\.html#milestone-6e-2">Milestone 6E-2, §2\.2/);
+  t.regex(html.get('spec/repair/append-rule.html') ?? '', />Repairs 6E-2, §2\.2</);
+  t.regex(html.get('models.html') ?? '', /Start with <a href="model-dispatchsafety\.html">/);
+  t.regex(html.get('docs/design-map.html') ?? '', /href="\.\.\/model-invariants\.html#I2_NoHalt">I2_NoHalt</);
+});
+
+test('the barrier and the apply hook link their models, and light the definition of each clause', (t) => {
+  for (const [page, module, anchor, lit] of [
+    ['quiescence-barrier', 'Barrier', '6e-2barrier-2-drain', '<i class=f>DrainStep</i>(n, c) =='],
+    ['apply-hook', 'Dispatch', '6e-2dispatch-is-strict', 'i &gt; recorded'],
+  ] as const) {
+    const text = html.get(`spec/6E-2/${page}.html`) ?? '';
+    t.true(text.includes(`Modelled in <a href="../../model-${module.toLowerCase()}.html">${module}.tla</a>`), page);
+    const clause = text.split('<section').find((section) => section.includes(`id="${anchor}"`)) ?? '';
+    t.true(/<span class="lit">(.*?)<\/span>/.exec(clause)?.[1]?.includes(lit), anchor);
+  }
+  t.throws(() => definitionOf(root, 'tla/Barrier.tla', 'Gone'), { message: /expected a definition of Gone/ });
+});
+
+test('a long line is broken between the largest parts of its statement, and keeps its text', (t) => {
+  const parts = (line: string): string[] => paintTypeScript(line, lineBreaks(line)).join('').split('<u>')
+    .map((part) => part.replace(/<[^>]+>/g, '').replaceAll('&amp;', '&').replaceAll('&#39;', "'"));
+  const [one, other] = ['first', 'second'].map((name) => `{ does: ${name}Step(call, facts), until: ${name}Index + 1 }`);
+  for (const expected of [
+    ['const short = first ? second(1, 2) : third;'],
+    ['return design.drained(facts.inFlight) ', `? ${one} `, `: ${other};`],
+    ['if (design.awaited(entry, facts.applied) && facts.recorded === entry) ', `return ${one};`],
+  ]) t.deepEqual(parts(expected.join('')), expected);
 });

@@ -10,7 +10,7 @@ import { register as log } from '../../conformance/cli/node/log.js';
 import { register as node } from '../../conformance/cli/node/node.js';
 import { register as rehearse } from '../../conformance/cli/node/rehearse.js';
 
-const HEAD = `\`cutcheck COMMAND --help\` prints the same in a terminal. [Install cutcheck](../README.md)
+const HEAD = `\`cutcheck COMMAND --help\` prints the same in a terminal. [Install cutcheck](../README.md#install)
 `;
 
 /** What the help of a command has below its options: exit codes, examples. */

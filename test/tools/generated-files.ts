@@ -2,6 +2,9 @@
 import { knownFaults } from '../../conformance/cli/known-faults.js';
 import { scenariosOfRules } from '../../conformance/models/to-scenario.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { designMap } from '../../docs/book/pages/design-map.js';
+import { DESIGN_MAP } from '../../docs/book/pages/places.js';
+import { packageRoot } from '../../spec/common/package-root.js';
 import { goFormats, goTypes } from './publish/go-types.js';
 import { formatsPage, reasonsPage } from './publish/look-up-pages.js';
 import { protocolPage } from './publish/protocol-page.js';
@@ -17,5 +20,6 @@ export async function playedFiles(root: string): Promise<ReadonlyMap<string, str
 
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
   ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
+  [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,
 ]);

@@ -32,8 +32,14 @@ function classOf(token: Node, inType: boolean): Class {
 const isRule = (node: Node, text: string): boolean => ts.isArrowFunction(node.parent) && node.parent.body === node && ts.isVariableDeclaration(node.parent.parent) && !ts.isBlock(node)
   && !text.slice(node.pos, node.end).includes('\n');
 
-/** @returns the HTML of each line */
-export function paintTypeScript(text: string): string[] {
+/** What stands between one break and the next stays together, as `<u>`. */
+const grouped = (line: string): string => line.replace(/<wbr>(.*?)(?=<wbr>|<\/?b>|$)/g, '<u>$1</u>');
+
+/**
+ * @param breaks offsets of the tokens before which a line may be broken
+ * @returns the HTML of each line
+ */
+export function paintTypeScript(text: string, breaks: ReadonlySet<number> = new Set()): string[] {
   const source = parsed(text);
   let html = '';
   let [read, open]: [number, Class] = [0, ''];
@@ -62,6 +68,7 @@ export function paintTypeScript(text: string): string[] {
       if (node.end === node.getStart(source)) return;
       // Between tokens there is nothing but space and comments.
       put(text.slice(read, node.getStart(source)), 'c');
+      if (breaks.has(node.getStart(source))) mark('<wbr>');
       put(text.slice(node.getStart(source), node.end), classOf(node, inType));
       read = node.end;
       // With its semicolon, which would not stand alone.
@@ -79,5 +86,5 @@ export function paintTypeScript(text: string): string[] {
   };
   visit(source, false);
   put(text.slice(read), 'c');
-  return `${html}${open as Class === '' ? '' : '</i>'}`.replace(/<i class=.><\/i>/g, '').split('\n');
+  return `${html}${open as Class === '' ? '' : '</i>'}`.replace(/<i class=.><\/i>/g, '').split('\n').map(grouped);
 }

@@ -3,6 +3,7 @@
  */
 import { bundledLanguages, codeToTokensWithThemes, createOnigurumaEngine, createShikiInternal, loadBuiltinWasm } from '@gerrit0/mini-shiki';
 import { escaped } from './escaped.js';
+import { paintTla } from './paint-tla.js';
 import { paintTypeScript } from './paint-typescript.js';
 
 /** The class of a token by its scope in the grammar. What is not listed stays plain. */
@@ -28,7 +29,7 @@ const LANGUAGES = ['json', 'go', 'shellscript', 'proto'] as const;
 const NAMES: Readonly<Record<string, (typeof LANGUAGES)[number]>> = { json: 'json', go: 'go', sh: 'shellscript', proto: 'proto' };
 
 /** Text in a language to one piece of HTML for each of its lines. A language that is not known stays as it is. */
-export type Paint = (text: string, language: string) => string[];
+export type Paint = (text: string, language: string, breaks?: ReadonlySet<number>) => string[];
 
 export async function painter(): Promise<Paint> {
   await loadBuiltinWasm();
@@ -36,8 +37,9 @@ export async function painter(): Promise<Paint> {
     engine: createOnigurumaEngine(), themes: [{ name: 'classes', type: 'light', settings }],
     langs: await Promise.all(LANGUAGES.map((name) => bundledLanguages[name]())),
   });
-  return (text, language) => {
-    if (language === 'ts') return paintTypeScript(text);
+  return (text, language, breaks) => {
+    if (language === 'ts') return paintTypeScript(text, breaks);
+    if (language === 'tla') return paintTla(text);
     const lang = NAMES[language];
     if (lang === undefined) return text.split('\n').map(escaped);
     return codeToTokensWithThemes(shiki, text, { lang, themes: { only: 'classes' } }).map((tokens) => {

@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { escaped } from './escaped.js';
+import { lineBreaks } from './line-breaks.js';
 import type { Paint } from './paint.js';
 import { piecesOf, stepsOf, type Lines, type Piece } from './pieces.js';
 
@@ -25,7 +26,7 @@ export function sourceReader(root: string, paint: Paint): (file: string) => Sour
     if (known !== undefined) return known;
     const text = readFileSync(join(root, file), 'utf8');
     const pieces = piecesOf(text);
-    const source = { file, pieces, lines: paint(text, 'ts'), steps: stepsOf(text.split('\n'), pieces) };
+    const source = { file, pieces, lines: paint(text, 'ts', lineBreaks(text)), steps: stepsOf(text.split('\n'), pieces) };
     read.set(file, source);
     return source;
   };
@@ -36,7 +37,9 @@ function block({ lines, steps }: Source, { from, to }: Lines): string {
   const inside = lines.slice(from - 1, to).map((line, at) => {
     const done = steps[from - 1 + at] ?? [];
     const saysStep = /^<i class=c> *\/\/ \d+\. /.test(line);
-    return `<span${saysStep ? ' class="says-step"' : ''}${done.length === 0 ? '' : ` data-steps="${done.join(' ')}"`}>${line}</span>`;
+    // A line that wraps goes on below its own indentation.
+    const indent = /^(?:<i class=.>)?( *)/.exec(line)?.[1]?.length ?? 0;
+    return `<span${indent === 0 ? '' : ` style=--in:${indent}`}${saysStep ? ' class="says-step"' : ''}${done.length === 0 ? '' : ` data-steps="${done.join(' ')}"`}>${line}</span>`;
   });
   return `<pre class="lines" data-from="${from}" style="--from:${from - 1}"><code>${inside.join('')}</code></pre>`;
 }

@@ -9,6 +9,7 @@ import type { Trace } from '../code/traceability.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { anchorOf } from './anchors.js';
+import { modelHtml, moduleLink, modulesOf } from './clause-model.js';
 import { belowClause } from './clause.js';
 import type { Env } from './markdown.js';
 import { isClause, linkBetween, pageOfClause } from './places.js';
@@ -21,6 +22,9 @@ export interface ChapterParts {
   readonly traces: ReadonlyMap<string, Trace>;
   readonly suite: Suite;
 }
+
+/** A page shows the module of the same name first. These pages have theirs under another name. */
+const MAIN_MODULES: Readonly<Record<string, string>> = { 'spec/6E-3/start-up-guards.md': '6E-3/start-up-order' };
 
 const CLAUSE = /^#{2,4} `([^`]+)`$/;
 
@@ -58,7 +62,7 @@ const span = ({ from, to }: Lines): string => `${from}-${to}`;
 
 /** @returns the text and the code; the code is empty where the page has none */
 export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, traces, suite }: ChapterParts): { readonly text: string; readonly code: string } {
-  const name = /^spec\/(.+)\.md$/.exec(env.source)?.[1];
+  const name = MAIN_MODULES[env.source] ?? /^spec\/(.+)\.md$/.exec(env.source)?.[1];
   const own = name !== undefined && existsSync(join(root, `src/${name}.ts`)) ? `src/${name}.ts` : null;
   const excerpts = new Map<string, Lines[]>();
   // The addresses of links stand at the end of the page and count for all of it.
@@ -82,14 +86,15 @@ export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, 
     return [
       `<section class="clause" id="${anchor}"${shown.code.length === 0 ? '' : ` data-code="${place(shown, clause)}"`}>`,
       `<h2><a href="#${anchor}">${wordsOf(clause)}</a></h2>`, `<div class="facts"><code>${clause}</code>${render(facts)}</div>`,
-      `<div class="sentence">${render(sentence)}</div>`, render(more.join('\n\n')), belowClause(env.page, trace, shown, runsOfClause(clause, suite)), '</section>',
+      `<div class="sentence">${render(sentence)}</div>`, render(more.join('\n\n')), belowClause(env.page, trace, shown, runsOfClause(clause, suite), modelHtml(root, env.page, clause)), '</section>',
     ].join('\n');
   }).join('\n');
 
+  const modules = modulesOf(sectionsOf(text).flatMap(({ clause }) => clause ?? [])).map((module) => moduleLink(env.page, module));
   const link = (id: string): string => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id;
   const inline = (part: string): string => markdown.renderInline(part, env);
   return {
-    text: article,
+    text: (modules.length === 0 ? '' : `<div class="modelled">Modelled in ${modules.join(' and ')}</div>`) + article,
     code: [...own === null ? [] : [fileHtml(sourceOf(own), null, link, inline)], ...[...excerpts].map(([name, lines]) => fileHtml(sourceOf(name), lines, link, inline))].join('\n'),
   };
 }

@@ -22,15 +22,16 @@ function evidence({ checks, unjudged, mutants }: Trace, { named }: Shown): strin
   if (sayings.length + more.length === 0) return '';
   return fold('evidence', sayings.join(', ') || 'More code', [
     list('Checks that test it', [...checked, ...unjudged.map((id) => `<li>${code(id)} <small>not judged yet</small></li>`)]),
-    list('Wrong implementations that they catch', caught), list('More code that implements it', more),
+    list('Mutants that they kill', caught), list('More code that implements it', more),
   ].join(''));
 }
 
-/** @param page the page that it stands on */
-export function belowClause(page: string, trace: Trace, shown: Shown, { happens, without }: RunsOfClause): string {
+/** @param page the page that it stands on @param model the HTML of its TLA+ definitions */
+export function belowClause(page: string, trace: Trace, shown: Shown, { happens, without }: RunsOfClause, model: string): string {
   const [first] = shown.code;
   return `<div class="below">${[
     first === undefined ? '' : fold('code', `Code: ${code(first.symbol)}`, ''),
+    model,
     happens === null ? '' : run(page, 'See it happen', '', happens),
     ...without.map((one) => run(page, without.length === 1 ? 'See it without this rule' : `See it without ${code(one.rule)}`, `<p>Without the rule, the reference ${escaped(one.wrong)}.</p>`, one.run)),
     evidence(trace, shown),

@@ -23,7 +23,7 @@ function notExercised(traces: readonly Trace[]): string[] {
   const named = (which: (trace: Trace) => boolean): string => without.filter(which).map(({ clause: { id } }) => `\`${id}\``).join(', ') || 'none';
   return [
     '## What no check exercises', '',
-    `- No check can, since the clause is about what no outcome shows: ${named(({ clause }) => clause.level === null)}.`,
+    `- No check can, since the clause is not observable: ${named(({ clause }) => clause.level === null)}.`,
     `- Implemented, and not exercised: ${named(({ clause }) => clause.level !== null)}.`, '',
   ];
 }
@@ -34,7 +34,7 @@ function verified(chapter: Chapter, { scenarios, scenarioChecks }: Suite): strin
   const items = Object.entries(verification[chapter as keyof typeof verification]) as [VerificationItem, string][];
   const answering = (item: VerificationItem): string[] => scenarios.filter(({ scenario }) => scenario.verification.includes(item)).map(({ scenario: { id } }) => id);
   const checksIn = (item: VerificationItem): string => scenarioChecks.filter(({ scenario }) => answering(item).includes(scenario)).map(({ id }) => `\`${id}\``).join(', ');
-  return ['The proposal wants it to be tested for this:', '', ...items.map(([item, says]) => `- ${says} \`${item}\`<details><summary>Checks</summary>${checksIn(item) || 'none'}</details>`), ''];
+  return ['The design document requires these tests:', '', ...items.map(([item, says]) => `- ${says} \`${item}\`<details><summary>Checks</summary>${checksIn(item) || 'none'}</details>`), ''];
 }
 
 /** The table of all clauses, chapter by chapter, and for a milestone what the proposal wants it to be tested for. */
@@ -42,10 +42,10 @@ export function clausesPage(traces: readonly Trace[], suite: Suite): string {
   const of = (chapter: Chapter): Trace[] => traces.filter(({ clause }) => clause.id.startsWith(`${chapter}/`));
   return [
     '# Clauses', '',
-    'Every clause, with the number of operations that implement it, of checks that test it, and of wrong implementations that break it. The clause itself names them.', '',
+    'Every clause, with the number of operations that implement it, of checks that test it, and of mutants that violate it. The clause itself names them.', '',
     ...notExercised(traces),
     ...chapters.flatMap((chapter) => [
-      `## Chapter ${chapter}`, '', ...verified(chapter, suite), '| clause | what it demands | binds, level | code | checks | mutants |', '|---|---|---|---|---|---|', ...of(chapter).map(row), '',
+      `## Chapter ${chapter}`, '', ...verified(chapter, suite), '| clause | what it demands | keyword, level | code | checks | mutants |', '|---|---|---|---|---|---|', ...of(chapter).map(row), '',
     ]),
   ].join('\n');
 }

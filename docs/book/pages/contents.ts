@@ -5,6 +5,9 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { clauses } from '../../../spec/clauses.js';
+import { MILESTONES, milestones, type Milestone } from '../../../spec/milestones.js';
+import { DESIGN_MAP } from './places.js';
 
 export interface Part {
   readonly id: string;
@@ -46,6 +49,15 @@ const PARTS: readonly Part[] = [
   { id: 'spec', title: 'The spec as one document', says: 'All of its pages in one table, and how to read a clause.', pages: spec('README') },
 ];
 
+/** The milestone that a page of the spec belongs to, or that it repairs; with the sections of the design document. */
+export function milestoneOf(path: string): { readonly id: Milestone; readonly repairs: boolean; readonly sections: readonly string[] } | null {
+  const repairs = path.startsWith('spec/repair/');
+  const sectionsIn = (id: Milestone): string[] => milestones[id].sections.filter((section) => section.listsTests !== true
+    && (repairs ? section.repairs ?? [] : section.clauses).some((clause) => `spec/${clauses[clause].page}` === path)).map(({ number }) => number);
+  const id = MILESTONES.find((one) => repairs ? sectionsIn(one).length > 0 : path.startsWith(`spec/${one}/`));
+  return id === undefined ? null : { id, repairs, sections: sectionsIn(id) };
+}
+
 /** The parts that belong to one evening. */
 export const EVENING = 4;
 
@@ -66,12 +78,12 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
   if (lost.length > 0) throw new Error(`docs/book/pages/contents.ts: expected a place for every page of the spec, and found none for ${lost.join(', ')}`);
   const table = readFileSync(join(root, 'spec/findings/README.md'), 'utf8');
   const byDamage = [...new Set([...table.matchAll(/^\| \[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
-  const guides = [...pagesTable(readFileSync(join(root, 'README.md'), 'utf8')).matchAll(/\]\(([^)]+\.md)\)/g)].flatMap(([, path = '']) => path.startsWith('spec/') ? [] : [path]);
-  const unlisted = markdownIn(root, 'docs').filter((page) => !guides.includes(page));
+  const guides = [...pagesTable(readFileSync(join(root, 'README.md'), 'utf8')).matchAll(/\]\(([^)]+\.md)\)/g)].flatMap(([, path = '']) => path.startsWith('spec/') || path === DESIGN_MAP ? [] : [path]);
+  const unlisted = markdownIn(root, 'docs').filter((page) => page !== DESIGN_MAP && !guides.includes(page));
   if (unlisted.length > 0) throw new Error(`README.md: expected every page of docs/ in the table of pages, and found none of ${unlisted.join(', ')}`);
   return {
     chapters: PARTS,
-    findings: { id: 'findings', title: 'Findings', says: 'What goes wrong with the design as published, the worst damage first.', pages: ['spec/findings/README.md', ...byDamage] },
+    findings: { id: 'findings', title: 'Findings', says: 'The flaws of the design as published, the most severe first.', pages: ['spec/findings/README.md', ...byDamage] },
     guides: {
       id: 'guides', title: 'Guides', says: 'How to test a store, run a node, and work on cutcheck.',
       pages: [...guides, 'README.md', 'tla/assumptions.md', 'conformance/README.md', 'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/go-codec/README.md'],

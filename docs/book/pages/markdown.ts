@@ -6,7 +6,8 @@ import { posix } from 'node:path';
 import MarkdownIt from 'markdown-it';
 import { escaped } from '../code/escaped.js';
 import type { Paint } from '../code/paint.js';
-import { isClause, linkBetween, pageOf, pageOfClause, playerPage } from './places.js';
+import { definitionsIn } from '../code/tla-definitions.js';
+import { DESIGN_MAP, isClause, linkBetween, pageOf, pageOfClause, playerPage } from './places.js';
 
 /** The first heading of a Markdown file. */
 export const titleOf = (markdown: string, otherwise: string): string => /^# (.+)$/m.exec(markdown)?.[1]?.replaceAll('`', '') ?? otherwise;
@@ -56,10 +57,13 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
       const heading = tokens[at - 1]?.type === 'heading_open';
       if (heading) tokens[at - 1]?.attrSet('id', slugOf(token.content));
       let inLink = 0;
-      token.children = token.children.flatMap((child) => {
+      token.children = token.children.flatMap((child, place, siblings) => {
         if (child.type === 'link_open') {
           inLink += 1;
-          child.attrSet('href', targetOf(child.attrGet('href') ?? '', here));
+          const [href, words] = [child.attrGet('href') ?? '', siblings[place + 1]?.content ?? ''];
+          // A link from the name of a property to its module leads to the definition.
+          const property = here.source === DESIGN_MAP && href.endsWith('.tla') && /^\w+$/.test(words);
+          child.attrSet('href', targetOf(property ? `${href}#${words}` : href, here));
         }
         if (child.type === 'link_close') inLink -= 1;
         if (inLink > 0 || heading) return [child];
@@ -78,7 +82,8 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
   rules['fence'] = (tokens, at) => {
     const { info = '', content = '' } = tokens[at] ?? {};
     const lines = paint(content.replace(/\n$/, ''), info.trim());
-    return box(`<pre><code>${lines.join('\n')}</code></pre>`);
+    const anchors = info.trim() === 'tla' ? definitionsIn(content).map(({ name }) => `<a id="${name}"></a>`) : [];
+    return anchors.join('') + box(`<pre><code>${lines.join('\n')}</code></pre>`);
   };
   rules['code_block'] = (tokens, at) => box(`<pre><code>${escaped((tokens[at]?.content ?? '').replace(/\n$/, ''))}</code></pre>`);
   rules['table_open'] = () => '<div class="wide"><table>\n';

@@ -2,14 +2,15 @@
  * The pages "Models" of the site: the table of what the models say, from their record, and each module with its commentary as text. Clause ids in it lead to
  * their clauses.
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { modelSwitch, rules, type RuleId } from '../../../spec/rules.js';
 import type { ModelEvidence } from '../../../spec/rule-row.js';
 import { wordsOf } from '../../../conformance/models/check.js';
 import { configurations, type Planned } from '../../../conformance/models/configurations.js';
-import { INVARIANTS, models, MODULES } from '../../../conformance/models/models.js';
+import { INVARIANTS, models } from '../../../conformance/models/models.js';
 import { parseRecord, type RecordRow } from '../../../conformance/models/record.js';
+import { pageOf } from './places.js';
 
 const CLAUSE = /(?<![\w/`])((?:base|6E-1|6E-2|6E-3|repair)\/[a-z0-9]+(?:-[a-z0-9]+)*)(?![\w.-]*\.md)/g;
 const clausesIn = (text: string): string => text.replace(CLAUSE, '`$1`');
@@ -37,16 +38,27 @@ export function moduleText(module: string): string {
   })].join('\n\n');
 }
 
-const LIBRARIES = ['EncryptedLog', 'Rules', 'Replica', 'Invariants'];
+const FIRST = 'DispatchSafety.tla';
+const LIBRARIES = ['EncryptedLog.tla', 'Rules.tla', 'Replica.tla', 'Invariants.tla'];
 
-/** Pages by file name. */
+/** Pages by file name: one for each module, and one that lists them above the table of results. */
 export function modelPages(root: string): ReadonlyMap<string, string> {
-  const modules = [...LIBRARIES.map((name) => join(MODULES, `${name}.tla`)), ...Object.values(models).map(({ module }) => module)];
-  const nameOf = (path: string): string => `model-${basename(path, '.tla').toLowerCase()}.md`;
-  const list = modules.map((path) => `- [${basename(path)}](${nameOf(path)})`);
+  const read = (name: string): string => readFileSync(join(root, 'tla', name), 'utf8');
+  const modules = readdirSync(join(root, 'tla')).filter((name) => name.endsWith('.tla')).sort();
+  const nameOf = (module: string): string => pageOf(`tla/${module}`).replace(/html$/, 'md');
+  const link = (module: string): string => `[${module}](${nameOf(module)})`;
+  const checked = Object.values(models).map(({ module, question }) => ({ module: basename(module), question }));
+  const others = modules.filter((name) => ![FIRST, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
+  const list = [
+    '# Models', '',
+    `Start with ${link(FIRST)}. It shows why dispatch by index is safe, for any number of nodes and any log length.`,
+    '[The guide](tla/README.md) explains how to check the models, and [what is not modelled](tla/assumptions.md).', '',
+    '## Modules', '', ...checked.map(({ module, question }) => `- ${link(module)}. ${question}`), '',
+    `They build on ${LIBRARIES.map(link).join(', ')}.`, '', `Refinement, liveness and trace validation: ${others.map(link).join(', ')}.`, '',
+  ];
   return new Map([
-    ...modules.map((path) => [nameOf(path), `# ${basename(path)}\n\n${moduleText(readFileSync(path, 'utf8'))}\n`] as const),
-    ['models.md', `${tableOf(parseRecord(readFileSync(join(root, 'tla/record.json'), 'utf8')))}\n## Modules\n\n${list.join('\n')}\n- [What is not modelled](tla/assumptions.md)\n`],
+    ...modules.map((module) => [nameOf(module), `# ${module}\n\n${moduleText(read(module))}\n`] as const),
+    ['models.md', [...list, tableOf(parseRecord(read('record.json')))].join('\n')],
   ]);
 }
 
@@ -56,22 +68,22 @@ function tableOf(record: readonly RecordRow[]): string {
   const rows = new Map(record.map((row) => [row.name, row]));
   const line = ({ name, says, expects }: Planned): string => {
     const row = rows.get(name);
-    const asked = typeof expects === 'object' ? expects.breaks : expects === 'reached' ? 'comes up' : 'all';
+    const asked = typeof expects === 'object' ? expects.breaks : expects === 'reached' ? 'reachable' : 'all';
     return ['', code(name), says, asked, row === undefined ? 'not run yet' : wordsOf(row), row?.distinct ?? '–', row?.seconds === undefined ? '–' : `${row.seconds} s`, ''].join(' | ').trim();
   };
-  const table = (which: (one: Planned) => boolean): string[] => ['| configuration | what it is | property | comes to | states | time |', '|---|---|---|---|---|---|', ...configurations.filter(which).map(line), ''];
+  const table = (which: (one: Planned) => boolean): string[] => ['| configuration | what it is | property | result | states | time |', '|---|---|---|---|---|---|', ...configurations.filter(which).map(line), ''];
   const without = (Object.keys(rules) as RuleId[]).flatMap((id): [RuleId, string][] => {
     const why: ModelEvidence | string = rules[id].models;
     return typeof why === 'string' ? [[id, why]] : [];
   });
   return [
-    '# Models', '',
-    'What the models say of the design, as `cutcheck model --full --record` has found it. States are distinct ones, those of several nodes up to an exchange of nodes; a counterexample is the shortest,',
-    'and its states are those that were seen until it was found. `cutcheck model NAME` runs a line again, `cutcheck model NAME --config` shows what TLC is given.', '',
+    '## Results', '',
+    '`cutcheck model --full --record` recorded these. "States" counts distinct states, up to the symmetry of nodes. A counterexample is the shortest one,',
+    'and its states are those explored until it was found. `cutcheck model NAME` reruns a row; with `--config` it prints the TLC configuration.', '',
     '## Designs', '', ...table(({ dropped, expects }) => dropped.length === 0 && expects !== 'reached'),
-    '## Each rule, dropped where it bears weight', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'quick'),
+    '## Each rule, dropped where it is needed', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'quick'),
     '## Each rule, dropped from the whole', '', 'Most are masked: the append rule stands in for them.', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'full'),
-    '## Situations that have to come up', '', 'Without them a model would hold for nothing.', '', ...table(({ expects }) => expects === 'reached'),
+    '## Reachability', '', 'These states must be reachable, so that no property holds vacuously.', '', ...table(({ expects }) => expects === 'reached'),
     '## Rules that no model shows', '', '| rule | switch | why |', '|---|---|---|', ...without.map(([id, why]) => `| ${code(id)} (${code(rules[id].clause)}) | ${code(modelSwitch(id))} | ${why} |`), '',
     '## Properties', '', ...Object.entries(INVARIANTS).map(([id, name]) => `- ${id}: ${code(name)}`), '',
   ].join('\n');

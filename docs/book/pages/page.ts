@@ -15,22 +15,25 @@ export interface PageParts {
   readonly code?: string;
   /** Does it have tables that need the whole window? */
   readonly wide?: boolean;
+  /** Is it the design map, whose rows are stacked on a phone? */
+  readonly map?: boolean;
   readonly before?: Neighbour | null;
   readonly next?: Neighbour | null;
-  /** Does the site have the API reference? The packed book does not. */
+  /** Does the site have the API reference? The packed book has only its guide. */
   readonly api: boolean;
 }
 
 /** Addresses that the bar leads to, and what is marked there while a page is read. */
 const BAR: readonly (readonly [title: string, page: string, below: RegExp])[] = [
-  ['Book', 'index.html', /^(index|spec\/(README|base\/|6E-\d\/|repair\/)|clauses|rules|model)/], ['Findings', 'spec/findings/README.html', /^spec\/findings\//],
-  ['Player', 'play.html', /^play/], ['Guides', 'guides.html', /^(guides|docs\/|README|CONTRIBUTING|tla\/|conformance\/)/],
+  ['Book', 'index.html', /^(index|spec\/(README|base\/|6E-\d\/|repair\/)|clauses|rules)/], ['Design map', 'docs/design-map.html', /^docs\/design-map/],
+  ['Models', 'models.html', /^(model|tla\/)/], ['Findings', 'spec/findings/README.html', /^spec\/findings\//],
+  ['Player', 'play.html', /^play/], ['Guides', 'guides.html', /^(guides|docs\/(?!design-map|api\.)|README|CONTRIBUTING|conformance\/)/],
 ];
 
 export const barHtml = (page: string, api: boolean): string => [
   '<header class="bar">', `<a class="name" href="${linkBetween(page, 'index.html') || '#'}">cutcheck</a>`, '<nav aria-label="Main">',
   ...BAR.map(([title, to, below]) => `<a href="${linkBetween(page, to) || '#'}"${below.test(page) ? ' aria-current="true"' : ''}>${title}</a>`),
-  ...api ? [`<a href="${linkBetween(page, 'api/index.html')}"${page.startsWith('api/') ? ' aria-current="true"' : ''}>API</a>`] : [],
+  `<a href="${linkBetween(page, api ? 'api/index.html' : 'docs/api.html') || '#'}"${/^(api\/|docs\/api\.)/.test(page) ? ' aria-current="true"' : ''}>API</a>`,
   '</nav>', `<form class="search" role="search" data-index="${linkBetween(page, 'search.js')}"><input type="search" aria-label="Search clauses, findings and reasons" placeholder="Search" autocomplete="off" spellcheck="false"><ol hidden></ol></form>`,
   '</header>',
 ].join('');
@@ -38,13 +41,13 @@ export const barHtml = (page: string, api: boolean): string => [
 const way = (page: string, relation: 'prev' | 'next', to: Neighbour | null | undefined): string =>
   to === null || to === undefined ? '<span></span>' : `<a rel="${relation}" href="${linkBetween(page, to.page)}"><small>${relation === 'next' ? 'Next' : 'Before'}</small>${escaped(to.title)}</a>`;
 
-export function pageHtml({ page, title, above = '', text, code = '', wide = false, before, next, api }: PageParts): string {
+export function pageHtml({ page, title, above = '', text, code = '', wide = false, map = false, before, next, api }: PageParts): string {
   const link = (to: string): string => linkBetween(page, to);
   const plays = text.includes('<cut-run') ? `<script src="${link('player.js')}" defer></script>` : '';
   return [
     '<!doctype html>', '<html lang="en">', '<head>', '<meta charset="utf-8">', '<meta name="viewport" content="width=device-width">', `<title>${escaped(title)} · cutcheck</title>`,
     '<link rel="icon" href="data:,">', `<link rel="stylesheet" href="${link('book.css')}">`, `<script src="${link('book.js')}" data-player="${link('player.js')}" defer></script>${plays}`, '</head>',
-    `<body class="${code !== '' ? 'beside' : wide ? 'tables' : 'plain'}">`, barHtml(page, api), '<main>', `<article>${above}<h1>${escaped(title)}</h1>`, text,
+    `<body class="${code !== '' ? 'beside' : wide ? 'tables' : 'plain'}${map ? ' map' : ''}">`, barHtml(page, api), '<main>', `<article>${above}<h1>${escaped(title)}</h1>`, text,
     ...before === undefined && next === undefined ? [] : [`<nav class="ways" aria-label="Chapters">${way(page, 'prev', before)}${way(page, 'next', next)}</nav>`],
     '</article>', ...code === '' ? [] : [`<aside class="source" aria-label="Source code" tabindex="0">${code}</aside>`], '</main>', '</body>', '</html>', '',
   ].join('\n');

@@ -7,7 +7,14 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { anchorOf } from './anchors.js';
 
 /** The page that is made from a file of the repository. */
-export const pageOf = (path: string): string => path.endsWith('.md') ? path.replace(/\.md$/, '.html') : `${path}.html`;
+export function pageOf(path: string): string {
+  const module = /^tla\/(\w+)\.tla$/.exec(path)?.[1];
+  if (module !== undefined) return `model-${module.toLowerCase()}.html`;
+  return path.endsWith('.md') ? path.replace(/\.md$/, '.html') : `${path}.html`;
+}
+
+export const DESIGN_MAP = 'docs/design-map.md';
+export const pageOfMilestone = (milestone: string): string => `${pageOf(DESIGN_MAP)}#milestone-${milestone.toLowerCase()}`;
 
 /** A link between two pages of the book. */
 export function linkBetween(from: string, to: string): string {

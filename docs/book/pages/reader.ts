@@ -29,6 +29,14 @@ const linesOf = (places: string): HTMLElement[] => places.split(' ').flatMap((pl
 /** Does the code stand beside the text, or below it? */
 const beside = (): boolean => source !== null && getComputedStyle(source).position === 'sticky';
 
+/** Beside the text, the TLA+ definitions of one clause stand below the code. On a narrow screen each is a fold. */
+function dock(clause: HTMLElement | undefined): void {
+  const wanted = beside() ? clause?.querySelector('details.model') : null;
+  for (const model of all<HTMLDetailsElement>('details.model')) {
+    if (model.classList.contains('docked') !== (model === wanted)) model.open = model.classList.toggle('docked');
+  }
+}
+
 function light(lines: readonly HTMLElement[]): void {
   if (source === null) return;
   for (const line of all('.lit', source)) line.classList.remove('lit');
@@ -43,6 +51,8 @@ function light(lines: readonly HTMLElement[]): void {
 
 let now: HTMLElement | undefined;
 function read(clause: HTMLElement | undefined): void {
+  // Above the first clause, the code begins with that of the first clause.
+  dock(clause ?? clauses[0]);
   if (clause === now) return;
   now?.classList.remove('now');
   now = clause;
@@ -55,6 +65,7 @@ const followScroll = (): void => {
   read(clauses.findLast((clause) => clause.getBoundingClientRect().top < innerHeight * (end ? 1 : 0.4)));
 };
 if (source !== null) {
+  document.body.classList.add('docks');
   addEventListener('scroll', followScroll, { passive: true });
   addEventListener('resize', followScroll);
   for (const clause of clauses) clause.addEventListener('click', () => read(clause));
@@ -82,6 +93,7 @@ function stepButton(step: number, holder: HTMLElement): void {
     // A scroll that led here is told later, and would light the code of the clause instead.
     if (source !== null) followScroll();
     light(lines);
+    dock(clauses.find((clause) => linesOf(clause.dataset['code'] ?? '').some((line) => lines.includes(line))));
   };
   button.addEventListener('click', () => {
     if (beside()) return show();

@@ -11,13 +11,13 @@ import { fileHtml, sourceReader } from '../code/panel.js';
 import { checksOf, clauseTags, traceability } from '../code/traceability.js';
 import { chapterHtml } from './chapter.js';
 import { clausesPage } from './clauses-page.js';
-import { contentsOf, pagesTable, type Part } from './contents.js';
+import { contentsOf, milestoneOf, pagesTable, type Part } from './contents.js';
 import { withPlayers } from './finding.js';
 import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
-import { contentsHtml, openingText, type Listed } from './opening.js';
+import { contentsHtml, milestoneWords, openingText, type Listed } from './opening.js';
 import { pageHtml, playPage, type Neighbour, type PageParts } from './page.js';
-import { isClause, linkBetween, pageOf, pageOfClause } from './places.js';
+import { DESIGN_MAP, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
 import { rulesPage } from './rules-page.js';
 import { namesFunctions, stepsHtml } from './steps.js';
 import { searchEntries, type Entry, type Made } from './search-index.js';
@@ -56,7 +56,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   const envOf = (source: string, page = pageOf(source)): Env => ({ source, page, asks: (path) => asked.add(path), findings: findingPages });
   const listed = (path: string): Listed => {
     const text = read(path);
-    return { page: pageOf(path), title: titleOf(text, path), minutes: Math.max(1, Math.round(text.split(/\s+/).length / PACE)) };
+    return { page: pageOf(path), title: titleOf(text, path), minutes: Math.max(1, Math.round(text.split(/\s+/).length / PACE)), milestone: milestoneWords(path) };
   };
   const body = (text: string): string => text.replace(/^# .+\n/m, '');
 
@@ -68,8 +68,14 @@ export async function writeBook(root: string, target: string, { api }: { readonl
     const { text: html, code } = namesFunctions(text) ? stepsHtml(body(text), env, { markdown, sourceOf, read }) : chapterHtml(body(withPlayers(text)), env, parts);
     write({ page: env.page, title: titleOf(text, path), above, text: html, code, before: at === 0 ? first : neighbour(all[at - 1]), next: neighbour(all[at + 1]) });
   });
-  const above = (page: string, to: string, words: string): string => `<p class="above"><a href="${linkBetween(page, to)}">${words}</a></p>`;
-  inTurn(chapters.flatMap((part, number) => part.pages.map((path) => ({ part, path, above: above(pageOf(path), `index.html#${part.id}`, `Part ${number + 1} · ${part.title}`) }))),
+  const above = (page: string, to: string, words: string, more = ''): string => `<p class="above"><a href="${linkBetween(page, to)}">${words}</a>${more}</p>`;
+  const milestoneLink = (path: string): string => {
+    const milestone = milestoneOf(path);
+    if (milestone === null) return '';
+    const words = [`${milestone.repairs ? 'Repairs' : 'Milestone'} ${milestone.id}`, ...milestone.sections.map((number) => `§${number}`)];
+    return ` <a class="milestone" href="${linkBetween(pageOf(path), pageOfMilestone(milestone.id))}">${words.join(', ')}</a>`;
+  };
+  inTurn(chapters.flatMap((part, number) => part.pages.map((path) => ({ part, path, above: above(pageOf(path), `index.html#${part.id}`, `Part ${number + 1} · ${part.title}`, milestoneLink(path)) }))),
     { page: 'index.html', title: 'What a cutover is' });
   inTurn(findings.pages.map((path, at) => ({ part: findings, path, above: at === 0 ? '' : above(pageOf(path), pageOf(findings.pages[0] ?? ''), 'Findings') })), null);
   inTurn(guides.pages.map((path) => ({ part: guides, path, above: above(pageOf(path), 'guides.html', 'Guides') })), null);
@@ -78,8 +84,9 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   // Pages that are made from tables.
   const table = (name: string, text: string): void => {
     const env = envOf(name);
-    write({ page: env.page, title: titleOf(text, name), above: above(env.page, 'index.html#tables', 'Tables'), text: markdown.render(body(text), env), wide: true });
+    write({ page: env.page, title: titleOf(text, name), above: above(env.page, 'index.html#tables', 'Tables'), text: markdown.render(body(text), env), wide: true, map: name === DESIGN_MAP });
   };
+  table(DESIGN_MAP, read(DESIGN_MAP));
   table('rules.md', rulesPage(parseWhole(read('conformance/selftest/mutants/whole-minus-one.json'))));
   table('clauses.md', clausesPage(traces, suite));
   for (const [name, text] of modelPages(root)) table(name, text);

@@ -17,7 +17,7 @@ The *class* says what a group needs. An adapter declares the classes of each for
 | class | needs |
 |---|---|
 | \`codec\` | a pure function |
-| \`file\` | a directory that the suite prepares, and looks at afterwards |
+| \`file\` | a directory that the suite prepares, and inspects afterwards |
 | \`machine\` | test doubles inside the node |
 
 [The protocol](protocol.md#notation) explains the notation. \`cutcheck show CHECK\` prints the vectors of a check.
@@ -52,12 +52,12 @@ your errors have names of their own, [map them once](adapter-guide.md#reasons) i
 
 ## What to do
 
-People who run a node or call it can see these reasons. Find yours: the bold sentence above it says what to do.
+Operators and clients can see these reasons. They are grouped by remedy.
 `;
 
 const OF_FORMATS = `## Reasons of formats
 
-Only code that reads or writes bytes sees these. Correct that code, or what it was given.
+Only code that reads or writes bytes sees these. Correct that code or its input.
 `;
 
 const IN_ELASTICKV = `## Errors in elastickv

@@ -37,7 +37,8 @@ const nameList = (names: Readonly<Record<string, string>>): string[] => [...Obje
 
 const messages: readonly z.ZodType[] = [request, ...Object.values(outcomes), helloArgs, helloReply, vecArgs, vecReply, ...Object.values(operations).flatMap(({ args, ok }) => [args, ok])];
 
-const HEAD = `Version ${PROTOCOL.max}. This page is for look-up; [Write an adapter](adapter-guide.md) is where to start.
+const HEAD = `Version ${PROTOCOL.max}. This is the reference for stores that follow Stage 6E; start with [Write an adapter](adapter-guide.md).
+The profile \`safety\` has [its own protocol](safety-protocol.md).
 
 The runner starts an adapter as a child process, writes requests to its stdin and reads replies from its stdout.
 
@@ -46,16 +47,16 @@ The runner starts an adapter as a child process, writes requests to its stdin an
   ${MIN_LINE} bytes.
 - One request is outstanding at a time. The reply repeats its \`id\`.
 - stdout belongs to the protocol. stderr is free, and the runner keeps it for the report.
-- Readers ignore members that they do not know.
+- Readers ignore unknown fields.
 
 The same types are in \`schemas/\` as JSON Schema.
 
 ## Notation
 
 - **Bytes** are lower-case hex, two digits a byte, without spaces.
-- **64-bit integers** are decimal strings, since JSON numbers lose their last digits. Smaller integers are numbers.
+- **64-bit integers** are decimal strings, since JSON numbers lose precision. Smaller integers are numbers.
 - **\`null\`** means "not there". It is not the same as an empty string, list or object.
-- \`name?\` is a member that may be left out. \`[X]\` is a list of X. \`{name: X}\` is an object with names of your own.
+- \`name?\` is an optional field. \`[X]\` is a list of X. \`{name: X}\` is a map.
 
 \`\`\`
 → {"id":0,"op":"hello","args":{"protocol":{"min":1,"max":1},…}}
@@ -73,30 +74,29 @@ const HELLO = `The first request. Directly after it the runner asks for an opera
 \`unsupported\`.
 `;
 
-const DESIGNS = `A node that works in another way than the scenarios assume says so here. Nothing of it is required, and an adapter
-that leaves it out is judged as before.
+const DESIGNS = `These optional declarations describe a node that differs from what the scenarios assume.
 
-- **Its log does not begin at 1.** Declare \`firstIndex\`. The suite moves every index that it sends or receives, also in the
+- **Its log does not begin at 1.** Declare \`firstIndex\`. The suite shifts every index that it sends or receives, also in the
   header of a snapshot. Reports and scenarios count from 1.
 - **Its log entries have another layout.** Declare \`"wire": "own"\`, and
   [translate the entries](own-formats.md).
 - **Its process ends when it refuses to start a node.** Declare the status in \`exits\`. On real files only.
-- **A start applies again what was applied before.** Return these entries in \`results\` of \`open\`. Entries above the
+- **Start-up replays applied entries.** Return these entries in \`results\` of \`open\`. Entries above the
   highest index that was ever applied wait for \`apply\`. If the start halts, return \`halted\` from the next \`apply\`.
-- **A caller waits where another node refuses.** Return \`waits\` from \`propose\` or \`cutover.begin\`. The suite lets the
-  caller leave at once (\`cancel\`, \`cutover.expire\`), and judges the reason as that of a refusal.
+- **It blocks a call instead of refusing it.** Return \`waits\` from \`propose\` or \`cutover.begin\`. The suite cancels
+  the call at once (\`cancel\`, \`cutover.expire\`), and treats the reason as a refusal.
 
 The others are declared in \`caps\`:
 `;
 
 const NODES = `At level L1 an adapter runs replicas, and the suite replaces the consensus layer: it appends entries, sets the commit
-index and has the entries applied. \`node\` of the request names the replica by its raft id. [Drive a replica](replica.md)
+index and has the entries applied. \`node\` of the request names the replica by its raft id. [Test a replica](replica.md)
 explains the operations by example.
 
-- \`refused\`: the node says no, and nothing happened.
-- \`halted\`: the replica stopped before an entry. From then on it answers questions such as \`state\`, and \`close\`. To
-  everything that would change something it answers \`refused\` with \`replica-halted\`, or \`halted\` again.
-- \`fault\`: the request makes no sense, such as one for a node that is not open.
+- \`refused\`: rejected without effect.
+- \`halted\`: the replica stopped before an entry. From then on it answers only queries such as \`state\`, and \`close\`.
+  Mutating requests get \`refused\` with \`replica-halted\`, or \`halted\` again.
+- \`fault\`: the request is invalid, such as one for a node that is not open.
 - \`unsupported\`: the operation belongs to a capability that the adapter has not declared.
 
 \`\`\`
@@ -111,40 +111,40 @@ explains the operations by example.
 \`\`\`
 `;
 
-const LEADERS = `At level L2 the suite also decides who leads. It copies what a leader appends to the other nodes with \`append\`, and sets
+const LEADERS = `At level L2 the suite also decides who leads. It replicates a leader's entries to the other nodes with \`append\`, and sets
 their commit index. Accepting a proposal and appending it are two requests, and each step of the cutover is one, so the
-suite can do something between any two. [Lead under the suite](leader.md) explains the operations by example.
+suite can inject events between any two. [Test a leader](leader.md) explains the operations by example.
 
 - The runner never asks for a ticket or a call that the open node has not given. Answer \`fault\` if it happens.
-- \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the node cannot say more.
+- \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the result is indeterminate.
 - A node may forget tickets and calls that have ended, but not the last ${REMEMBERED} of each.
-- Answers must agree with each other. Each ticket and each call gets a new name. A leader appends after the last entry of its
-  log, in its term. A step leads to the next phase only. A question changes nothing. An answer to a caller never
+- Replies must be consistent. Each ticket and each call gets a new name. A leader appends after the last entry of its
+  log, in its term. A step leads to the next phase only. Queries have no side effects. An answer to a caller never
   changes.
 `;
 
 const OPERATORS = `With the capability \`admin\` the suite makes the calls of [the admin service](../spec/6E-1/admin-service.md) on a node,
 without gRPC. The node answers each call with what it needs next, and the suite supplies it.
-[Calls of an operator](leader.md#calls-of-an-operator) shows one. Members of a request that are left out are 0 or empty.
+[Calls of an operator](leader.md#calls-of-an-operator) shows one. Omitted fields of a request are 0 or empty.
 `;
 
-const FILES = `With \`disk.dir\` the suite changes the files of a closed node: it cuts them short, flips bits and puts older copies back.
-\`files\` in the answer to \`hello\` gives their places, below the directory of the node. \`*\` stands for a part of a name,
+const FILES = `With \`disk.dir\` the suite changes the files of a closed node: it truncates them, flips bits and restores older copies.
+\`files\` in the answer to \`hello\` gives their paths, relative to the node's directory. \`*\` stands for a part of a name,
 \`**\` for any directories. Leave out a role that your node does not have.
 `;
 
 const CRASHES = `With \`crash.points\` a node crashes at a point that the suite names. Put a point after each effect that is visible on the
-disk. The suite arms a point for its first passage, then for its second, and so on, until \`crash.disarm\` says that it
+disk. The suite arms a point for its first hit, then for its second, and so on, until \`crash.disarm\` says that it
 was not reached. An armed point is good for one crash.
 
 - On real files the adapter process exits with status ${CRASH_STATUS} in the middle of the operation. It answers nothing
   and closes nothing. The suite starts another process and opens the node in the same directory.
 - On a virtual disk the process continues. The operation answers \`{"crashed": "NAME OF THE POINT"}\`, also where a type
-  below has no such member. The node is closed, and its disk stays as it was at that moment.
-- With \`power\` the virtual disk also loses what was not synced: all of it, or a part of the bytes, names, sectors of 512
+  below has no such field. The node is closed, and its disk stays as it was at that moment.
+- With \`power\` the virtual disk also loses data that was not fsynced: all of it, or a part of the bytes, names, sectors of 512
   bytes, and batches.
 
-After a crash the sidecar and the state are each as before the interrupted step or as after it. The state is never newer
+The interrupted step must be atomic for the sidecar and for the state, separately. The state is never newer
 than the sidecar. When the suite repeats the step, the node ends where it would have been without the crash.
 `;
 

@@ -1,0 +1,115 @@
+/** `docs/design-map.md`. spec/milestones.ts maps sections to clauses; everything else follows from the clause ids. */
+import { basename } from 'node:path';
+import { modelsOf, modelsOfAll } from '../../../conformance/models/clause-models.js';
+import { models, type Model, type ModelName } from '../../../conformance/models/models.js';
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
+import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { count } from '../../../spec/common/text.js';
+import { clausesOf, DESIGN_DOCUMENT, MILESTONES, milestones, type Milestone, type Section } from '../../../spec/milestones.js';
+import { verification, type VerificationItem } from '../../../spec/verification.js';
+import { definitionOf } from '../code/tla-definitions.js';
+import { clauseTags, type ClauseTag } from '../code/traceability.js';
+import { anchorOf } from './anchors.js';
+
+const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts; change it there. -->
+# From the design to the project
+
+Each row is a section of the [Stage 6E design document](${DESIGN_DOCUMENT}).
+It leads to the spec that restates the section, the modules that implement it, the checks that test it, and its TLA+ models.
+*Repairs* are rules that cutcheck adds, because the section is [unsafe as written](../spec/findings/README.md).
+
+A model is listed with the properties that state the section's clauses, or fail without them. [The last section](#models) has all of its properties.
+\`cutcheck explain 6E-2\` prints a milestone in a terminal, with the command that runs its checks.
+`;
+
+const unique = <T>(all: readonly T[]): T[] => [...new Set(all)];
+const link = (text: string, path: string): string => `[${text}](../${path})`;
+const fold = (title: string, items: readonly string[], between = ', '): string =>
+  items.length === 0 ? '' : `<details><summary>${title}</summary>${items.join(between)}</details>`;
+const repairsLine = (links: readonly string[]): string => links.length === 0 ? '' : `<br>*Repairs:* ${links.join(', ')}`;
+const clauseLink = (id: ClauseId, text = `\`${id}\``): string => link(text, `spec/${clauses[id].page}#${anchorOf(id)}`);
+const scenarioLink = (id: string): string => link(`\`${id}\``, `conformance/scenarios/${id}.json`);
+const clausesIn = ({ clauses: own, repairs = [] }: Section): ClauseId[] => [...own, ...repairs];
+
+function specCell(section: Section): string {
+  const pages = (ids: readonly ClauseId[]): string[] =>
+    unique(ids.map((id) => clauses[id].page)).map((page) => link(basename(page, '.md'), `spec/${page}`));
+  const all = clausesIn(section);
+  return pages(section.clauses).join(', ') + repairsLine(pages(section.repairs ?? []))
+    + fold(count(all.length, 'clause'), all.map((id) => clauseLink(id)));
+}
+
+/** The modules in the folder of a clause's chapter come first. Those that only use it are folded. */
+function modulesCell(section: Section, tags: readonly ClauseTag[]): string {
+  const files = (id: ClauseId): string[] =>
+    tags.filter((tag) => tag.file.startsWith('src/') && tag.clauses.includes(id)).map(({ file }) => file);
+  const home = (ids: readonly ClauseId[]): string[] =>
+    unique(ids.flatMap((id) => files(id).filter((file) => file.split('/')[1] === id.split('/')[0])));
+  const [own, repairs] = [home(section.clauses), home(section.repairs ?? [])];
+  const others = unique(clausesIn(section).flatMap(files)).filter((file) => ![...own, ...repairs].includes(file)).sort();
+  const short = (file: string): string => link(basename(file), file);
+  return own.map(short).join(', ') + repairsLine(repairs.map(short))
+    + fold(`${others.length} more`, others.map((file) => link(file.slice('src/'.length), file)));
+}
+
+function checksCell(section: Section, { checks, scenarioChecks, invariantChecks }: Suite): string {
+  const ids = clausesIn(section);
+  const of = <Check extends { readonly clause: ClauseId }>(all: readonly Check[]): Check[] =>
+    all.filter(({ clause }) => ids.includes(clause));
+  const scenarios = unique(of(scenarioChecks).map(({ scenario }) => scenario)).map(scenarioLink);
+  const formats = unique(of(checks).map(({ format }) => format)).map((format) => `[${format}](formats.md#${format})`);
+  const invariants = of(invariantChecks).map(({ id, clause }) => clauseLink(clause, `\`${id}\``));
+  return fold(`${count(of(scenarioChecks).length, 'check')} in ${count(scenarios.length, 'scenario')}`, scenarios)
+    + fold(`${count(of(checks).length, 'check')} of vectors`, formats)
+    + fold(count(invariants.length, 'invariant'), invariants);
+}
+
+/** The tests that the design document lists for a milestone, each with the scenarios that answer it. */
+function testsCell(milestone: Milestone, { scenarios }: Suite): string {
+  const tests = (Object.keys(verification[milestone]) as VerificationItem[]).map((name) => `\`${name}\`: ${scenarios
+    .filter(({ scenario }) => scenario.verification.includes(name)).map(({ scenario }) => scenarioLink(scenario.id)).join(', ')}`);
+  return fold(`${count(tests.length, 'test')}, with their scenarios`, tests, '<br>');
+}
+
+const byNumber = (left: string, right: string): number => left.localeCompare(right, 'en', { numeric: true });
+
+/** A model may have its liveness properties in a module of their own, which extends it. */
+function propertyLinks(root: string, model: ModelName, names: readonly string[]): string[] {
+  const { module, fair = module }: Model = models[model];
+  return unique(names).sort(byNumber).map((name) => link(name, definitionOf(root, `tla/${basename(fair)}`, name).module));
+}
+
+function modelsCell(root: string, section: Section): string {
+  const all = clausesIn(section).flatMap(modelsOf);
+  return modelsOfAll(clausesIn(section)).map(({ model, module, properties }) => {
+    const own = propertyLinks(root, model, all.filter((one) => one.model === model).flatMap((one) => one.properties));
+    const name = `**${link(basename(module), module)}**`;
+    return own.length > 0 ? `${name}: ${own.join(', ')}<br>`
+      : name + fold(`its ${properties.length} properties`, propertyLinks(root, model, properties));
+  }).join('').replace(/<br>$/, '') || 'not modelled';
+}
+
+/** The whole page in Markdown. */
+export function designMap(root: string, suite: Suite): string {
+  const tags = clauseTags(root);
+  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  const table = (milestone: Milestone): string[] => [
+    `## Milestone ${milestone}`, '',
+    `${milestones[milestone].title}. ${link('The review', `spec/${milestone}/review.md`)} (§6.4) says what can go wrong.`, '',
+    '| section | spec | modules | checks | TLA+ models and properties |', '|---|---|---|---|---|',
+    ...milestones[milestone].sections.map((section) => row([
+      `**[§${section.number}](${DESIGN_DOCUMENT})** ${section.subject}`, specCell(section), modulesCell(section, tags),
+      section.listsTests === true ? testsCell(milestone, suite) : checksCell(section, suite), modelsCell(root, section),
+    ])), '',
+  ];
+  const covered = MILESTONES.flatMap((milestone) => [...clausesOf(milestone), ...milestones[milestone].sections.flatMap(clausesIn)]);
+  return [
+    HEAD, ...MILESTONES.flatMap(table), '## Models', '',
+    `Start with ${link('DispatchSafety.tla', 'tla/DispatchSafety.tla')}: it proves that dispatch by index is safe.`,
+    `${link('The guide to the models', 'tla/README.md')} explains these, and how to check them.`, '',
+    ...modelsOfAll(covered).flatMap(({ model, module, properties }) => [
+      `- **${link(basename(module), module)}** (\`cutcheck model ${model}\`):`,
+      `  ${propertyLinks(root, model, properties).join(',\n  ')}`,
+    ]), '',
+  ].join('\n');
+}

@@ -1,0 +1,71 @@
+/** Milestones and models on the command line, the grouped help, and the pages that messages name. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { clauseNamed } from '../../conformance/cli/explain.js';
+import { SUMMARIES } from '../../conformance/cli/help.js';
+import { milestoneSummary } from '../../conformance/cli/milestone.js';
+import { modelsOf } from '../../conformance/models/clause-models.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { MILESTONES, milestones } from '../../spec/milestones.js';
+import { manyCommands } from '../support/many-commands.js';
+
+/** Not the package, so a relative path in a message leads nowhere. */
+const elsewhere = mkdtempSync(join(tmpdir(), 'cutcheck-milestones-'));
+test.after.always(() => rmSync(elsewhere, { recursive: true, force: true }));
+// So that no browser is found.
+process.env['PATH'] = elsewhere;
+
+const pagesIn = (text: string): string[] => [...text.matchAll(/(?<=^|\s)(?!https:)\S+\.(?:md|tla)\b/g)].map(([path]) => path);
+
+test('every section of the design document has a row', (t) => {
+  t.deepEqual([...new Set(MILESTONES.flatMap((id) => milestones[id].sections.map(({ number }) => number)))].sort(),
+    ['2.1', '2.2', '2.3', '2.4', '3.1', '3.2', '3.3', '4', '5', '6.1', '6.2', '6.3']);
+  for (const id of MILESTONES) {
+    const { pages, modules, checks, models } = milestoneSummary(id);
+    t.true([pages, modules, checks, models].every(({ length }) => length > 0), id);
+  }
+});
+
+test('a clause has the model with its action first, or no model', (t) => {
+  t.like(modelsOf('6E-2/barrier-2-drain'), [{ module: 'tla/Barrier.tla', definitions: ['DrainStep'] }]);
+  t.deepEqual(modelsOf('base/big-endian'), []);
+  t.is(clauseNamed('6e-2/Dispatch-Is-Strict'), '6E-2/dispatch-is-strict');
+});
+
+test('explain knows milestones and models, help is grouped, and the pages that they name exist', async (t) => {
+  const [milestone, json, clause, finding, help, unknown] = await manyCommands([
+    ['explain', '6e-2'], ['explain', '6E-3', '--json'], ['explain', '6E-2/dispatch-is-strict'], ['explain', 'H2'],
+    ['--help'], ['explain', '6E-4'],
+  ], elsewhere);
+  t.regex(milestone?.stdout ?? '', /^Milestone 6E-2: [^]*§2\.2 .*barrier[^]*quiescence-barrier\.ts[^]*cutcheck model barrier .*Barrier\.tla/);
+  t.like(JSON.parse(json?.stdout ?? ''), { id: '6E-3', pages: ['spec/6E-3/start-up-guards.md'] });
+  t.regex(clause?.stdout ?? '', /Dispatch\.tla \(cutcheck model dispatch\)\n +modelled by MustUnwrap.*\n +checked by I2_NoHalt/);
+  t.like(unknown, { code: 2, stderr: 'cutcheck: expected one of the milestones 6E-1, 6E-2, 6E-3, got "6E-4"\n' });
+  for (const [name, [group, summary]] of Object.entries(SUMMARIES)) {
+    const listed = help?.stdout.split('\n\n').find((part) => part.startsWith(group)) ?? '';
+    t.true(listed.split('\n').some((line) => line.replace(/ +/g, ' ') === ` ${name} ${summary}`), name);
+  }
+  for (const ran of [milestone, clause, finding, help]) {
+    const pages = pagesIn(ran?.stdout ?? '');
+    t.true(pages.length > 0);
+    t.deepEqual(pages.filter((page) => !isAbsolute(page) || !existsSync(page)), []);
+  }
+});
+
+test('book opens a milestone in the design map, and a guide', async (t) => {
+  const [milestone, guide, unknown] = await manyCommands([['book', '6e-2'], ['book', 'Backup'], ['book', '6E-9']], elsewhere);
+  const [address = '', anchor] = milestone?.stdout.split('\n')[0]?.split('#') ?? [];
+  t.deepEqual([fileURLToPath(address), anchor], [join(packageRoot(), 'dist/book/docs/design-map.html'), 'milestone-6e-2']);
+  t.true(readFileSync(fileURLToPath(address), 'utf8').includes('id="milestone-6e-2"'));
+  t.regex(guide?.stdout ?? '', /^file:.*\/docs\/backup\.html\n/);
+  t.like(unknown, { code: 2, stderr: 'cutcheck: expected one of the milestones 6E-1, 6E-2, 6E-3, got "6E-9"\n' });
+});
+
+test('help prints the options of a command of the server too', (t) => {
+  const main = join(packageRoot(), 'dist/conformance/cli/main.js');
+  t.regex(execFileSync(process.execPath, [main, 'help', 'log'], { encoding: 'utf8' }), /--kek/);
+});
