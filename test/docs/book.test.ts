@@ -100,6 +100,7 @@ test('the first page, the bar and the head of a chapter lead to milestones, mode
   t.regex(html.get('spec/6E-2/quiescence-barrier.html') ?? '', /design-map\.html#milestone-6e-2">Milestone 6E-2, §2\.2/);
   t.regex(html.get('spec/repair/append-rule.html') ?? '', />Repairs 6E-2, §2\.2</);
   t.regex(html.get('models.html') ?? '', /Start with <a href="model-dispatchsafety\.html">/);
+  t.regex(html.get('model-barrier.html') ?? '', /Extends <a href="model-invariants\.html">/);
   t.regex(html.get('docs/design-map.html') ?? '', /href="\.\.\/model-invariants\.html#I2_NoHalt">I2_NoHalt</);
 });
 
@@ -109,7 +110,7 @@ test('the barrier and the apply hook link their models, and light the definition
     ['apply-hook', 'Dispatch', '6e-2dispatch-is-strict', 'i &gt; recorded'],
   ] as const) {
     const text = html.get(`spec/6E-2/${page}.html`) ?? '';
-    t.true(text.includes(`Modelled in <a href="../../model-${module.toLowerCase()}.html">${module}.tla</a>`), page);
+    t.true(text.includes(`TLA+: <a href="../../model-${module.toLowerCase()}.html">${module}.tla</a>`), page);
     const clause = text.split('<section').find((section) => section.includes(`id="${anchor}"`)) ?? '';
     t.true(/<span class="lit">(.*?)<\/span>/.exec(clause)?.[1]?.includes(lit), anchor);
   }

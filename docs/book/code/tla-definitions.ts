@@ -16,13 +16,17 @@ const DEFINITION = /^(\w+)(?:\([^)]*\))? *==.*(?:\n +\S.*)*/gm;
 export const definitionsIn = (text: string): Omit<Definition, 'module'>[] =>
   [...text.matchAll(DEFINITION)].map(([lines, name = '']) => ({ name, text: lines }));
 
+/** The modules of the project that a module extends, such as `tla/Replica.tla`. */
+export function extendedBy(root: string, module: string): string[] {
+  const names = /^EXTENDS (.+)$/m.exec(readFileSync(join(root, module), 'utf8'))?.[1]?.split(/, */) ?? [];
+  return names.map((name) => `tla/${name}.tla`).filter((one) => existsSync(join(root, one)));
+}
+
 /** The definitions of a module, then those of the modules of the project that it extends. */
 function visibleIn(root: string, module: string): Definition[] {
-  const text = readFileSync(join(root, module), 'utf8');
-  const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(/, */).map((name) => `tla/${name}.tla`) ?? [];
   return [
-    ...definitionsIn(text).map((one) => ({ ...one, module })),
-    ...extended.filter((one) => existsSync(join(root, one))).flatMap((one) => visibleIn(root, one)),
+    ...definitionsIn(readFileSync(join(root, module), 'utf8')).map((one) => ({ ...one, module })),
+    ...extendedBy(root, module).flatMap((one) => visibleIn(root, one)),
   ];
 }
 

@@ -94,7 +94,7 @@ export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, 
   const link = (id: string): string => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id;
   const inline = (part: string): string => markdown.renderInline(part, env);
   return {
-    text: (modules.length === 0 ? '' : `<div class="modelled">Modelled in ${modules.join(' and ')}</div>`) + article,
+    text: (modules.length === 0 ? '' : `<div class="modelled">TLA+: ${modules.join(', ')}</div>`) + article,
     code: [...own === null ? [] : [fileHtml(sourceOf(own), null, link, inline)], ...[...excerpts].map(([name, lines]) => fileHtml(sourceOf(name), lines, link, inline))].join('\n'),
   };
 }

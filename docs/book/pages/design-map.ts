@@ -60,7 +60,7 @@ function checksCell(section: Section, { checks, scenarioChecks, invariantChecks 
   const formats = unique(of(checks).map(({ format }) => format)).map((format) => `[${format}](formats.md#${format})`);
   const invariants = of(invariantChecks).map(({ id, clause }) => clauseLink(clause, `\`${id}\``));
   return fold(`${count(of(scenarioChecks).length, 'check')} in ${count(scenarios.length, 'scenario')}`, scenarios)
-    + fold(`${count(of(checks).length, 'check')} of vectors`, formats)
+    + fold(count(of(checks).length, 'vector check'), formats)
     + fold(count(invariants.length, 'invariant'), invariants);
 }
 

@@ -10,6 +10,7 @@ import { wordsOf } from '../../../conformance/models/check.js';
 import { configurations, type Planned } from '../../../conformance/models/configurations.js';
 import { INVARIANTS, models } from '../../../conformance/models/models.js';
 import { parseRecord, type RecordRow } from '../../../conformance/models/record.js';
+import { extendedBy } from '../code/tla-definitions.js';
 import { pageOf } from './places.js';
 
 const CLAUSE = /(?<![\w/`])((?:base|6E-1|6E-2|6E-3|repair)\/[a-z0-9]+(?:-[a-z0-9]+)*)(?![\w.-]*\.md)/g;
@@ -47,6 +48,10 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
   const modules = readdirSync(join(root, 'tla')).filter((name) => name.endsWith('.tla')).sort();
   const nameOf = (module: string): string => pageOf(`tla/${module}`).replace(/html$/, 'md');
   const link = (module: string): string => `[${module}](${nameOf(module)})`;
+  const page = (module: string): string => {
+    const extended = extendedBy(root, `tla/${module}`).map((path) => link(basename(path)));
+    return `# ${module}\n\n${extended.length === 0 ? '' : `Extends ${extended.join(', ')}.\n\n`}${moduleText(read(module))}\n`;
+  };
   const checked = Object.values(models).map(({ module, question }) => ({ module: basename(module), question }));
   const others = modules.filter((name) => ![FIRST, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
   const list = [
@@ -57,7 +62,7 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
     `They build on ${LIBRARIES.map(link).join(', ')}.`, '', `Refinement, liveness and trace validation: ${others.map(link).join(', ')}.`, '',
   ];
   return new Map([
-    ...modules.map((module) => [nameOf(module), `# ${module}\n\n${moduleText(read(module))}\n`] as const),
+    ...modules.map((module) => [nameOf(module), page(module)] as const),
     ['models.md', [...list, tableOf(parseRecord(read('record.json')))].join('\n')],
   ]);
 }

@@ -84,7 +84,8 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   // Pages that are made from tables.
   const table = (name: string, text: string): void => {
     const env = envOf(name);
-    write({ page: env.page, title: titleOf(text, name), above: above(env.page, 'index.html#tables', 'Tables'), text: markdown.render(body(text), env), wide: true, map: name === DESIGN_MAP });
+    const up = name.startsWith('model-') ? above(env.page, 'models.html', 'Models') : above(env.page, 'index.html#tables', 'Tables');
+    write({ page: env.page, title: titleOf(text, name), above: up, text: markdown.render(body(text), env), wide: true, map: name === DESIGN_MAP });
   };
   table(DESIGN_MAP, read(DESIGN_MAP));
   table('rules.md', rulesPage(parseWhole(read('conformance/selftest/mutants/whole-minus-one.json'))));
