@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { barriers, open, overhang, turn, withBrowser } from '../support/browser.js';
-import { EVIL, reportOfEvil } from '../support/evil-report.js';
+import { EVIL, reportOfEvil, reportOfLongLog } from '../support/evil-report.js';
 
 const file = join(packageRoot(), 'dist/book/play.html');
 const out = mkdtempSync(join(tmpdir(), 'cutcheck-page-'));
@@ -126,4 +126,32 @@ withBrowser('the page of a passed run shows its clauses, and plays a scenario wh
   await page.goBack();
   t.false(await page.locator('dialog').isVisible());
   t.deepEqual([await page.locator('img').count(), await page.title(), errors], [0, 'conformant · cutcheck', []]);
+});
+
+/** The parts of the first player that overlap another or leave their place, and the indexes that do not fit their box. */
+const overlaps = (page: Page): Promise<string[]> => page.locator('cut-run .run').first().evaluate((run) => {
+  const boxes = [...run.querySelectorAll('.cell, .index, .band, .name, .why, .verdicts, .legend, .bar > *')]
+    .map((part) => ({ part, box: part.getBoundingClientRect() })).filter(({ box }) => box.width > 0 && box.height > 0);
+  const name = (part: Element): string => `${part.className} "${part.textContent?.slice(0, 20)}"`;
+  const { right } = run.getBoundingClientRect();
+  return boxes.flatMap(({ part, box }, at) => [
+    ...box.right > right + 1 ? [`${name(part)} is outside`] : [],
+    ...part.matches('.index') && (part.scrollWidth > part.clientWidth + 1) ? [`${name(part)} does not fit`] : [],
+    ...boxes.slice(at + 1).filter(({ box: other }) => Math.min(box.right, other.right) - Math.max(box.left, other.left) > 1
+      && Math.min(box.bottom, other.bottom) - Math.max(box.top, other.top) > 1).map((other) => `${name(part)} on ${name(other.part)}`),
+  ]).slice(0, 5);
+});
+
+withBrowser('the report of a long log folds it, and nothing overlaps at desktop and phone width', async (t, browser) => {
+  const { page, errors } = await open(browser, await reportOfLongLog(join(out, 'long')), { width: 1440 });
+  await played(page);
+  for (const width of [1440, 1100, 700, 390]) {
+    await turn(page, { width });
+    t.deepEqual(await overlaps(page), [], `${width}`);
+    t.true(await overhang(page) <= 0, `${width}`);
+    t.true(((await page.locator('cut-run').first().boundingBox())?.height ?? Infinity) < 2_500, `${width}`);
+  }
+  const shown = await page.locator('cut-run .main > .stage .index').allTextContents();
+  t.deepEqual(['2', '3', '…', '302'].filter((index) => !shown.includes(index)), [], 'the cutover, the first lost entry, the end');
+  t.deepEqual(errors, []);
 });

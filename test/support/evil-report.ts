@@ -6,6 +6,7 @@ import { run } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { startsServed } from '../../conformance/runner/process/in-process.js';
 import { designOf } from '../../src/node/design.js';
+import { repairedRules } from '../../src/node/rules.js';
 import { nodeAead } from '../../src/ports/aead-node.js';
 
 export const EVIL = '</script><img src=x onerror="document.title=\'broken\'">';
@@ -23,5 +24,14 @@ export async function reportOfEvil(out: string, halts: boolean): Promise<string>
   const start = startsServed({ serveCommand: (_args, streams) => serve({ ...handlers, operations }, streams) });
   const suite = loadSuite();
   await run({ command: ['evil', EVIL], start, library: suite, profile: 'repaired', run: ['barrier/six-steps/**'], skip: [], out, seed: 'ab', slow: 20 });
+  return join(out, 'report.html');
+}
+
+/** A store that never decrypts, as one that `cutcheck init` has just written, on 302 entries. Gives the file of the page. */
+export async function reportOfLongLog(out: string): Promise<string> {
+  const handlers = referenceAdapter(nodeAead, designOf({ ...repairedRules, mustUnwrap: () => false }), { virtual: true });
+  const start = startsServed({ serveCommand: (_args, streams) => serve(handlers, streams) });
+  const options = { library: loadSuite(), profile: 'repaired', skip: [], seed: 'ab', slow: 100 } as const;
+  await run({ ...options, command: ['my', 'store'], start, run: ['replay/a-long-log/*'], out });
   return join(out, 'report.html');
 }

@@ -7,6 +7,7 @@
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId } from '../../../spec/rules.js';
 import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
+import { columnsOf } from './columns.js';
 import { content, type Source } from './content.js';
 import { play, type Told, type Variant } from './engine.js';
 import { framesOf, type Frame } from './frames.js';
@@ -62,6 +63,7 @@ export class CutRun extends HTMLElement {
   #at = 0;
   #decision: string | null = null;
   #recorded = false;
+  #failures: readonly string[] = [];
   #asked = 0;
 
   connectedCallback(): void {
@@ -163,9 +165,10 @@ export class CutRun extends HTMLElement {
   }
 
   /** Shows a run that was recorded, of any implementation, beside what the reference does in it. */
-  async showRecorded(run: Run, as: Composition): Promise<void> {
+  async showRecorded(run: Run, as: Composition, failures: readonly string[] = []): Promise<void> {
     const told = await play(run.scenario, { as, without: null });
     this.#recorded = true;
+    this.#failures = failures;
     (this.#find('.others') as HTMLDetailsElement).open = true;
     this.#begin(told, { as, without: null }, framesOf(run), framesOf(told.run));
   }
@@ -188,6 +191,7 @@ export class CutRun extends HTMLElement {
     const frame = this.#frames[this.#at];
     if (frame === undefined) return;
     const length = lengthOf(this.#frames);
+    const drawn = [frame, frameAt(this.#repaired, frame.from) ?? frame];
     const last = this.#frames.length - 1;
     this.#find('.says').innerHTML = sentence(frame.says);
     this.#find('.instead').innerHTML = instead(frame, this.#repaired, this.#recorded ? 'The reference:' : 'The repaired design:');
@@ -195,12 +199,14 @@ export class CutRun extends HTMLElement {
     barrier.hidden = this.#frames.every((one) => one.barrier === null);
     barrier.style.visibility = frame.barrier === null ? 'hidden' : 'visible';
     barrier.innerHTML = barrierSteps(frame.barrier);
-    this.#find('.stage').innerHTML = logs(frame, length, this.#frames.some(({ cutover }) => cutover !== null));
+    this.#find('.stage').innerHTML = logs(frame, columnsOf(drawn, length, this.#failures), this.#frames.some(({ cutover }) => cutover !== null));
     const first = this.#firstDifference();
     this.#find('.first').hidden = first < 0 || first === this.#at;
     this.#drawOthers(frame, length);
     this.#find('.verdicts').innerHTML = [...frame.verdicts].sort((one, other) => Number(one.held) - Number(other.held)).map((one) => verdict(one, clauseLink)).join('');
-    this.#find('.count').textContent = `${this.#at + 1} of ${last + 1}`;
+    // A report names a failure by its step in the scenario, and a frame can have several.
+    const steps = frame.from === frame.to ? `step ${frame.from}` : `steps ${frame.from} to ${frame.to}`;
+    this.#find('.count').textContent = this.#recorded ? steps : `${this.#at + 1} of ${last + 1}`;
     this.#find('.marks').innerHTML = this.#frames.map(({ verdicts }, at) => `<i class="${verdicts.some(({ held }) => !held) ? 'broken' : ''}${at <= this.#at ? ' past' : ''}"></i>`).join('');
     (this.#find('.back') as HTMLButtonElement).disabled = this.#at === 0;
     (this.#find('.next') as HTMLButtonElement).disabled = this.#at === last;
@@ -225,7 +231,7 @@ export class CutRun extends HTMLElement {
     this.#find('.others summary').textContent = `The logs ${this.#recorded ? 'of the reference' : 'of the repaired design'} at this step`;
     this.#find('.others .barrier').hidden = there.barrier === null;
     this.#find('.others .barrier').innerHTML = barrierSteps(there.barrier);
-    this.#find('.there').innerHTML = logs(there, Math.max(length, lengthOf([there])), there.cutover !== null);
+    this.#find('.there').innerHTML = logs(there, columnsOf([frame, there], Math.max(length, lengthOf([there])), this.#failures), there.cutover !== null);
   }
 
   #drawWhy(): void {

@@ -1,8 +1,7 @@
 /** Text into HTML. What is not written here as markup is text, wherever it comes from. */
-export { sentence } from '../../../conformance/shared/html.js';
+import { sentence, text } from '../../../conformance/shared/html.js';
 
-const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', '\'': '&#39;' };
-export const text = (of: unknown): string => String(of).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
+export { sentence, text };
 
 const WORDS = /(\/\/[^\n]*|\/\*[^]*?\*\/)|('(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`)|\b(export|const|function|return|if|else|for|of|new|throw|null|true|false|undefined|typeof|readonly|switch|case)\b/g;
 /** TypeScript with its comments, strings and keywords marked. */

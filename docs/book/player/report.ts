@@ -33,6 +33,9 @@ export function recordedRun(recording: Recording): Run {
   };
 }
 
+const messagesOf = ({ failed }: Recording): string[] =>
+  (failed as readonly Failed[]).map(({ expected, got }) => `${got} ${expected}`);
+
 /** What the page brings along. */
 interface Data {
   readonly profile: 'proposal' | 'repaired';
@@ -78,7 +81,7 @@ function openAsked(dialog: HTMLDialogElement, { profile, recordings, scenarios }
   const player = document.createElement('cut-run') as CutRun;
   player.setAttribute('step', asked.get('step') ?? '1');
   dialog.append(player);
-  void (recording === undefined ? player.showScenario(scenario, profile) : player.showRecorded(recordedRun(recording), profile));
+  void (recording === undefined ? player.showScenario(scenario, profile) : player.showRecorded(recordedRun(recording), profile, messagesOf(recording)));
 }
 
 async function show(place: Element, recording: Recording, profile: 'proposal' | 'repaired'): Promise<void> {
@@ -86,5 +89,5 @@ async function show(place: Element, recording: Recording, profile: 'proposal' | 
   const steps = (recording.failed as readonly Failed[]).flatMap(({ step }) => step?.number ?? []);
   player.setAttribute('step', String(Math.min(...steps, Infinity) === Infinity ? 1 : Math.min(...steps)));
   place.append(player);
-  await player.showRecorded(recordedRun(recording), profile);
+  await player.showRecorded(recordedRun(recording), profile, messagesOf(recording));
 }

@@ -1,4 +1,5 @@
 /** Draws a frame: strings of HTML, and nothing that is decided. */
+import type { Column } from './columns.js';
 import { BARRIER, type Barrier, type Cell, type Frame, type Lane, type Verdict } from './frames.js';
 import { sentence, text } from './html.js';
 
@@ -10,25 +11,52 @@ const REACHED: Readonly<Record<Cell['reached'], string>> = {
   appended: 'appended, not committed', committed: 'committed, not applied', applied: 'applied', halts: 'the node halts here', lost: 'lost on this node',
 };
 
-function cell(node: string, { index, entry, form, reached, fresh }: Cell, cutover: Frame['cutover']): string {
+/** The form that the index asks for, once the cutover entry is committed. */
+const isWrong = ({ index, form }: Cell, cutover: Frame['cutover']): boolean =>
+  cutover !== null && ((form === 'plain' && index > cutover.index) || (form === 'sealed' && index < cutover.index));
+
+/** `column` counts from 1. */
+function cell(node: string, one: Cell, column: number, cutover: Frame['cutover']): string {
+  const { index, entry, form, reached, fresh } = one;
   const [word, long] = FORMS[form];
-  // The form that the index asks for, once the cutover entry is committed.
-  const wrong = cutover !== null && ((form === 'plain' && index > cutover.index) || (form === 'sealed' && index < cutover.index));
+  const wrong = isWrong(one, cutover);
   const label = `${node}, index ${index}: ${entry}, ${long}${wrong ? ', which is the wrong form at this index' : ''}; ${REACHED[reached]}`;
-  return `<li class="cell ${form} ${reached}${fresh ? ' fresh' : ''}${wrong ? ' wrong' : ''}" style="--i:${index}" title="${text(label)}"><span class="hidden">${text(label)}</span>`
+  return `<li class="cell ${form} ${reached}${fresh ? ' fresh' : ''}${wrong ? ' wrong' : ''}" style="--i:${column}" title="${text(label)}"><span class="hidden">${text(label)}</span>`
     + `<b aria-hidden="true">${text(entry)}</b><i aria-hidden="true">${form === 'sealed' ? LOCK : ''}${reached === 'halts' ? 'halts' : reached === 'lost' ? 'lost' : word}</i></li>`;
 }
 
-const lane = ({ node, is, says, more, log, acts }: Lane, at: number, cutover: Frame['cutover']): string =>
+/** Several entries as one cell. It is marked if any of them is lost or has the wrong form. */
+function fold(node: string, cells: readonly Cell[], column: number, cutover: Frame['cutover']): string {
+  const [forms, states] = [new Set(cells.map(({ form }) => form)), new Set(cells.map(({ reached }) => reached))];
+  const is = [
+    forms.size === 1 ? [...forms].join('') : 'other', states.has('lost') ? 'lost' : cells.at(-1)?.reached,
+    ...cells.some((one) => isWrong(one, cutover)) ? ['wrong'] : [],
+  ];
+  const label = `${node}, indexes ${cells[0]?.index} to ${cells.at(-1)?.index}: `
+    + `${[...forms].map((form) => FORMS[form][1]).join(' or ')}; ${[...states].map((one) => REACHED[one]).join(' or ')}`;
+  return `<li class="cell folded ${is.join(' ')}" style="--i:${column}" title="${text(label)}">`
+    + `<span class="hidden">${text(label)}</span><b aria-hidden="true">${cells.length}</b><i aria-hidden="true">entries</i></li>`;
+}
+
+const row = ({ node, log }: Lane, columns: readonly Column[], cutover: Frame['cutover']): string =>
+  columns.map(({ from, to }, at) => {
+    const cells = log.filter(({ index }) => from <= index && index <= to);
+    if (cells[0] === undefined) return '';
+    return cells.length === 1 ? cell(node, cells[0], at + 1, cutover) : fold(node, cells, at + 1, cutover);
+  }).join('');
+
+const lane = ({ node, is, says, more, acts }: Lane, at: number, cells: string): string =>
   `<div role="group" class="lane ${is}${acts ? ' acts' : ''}" style="--n:${at}" aria-label="${text(node)}"><div class="name"><b>${text(node)}</b> <span>${text(says)}</span>${more.map((fact) => ` <small>${text(fact)}</small>`).join('')}</div>`
-  + `<ol>${log.map((entry) => cell(node, entry, cutover)).join('')}</ol></div>`;
+  + `<ol>${cells}</ol></div>`;
 
 /** The logs on their common index, which is as long in all frames of a run; `crosses`: a cutover entry stands in one of them. */
-export function logs({ lanes, cutover }: Frame, length: number, crosses: boolean): string {
-  const axis = Array.from({ length }, (_, at) => `<span class="index${cutover === null ? '' : at + 1 > cutover.index ? ' above' : ' below'}" style="--i:${at + 1}">${at + 1}</span>`).join('');
-  const band = cutover === null ? crosses ? '<span class="band" style="--from:1;--to:1">&nbsp;</span>' : '' : `<span class="band below" style="--from:1;--to:${cutover.index}">plaintext</span>`
-    + (cutover.index < length ? `<span class="band above${cutover.committed ? '' : ' expected'}" style="--from:${cutover.index + 1};--to:${length}">wrapped</span>` : '');
-  return `<div class="logs" style="--length:${length};--nodes:${lanes.length}"><div class="axis" aria-hidden="true"><span class="corner">index</span>${axis}${band}</div>${lanes.map((one, at) => lane(one, at + 1, cutover)).join('')}</div>`;
+export function logs({ lanes, cutover }: Frame, columns: readonly Column[], crosses: boolean): string {
+  const { length } = columns;
+  const axis = columns.map(({ from, to }, at) => `<span class="index${cutover === null ? '' : from > cutover.index ? ' above' : ' below'}" style="--i:${at + 1}">${from === to ? from : '…'}</span>`).join('');
+  const below = columns.filter(({ from }) => from <= (cutover?.index ?? 0)).length;
+  const band = cutover === null ? crosses ? '<span class="band" style="--from:1;--to:1">&nbsp;</span>' : '' : `<span class="band below" style="--from:1;--to:${below}">plaintext</span>`
+    + (below < length ? `<span class="band above${cutover.committed ? '' : ' expected'}" style="--from:${below + 1};--to:${length}">wrapped</span>` : '');
+  return `<div class="logs" style="--length:${length};--nodes:${lanes.length}"><div class="axis" aria-hidden="true"><span class="corner">index</span>${axis}${band}</div>${lanes.map((one, at) => lane(one, at + 1, row(one, columns, cutover))).join('')}</div>`;
 }
 
 /** The six steps of the cutover, and how far it is. */
