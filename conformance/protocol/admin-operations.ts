@@ -45,7 +45,7 @@ export const adminResponse = z.object({
   applied_index: u64, was_already_active: z.boolean(), cutover_index_unknown: z.boolean(), capability_summary: z.array(verdict),
   wrapped_deks_by_id: byKey(hex), active_storage_id: u32, active_raft_id: u32, storage_envelope_active: z.boolean(), storage_envelope_cutover_index: u64,
   raft_envelope_cutover_index: u64, latest_applied_index: u64, leader_latest_applied_index: u64, writer_registry_for_caller: byKey(u32), purposes_by_id: byKey(u32),
-}).partial().meta({ id: 'AdminResponse', description: 'The response of a call, with the members that this call has.' });
+}).partial().meta({ id: 'AdminResponse', description: 'The response of a call, with the fields that this call has.' });
 export type AdminResponseMessage = z.infer<typeof adminResponse>;
 
 // ── What a call needs next ──────────────────────────────────────────────────────────────────────────────────

@@ -84,7 +84,7 @@ export const tickArgs = z.object({ ms: u32.describe('Milliseconds that pass for 
 
 const done = z.object({ crashed });
 export const roleReply = z.object({
-  entry: logEntry.optional().describe('Of a new leader: the empty entry of its term, durable at the end of its log.'),
+  entry: logEntry.optional().describe('Of a new leader: the no-op entry of its term, durable at the end of its log.'),
   crashed,
 }).meta({ id: 'RoleReply' });
 /** A caller that the node lets wait where another node would refuse. */
@@ -138,7 +138,7 @@ export const MAY_BE_UNKNOWN: ReadonlySet<string> = new Set([
 
 /** By name, as those of level L1. */
 export const leaderOperations = {
-  'role': { args: roleArgs, ok: roleReply, needs: 'L2', about: 'Lead in this term, or follow. A new leader appends the empty entry of its term. If the term is not above all that the node knows, it refuses with `term-old`.' },
+  'role': { args: roleArgs, ok: roleReply, needs: 'L2', about: 'Lead in this term, or follow. A new leader appends the no-op entry of its term. If the term is not above all that the node knows, it refuses with `term-old`.' },
   'propose': { args: proposeArgs, ok: proposeReply, needs: 'L2', about: 'Accept a proposal. It gets a ticket, is in flight, and keeps its form. Nothing is appended. The node refuses if the gate is closed to the caller, if it does not lead, or if it cannot wrap.' },
   'admit': { args: ticketArgs, ok: admitReply, needs: 'L2', about: 'Append the proposal of a ticket at the end of the log, in the term of the leader. It is durable when the node answers. If the node refuses, the proposal is never appended.' },
   'cancel': { args: ticketArgs, ok: done, needs: 'L2', about: 'The caller leaves. What was not appended never will be. What was appended stays.' },

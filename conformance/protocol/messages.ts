@@ -73,6 +73,8 @@ export const helloReply = z.object({
   firstIndex: positiveU64.optional().describe('The index of the first entry that a new node accepts, if it is above 1.'),
   wire: z.literal('own').optional()
     .describe('`own`: the log entries of the store have another layout than those of the suite, and the adapter translates them. Any reason is right then for an entry that does not open.'),
+  stateEncrypted: z.boolean().optional()
+    .describe('True: the store encrypts its state too, from the cutover of the log on. The search for plaintext then needs no `sidecar` in `state`.'),
   exits: z.record(z.string().regex(/^[0-9]{1,3}$/), reason).optional()
     .describe('Exit statuses with which the process refuses to start a node, each with the reason. Any other exit is a crash.'),
 }).meta({ id: 'HelloReply' });
@@ -95,7 +97,7 @@ const text = z.string().optional();
 
 /** The six outcomes. */
 export const outcomes = {
-  ok: z.record(z.string(), z.unknown()).describe('Done. The members depend on the operation.'),
+  ok: z.record(z.string(), z.unknown()).describe('Done. The fields depend on the operation.'),
   refused: z.object({ reasons: reasonsOfNo, detail: text }).describe('The node refuses, and nothing happened. That is a correct answer.'),
   halted: z.object({
     reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('Of `apply`: the entries before it.'), detail: text,

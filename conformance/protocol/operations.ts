@@ -67,7 +67,7 @@ export type StartOptions = z.infer<typeof startOptions>;
 export const openArgs = z.object({
   disk: z.enum(['dir', 'virtual']).describe('"dir": real files. "virtual": a disk of the node\'s own, empty at first, which it keeps until `reset`.'),
   directory: z.string().describe('Only for this node. With "dir" the path of an existing directory below `dataRoot`. With "virtual" only a name.'),
-  sync: z.boolean().describe('False: the scenario is not about the disk, so the node may leave out its syncs.'),
+  sync: z.boolean().describe('False: the scenario is not about the disk, so the node may skip fsync.'),
   fails: z.enum(DISK_FAULTS).optional().describe('With "virtual", until the node is closed: no file in the directory of the sidecar can be synced ("file-sync"), or the directory itself cannot ("directory-sync"). All else works.'),
   as: startOptions.optional(),
   group: z.string().optional().describe('The Raft group of this replica. Left out: the first group of the node. For another one `node` of the requests is the raft id, `/` and this name.'),
@@ -150,7 +150,7 @@ export const operations = {
   'append': { args: appendArgs, ok: appendReply, needs: 'L1', about: 'Put entries into the log. They are durable when the node answers. They overwrite what is not committed, from the first given index on.' },
   'commit': { args: commitArgs, ok: nothing, needs: 'L1', about: 'Set the commit index. The suite sends it again after every `open`.' },
   'apply': { args: applyArgs, ok: applyReply, needs: 'L1', about: 'Apply committed entries. If the node halts, it answers `halted` with the index, and with the `results` before it.' },
-  'state': { args: noArgs, ok: stateReply, needs: 'L1', about: 'The state of the node, also of a halted one. All members but `applied` are optional.' },
+  'state': { args: noArgs, ok: stateReply, needs: 'L1', about: 'The state of the node, also of a halted one. All fields but `applied` are optional.' },
   'snapshot.header': { args: noArgs, ok: headerReply, needs: 'snapshot.header', about: 'The first bytes of a snapshot taken now.' },
   'compact': { args: noArgs, ok: compactReply, needs: 'compact', about: 'Remove the log up to the applied index, durably. The node keeps a snapshot instead. Later entries stay.' },
   'text.encode': { args: textArgs, ok: payload, needs: 'text.encode', about: 'The payload of a client request with this text. The node need not be open. Put the text into a value, not into a key: the suite searches the disk for it, and keys stay readable.' },

@@ -152,7 +152,9 @@ async function judgeStage6E(
       last: (tell) => tellFirst(tell, { command, profile, slow, signal, checks: library.invariantChecks }),
     },
   });
-  if (record && baseline !== null && isRecordable(report)) writeBaseline(baseline, report.baseline);
+  if (record && baseline !== null && isRecordable(report)) {
+    writeBaseline(baseline, report.baseline, report.failures.filter(({ required }) => required));
+  }
   return report;
 }
 

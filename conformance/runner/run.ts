@@ -22,6 +22,7 @@ import type { About } from './report/transcripts.js';
 import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
 import { runCrashes } from './crashes/runs.js';
+import { PartWatch } from './design-parts.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
 import { selectIds } from './patterns.js';
@@ -97,10 +98,18 @@ export async function run(options: RunOptions): Promise<Report> {
       ...startOf(options),
     };
     const about = aboutOf(library);
-    const log = new RunLog(out, options.onEvent, about);
+    const parts = new PartWatch();
+    const log = new RunLog(out, (event) => {
+      parts.see(event);
+      options.onEvent?.(event);
+    }, about);
     const begun = performance.now();
     const end = (problem: string | null, stopped: 'fail-fast' | 'interrupted' | null): void =>
-      log.add({ type: 'end', ms: Math.round(performance.now() - begun), problem, stopped, ...(judging.crashesLeft > 0 && { crashes_left: judging.crashesLeft }) });
+      log.add({
+        type: 'end', ms: Math.round(performance.now() - begun), problem, stopped,
+        ...(judging.crashesLeft > 0 && { crashes_left: judging.crashesLeft }),
+        ...(parts.absent.length > 0 && { absent: parts.absent }),
+      });
     const judging = new Judging(options, session, selected, directories, log);
     const write = (): Report => {
       const tallied = tally(log.events);

@@ -3,7 +3,7 @@
  * Several workers run side by side; each has the ledgers of its own pieces.
  */
 import type { HelloReply } from '../protocol/messages.js';
-import type { RunEvent } from './report/events.js';
+import type { EventOf, RunEvent } from './report/events.js';
 import type { Directories } from './scenarios/directories.js';
 import { runGroup } from './vectors/group.js';
 import { Ledger } from './vectors/ledger.js';
@@ -35,6 +35,8 @@ export class AdapterWorker implements Worker {
   readonly #emit: (event: RunEvent) => void;
   readonly #probation = { on: false };
   #at: number;
+  /** The verdicts of the last piece, if that was a scenario. */
+  #ofScenario: EventOf<'verdict'>[] | null = null;
 
   /** `first`: its first piece. */
   constructor(work: Work, first: number, sessions: SessionsOf, tell: Telling) {
@@ -42,7 +44,10 @@ export class AdapterWorker implements Worker {
     this.#at = first;
     this.#emit = (event) => tell(event, this.#at);
     this.#ledger = new Ledger(work.hello, this.#emit);
-    this.#scenarios = new ScenarioLedger(this.#emit);
+    this.#scenarios = new ScenarioLedger((event) => {
+      if (event.type === 'verdict') this.#ofScenario?.push(event);
+      this.#emit(event);
+    });
     this.sessions = sessions(this.#emit, this.#stopping.signal);
     this.sessions.onAnsweredTwice = (asked: Asked) => asked instanceof ScenarioAsked ? this.#scenarios.answeredTwice(asked) : this.#ledger.answeredTwice(asked as Item);
   }
@@ -51,6 +56,7 @@ export class AdapterWorker implements Worker {
     this.#at = at;
     const piece = this.#work.pieces[at];
     if (piece === undefined) throw new Error(`no piece ${at}`);
+    this.#ofScenario = 'group' in piece ? null : [];
     const { sessions } = this;
     const common = { sessions, emit: this.#emit, probation: this.#probation };
     if ('group' in piece) return runGroup(piece.group, { ...common, ledger: this.#ledger });
@@ -62,7 +68,14 @@ export class AdapterWorker implements Worker {
     this.#at = at;
     const late = await this.sessions.close();
     this.sessions.throwIfInterrupted();
-    if (late !== null) this.#ledger.blameLast(late);
+    if (late === null) return;
+    if (this.#ofScenario === null) return this.#ledger.blameLast(late);
+    // What ran last is blamed: the last of the scenario's own checks that passed.
+    const last = this.#ofScenario.findLast(({ check, case: id, failure }) => !failure && check.startsWith(`${id}/`));
+    if (last === undefined) return;
+    const got = `the adapter ${late.detail}, at the bye after this scenario`;
+    const failure = { kind: late.kind, expected: 'an adapter that still works', got };
+    this.#emit({ ...last, verdict: 'failed', failure });
   }
 
   stop(): void {

@@ -4,9 +4,11 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import pc from 'picocolors';
 import { baselineText, knownIn, parseBaseline, readBaseline } from '../../conformance/runner/report/baseline-file.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { comparedLines, comparedWith, howItFails } from '../../conformance/runner/report/baseline.js';
+import { comparedLines, comparedWith, howItFails, recordedWords } from '../../conformance/runner/report/baseline.js';
+import { consoleOf } from '../../conformance/runner/report/console.js';
 import { failureKind, type Failure, type RunEvent } from '../../conformance/runner/report/events.js';
 import { junitOf } from '../../conformance/runner/report/junit.js';
 import { reportPage } from '../../conformance/runner/report/page.js';
@@ -101,6 +103,63 @@ test('a pass counts only where the run could show the failure', (t) => {
   t.deepEqual(differing('invariants/i1-x drawn:answer', passes, { histories: 8 }), ['passes invariants/i1-x']);
   t.deepEqual(differing('invariants/i1-x crash:exited', passes, { crash: 'sidecar.renamed' }), []);
   t.deepEqual(differing('invariants/i1-x crash:exited', passes, { crash: 'all' }), ['passes invariants/i1-x']);
+});
+
+const I1 = 'invariants/i1-x';
+const broken = (...ids: readonly string[]): Case[] => ids.map((id) => [I1, id, 'answer']);
+/** The list after a run with `--record`. */
+function recorded(...args: Parameters<typeof ran>): string {
+  const { baseline, failures } = reportOf(ran(...args));
+  return baseline === undefined ? '' : baselineText(parseBaseline('known.txt', args[0], CHECKS), baseline, failures);
+}
+const BY_CASE = `${I1} answer  # soon\n#case ${I1} s/a answer  # harmless\n#case ${I1} explored/seed-3 answer\n`;
+
+test('an invariant is recorded by its failing cases, and a crash run by its scenario and point', (t) => {
+  const cases = [...broken('s/a', 's/b@n2:virtual:Log synced#2+power,fsm#1', 's/b@Log synced#1'), [I1, 's/c'] as const];
+  const list = recorded('', cases);
+  t.is(list, `${I1} answer\n#case ${I1} s/a answer\n#case ${I1} s/b@log_synced answer\n`);
+  t.deepEqual(differing(list, cases), []);
+  t.is(recorded(list, cases), list);
+});
+
+test('each new case of a known invariant is a new failure, and only those are shown', (t) => {
+  const tallied = ran(BY_CASE, broken('s/a', 's/b', 'explored/seed-4'));
+  const report = reportOf(tallied);
+  t.is(exitCodeOf(report.verdict, report.baseline), 1);
+  t.deepEqual(reportSchema.parse(report), report);
+  const printed = consoleOf(tallied, report, null, pc.createColors(false));
+  t.deepEqual(printed.match(/^new failure.*/gm), [`new failure: ${I1} in s/b`, `new failure: ${I1} in explored/seed-4`]);
+  for (const text of [printed, junitOf(tallied)]) t.true(text.includes('s/b') && !text.includes('s/a'), text);
+  t.deepEqual(differing(BY_CASE, [[I1, 's/a', 'exited']]), [`changed ${I1}`]);
+});
+
+test('a case that passes is deleted from the list, and one that was not tested stays', (t) => {
+  const passing: Case[] = [[I1, 's/a']];
+  const { verdict, baseline } = reportOf(ran(BY_CASE, passing));
+  t.is(exitCodeOf(verdict, baseline), 3);
+  t.regex(baseline === undefined ? '' : recordedWords(baseline), /has 1 known failure now.* without 1 case of invariants/);
+  t.is(recorded(BY_CASE, passing), `${I1} answer  # soon\n#case ${I1} explored/seed-3 answer\n`);
+  t.is(recorded(BY_CASE, passing, { histories: 8 }), '');
+  t.is(recorded(BY_CASE, [[I1, 's/a', 'exited'], ...broken('s/b')], { histories: 8 }),
+    `${I1} answer exited  # soon\n#case ${I1} s/b answer\n#case ${I1} s/a exited  # harmless\n`);
+});
+
+test('a list without cases still works, with a note that says how to record it again', (t) => {
+  for (const list of [`${I1} answer # old\n`, `${I1}\n`]) {
+    const tallied = ran(list, broken('s/a', 's/b'));
+    const report = reportOf(tallied);
+    t.is(exitCodeOf(report.verdict, report.baseline), 0);
+    t.regex(report.notes.join(), /^known.txt lists invariants\/i1-x without its cases.*2 cases failed.*--record adds them$/);
+    t.notRegex(consoleOf(tallied, report, null, pc.createColors(false), { records: true }), /without its cases/);
+    t.is(recorded(list, broken('s/a')), `${list}#case ${I1} s/a answer\n`);
+  }
+});
+
+test('a line of a case needs a case and the line of its check; other comments stay comments', (t) => {
+  t.throws(() => parseBaseline('known.txt', `#case ${I1}`, CHECKS), { message: /line 1: expected a case after/ });
+  t.deepEqual(differing(`#case ${I1} s/a answer\n#case closed`, broken('s/a')), [`new ${I1}`]);
+  t.is(recorded(`#case ${I1} s/z answer\n#case closed`, broken('s/a')), `#case closed\n${I1} answer\n#case ${I1} s/a answer\n`);
+  t.deepEqual(differing('adapter/keeps-running exited', [['a/b/one', '1']]), ['passes adapter/keeps-running']);
 });
 
 const LIST = '# for Anna\n\na/b/one answer key-not-loaded  # für später # wirklich\na/b/two answer\n  \na/b/three\n';

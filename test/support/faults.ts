@@ -82,6 +82,9 @@ export const faults: Readonly<Record<string, Faults>> = {
   'bye-half-line': { bye: ({ line }) => last(`${line()}Good bye`) },
   'bye-crash': { bye: ({ line }) => last(line(), 3) },
   'bye-unanswered-crash': { bye: exit(3) },
+  'reset-crash': { reset: exit(3) },
+  'close-crash': { close: exit(3) },
+  'no-reset-and-bye-crash': { reset: instead({ unsupported: { what: 'reset' } }), bye: exit(3) },
   'bye-unanswered': { bye: exit(0) },
   'bye-closes': {
     bye: ({ line }) => {

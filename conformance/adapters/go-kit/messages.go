@@ -81,7 +81,7 @@ type AdminRequest struct {
 	CallerFullNodeID   *U64                  `json:"caller_full_node_id,omitempty"`
 }
 
-// The response of a call, with the members that this call has.
+// The response of a call, with the fields that this call has.
 type AdminResponse struct {
 	EncryptionCapable           *bool                            `json:"encryption_capable,omitempty"`
 	BuildSha                    string                           `json:"build_sha,omitempty"`
@@ -428,6 +428,9 @@ type HelloReply struct {
 	// `own`: the log entries of the store have another layout than those of the suite, and the adapter
 	// translates them. Any reason is right then for an entry that does not open.
 	Wire string `json:"wire,omitempty"`
+	// True: the store encrypts its state too, from the cutover of the log on. The search for plaintext then
+	// needs no `sidecar` in `state`.
+	StateEncrypted *bool `json:"stateEncrypted,omitempty"`
 	// Exit statuses with which the process refuses to start a node, each with the reason. Any other exit is a
 	// crash.
 	Exits map[string]string `json:"exits,omitempty"`
@@ -469,7 +472,7 @@ type OpenArgs struct {
 	// Only for this node. With "dir" the path of an existing directory below `dataRoot`. With "virtual" only a
 	// name.
 	Directory string `json:"directory"`
-	// False: the scenario is not about the disk, so the node may leave out its syncs.
+	// False: the scenario is not about the disk, so the node may skip fsync.
 	Sync bool `json:"sync"`
 	// With "virtual", until the node is closed: no file in the directory of the sidecar can be synced
 	// ("file-sync"), or the directory itself cannot ("directory-sync"). All else works.
@@ -513,7 +516,7 @@ type Refused struct {
 type Reply struct {
 	// Chosen by the runner; the reply repeats it.
 	ID int64 `json:"id"`
-	// Done. The members depend on the operation.
+	// Done. The fields depend on the operation.
 	Ok any `json:"ok,omitempty"`
 	// The node refuses, and nothing happened. That is a correct answer.
 	Refused *Refused `json:"refused,omitempty"`
@@ -551,7 +554,7 @@ type RoleArgs struct {
 }
 
 type RoleReply struct {
-	// Of a new leader: the empty entry of its term, durable at the end of its log.
+	// Of a new leader: the no-op entry of its term, durable at the end of its log.
 	Entry *LogEntry `json:"entry,omitempty"`
 	// On a virtual disk: the point at which the node crashed instead. Of `crash.now`: "now".
 	Crashed string `json:"crashed,omitempty"`

@@ -173,7 +173,8 @@ const WHOLE: ReadonlySet<string> = new Set(['response', 'keys', 'registry']);
 
 /** The members that differ. Those that the other side leaves out are no difference, unless they are items of a list that it has. */
 function differing(expected: Meaning, got: Meaning, path: readonly string[] = []): Found[] {
-  const whole = path.some((name) => WHOLE.has(name));
+  // A state may leave out `keys` or `registry` altogether.
+  const whole = path.some((name, at) => WHOLE.has(name) && (name === 'response' || at < path.length - 1));
   if (isDeepStrictEqual(expected, got) || (!whole && (got === undefined || expected === undefined))) return [];
   if (!isMembers(expected) || !isMembers(got)) return [{ path, expected, got }];
   return Object.keys({ ...expected, ...got }).flatMap((name) => differing(expected[name], got[name], [...path, name]));

@@ -9,6 +9,7 @@ import type { HelloReply, Profile } from '../../protocol/messages.js';
 import type { StartAdapter } from '../process/process.js';
 import { startsInProcess } from '../process/in-process.js';
 import { baseCommand, servedInProcess } from '../process/bundled.js';
+import type { RunEvent } from '../report/events.js';
 import { Able } from './able.js';
 import { wordsOf } from './differences.js';
 import { findingOf, type Finding } from './findings.js';
@@ -28,6 +29,8 @@ export interface ExploreOptions {
   readonly profile: Profile;
   readonly slow: number;
   readonly signal?: AbortSignal;
+  /** The events of the tested adapter's processes. */
+  readonly onEvent?: (event: RunEvent) => void;
   /** The seed of the first history; the next one has the next. */
   readonly from: number;
   readonly histories: number;
@@ -36,7 +39,7 @@ export interface ExploreOptions {
 }
 
 /** One kind of finding, as it was found first. */
-export interface Found { readonly first: Shown; /** The histories that show it. */ readonly seeds: readonly number[] }
+export interface Found { readonly first: Shown; /** The histories that show it. */ readonly seeds: readonly number[]; /** In each of them. */ readonly findings: readonly Finding[] }
 
 /** One kind of finding, reduced. */
 export interface Kind {
@@ -88,10 +91,10 @@ interface Players {
   readonly sameAs: (shown: Shown) => Promise<Composition | null>;
 }
 
-async function withPlayers<Of>({ command, start, profile, slow, signal }: ExploreOptions, work: (players: Players) => Promise<Of>): Promise<Of | null> {
+async function withPlayers<Of>({ command, start, profile, slow, signal, onEvent }: ExploreOptions, work: (players: Players) => Promise<Of>): Promise<Of | null> {
   const own: Composition = profile === 'repaired' ? 'repaired' : 'proposal';
   const composed = (composition: Composition): Player => new Player({ command: baseCommand(composition), start: startsInProcess(servedInProcess), profile, seed: SEED, slow: PATIENT });
-  const tested = new Player({ command, profile, seed: SEED, slow, ...start !== undefined && { start }, ...signal !== undefined && { signal } });
+  const tested = new Player({ command, profile, seed: SEED, slow, ...start !== undefined && { start }, ...signal !== undefined && { signal }, ...onEvent && { onEvent } });
   const compositions = new Map<Composition, Player>([[own, composed(own)]]);
   const reference = compositions.get(own) as Player;
   const sameAs = async ({ due }: Shown): Promise<Composition | null> => {
@@ -115,14 +118,16 @@ async function withPlayers<Of>({ command, start, profile, slow, signal }: Explor
 async function search({ reference, tested, hello }: Players, { from, histories, onProgress }: ExploreOptions): Promise<Glanced> {
   const able = new Able(hello);
   const reached = nothingReached();
-  const found = new Map<string, { readonly first: Shown; readonly seeds: number[] }>();
+  const found = new Map<string, { readonly first: Shown; readonly seeds: number[]; readonly findings: Finding[] }>();
   for (let seed = from; seed < from + histories; seed += 1) {
     const due = await reference.draw(seed, able);
     addReached(reached, due);
     const finding = findingOf(due, await tested.play(due.history));
-    const known = finding === null ? undefined : found.get(finding.kind);
-    if (known !== undefined) known.seeds.push(seed);
-    else if (finding !== null) found.set(finding.kind, { first: await explained({ due, finding }, tested), seeds: [seed] });
+    if (finding !== null) {
+      const shown = await explained({ due, finding }, tested);
+      const { first, seeds, findings } = found.get(finding.kind) ?? { first: shown, seeds: [], findings: [] };
+      found.set(finding.kind, { first, seeds: [...seeds, seed], findings: [...findings, shown.finding] });
+    }
     onProgress?.({ histories: seed - from + 1, kinds: found.size, reduced: 0 });
   }
   return { hello, histories, reached, found: [...found.values()] };

@@ -20,16 +20,29 @@ export interface FirstOptions {
 /** @throws Interrupted */
 export async function tellFirst(tell: (event: RunEvent) => void, { command, profile, slow, signal, checks }: FirstOptions): Promise<void> {
   const more = (...options: readonly string[]): string => shellWords(['cutcheck', 'explore', ...options, ...profile === 'repaired' ? [] : ['--profile', profile], '--', ...command]);
+  let playing = 1;
+  const onProgress = (done: { readonly histories: number }): void => {
+    playing = Math.min(done.histories + 1, HISTORIES);
+  };
+  // A death fails the run here too.
+  const onEvent = (event: RunEvent): void => {
+    if (event.type === 'breakdown' && event.case !== undefined) tell({ ...event, case: `${DRAWN}${playing}` });
+  };
   try {
-    const glanced = await glance({ command, profile, slow, signal, from: 1, histories: HISTORIES });
+    const glanced = await glance({ command, profile, slow, signal, from: 1, histories: HISTORIES, onEvent, onProgress });
     if (glanced === null) return;
     const differing: string[] = [];
-    for (const { first: { finding: { breaks, difference } }, seeds } of glanced.found) {
+    for (const { first: { finding: { breaks, difference } }, seeds, findings } of glanced.found) {
       const seed = `${seeds[0] ?? 0}`;
       const check = checks.find(({ invariant, crashes }) => !crashes && invariant === breaks?.invariant);
       if (breaks !== null && check !== undefined) {
-        const { step, node, op, expected, got } = breaks;
-        tell({ type: 'verdict', check: check.id, case: `${DRAWN}${seed}`, verdict: 'failed', failure: { kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] } } });
+        // Each history is a case, so that a list of known failures cannot hide one behind another.
+        for (const [at, one] of findings.entries()) {
+          const { step, node, op, expected, got } = one.breaks ?? breaks;
+          const answer = { result: 'broken', reasons: [] };
+          const failure = { kind: 'answer' as const, expected, got, step: { number: step, node, op }, answer };
+          tell({ type: 'verdict', check: check.id, case: `${DRAWN}${seeds[at]}`, verdict: 'failed', failure });
+        }
       } else if (difference !== null) differing.push(`differs from the reference in ${count(seeds.length, 'drawn history', 'drawn histories')}: ${placeOf(difference)}; "${more('--seed', seed, '--histories', '1')}" shows it`);
     }
     tell({ type: 'explored', histories: glanced.histories, notes: [...differing, `explored ${reachedText(glanced)}; "${more('--seed', `${HISTORIES + 1}`)}" goes on`] });

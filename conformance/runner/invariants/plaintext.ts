@@ -1,9 +1,11 @@
 /**
  * Searches all files of the nodes behind a scenario for texts of clients that have to be encrypted there (I15).
  *
- * A text counts only where an honest store cannot have it in plaintext: the node names both cutovers, the entry of the text is above them, no
+ * A text counts only where an honest store cannot have it in plaintext: the node names both cutovers (or that of the log, if
+ * its adapter declares `stateEncrypted`), the entry of the text is above them, no
  * plaintext entry has it, and the suite has not edited the files of the node.
  */
+import type { HelloReply } from '../../protocol/messages.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { randomTextsOf } from '../../suite/scenarios/expand.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
@@ -23,18 +25,20 @@ export async function searchDisks(scenario: Scenario, followed: readonly Followe
   const texts = randomTextsOf(scenario);
   const edited = new Set<string>(followed.flatMap(({ step }) => 'file' in step && !('keep' in step.edit) ? [step.on] : []));
   const last = new Map(moments.flatMap(({ node, states }) => states.length === 0 || edited.has(node) ? [] : [[node, states.at(-1) as StateMessage] as const]));
-  const due = texts.length === 0 || stopped !== null ? [] : [...last].map(([node, state]) => ({ node, due: dueOn(node, state, moments, texts) })).filter((one) => one.due.length > 0);
+  const due = texts.length === 0 || stopped !== null ? [] : [...last].map(([node, state]) => ({ node, due: dueOn(node, cutoversOf(state, nodes.hello), moments, texts) })).filter((one) => one.due.length > 0);
   if (due.length === 0) return null;
   for (const node of running.keys()) if ('stop' in await nodes.ask('close', {}, node)) return null;
+  let files = 0;
   for (const { node, due: wanted } of due) {
     const disk = filesOf(nodes, node);
     for (const path of await disk.list()) {
       const bytes = await disk.read(path);
+      files += 1;
       const found = wanted.find(({ text }) => formsOf(text).some((form) => bytes.includes(form)));
       if (found !== undefined) return { broken: leak(node, path, found.entry, followed.at(-1)?.number ?? 1) };
     }
   }
-  return { broken: null };
+  return files === 0 ? null : { broken: null };
 }
 
 const leak = (node: string, path: string, { entry, index }: Standing, step: number): Broken => ({
@@ -42,8 +46,13 @@ const leak = (node: string, path: string, { entry, index }: Standing, step: numb
   got: `${path} has the text of "${entry}" at ${index} (if it is a key there: text.encode must make it a value)`,
 });
 
-function dueOn(node: string, { cutover, sidecar }: StateMessage, moments: readonly Moment[], texts: readonly string[]): Due[] {
-  const [raft, storage] = [BigInt(cutover ?? 0), BigInt(sidecar?.storage_cutover ?? 0)];
+/** The indexes above which the log and the state are encrypted; 0: not known to be. */
+interface Cutovers { readonly raft: bigint; readonly storage: bigint }
+
+const cutoversOf = ({ cutover, sidecar }: StateMessage, { stateEncrypted }: HelloReply): Cutovers =>
+  ({ raft: BigInt(cutover ?? 0), storage: BigInt((stateEncrypted === true ? cutover : sidecar?.storage_cutover) ?? 0) });
+
+function dueOn(node: string, { raft, storage }: Cutovers, moments: readonly Moment[], texts: readonly string[]): Due[] {
   if (raft === 0n || storage === 0n) return [];
   const entries = new Map(moments.flatMap(({ node: on, log, made }) => [...log ?? [], ...made === null ? [] : [made]].map((entry) => [entry, groupOf(on)] as const)));
   return texts.flatMap((text) => {

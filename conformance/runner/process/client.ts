@@ -9,6 +9,7 @@ import { request as requestSchema, MAX_LINE, vecArgs, type OutcomeKind, type Rep
 import type { FailureKind, RunEvent } from '../report/events.js';
 import { jsonLine, printable } from '../../../spec/common/text.js';
 import { limitsFor, STDERR_LIMIT, type Limits } from './limits.js';
+import { DeathWatch } from './deaths.js';
 import { LineSplitter, readLine, type Line } from './lines.js';
 import type { Asked } from '../plan.js';
 import { AdapterProcess, type RunningAdapter, type StartAdapter } from './process.js';
@@ -59,12 +60,14 @@ const EXIT_AFTER_STDOUT_MS = 2_000;
 // An answer within this part of its time limit is no late one.
 const AT_ONCE = 0.05;
 const EXITED_WELL = 'exited with code 0';
+const STOPPED: Breakdown = { kind: 'exited', detail: 'was stopped by the runner' };
 
 export class Client {
   readonly number: number;
   readonly limits: Limits;
   /** The longest line that the adapter takes; the handshake may lower it. */
   maxLine = MAX_LINE;
+  readonly deaths = new DeathWatch();
   readonly #options: ClientOptions;
   readonly #splitter = new LineSplitter();
   readonly #answered = new Map<number, Asked | undefined>();
@@ -127,10 +130,12 @@ export class Client {
     if (bytes > this.maxLine) return Promise.resolve({ kind: 'not-sent', detail: `needs a line of ${bytes} bytes, and the adapter accepts only ${this.maxLine}` });
 
     if (this.#broken !== null) {
+      if (!this.#told) this.#blame(this.#broken, item);
       this.#told = true;
       return Promise.resolve({ kind: 'breakdown', breakdown: this.#broken });
     }
     this.#emit({ type: 'request', process: this.number, id, op, args: parsed.data.args, ...(node !== undefined && { node }), ...(item !== undefined && { case: item.case.id }), ...(item?.step !== undefined && { step: item.step }) });
+    this.deaths.sent(op, args, item?.case.id);
     this.#stderrOfRequest = 0;
     return new Promise((settle) => {
       const sent = performance.now();
@@ -165,6 +170,7 @@ export class Client {
    */
   async close(): Promise<Breakdown | null> {
     const known = this.over;
+    if (this.#broken !== null && !known && this.#broken.detail !== EXITED_WELL) this.#blame(this.#broken);
     if (this.#broken === null) {
       const answer = await this.request('bye', {}, this.limits.goodbyeMs);
       if (answer.kind !== 'breakdown') {
@@ -188,7 +194,7 @@ export class Client {
 
   async #end(): Promise<void> {
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
-    this.#broken ??= { kind: 'exited', detail: 'was stopped by the runner' };
+    this.#broken ??= STOPPED;
     this.#settle({ kind: 'breakdown', breakdown: this.#broken });
     await this.#process.end(this.limits.termMs);
     this.#exit ??= await this.#process.exitedWithin(100);
@@ -259,9 +265,21 @@ export class Client {
     if (this.#broken !== null) return;
     const lastWords = this.stderrTail(1)[0];
     this.#broken = { kind, detail, ...(lastWords !== undefined && { lastWords }), ...(code !== null && { code }) };
-    this.#emit({ type: 'breakdown', process: this.number, id: this.#pending?.id ?? null, kind, detail });
+    const blamed = this.#pending !== null || this.deaths.saidBye ? this.deaths.blamedFor(this.#broken) : undefined;
+    this.#emit({
+      type: 'breakdown', process: this.number, id: this.#pending?.id ?? null, kind, detail,
+      ...blamed !== undefined && { case: blamed },
+    });
     this.#settle({ kind: 'breakdown', breakdown: this.#broken });
     void this.end();
+  }
+
+  /** A death between two requests is blamed as if it came during the second, so that timing does not decide. */
+  #blame(broken: Breakdown, next?: Asked): void {
+    const last = this.deaths.blamedFor(broken);
+    if (last === undefined || broken === STOPPED) return;
+    const { kind, detail } = broken;
+    this.#emit({ type: 'breakdown', process: this.number, id: null, kind, detail, case: next?.case.id ?? last });
   }
 
   #settle(answer: Answer): void {

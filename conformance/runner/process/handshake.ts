@@ -65,6 +65,7 @@ async function shakeHands(client: Client, { profile, seed, digest, dataRoot }: S
   }, client.limits.firstReplyMs);
   const hello = readHello(answer, client, started);
   client.maxLine = Math.min(client.maxLine, hello.limits.maxLine ?? client.maxLine);
+  client.deaths.exits = hello.exits ?? {};
 
   const probe = await client.request(unknownOperation(), {}, client.limits.firstReplyMs);
   if (probe.kind === 'breakdown') throw broken(probe, client, 'an unknown operation (expected "unsupported")', started);

@@ -26,7 +26,7 @@ export interface SessionsOptions extends Omit<SessionOptions, 'number' | 'onAnsw
   readonly declared?: HelloReply;
 }
 
-const HELP = 'see docs/adapter-guide.md';
+const HELP = 'see docs/adapter-guide.md of cutcheck ("cutcheck book adapter-guide" opens it)';
 
 export class Sessions {
   readonly #options: SessionsOptions;
@@ -105,7 +105,7 @@ export class Sessions {
 
 /** What verdicts hang on must not change within a run. */
 function sameDeclaration(first: HelloReply, again: HelloReply): boolean {
-  const decisive = ({ level, profile, formats, choices, reasons, caps, files, crashPoints, firstIndex, exits }: HelloReply): unknown =>
-    ({ level, profile, formats, choices, reasons, caps, files, crashPoints, firstIndex, exits });
+  const decisive = ({ level, profile, formats, choices, reasons, caps, files, crashPoints, firstIndex, exits, stateEncrypted }: HelloReply): unknown =>
+    ({ level, profile, formats, choices, reasons, caps, files, crashPoints, firstIndex, exits, stateEncrypted });
   return isDeepStrictEqual(decisive(first), decisive(again));
 }

@@ -3,38 +3,55 @@
  *
  *     raft-envelope/unwrap-rejects/raft-unwrap-checks answer authentication-failed  # the order of the checks, to be corrected in 2.3
  *
- * A line with a check alone takes any failure of it.
+ * A line with a check alone takes any failure of it. An invariant also has a line for each failing case, which earlier
+ * versions read as a comment:
+ *
+ *     invariants/i2-no-halt answer
+ *     #case invariants/i2-no-halt holes/h2 answer
  */
 import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { InputError } from '../../../spec/common/errors.js';
 import { didYouMean } from '../../shared/nearest.js';
 import { readText } from '../../shared/read-text.js';
-import { ONLY, wordsOf, type Compared } from './baseline.js';
-import { failureKind, SYNCS_CHECK, type KnownFailure } from './events.js';
+import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './baseline.js';
+import { DEATHS_CHECK, failureKind, SYNCS_CHECK, type KnownFailure } from './events.js';
 import { printable } from '../../../spec/common/text.js';
 
 const HEAD = '# Known failures of cutcheck: a check, how it fails, and after "#" your remark.';
 const KINDS = ['', ...Object.values(ONLY)].flatMap((place) => failureKind.options.map((kind) => `${place}${kind}`));
 
-interface Line { readonly text: string; readonly known: KnownFailure | null; readonly remark: string }
+const CASE = '#case';
+
+interface Line {
+  readonly text: string;
+  readonly known: KnownFailure | null;
+  readonly ofCase?: { readonly check: string; readonly case: string; readonly fails: string };
+  readonly remark: string;
+}
 
 export interface BaselineFile { readonly path: string; readonly lines: readonly Line[]; readonly end: string }
 
 /** @throws InputError naming the line, what was expected and what came */
 export function parseBaseline(path: string, text: string, checks: readonly string[]): BaselineFile {
-  const ids = new Set([...checks, SYNCS_CHECK]);
+  const ids = new Set([...checks, SYNCS_CHECK, DEATHS_CHECK]);
   const at = new Map<string, { readonly fails: string; readonly number: number }>();
   const lines = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/).map((line, index): Line => {
-    const hash = line.search(/(^|\s)#/);
-    const entry = (hash < 0 ? line : line.slice(0, hash)).trimEnd();
-    const remark = hash < 0 ? '' : line.slice(entry.length);
+    const [first, second = ''] = line.trim().toLowerCase().split(/\s+/);
+    const isCase = first === CASE && isByCase(second);
+    const body = isCase ? line.trimStart().slice(CASE.length) : line;
+    const hash = body.search(/(^|\s)#/);
+    const entry = (hash < 0 ? body : body.slice(0, hash)).trimEnd();
+    const remark = hash < 0 ? '' : body.slice(entry.length);
     const [check = '', ...words] = entry.trim().toLowerCase().split(/\s+/);
     if (check === '') return { text: line, known: null, remark };
     const where = `${path}, line ${index + 1}`;
+    const id = isCase ? words.shift() : '';
+    if (id === undefined) throw new InputError(`${where}: expected a case after "${CASE} ${printable(check, 60)}", got nothing`);
     const wrong = words.find((word) => !KINDS.includes(word) && !isReason(word));
     if (wrong !== undefined) throw new InputError(`${where}: expected a check, its kinds of failure and reasons, and "#" before a remark, got "${printable(wrong, 60)}"${didYouMean(wrong.slice(0, 60), [...KINDS, ...Object.keys(reasons)])}`);
     const fails = wordsOf(words.filter((word) => !isReason(word)), words.filter(isReason));
+    if (isCase) return { text: line, known: null, ofCase: { check, case: id, fails }, remark };
     const before = at.get(check);
     if (before !== undefined && before.fails !== fails) throw new InputError(`${where}: ${printable(check)} is in line ${before.number} too, with another failure: delete one of them`);
     at.set(check, { fails, number: index + 1 });
@@ -49,23 +66,54 @@ export function readBaseline(path: string, there: boolean, checks: readonly stri
   return there ? parseBaseline(path, readText(path), checks) : { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n' };
 }
 
-export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMap(({ known }) => known ?? []);
+/** The lines of cases count only together with the line of their check. */
+export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMap(({ known }) => {
+  if (known === null) return [];
+  const cases = lines.flatMap(({ ofCase }) =>
+    ofCase?.check === known.check ? [{ case: ofCase.case, fails: ofCase.fails }] : []);
+  return [cases.length === 0 ? known : { ...known, cases }];
+});
 
-/** The file as the run has it: lines of checks that differ are corrected or left out, new failures come last, and all other lines stay. */
-export function baselineText({ lines, end }: BaselineFile, { differing }: Compared): string {
-  const by = new Map(differing.map((one) => [one.check, one]));
-  const kept = lines.flatMap(({ text, known, remark }) => {
-    const now = known === null ? undefined : by.get(known.check);
-    return now === undefined ? [text] : now.now === undefined ? [] : [`${now.check} ${now.now}${remark}`];
+/** The failures of a run, as its report has them. */
+type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
+
+/**
+ * The file as the run has it: lines of checks that differ are corrected or left out, new failures come last, and all
+ * other lines stay. An invariant gets a line for each of its `failures`.
+ */
+export function baselineText({ lines, end }: BaselineFile, { differing }: Compared, failures: Failures = []): string {
+  const failingOf = (check: string): Map<string, string> =>
+    failingCases(isByCase(check) ? failures.filter((one) => one.check === check) : []);
+  const checks = new Set(lines.flatMap(({ known }) => known?.check ?? []));
+  const listed = new Set(lines.flatMap(({ ofCase }) =>
+    ofCase !== undefined && checks.has(ofCase.check) ? `${ofCase.check} ${ofCase.case}` : []));
+  const addedCases = (check: string): string[] => [...failingOf(check)]
+    .flatMap(([id, fails]) => listed.has(`${check} ${id}`) ? [] : `${CASE} ${check} ${id} ${fails}`);
+  const isOver = (check: string, id?: string): boolean => differing.some((one) => one.check === check
+    && one.now === undefined && (one.cases === undefined || (id !== undefined && one.cases.includes(id))));
+
+  const kept = lines.flatMap(({ text, known, ofCase, remark }): string[] => {
+    if (ofCase !== undefined) {
+      const { check, case: id, fails } = ofCase;
+      const now = failingOf(check).get(id) ?? fails;
+      if (!checks.has(check) || isOver(check, id)) return [];
+      return [fails === '' || now === fails ? text : `${CASE} ${check} ${id} ${now}${remark}`];
+    }
+    if (known === null) return [text];
+    if (isOver(known.check)) return [];
+    const now = differing.find((one) => one.check === known.check && one.now !== undefined)?.now;
+    return [now === undefined ? text : `${known.check} ${now}${remark}`, ...addedCases(known.check)];
   });
-  return [...kept, ...differing.filter(({ is }) => is === 'new').map(({ check, now }) => `${check} ${now}`)].map((line) => `${line}${end}`).join('');
+  const added = differing.filter(({ check, is }) => is === 'new' && !checks.has(check))
+    .flatMap(({ check, now }) => [`${check} ${now}`, ...addedCases(check)]);
+  return [...kept, ...added].map((line) => `${line}${end}`).join('');
 }
 
 /** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */
-export function writeBaseline(file: BaselineFile, compared: Compared): void {
+export function writeBaseline(file: BaselineFile, compared: Compared, failures: Failures = []): void {
   try {
     const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
-    writeFileSync(`${path}.part`, baselineText(file, compared));
+    writeFileSync(`${path}.part`, baselineText(file, compared, failures));
     renameSync(`${path}.part`, path);
   } catch (error) {
     throw new InputError(`--baseline: expected a file that can be written, and ${file.path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''}); it is as it was`);

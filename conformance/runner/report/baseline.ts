@@ -2,9 +2,10 @@
  * What a run came to beside its list of known failures. Pure.
  *
  * A check fails in the same way as long as its kinds of failure and its published reasons stay the same. Other text of an adapter may change with each run.
+ * An invariant is known case by case, so that a few harmless cases do not hide hundreds of others.
  */
 import { isReason } from '../../../spec/reasons.js';
-import { DRAWN, type KnownFailure } from './events.js';
+import { DEATHS_CHECK, DRAWN, type KnownFailure } from './events.js';
 import type { Report } from './schema.js';
 import type { Tally, TalliedCase, TalliedCheck } from './tally.js';
 import { count, printable } from '../../../spec/common/text.js';
@@ -28,6 +29,50 @@ export function howItFails({ cases }: TalliedCheck, declared: Readonly<Record<st
 
 export const wordsOf = (kinds: readonly string[], reasons: readonly string[]): string => [kinds, reasons].flatMap((words) => [...new Set(words)].sort()).join(' ');
 
+/** The checks that a list records by their failing cases. */
+export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.test(check) || check === DEATHS_CHECK;
+
+/**
+ * A case as a list names it: one word in lower case. A crash run goes by its scenario and first crash point, since the
+ * node, the disk and the passage at which it fails can change with the seed.
+ */
+export const listedCase = (id: string): string =>
+  id.replace(/@(?:n\d+(?:\/[^:]*)?:)?(?:virtual:)?(.*?)#\d.*$/, '@$1').replace(/\s/g, '_').toLowerCase();
+
+/** By listed case, how it fails. */
+export function failingCases(
+  failures: readonly { readonly case: string; readonly kind: string }[],
+): Map<string, string> {
+  const kinds = new Map<string, string[]>();
+  for (const { case: id, kind } of failures) kinds.set(listedCase(id), [...kinds.get(listedCase(id)) ?? [], kind]);
+  return new Map([...kinds].map(([id, of]) => [id, wordsOf(of, [])]));
+}
+
+const failingOf = ({ cases }: TalliedCheck): Map<string, string> =>
+  failingCases(cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ case: id, kind: failure.kind }]));
+
+/** The failing cases that the list does not have in this form. Null: the check is not compared by its cases. */
+function unknownCases(each: TalliedCheck, known?: KnownFailure): Record<'new' | 'changed', string[]> | null {
+  const failing = [...failingOf(each)];
+  if (known?.cases === undefined || failing.length === 0) return null;
+  const listed = new Map(known.cases.map((one) => [one.case, one.fails]));
+  return {
+    new: failing.filter(([id]) => !listed.has(id)).map(([id]) => id),
+    changed: failing.filter(([id, fails]) => (listed.get(id) || fails) !== fails).map(([id]) => id),
+  };
+}
+
+/** The listed cases that this run has tested, and that did not fail. */
+function passingCases(each: TalliedCheck, { cases = [] }: KnownFailure, { run, end, drawn }: Tally): string[] {
+  const failing = failingOf(each);
+  const judged = new Set(each.cases.map(({ id }) => listedCase(id)));
+  const allCrashes = run.crash === 'all' && end.crashes_left === undefined;
+  const tested = (id: string): boolean => id.startsWith(DRAWN) ? drawn : id.includes('@') ? allCrashes : judged.has(id);
+  return cases.map((one) => one.case).filter((id) => !failing.has(id) && tested(id));
+}
+
+const isFailing = ({ verdict }: TalliedCheck): boolean => verdict === 'failed' || verdict === 'unsupported';
+
 /** Undefined: there is no list, or the adapter could not be driven. */
 export function comparedWith(tallied: Tally): Compared | undefined {
   const { run: { baseline, crash }, hello, end, checks, drawn } = tallied;
@@ -38,38 +83,80 @@ export function comparedWith(tallied: Tally): Compared | undefined {
   /** A pass says nothing of a failure that this run could not show. */
   const looked = ({ fails }: KnownFailure): boolean => fails.startsWith(ONLY.crash) ? crash === 'all' && end.crashes_left === undefined : !fails.startsWith(ONLY.drawn) || drawn;
 
+  const isWhole = end.stopped === null && checks.every(({ check }) => check.run !== 'deselected');
+
   const differing: Differing[] = [];
   let [same, untested] = [0, 0];
   for (const [check, each] of required) {
-    if (each.verdict !== 'failed' && each.verdict !== 'unsupported') continue;
+    if (!isFailing(each)) continue;
     const [before, now] = [known.get(check), howItFails(each, hello?.reasons ?? {})];
+    const unknown = unknownCases(each, before);
     if (isKnown(each)) same += 1;
-    else differing.push(before === undefined ? { check, is: 'new', now } : { check, is: 'changed', known: before.fails, now });
+    else if (before !== undefined && unknown !== null) {
+      const kinds = (['new', 'changed'] as const).filter((is) => unknown[is].length > 0);
+      differing.push(...kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] })));
+    } else differing.push(before === undefined ? { check, is: 'new', now } : { check, is: 'changed', known: before.fails, now });
   }
   for (const one of known.values()) {
-    const verdict = required.get(one.check)?.verdict;
+    const each = required.get(one.check);
+    const cases = each === undefined || each.verdict === 'deselected' ? [] : passingCases(each, one, tallied);
+    // A run has the check of deaths only if it fails. Only a whole run shows that none is left.
+    const passed = each?.verdict === 'passed' || (one.check === DEATHS_CHECK && each === undefined && isWhole);
+    const tested = one.cases === undefined || each === undefined ? looked(one) : cases.length === one.cases.length;
     if (one.gone === true) differing.push({ check: one.check, is: 'gone', known: one.fails });
-    else if (verdict === 'passed' && looked(one)) differing.push({ check: one.check, is: 'passes', known: one.fails });
-    else if (verdict !== 'failed' && verdict !== 'unsupported') untested += 1;
+    else if (passed && tested) differing.push({ check: one.check, is: 'passes', known: one.fails });
+    else {
+      if (cases.length > 0) differing.push({ check: one.check, is: 'passes', known: one.fails, cases });
+      if (each === undefined || !isFailing(each)) untested += 1;
+    }
   }
   return { file: baseline.file, differing, same, untested };
 }
 
 /** Does a check fail as the list says? Such a failure is no news. */
 export function knownBy(tallied: Tally): (check: TalliedCheck) => boolean {
-  const known = new Map((tallied.run.baseline?.known ?? []).map((one) => [one.check, one.fails]));
+  const known = new Map((tallied.run.baseline?.known ?? []).map((one) => [one.check, one]));
   return (each) => {
-    const fails = known.get(each.check.id);
-    return fails === '' || (fails !== undefined && fails === howItFails(each, tallied.hello?.reasons ?? {}));
+    const listed = known.get(each.check.id);
+    if (listed === undefined) return false;
+    const unknown = unknownCases(each, listed);
+    if (unknown !== null) return unknown.new.length + unknown.changed.length === 0;
+    return listed.fails === '' || listed.fails === howItFails(each, tallied.hello?.reasons ?? {});
   };
 }
 
-const SAYS: Readonly<Record<Differing['is'], (one: Differing) => string>> = {
-  new: ({ check, now }) => `new failure: ${check} (${now})`,
-  changed: ({ check, known, now }) => `fails in another way: ${check} (known: ${known}; now: ${now})`,
-  passes: ({ check }) => `passes now: ${check}`,
-  gone: ({ check }) => `no such check: ${printable(check, 100)}`,
+/** The required checks that fail otherwise than the list says, each without its known cases. */
+export function newsOf(tallied: Tally): TalliedCheck[] {
+  const isKnown = knownBy(tallied);
+  return tallied.checks.filter((each) => each.check.required && isFailing(each) && !isKnown(each)).map((each) => {
+    const unknown = unknownCases(each, tallied.run.baseline?.known.find(({ check }) => check === each.check.id));
+    if (unknown === null) return each;
+    const news = new Set([...unknown.new, ...unknown.changed]);
+    return { ...each, cases: each.cases.filter(({ id, failure }) => !failure || news.has(listedCase(id))) };
+  });
+}
+
+/** A note for each failing invariant that the list has without cases, as earlier versions wrote it. */
+export function listNotes({ run: { baseline }, checks }: Tally): string[] {
+  return (baseline?.known ?? []).filter(({ check, cases }) => isByCase(check) && cases === undefined).flatMap((one) => {
+    const each = checks.find(({ check }) => check.id === one.check);
+    const failing = each === undefined ? 0 : failingOf(each).size;
+    return failing === 0 ? [] : `${baseline?.file} lists ${one.check} without its cases, so it hides new ones `
+      + `(${count(failing, 'case')} failed); the same command with --record adds them`;
+  });
+}
+
+const SAYS: Readonly<Record<Differing['is'], string>> = {
+  new: 'new failure', changed: 'fails in another way', passes: 'passes now', gone: 'no such check',
 };
+
+/** A line for the check, or one for each of its cases that differ. */
+function linesOf({ check, is, known, now, cases }: Differing): string[] {
+  const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
+  const how = is === 'new' ? ` (${now})` : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
+  return cases?.map((id) => `${start} in ${printable(id, 200)}`) ?? [`${start}${how}`];
+}
+
 const REMEDY: Readonly<Record<Differing['is'], string>> = {
   new: 'correct these failures, or add them to the list', changed: 'look at what has changed, then correct the failures or the list', passes: 'delete these from the list', gone: 'delete these from the list, or correct their ids',
 };
@@ -79,16 +166,19 @@ export function comparedLines({ file, differing, same, untested }: Compared): st
   const kinds = Object.keys(SAYS) as Differing['is'][];
   const told = kinds.flatMap((is) => {
     const of = differing.filter((one) => one.is === is);
-    return of.length === 0 ? [] : [...of.map(SAYS[is]), `  → ${REMEDY[is]}`];
+    return of.length === 0 ? [] : [...of.flatMap(linesOf), `  → ${REMEDY[is]}`];
   });
   const rest = untested === 0 ? '' : `, ${untested} not tested in this run`;
-  return [...told, ...differing.length === 0 ? [] : ['The same command with --record writes the list again, and keeps your remarks.'], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.length} to look at`}`];
+  return [...told, ...differing.length === 0 ? [] : ['The same command with --record writes the list again, and keeps your remarks.'], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
 }
 
 /** What was done to the list. */
 export function recordedWords({ file, differing, same, untested }: Compared): string {
   const of = (...kinds: readonly Differing['is'][]): Differing[] => differing.filter(({ is }) => kinds.includes(is));
   const gone = of('passes', 'gone');
-  const deleted = gone.length === 0 ? '' : `, and without ${gone.map(({ check }) => printable(check, 100)).join(', ')}`;
-  return `${file} has ${count(same + untested + of('new', 'changed').length, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.`;
+  const named = ({ check, cases }: Differing): string =>
+    `${cases === undefined ? '' : `${count(cases.length, 'case')} of `}${printable(check, 100)}`;
+  const added = new Set(of('new', 'changed').map(({ check }) => check));
+  const deleted = gone.length === 0 ? '' : `, and without ${gone.map(named).join(', ')}`;
+  return `${file} has ${count(same + untested + added.size, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.`;
 }

@@ -2,6 +2,7 @@
  * Causes: failed checks by the first thing that went wrong. One wrong line of a store fails checks in many scenarios, and most of them fail because an
  * earlier step of their scenario came out otherwise. Pure.
  */
+import { isAboutAbsent } from '../design-parts.js';
 import type { Failure } from './events.js';
 import { shelfOf, type TalliedCheck } from './tally.js';
 
@@ -16,8 +17,13 @@ export interface Cause {
 /** Where a case of a scenario differed first. */
 interface First { readonly step: number; readonly looks: string }
 
-/** Most checks first, and last what was not run. */
-export function causesOf(failing: readonly TalliedCheck[]): readonly Cause[] {
+/** Does it show in a check about a part of the design that the store lacks? */
+export const isOfAbsent = ({ shown }: Cause, absent: readonly string[]): boolean => shown.every(({ check, cases }) =>
+  cases.some(({ failure }) => failure !== undefined && isAboutAbsent(check, failure, absent)));
+
+/** Most checks first. Last come those about the `absent` parts of the design, and what was not run. */
+export function causesOf(failing: readonly TalliedCheck[], absent: readonly string[] = []): readonly Cause[] {
+  const rank = (cause: Cause): number => isUnrun(cause) ? 2 : Number(isOfAbsent(cause, absent));
   const first = new Map<string, First>();
   for (const { cases } of failing) {
     for (const { id, failure } of cases) {
@@ -35,7 +41,7 @@ export function causesOf(failing: readonly TalliedCheck[]): readonly Cause[] {
     const [begin, ...rest] = [...checks].sort((left, right) => stepOf(left) - stepOf(right));
     const together = begin === undefined ? [] : [begin, ...rest.filter((each) => stopOf(each) !== null && stopOf(each) === stopOf(begin))];
     return { shown: together, others: rest.filter((each) => !together.includes(each)) };
-  }).sort((left, right) => Number(isUnrun(left)) - Number(isUnrun(right)) || sizeOf(right) - sizeOf(left));
+  }).sort((left, right) => rank(left) - rank(right) || sizeOf(right) - sizeOf(left));
 }
 
 /** The run had ended: that is told by what ended it. */
@@ -55,5 +61,5 @@ const stepOf = ({ cases }: TalliedCheck): number => Math.min(...cases.flatMap(({
 /** What stopped the one case that a check has; null: it was reached, or has several. */
 function stopOf({ check, cases }: TalliedCheck): string | null {
   const [only, ...more] = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, ...failure }]);
-  return check.kind !== 'scenario' || only?.step === undefined || more.length > 0 || only.kind === 'answer' ? null : `${only.id} ${only.step.number} ${only.got}`;
+  return check.kind !== 'scenario' || only?.step === undefined || more.length > 0 || only.kind === 'answer' || only.answer !== undefined ? null : `${only.id} ${only.step.number} ${only.got}`;
 }

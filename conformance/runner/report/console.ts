@@ -1,7 +1,7 @@
 /** The summary on the console, made from the events of a run: a block for each cause of failures, then the closing lines. Pure. */
 import type { Palette } from '../../shared/print.js';
-import { comparedLines, knownBy } from './baseline.js';
-import { causesOf, sizeOf, type Cause } from './causes.js';
+import { comparedLines, listNotes, newsOf } from './baseline.js';
+import { causesOf, isOfAbsent, sizeOf, type Cause } from './causes.js';
 import { verdictDetails, verdictLine } from './headline.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import { again, caseWords, replay } from './report-json.js';
@@ -24,14 +24,24 @@ export interface ConsoleOptions {
 
 /** The text for stdout. `out`: where the reports lie; null when none were written. */
 export function consoleOf(tallied: Tally, report: Report, out: string | null, colors: Palette, { known = () => [], records = false, figures = false }: ConsoleOptions = {}): string {
-  const isKnown = knownBy(tallied);
-  const failing = tallied.checks.filter((each) => each.check.required && (each.verdict === 'failed' || each.verdict === 'unsupported') && !isKnown(each));
-  const causes = causesOf(failing);
+  const failing = newsOf(tallied);
+  const { absent = [] } = tallied.end;
+  const causes = causesOf(failing, absent);
   const hidden = causes.slice(SHOWN_CAUSES);
   const rest = hidden.length === 0 ? [] : [`${count(hidden.length, 'more cause')} failed ${count(hidden.reduce((sum, one) => sum + sizeOf(one), 0), 'check')}; report.json has all of them`];
   const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());
   const guess = like === null ? [] : [`looks like: ${like.wrong} (${like.clause}; "cutcheck explain ${like.id}" has more)`];
-  return [...causes.slice(0, SHOWN_CAUSES).map((one) => told(one, tallied, colors)), ...rest, ...guess, closing(tallied, report, out, colors, { records, figures })].join('\n\n') + '\n';
+  return [...causes.slice(0, SHOWN_CAUSES).map((one) => told(one, tallied, colors)), ...rest, ...guess, ...absentParts(causes, absent), closing(tallied, report, out, colors, { records, figures })].join('\n\n') + '\n';
+}
+
+/** Says which failures come from a part of the design that the store lacks, and not from a bug. */
+function absentParts(causes: readonly Cause[], absent: readonly string[]): string[] {
+  const checks = causes.filter((one) => isOfAbsent(one, absent)).reduce((sum, one) => sum + sizeOf(one), 0);
+  return checks === 0 ? [] : [[
+    `The store shows no ${absent.map((field) => `"${field}"`).join(', ')} in its state. `
+      + `That probably fails ${count(checks, 'check')}, listed last.`,
+    'This profile demands the design of Stage 6E. To test another design, use the profile safety.',
+  ].join('\n')];
 }
 
 /** One cause: the check where it shows first, or those that were not reached behind it, and how many more depend on it. */
@@ -95,7 +105,8 @@ function closing(tallied: Tally, report: Report, out: string | null, colors: Pal
     if (figures) lines.push(...figureLines(tallied, report));
     else if (report.holesExposed.length > 0) lines.push(`holes exposed: ${report.holesExposed.join(' ')}`);
   }
-  lines.push(...report.notes.map((note) => `note: ${note}`));
+  const settled = records ? listNotes(tallied) : [];
+  lines.push(...report.notes.filter((note) => !settled.includes(note)).map((note) => `note: ${note}`));
   if (end.stopped === 'fail-fast') lines.push('stopped at the first failure (--fail-fast)');
   const reports = out === null ? [] : [`reports: ${out}/report.html, report.json, junit.xml, events.ndjson`];
   lines.push([...reports, `seed ${report.seed}`, `${(report.duration_ms / 1000).toFixed(1)} s`].join(' · '));

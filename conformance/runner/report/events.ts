@@ -60,6 +60,8 @@ export const unjudgedGroup = z.object({ id: z.string(), class: vectorClass, clau
 const knownFailure = z.object({
   check: z.string(), fails: z.string().describe('Its kinds of failure and reasons; empty: any failure.'), remark: z.string(),
   gone: z.boolean().optional().describe('The suite has no such check.'),
+  cases: z.array(z.object({ case: z.string(), fails: z.string() })).optional()
+    .describe('Of an invariant: only these cases are known. Absent: every case.'),
 });
 export type KnownFailure = z.infer<typeof knownFailure>;
 
@@ -94,7 +96,10 @@ export const events = z.discriminatedUnion('type', [
   z.object({ type: z.literal('answered-twice'), process, id }),
   z.object({ type: z.literal('slow'), process, id, ms }),
   z.object({ type: z.literal('adapter-event'), process, event: z.string() }),
-  z.object({ type: z.literal('breakdown'), process, id: id.nullable(), kind: failureKind, detail: z.string() }),
+  z.object({
+    type: z.literal('breakdown'), process, id: id.nullable(), kind: failureKind, detail: z.string(),
+    case: z.string().optional().describe('The process died, and this case ran last. That fails the run.'),
+  }),
   z.object({ type: z.literal('failed-start'), process, detail: z.string() }),
   z.object({ type: z.literal('group-lost'), group: z.string(), detail: z.string() }),
   z.object({
@@ -113,6 +118,8 @@ export const events = z.discriminatedUnion('type', [
     type: z.literal('end'), ms, problem: z.string().nullable().describe('Why the adapter could not be driven, or null.'),
     stopped: z.enum(['fail-fast', 'interrupted']).nullable(),
     crashes_left: z.int().min(1).optional().describe('So many scenarios were not crashed at all points, since the time for it was over.'),
+    absent: z.array(z.string()).optional()
+      .describe('Parts of the design that no answer to `state` has shown, each by its field there.'),
   }),
 ]).meta({ id: 'RunEvent' });
 export type RunEvent = z.infer<typeof events>;
@@ -123,6 +130,9 @@ export const DRAWN = 'explored/seed-';
 
 /** The check of what `--strace` has seen. No other run has it. */
 export const SYNCS_CHECK = 'syncs/before-the-answer';
+
+/** Fails for each death of the adapter that no other required check reports. A run without one does not have it. */
+export const DEATHS_CHECK = 'adapter/keeps-running';
 
 /** The check of what is on the disks. It has no verdict where no text could be searched for. */
 export const DISKS_CHECK = 'invariants/i15-nothing-readable';

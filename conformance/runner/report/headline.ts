@@ -1,6 +1,6 @@
 /** The verdict and what it covers: as one sentence for report.json, and as a short line with details for the console. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
-import { SYNCS_CHECK } from './events.js';
+import { DISKS_CHECK, SYNCS_CHECK } from './events.js';
 import type { Report, Verdict } from './schema.js';
 import { shelfOf, type Tally } from './tally.js';
 
@@ -63,6 +63,12 @@ function formatCount(declared: number, all: number): string {
   return all === 1 ? 'its one format' : `all ${all} formats`;
 }
 
+/** Did the run ask for the search for plaintext, and have nothing to search? */
+export const isUnsearched = ({ checks, end }: Tally): boolean => end.problem === null
+  && checks.some(({ check, verdict }) => check.id === DISKS_CHECK && check.run === 'sent' && verdict === 'not-declared');
+
+const unsearched = (tallied: Tally): string => isUnsearched(tallied) ? 'disks not searched for plaintext' : '';
+
 /** A text between two others; nothing if the text is empty. */
 const around = (before: string, text: string, after = ''): string => text === '' ? '' : `${before}${text}${after}`;
 
@@ -78,7 +84,8 @@ export function headline(tallied: Tally, verdict: Verdict, { total, deselected }
     `${verdict}: ${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
     `, profile ${run.profile}`, around(' (', scope.claimedProfile, ')'),
     around(', ', scope.formatCount), around(': ', scope.formats), around(', not tested: ', scope.untestedClasses),
-    around(', without ', scope.lacking), around(', ', scope.durability), deselected === 0 ? '' : part, ending,
+    around(', without ', scope.lacking), around(', ', scope.durability), around(', ', unsearched(tallied)),
+    deselected === 0 ? '' : part, ending,
   ].join('');
 }
 
@@ -113,6 +120,6 @@ export function verdictDetails(tallied: Tally, { summary }: Report): string[] {
     end.crashes_left === undefined ? '' : 'only some of the crashes were run',
     around('level: ', scope.claimedLevel), around('profile: ', scope.claimedProfile),
     ...list('formats', scope.formats), ...list('not tested', scope.untestedClasses), ...list('without', scope.lacking),
-    scope.durability,
+    scope.durability, unsearched(tallied),
   ].filter((line) => line !== '').map((line) => `  ${line}`);
 }

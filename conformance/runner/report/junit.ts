@@ -1,5 +1,5 @@
 /** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
-import { knownBy } from './baseline.js';
+import { knownBy, newsOf } from './baseline.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { again, caseWords, replay } from './report-json.js';
 import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
@@ -8,6 +8,7 @@ import { count } from '../../../spec/common/text.js';
 export function junitOf(tallied: Tally): string {
   const { run, end, checks, kept } = tallied;
   const isKnown = knownBy(tallied);
+  const news = new Map(newsOf(tallied).map((each) => [each.check, each]));
   const root = newJunit();
   const secondsOf = timesOf(tallied);
   if (end.problem !== null) root.testSuite().name('adapter').testCase().className('adapter').name('can be driven').failure(end.problem, 'not-driven').stacktrace(end.problem);
@@ -20,7 +21,7 @@ export function junitOf(tallied: Tally): string {
       if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
       else if (each.verdict !== 'passed') {
-        const text = failureText(each, again(run, each.check.id), (id) => replayOf(run, kept.get(id)));
+        const text = failureText(news.get(each.check) ?? each, again(run, each.check.id), (id) => replayOf(run, kept.get(id)));
         // Some CI systems show the attribute, and some the content of the element.
         testCase.failure(text, each.verdict).stacktrace(text);
       }

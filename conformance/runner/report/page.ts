@@ -11,7 +11,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { knownBy } from './baseline.js';
+import { knownBy, newsOf } from './baseline.js';
 import { causesOf, type Cause } from './causes.js';
 import type { Failure } from './events.js';
 import { pageHead, text } from '../../shared/html.js';
@@ -54,7 +54,7 @@ function player(): Player | null {
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
-  const [news, known] = [false, true].map((is) => partsOf(causesOf(failing.filter((each) => isKnown(each) === is)), tallied, scenarios));
+  const [news, known] = [false, true].map((is) => partsOf(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied.end.absent), tallied, scenarios));
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = JSON.stringify({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;

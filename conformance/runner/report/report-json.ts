@@ -1,9 +1,10 @@
 /** The content of report.json, made from the events of a run. Pure. */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { rules } from '../../../spec/rules.js';
-import { comparedWith } from './baseline.js';
-import { DISKS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
-import { headline } from './headline.js';
+import { canExpose, comparesAbsent } from '../design-parts.js';
+import { comparedWith, listNotes } from './baseline.js';
+import { DEATHS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { headline, isUnsearched } from './headline.js';
 import type { Report, Verdict } from './schema.js';
 import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
@@ -53,7 +54,7 @@ export function reportOf(tallied: Tally): Report {
     undeclared: undeclared(others),
     // What the proposal alone demands is no measure of one that is judged as repaired.
     chapters: { proposal: chapter(checks.filter((each) => !isRepair(each) && each.check.required)), repair: chapter(checks.filter(isRepair)) },
-    holesExposed: holes(checks.filter(({ check, verdict: each }) => each === 'failed' && (check.kind !== undefined || !check.required))),
+    holesExposed: holes(checks.filter(({ check, verdict: each }) => each === 'failed' && (check.kind !== undefined || !check.required)), end.absent),
     vectors: {
       cases: verdicts.length, passed, failed: verdicts.length - passed,
       not_judged: (plan?.unjudged ?? []).reduce((sum, { cases }) => sum + cases, 0), not_ours: plan?.not_ours ?? 0,
@@ -70,8 +71,18 @@ export function reportOf(tallied: Tally): Report {
     }])),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
-    notes: [...checks.some(({ check, verdict: each }) => check.id === DISKS_CHECK && check.run === 'sent' && each === 'not-declared') && end.problem === null ? ['the disks were not searched for plaintext: no node named both cutovers, with a random text above them'] : [], ...checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0) ? ['--strace saw no answer behind a write to the log, so the syncs were not judged'] : [], ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
+    notes: [...listNotes(tallied), ...searchNotes(tallied), ...checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0) ? ['--strace saw no answer behind a write to the log, so the syncs were not judged'] : [], ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
   };
+}
+
+/** What an adapter needs so that its disks are searched for plaintext. */
+function searchNotes(tallied: Tally): string[] {
+  if (!isUnsearched(tallied)) return [];
+  const why = tallied.hello?.stateEncrypted === true
+    ? 'no node came to the end of disk/nothing-readable with files and a "cutover" in its state'
+    : 'no node came to the end of disk/nothing-readable with files and a storage cutover in its sidecar; '
+      + 'if the store encrypts its state from the cutover of the log on, declare "stateEncrypted": true';
+  return [`the disks were not searched for plaintext: ${why}`];
 }
 
 /** Failed by nothing but a scenario that did not get to it. */
@@ -96,9 +107,12 @@ export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): num
 const named = (member: string | undefined, value: string): string => member === undefined ? value : `${member}: ${value}`;
 
 /** The command that runs one check again, or the history that failed it. */
-export function again({ again: { options, command } }: EventOf<'run'>, check: string, id = ''): string {
+export function again({ again: { options, command }, selection }: EventOf<'run'>, check: string, id = ''): string {
   if (id.startsWith(DRAWN)) return shellWords(['cutcheck', 'explore', '--seed', id.slice(DRAWN.length), '--histories', '1', ...taken(options, ['--profile', '--slow']), ...(command === null ? [] : ['--', ...command])]);
-  return shellWords(['cutcheck', 'run', ...check === SYNCS_CHECK ? [] : ['--run', check], ...options, ...(command === null ? [] : ['--', ...command])]);
+  // These two cannot be selected. A death may depend on all that ran before it.
+  const selected = check === SYNCS_CHECK ? [] : check !== DEATHS_CHECK ? ['--run', check]
+    : [...selection.run.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
+  return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
 }
 
 /** Some of the options, each with its value. */
@@ -110,9 +124,9 @@ export function replay({ again: { options, command } }: EventOf<'run'>, what: st
 }
 
 /** Of more failures than transcripts are kept the scenario itself is played. A crash is not made again by that, and added scenarios go by their files. */
-function replayed(run: EventOf<'run'>, { kind }: PlannedCheck, id: string, file: string | undefined): { replay?: string } {
+function replayed(run: EventOf<'run'>, { kind, id: check }: PlannedCheck, id: string, file: string | undefined): { replay?: string } {
   if (file !== undefined) return { replay: replay(run, file) };
-  return kind === undefined || id.includes('@') || id.startsWith('extra/') || id.startsWith(DRAWN) ? {} : { replay: replay(run, id, ['--profile']) };
+  return kind === undefined || check === DEATHS_CHECK || id.includes('@') || id.startsWith('extra/') || id.startsWith(DRAWN) ? {} : { replay: replay(run, id, ['--profile']) };
 }
 
 /** A case, and where in its scenario it failed. */
@@ -123,13 +137,14 @@ export const caseWords = (id: string, { member, step }: Failure): string =>
 const shownBy = ({ id }: PlannedCheck, { answer }: Failure): readonly string[] => Object.values(rules).flatMap(({ check, holes: of }) => check.id === id && check.outcome === answer?.result ? of : []);
 
 /** The holes that a failed check shows: of scenarios those whose own scenario it is, of vectors those that its clause closes. A no by another name is a no. */
-function holes(exposed: readonly TalliedCheck[]): string[] {
-  const found = exposed.flatMap(({ check, cases }): readonly string[] => {
-    const answered = cases.flatMap(({ failure }) => failure === undefined || failure.other_reasons === true ? [] : [failure]);
+function holes(exposed: readonly TalliedCheck[], absent: readonly string[] = []): string[] {
+  const shown = ({ check, cases }: TalliedCheck): readonly string[] => {
+    const answered = cases.flatMap(({ failure }) => failure === undefined || failure.other_reasons === true || comparesAbsent(failure, absent) ? [] : [failure]);
     if (check.kind !== undefined) return answered.flatMap((failure) => failure.kind !== 'answer' ? [] : check.clause.startsWith('repair/') ? failure.holes ?? [] : shownBy(check, failure));
     const source = Object.hasOwn(clauses, check.clause) ? clauses[check.clause as ClauseId].source : '';
     return answered.length === 0 ? [] : [...source.matchAll(/\bhole ([A-Z]\d+[a-z]?)/g)].map(([, hole]) => hole ?? '');
-  });
+  };
+  const found = exposed.flatMap((each) => shown(each).filter((hole) => canExpose(hole, each.check, absent)));
   const number = (hole: string): number => Number(/\d+/.exec(hole)?.[0] ?? 0);
   return [...new Set(found)].sort((left, right) => (left[0] ?? '').localeCompare(right[0] ?? '') || number(left) - number(right) || left.localeCompare(right));
 }

@@ -4,7 +4,12 @@
  * A check is failed by one failed case, and unsupported when nothing failed and at least one case was answered with
  * `unsupported`; so the two are disjoint.
  */
-import { DISKS_CHECK, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck, type RunEvent } from './events.js';
+import { withAbsentEpochs } from '../design-parts.js';
+import { isDeath } from '../process/deaths.js';
+import {
+  DEATHS_CHECK, DISKS_CHECK, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck, type RunEvent,
+} from './events.js';
+import { ONCE_MORE } from './transcripts.js';
 
 export type CheckVerdict = 'passed' | 'failed' | 'unsupported' | 'deselected' | 'not-declared';
 
@@ -40,7 +45,7 @@ export const shelfOf = ({ id, kind, format, scenario }: PlannedCheck): string =>
   kind === 'invariant' ? id.slice(0, id.indexOf('/')) : kind === 'scenario' ? `scenarios/${(scenario ?? '').slice(0, (scenario ?? '').lastIndexOf('/'))}` : format ?? '';
 
 /** What a store would need whose disks were not searched. */
-const NOT_SEARCHED = 'a state that names both cutovers, with a random text above them';
+const NOT_SEARCHED = 'a state that is known to be encrypted';
 
 export function tally(events: readonly RunEvent[]): Tally {
   let [run, hello, plan, end]: [EventOf<'run'> | null, EventOf<'hello'> | null, EventOf<'plan'> | null, EventOf<'end'> | null] = [null, null, null, null];
@@ -57,10 +62,11 @@ export function tally(events: readonly RunEvent[]): Tally {
     }
   }
   if (run === null || end === null) throw new Error('a log without its first or its last event is no report');
-  const { stopped } = end;
+  const { stopped, absent = [] } = end;
   const { crash } = run;
-  const checks = (plan?.checks ?? []).map((check): TalliedCheck => {
-    const of = [...cases.get(check.id)?.values() ?? []];
+  const planned = (plan?.checks ?? []).map((check): TalliedCheck => {
+    const of = [...cases.get(check.id)?.values() ?? []]
+      .map((one) => ({ ...one, failure: one.failure && withAbsentEpochs(one.failure, absent) }));
     if (check.id === DISKS_CHECK && check.run === 'sent' && of.length === 0) return { check: { ...check, required: false, lacks: [NOT_SEARCHED] }, cases: of, verdict: 'not-declared', exercised: false };
     return {
       check, cases: of,
@@ -69,7 +75,25 @@ export function tally(events: readonly RunEvent[]): Tally {
     };
   });
   const all = <T extends RunEvent['type']>(type: T): EventOf<T>[] => events.filter((event): event is EventOf<T> => event.type === type);
+  const checks = [...planned, ...unreportedDeaths(all('breakdown'), planned)];
   return { run, hello: hello?.declared ?? null, plan, end, checks, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
+}
+
+/** A death must fail the run even if the checks around it are not selected, not required, or have failed before. */
+function unreportedDeaths(breakdowns: readonly EventOf<'breakdown'>[], checks: readonly TalliedCheck[]): TalliedCheck[] {
+  const reported = new Set(checks.filter(({ check }) => check.required)
+    .flatMap(({ cases }) => cases.flatMap(({ id, failure }) => isDeath(failure?.kind ?? '') ? id : [])));
+  const deaths = new Map<string, TalliedCase>();
+  for (const { case: blamed, kind, detail } of breakdowns) {
+    const id = blamed?.replace(ONCE_MORE, '');
+    if (id === undefined || reported.has(id)) continue;
+    const got = `the adapter ${detail}, during or after this case`;
+    deaths.set(id, { id, verdict: 'failed', failure: { kind, expected: 'an adapter that still works', got } });
+  }
+  const check: PlannedCheck = {
+    id: DEATHS_CHECK, clause: 'protocol', kind: 'invariant', cases: deaths.size, required: true, run: 'sent',
+  };
+  return deaths.size === 0 ? [] : [{ check, verdict: 'failed', cases: [...deaths.values()], exercised: false }];
 }
 
 /** A check of crash runs. If a run asks for one crash point and no node passes it, the check has no case, and that is no failure. */

@@ -141,7 +141,7 @@ export async function playOnce(ready: Prepared, { sessions, directories }: Pick<
   const searched = once.play?.unwatched === true || once.play?.recovery !== undefined ? null : await searchDisks(ready.scenario, ready.followed, played, play.cluster);
   if (searched !== null) played = { ...played, searched };
   const late = brokeDown(played) ? null : await forget(sessions, once.asked);
-  if (late !== null) played = blamed(played, late);
+  if (late !== null) played = blamed(played, late, ready);
   // On a virtual disk nothing was made there.
   const failed = [...played.verdicts.values()].some((failure) => failure !== null);
   if (once.disk === 'dir') directories.done(directory, failed && once.discarded !== true);
@@ -178,10 +178,11 @@ async function forget(sessions: Sessions, asked: Once['asked']): Promise<Stop | 
   return { kind: answer.kind === 'reply' ? 'fault' : 'malformed', got: `the reset after this scenario returned ${answer.kind === 'reply' ? `"${answer.outcome}"` : answer.kind}` };
 }
 
-/** What broke behind a scenario is laid to its last check. */
-function blamed(played: Played, stop: Stop): Played {
+/** What broke behind a scenario is laid to the last of its selected checks that passed. */
+function blamed(played: Played, stop: Stop, { batch, scenario }: Prepared): Played {
+  const selected = new Set(batch.checks.map(({ id }) => id));
   const verdicts = new Map(played.verdicts);
-  const last = [...verdicts].filter(([, failure]) => failure === null).at(-1);
+  const last = [...verdicts].findLast(([slug, failure]) => failure === null && selected.has(`${scenario.id}/${slug}`));
   if (last !== undefined) verdicts.set(last[0], { kind: stop.kind, expected: 'an adapter that still works', got: stop.got });
   return { ...played, verdicts };
 }

@@ -252,7 +252,8 @@ function chainOf(operand: Pattern, context: MatchContext): string {
 function savedValue(path: string, { saved }: MatchContext): Pattern {
   const [name = '', ...members] = path.split('.');
   const found = members.reduce<unknown>((at, member) => typeof at === 'object' && at !== null && Object.hasOwn(at, member) ? (at as Record<string, unknown>)[member] : undefined, saved.get(name));
-  if (found === undefined) throw new LookupFailed(`"${path}", which no step saved`);
+  if (!saved.has(name)) throw new LookupFailed(`"${path}", which no step saved`);
+  if (found === undefined) throw new LookupFailed(`an earlier answer (saved as "${name}") without "${members.join('.')}"`);
   return found as Pattern;
 }
 

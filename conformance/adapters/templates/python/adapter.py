@@ -12,5 +12,6 @@ serve(replicas(
     # What your store can do beyond the five functions, and where its files are: docs/protocol.md, under `hello`.
     declare={
         # "caps": ["disk.dir"], "files": {"log": "log/**", "fsm": "db/**"},
+        # "stateEncrypted": True,  # the state is encrypted from the cutover on, so cutcheck searches these files for plaintext
     },
 ))

@@ -13,5 +13,6 @@ await serve(replicas({
   // What your store can do beyond the five functions, and where its files are: docs/protocol.md, under `hello`.
   declare: {
     // caps: ['disk.dir'], files: { log: 'log/**', fsm: 'db/**' },
+    // stateEncrypted: true, // the state is encrypted from the cutover on, so cutcheck searches these files for plaintext
   },
 }));
