@@ -3,8 +3,10 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
+import { listed } from '../../spec/common/text.js';
 import { newJunit } from '../shared/junit-builder.js';
 import { withSignals } from '../shared/processes.js';
+import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import { differenceOf, expectedFile, gaveResult, recordedRow, wordsOfResult, type ExpectedFile, type ExpectedRow } from '../models/tlc/expected.js';
 import { toItf } from '../models/tlc/itf.js';
@@ -24,14 +26,15 @@ import { milliseconds } from './time.js';
 interface Flags {
   readonly config?: string; readonly lib: readonly string[]; readonly with?: string; readonly jar?: string; readonly tlc?: string; readonly workers?: string; readonly for?: string; readonly record?: boolean;
   readonly json?: boolean; readonly itf?: string; readonly mermaid?: boolean; readonly junit?: string; readonly annotations?: boolean;
+  readonly distributed?: string;
 }
 
 /** TLC said nothing about the spec. */
 const BROKEN = 6;
 
 const HELP = `
-SPEC is a .tla file; its configuration is the .cfg of the same name, or that of --config. Or it is a .json file that says what each configuration has to
-come to: then all of them are run, and the differences are printed. --record writes that file from the results; a new one gets every .cfg in its folder
+SPEC is a .tla file; its configuration is the .cfg of the same name, or that of --config. Or it is a .json file that has the expected result of each
+configuration: then all of them are run, and the differences are printed. --record writes that file from the results; a new one gets every .cfg in its folder
 that is named as a module.
 
 Exit codes:
@@ -49,14 +52,16 @@ export function register(program: Command): void {
     .option('--with <modules>', 'also use the community modules: "community"')
     .option('--jar <file>', 'use this build of TLC, as TLA2TOOLS_JAR does')
     .option('--tlc <version>', 'use the current pre-release of TLC, which is downloaded once: "1.8"')
-    .option('--workers <n>', 'threads of TLC; with more than one, a counterexample may not be the shortest. A configuration with a PROPERTY always gets one')
-    .option('--for <time>', 'try random runs for this long, such as 10m, instead of all states')
+    .option('--workers <n>', 'TLC worker threads; with more than one, a counterexample may not be the shortest. A configuration with a PROPERTY always gets one')
+    .option('--for <time>', 'simulate for this long, such as 10m, instead of checking exhaustively')
+    .option('--distributed <hosts>', 'run distributed TLC with one worker for each host, such as a,b,b; --workers '
+      + 'sets the threads of each. Java listens on random ports, on all network interfaces of these machines')
     .option('--record', 'write the results into the .json file, instead of comparing')
-    .option('--json', 'print one document for programs')
+    .option('--json', 'print the result as JSON')
     .option('--itf <file>', 'write the counterexample to a file, in the format of Apalache and Quint')
     .option('--mermaid', 'print the counterexample as a diagram')
     .option('--junit <file>', 'write the results for CI systems')
-    .option('--annotations', 'print annotations for GitHub; on by itself in its actions')
+    .option('--annotations', 'print annotations for GitHub; the default in GitHub Actions')
     .addHelpText('after', HELP)
     .action(check);
 }
@@ -75,10 +80,14 @@ async function check(spec: string, flags: Flags): Promise<void> {
 
 const configOf = (module: string, config = module.replace(/\.tla$/, '.cfg')): string => config;
 
-async function runner({ lib, with: modules, jar: file, tlc, workers, for: time }: Flags): Promise<(module: string, config?: string) => Promise<TlcResult>> {
+async function runner({ lib, with: modules, jar: file, tlc, workers, for: time, distributed }: Flags): Promise<(module: string, config?: string) => Promise<TlcResult>> {
   if (modules !== undefined && modules !== 'community') throw new UsageError(`--with: expected "community", got "${modules}"`);
   if (workers !== undefined && !/^([1-9]\d{0,2}|auto)$/.test(workers)) throw new UsageError(`--workers: expected a whole number above 0 or "auto", got "${workers}"`);
   if (tlc !== undefined && tlc !== '1.8') throw new UsageError(`--tlc: expected "1.8", got "${tlc}"`);
+  if (distributed !== undefined && (time !== undefined || workers === 'auto')) {
+    const other = time === undefined ? '--workers auto' : '--for';
+    throw new UsageError(`--distributed: it checks all states with a fixed number of threads; leave out ${other}`);
+  }
   const preRelease = tlc !== undefined || (modules !== undefined && communityChoosesTlc(file ?? null, false, tell));
   const jar = await chosenJar(file ?? null, preRelease, tell);
   const simulation = time === undefined ? {} : { deadlineMs: milliseconds(time), endless: true, flags: ['-simulate'] };
@@ -87,7 +96,10 @@ async function runner({ lib, with: modules, jar: file, tlc, workers, for: time }
     const path = configOf(module, config);
     checkText(module, 'a module of TLA+');
     checkText(path, 'a configuration of TLC');
-    const result = await withSignals((signal) => runTlc({ module, config: path, libraries, signal, ...jar !== undefined && { jar }, ...workers !== undefined && { workers: workers === 'auto' ? 'auto' : Number(workers) }, ...simulation }));
+    const run = { module, config: path, libraries, ...jar !== undefined && { jar } };
+    const result = await withSignals((signal) => distributed === undefined
+      ? runTlc({ ...run, signal, workers: workers === 'auto' ? workers : Number(workers ?? 1), ...simulation })
+      : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1) }));
     if (result.problem?.startsWith(OTHER_BUILD) === true) tell(!preRelease ? 'try --tlc 1.8, or name another build with --jar' : 'name another build with --jar');
     return result;
   };

@@ -12,6 +12,7 @@ import { checkAll, idleOf, runConfiguration, wordsOf, type Checked } from '../mo
 import { configurationText, moduleOf, type Configuration } from '../models/configuration.js';
 import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
 import { INVARIANTS, LIVENESS, MODEL_NAMES, models } from '../models/models.js';
+import { runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { hasStory, sequenceDiagram, story } from '../models/story.js';
 import { toScenario } from '../models/to-scenario.js';
@@ -35,6 +36,7 @@ import { tell } from '../shared/exit.js';
 interface Options extends Asked {
   readonly full?: boolean; readonly shard?: string; readonly record?: boolean; readonly list?: boolean; readonly json?: boolean;
   readonly simulate?: string; readonly for?: string; readonly seed?: string; readonly distributed?: string; readonly workers?: string; readonly itf?: string; readonly mermaid?: boolean; readonly toScenario?: boolean; readonly config?: boolean;
+  readonly coverage?: boolean;
 }
 
 const RECORD = 'tla/record.json';
@@ -45,27 +47,29 @@ const several = (value: string, before: readonly string[]): string[] => [...befo
 
 export function register(program: Command): void {
   program.command('model')
-    .description('check the TLA+ models of the design with TLC: all configurations against their expected results, or one question of your own')
+    .description('check the TLA+ models of the design with TLC: all configurations against their expected results, or one that you define')
     .argument('[name]', `a model (${MODEL_NAMES.join(', ')}), or a configuration from --list`)
     .option('--list', 'list the configurations')
     .option('--full', 'also run the long configurations')
-    .option('--shard <i/n>', 'run part i of n, to share the work')
+    .option('--shard <i/n>', 'run shard i of n')
     .option('--record', `write the results into ${RECORD} and the counterexamples into ${TRACES}, instead of comparing`)
     .option('--design <name>', `the design to check (${Object.keys(COMPOSITIONS).join(', ')}; default: repaired)`)
-    .option('--drop <rule...>', 'leave out these rules', several, [])
-    .option('--bound <word=value...>', 'limit the search, such as nodes=3 terms=3 calls=2 proposals=1 deaths=1 snapshots=true callers=write+admin', several, [])
+    .option('--drop <rule...>', 'drop these rules from the design', several, [])
+    .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 deaths=1 snapshots=true callers=write+admin', several, [])
     .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that the module of --module defines`)
     .option('--module <file>', 'use your own module, which extends that of the model')
-    .option('--workers <n>', 'threads of TLC; with more than one, the depth is not exact')
-    .option('--simulate <runs>', 'try this many random runs instead of all states')
-    .option('--for <time>', 'try random runs for this long, such as 10m')
-    .option('--seed <n>', 'seed of the random runs')
-    .option('--distributed <hosts>', 'search on several machines: one host for each worker, such as a,b,b. Java then opens one free port and more random ones, on all network interfaces of these machines')
+    .option('--workers <n>', 'TLC worker threads; with more than one, the depth is not exact')
+    .option('--coverage', 'always list the actions and branches that never happened, which nearly doubles the time; '
+      + `by default only a search of up to ${SMALL_STATES} states without --workers is sure to list them`)
+    .option('--simulate <runs>', 'simulate this many random behaviours instead of checking exhaustively')
+    .option('--for <time>', 'simulate for this long, such as 10m')
+    .option('--seed <n>', 'seed of the simulation')
+    .option('--distributed <hosts>', 'run distributed TLC: one host for each worker, such as a,b,b. Java then opens one free port and more random ones, on all network interfaces of these machines')
     .option('--config', 'print the TLC configuration and do not run it')
     .option('--itf <file>', 'write the counterexample to a file, in the format of Apalache and Quint')
     .option('--mermaid', 'print the counterexample as a sequence diagram')
     .option('--to-scenario', 'print the counterexample of dispatch or cutover as a scenario for "cutcheck run --scenarios"')
-    .option('--json', 'print one document for programs')
+    .option('--json', 'print the result as JSON')
     .addHelpText('after', `
 Exit codes:
   0    every result is as expected; or your question has no counterexample
@@ -192,9 +196,19 @@ async function ask(name: string, options: Options): Promise<void> {
     ...options.simulate !== undefined ? ['-simulate', `num=${natural('--simulate', options.simulate)}`, '-depth', '200'] : options.for !== undefined ? ['-simulate', '-depth', '200'] : [],
     ...options.seed === undefined ? [] : ['-seed', `${natural('--seed', options.seed)}`],
   ];
-  const result = await withSignals((signal) => withCounts((onProgress) => options.distributed === undefined
-    ? runConfiguration(question, { ...workers !== undefined && { workers }, ...options.for !== undefined && { deadlineMs: milliseconds(options.for), endless: true }, coverage: flags.length === 0 && workers === undefined, flags, onProgress, signal })
-    : runConfiguration(question, { onProgress, signal }, (run) => runDistributed({ ...run, hosts: listed(options.distributed ?? ''), ...workers !== undefined && { threads: workers } }))));
+  const { distributed, coverage = false } = options;
+  if (coverage && (flags.some((flag) => flag === '-simulate') || distributed !== undefined)) {
+    throw new UsageError('--coverage: it needs a full search on one machine; leave out --simulate, --for and --distributed');
+  }
+  const result = await withSignals((signal) => withCounts((onProgress) => {
+    if (distributed !== undefined) {
+      const cluster = { hosts: listed(distributed), threads: workers ?? 1 };
+      return runConfiguration(question, { onProgress, signal }, (run) => runDistributed({ ...run, ...cluster }));
+    }
+    if (flags.length === 0 && workers === undefined && !coverage) return runQuestion(question, { onProgress, signal });
+    const timed = options.for !== undefined && { deadlineMs: milliseconds(options.for), endless: true };
+    return runConfiguration(question, { workers: workers ?? 1, ...timed, coverage, flags, onProgress, signal });
+  }));
   tellAnswer(question, result, options);
 }
 
@@ -211,7 +225,7 @@ async function withCounts<T>(run: (onProgress: (progress: Progress) => void) => 
 const boundsText = ({ model: name, bounds }: Configuration): string => Object.entries({ ...models[name].bounds, ...bounds })
   .flatMap(([word, value]) => typeof value === 'object' ? value.length === 0 ? [] : [`${word}=${value.join('+')}`] : [`${word}=${value}`]).join(' ');
 
-function tellAnswer(question: Configuration, result: TlcResult, { json = false, itf, mermaid = false, toScenario: asScenario = false }: Options): void {
+function tellAnswer(question: Configuration, result: TlcResult, { json = false, itf, mermaid = false, toScenario: asScenario = false, distributed }: Options): void {
   const { verdict, trace, distinct, milliseconds, problem, violated } = result;
   const asked = `${question.model}, ${question.design}${question.dropped.length === 0 ? '' : ` without ${question.dropped.join(', ')}`}`;
   const searched = `searched: ${boundsText(question)}`;
@@ -226,7 +240,9 @@ function tellAnswer(question: Configuration, result: TlcResult, { json = false, 
     printText(scenarioText(toScenario(kept)));
   } else if (trace !== null && mermaid) printText(told ? sequenceDiagram(trace) : traceDiagram(trace));
   else if (trace !== null) {
-    const what = verdict === 'broken' ? null : 'liveness' in question.asks ? question.asks.liveness : Object.entries(INVARIANTS).find(([, id]) => id === violated?.name)?.[0] ?? violated?.name ?? 'a property';
+    // TLC names a part of a conjunction, such as a refinement, by its position.
+    const unnamed = violated?.kind === 'action-property' && 'reaches' in question.asks ? question.asks.reaches : null;
+    const what = verdict === 'broken' ? null : 'liveness' in question.asks ? question.asks.liveness : Object.entries(INVARIANTS).find(([, id]) => id === violated?.name)?.[0] ?? unnamed ?? violated?.name ?? 'a property';
     printLines([
       ...told ? [
         ...story(trace).map((line, at) => `${String(at + 1).padStart(3)}. ${line}`),
@@ -236,6 +252,8 @@ function tellAnswer(question: Configuration, result: TlcResult, { json = false, 
       searched,
     ]);
   } else {
+    const uncounted = verdict === 'holds' && result.coverage.length === 0 && distributed === undefined;
+    if (uncounted) tell('actions were not counted; --coverage lists those that never happened');
     printLines([`${asked}: ${
       verdict === 'holds' ? `holds in all ${distinct ?? 0} states` : verdict === 'nothing-found' ? 'found nothing in the part that it searched' : problem ?? verdict} · ${(milliseconds / 1000).toFixed(1)} s`, searched, ...idle.length === 0 ? [] : [`never happened: ${idle.join(', ')}`]]);
   }

@@ -8,6 +8,7 @@ import { withSignals } from '../shared/processes.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import { eventsOf, explain } from '../models/tlc/own-trace.js';
+import { pagePath } from '../shared/manual.js';
 import { printJson, printLines } from '../shared/print.js';
 import { readText } from '../shared/read-text.js';
 import { tell } from '../shared/exit.js';
@@ -30,14 +31,14 @@ Exit codes:
   101  no Java    102  no TLC    103  another TLC than expected`;
 
 export function register(program: Command): void {
-  program.command('trace').description('compare recorded runs with the TLA+ model').command('verify')
-    .description('check whether the model allows what the nodes did, and name the first event that it does not allow')
+  program.command('trace').description('trace validation: check recorded runs against the TLA+ model').command('verify')
+    .description('validate a trace against the model, and name the first event that the model does not allow')
     .argument('<file>', 'events.ndjson of a report, or the transcript of a failing case')
     .addOption(new Option('--design <name>', 'the design to compare with (default: that of the profile of the run)').choices(Object.keys(COMPOSITIONS)))
     .option('--scenarios <dir>', 'your own scenarios that were in the run')
-    .option('--module <file>', 'compare events of your own program with your own trace module (docs/explore.md)')
+    .option('--module <file>', 'compare events of your own program with your own trace module ("cutcheck book explore")')
     .option('--config <file>', 'the configuration of that module (default: the .cfg of its name)')
-    .option('--json', 'print one document for programs')
+    .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
     .action(verify);
 }
@@ -80,7 +81,7 @@ async function verifyOwn(file: string, module: string, { config = module.replace
     else if (problem === null) {
       printLines(breaks !== null ? [`${module}: the events violate ${breaks}`] : refused
         ? [`${module} does not allow event ${explained + 1} of ${events.length}: ${printable(JSON.stringify(events[explained]), 300)}`, ...differs.map(({ what, model }) => `  the model has: ${what} = ${model}`),
-          ...silent ? ['  The module printed nothing about an event. docs/explore.md shows what it has to print.'] : []]
+          ...silent ? [`  The module printed nothing about an event. ${pagePath('docs/explore.md')} shows what it has to print.`] : []]
         : [`${module} allows all ${events.length} events`]);
     }
     if (problem !== null) tell(`TLC gave no result: ${problem}`);

@@ -27,7 +27,7 @@ export const ENVIRONMENT: readonly EnvironmentRule[] = [
     breaks: 'leader-completeness', bounds: { ...elections, terms: 3 },
   },
   {
-    rule: 'A leader needs the votes of a majority, and commits what a majority has', lines: [['Majority == (Cardinality(Node) \\div 2) + 1', 'Majority == Cardinality(Node) \\div 2']],
+    rule: 'Elections and commits need a quorum', lines: [['Majority == (Cardinality(Node) \\div 2) + 1', 'Majority == Cardinality(Node) \\div 2']],
     breaks: 'leader-completeness', bounds: { ...elections, terms: 3 },
   },
   {
@@ -43,8 +43,21 @@ export const ENVIRONMENT: readonly EnvironmentRule[] = [
     breaks: 'committed-stays', bounds: { ...elections, terms: 3 },
   },
   {
-    rule: 'A node says that it has an entry only after it has synced it', lines: [['MaxOf({0, node[n].applied} \\union {i \\in DOMAIN committed : HasSame(terms[n], committed, i)})', '0']],
+    rule: 'A node acknowledges an entry only after fsync', lines: [['MaxOf({0, node[n].applied} \\union {i \\in DOMAIN committed : HasSame(terms[n], committed, i)})', '0']],
     breaks: 'committed-stays', bounds: { ...elections, terms: 2, deaths: 1, tails: true },
+  },
+  {
+    rule: 'A follower appends an entry only if the previous entry matches',
+    lines: [
+      ['{Match(terms[l], terms[m])}', '{Len(log[m])}'],
+      ['SubSeq(log[l], 1, at + 1)', 'Append(@, log[l][at + 1])'],
+      ['SubSeq(terms[l], 1, at + 1)', 'Append(@, terms[l][at + 1])'],
+    ],
+    breaks: 'log-matching', bounds: { nodes: 3, calls: 0, proposals: 2 },
+  },
+  {
+    rule: 'A crash loses no applied entry', lines: [['last \\in Synced(n)..', 'last \\in 0..']],
+    breaks: 'type-ok', bounds: { calls: 0, deaths: 1, tails: true },
   },
 ];
 

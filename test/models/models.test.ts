@@ -11,7 +11,9 @@ import { configurations } from '../../conformance/models/configurations.js';
 import { ENVIRONMENT, FAIRNESS, withoutEnvironmentRule } from '../../conformance/models/environment.js';
 import { stateGraph } from '../../conformance/models/graph.js';
 import { INVARIANTS, LIVENESS } from '../../conformance/models/models.js';
+import { runQuestion, SMALL_STATES } from '../../conformance/models/question-run.js';
 import { inputHash, parseRecord } from '../../conformance/models/record.js';
+import type { TlcResult } from '../../conformance/models/tlc/result.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withTlc } from '../support/with-tlc.js';
 
@@ -23,6 +25,28 @@ test('a row of the record is marked as outdated exactly if its input has changed
     const row = record.get(one.name);
     t.is(row?.outdated === true, row?.of !== inputHash(one), one.name);
   }
+});
+
+test('every invariant fails in a current row of the record, or without a rule of Raft', (t) => {
+  const recorded = [...record.values()].flatMap((row) => row.comes_to === 'breaks' && !row.outdated ? [row.breaks] : []);
+  const broken = [...recorded, ...ENVIRONMENT.map(({ breaks }) => breaks)];
+  t.deepEqual(Object.keys(INVARIANTS).filter((id) => !broken.includes(id)), []);
+});
+
+test('only a small question pays for coverage and for the JIT setting that starts fastest', async (t) => {
+  const runs = async (bounds: object, distinct: number, verdict = 'holds'): Promise<string[]> => {
+    const seen: string[] = [];
+    const question = { name: '', model: 'cutover', design: 'repaired', dropped: [], bounds, asks: { invariants: [] } } as const;
+    await runQuestion(question, {}, async ({ small, coverage }) => {
+      seen.push(`${small === true ? 'quick' : 'full'}${coverage === true ? ' with coverage' : ''}`);
+      return { verdict, distinct, milliseconds: 1 } as TlcResult;
+    });
+    return seen;
+  };
+  t.deepEqual(await runs({ nodes: 3, snapshots: true, callers: [] }, 1), ['quick with coverage']);
+  t.deepEqual(await runs({ nodes: 5 }, SMALL_STATES + 1), ['full']);
+  t.deepEqual(await runs({ nodes: 5 }, 1, 'violated'), ['full']);
+  t.deepEqual(await runs({ callers: ['write', 'admin'] }, SMALL_STATES), ['full', 'quick with coverage']);
 });
 
 withTlc('the quick configurations come to what is expected and on record', async (t) => {

@@ -12,7 +12,7 @@ import { findJava } from '../../conformance/models/tlc/java.js';
 import { runLines } from '../../conformance/models/tlc/process.js';
 import { runTlc } from '../../conformance/models/tlc/run.js';
 import { distributed } from '../support/only-loopback.js';
-import { config, COUNTERS, withTlc, write } from '../support/with-tlc.js';
+import { config, COUNTERS, withNamespace, withTlc, write } from '../support/with-tlc.js';
 
 withTlc('Java keeps an archive of the classes in the cache, and starts with it the next time', async (t, folder) => {
   const [java, jar] = await Promise.all([findJava(), findJar()]);
@@ -125,7 +125,7 @@ withTlc('the commands hand arguments, output and exit code through', async (t, f
   t.true(existsSync(join(folder, 'P.old')));
 });
 
-withTlc('the distributed mode sees the same states, also when a worker is lost on the way', async (t, folder) => {
+withNamespace('the distributed mode sees the same states, also when a worker is lost on the way', async (t, folder) => {
   write(folder, { ...COUNTERS, 'cfg/large.cfg': config('CHECK_DEADLOCK FALSE').replace('= 3', '= 90') });
   const files = { module: join(folder, 'model/Counters.tla'), config: join(folder, 'cfg/large.cfg'), include: [join(folder, 'lib')] };
   // In place of ssh: it runs the command line here, and kills the Java that it started once that works and enough was seen.
@@ -148,7 +148,7 @@ wait $pid
   t.is(ordinary.distinct, 1 + 2 * 90 * 91);
 });
 
-withTlc('what the distributed mode would hide is run again', async (t, folder) => {
+withNamespace('what the distributed mode would hide is run again', async (t, folder) => {
   write(folder, { ...COUNTERS, 'cfg/small.cfg': config('INVARIANT Small'), 'cfg/none.cfg': config('CHECK_DEADLOCK FALSE') });
   const run = (name: string, hosts = ['localhost', 'localhost']): ReturnType<typeof distributed> => distributed({
     module: join(folder, 'model/Counters.tla'), config: join(folder, 'cfg', name), include: [join(folder, 'lib')], hosts, shell: ['false'],

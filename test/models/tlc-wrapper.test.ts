@@ -7,9 +7,9 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ExecutionContext } from 'ava';
-import { crc32 } from '@node-rs/crc32';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { COMMUNITY, fetched } from '../../conformance/models/tlc/libraries.js';
+import { jarOf } from '../support/jar-file.js';
 import { withTlc, write } from '../support/with-tlc.js';
 
 const EXTRA = '---- MODULE Extra ----\nEXTENDS Naturals\nTwice(x) == 2 * x\n====\n';
@@ -17,25 +17,6 @@ const MODEL = {
   'spec/Model.tla': "---- MODULE Model ----\nEXTENDS Extra\nVARIABLE x\nInit == x = 1\nNext == x < 8 /\\ x' = Twice(x)\n====\n",
   'spec/Model.cfg': 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n', 'lib/Extra.tla': EXTRA,
 };
-
-/** A jar with one file, which is not packed. */
-function jarOf(name: string, text: string): Buffer {
-  const [file, content] = [Buffer.from(name), Buffer.from(text)];
-  const about = Buffer.alloc(26);
-  about.writeUInt16LE(20);
-  about.writeUInt32LE(crc32(content), 10);
-  about.writeUInt32LE(content.length, 14);
-  about.writeUInt32LE(content.length, 18);
-  about.writeUInt16LE(file.length, 22);
-  const local = Buffer.concat([Buffer.from('PK\x03\x04'), about, file, content]);
-  const listed = Buffer.concat([Buffer.from('PK\x01\x02\x14\x00'), about, Buffer.alloc(14), file]);
-  const end = Buffer.alloc(18);
-  end.writeUInt16LE(1, 4);
-  end.writeUInt16LE(1, 6);
-  end.writeUInt32LE(listed.length, 8);
-  end.writeUInt32LE(local.length, 12);
-  return Buffer.concat([local, listed, Buffer.from('PK\x05\x06'), end]);
-}
 
 interface Ran { readonly code: number | null; readonly stdout: string; readonly stderr: string }
 
@@ -61,7 +42,7 @@ async function served(t: ExecutionContext, body: Buffer): Promise<{ readonly add
 
 withTlc('modules come from folders and jars, named on the command line or by the environment, from any working directory', async (t, folder) => {
   write(folder, MODEL);
-  writeFileSync(join(folder, 'extra.jar'), jarOf('Extra.tla', EXTRA));
+  writeFileSync(join(folder, 'extra.jar'), jarOf({ 'Extra.tla': EXTRA }));
   const found = /4 distinct states found/;
   t.regex((await ran(folder, 'tlc', ['--lib', 'lib', 'spec/Model.tla'])).stdout, found);
   t.regex((await ran(folder, 'tlc', ['-Xmx300m', '--lib=extra.jar', 'spec/Model.tla'])).stdout, found);
@@ -95,7 +76,7 @@ withTlc('any build of TLC may be named; the pre-release is fetched once and told
 });
 
 withTlc('the community modules are held to their hash', async (t, folder) => {
-  const jar = jarOf('Extra.tla', EXTRA);
+  const jar = jarOf({ 'Extra.tla': EXTRA });
   const { address, asked } = await served(t, jar);
   const env = { XDG_CACHE_HOME: join(folder, 'cache') };
   const known = { ...COMMUNITY, sha256: createHash('sha256').update(jar).digest('hex') };

@@ -1,6 +1,6 @@
 /**
  * TLC's distributed mode in a process of its own. Java listens on all network interfaces there, so Linux gives the process a network that has nothing
- * but loopback; other systems have none to give.
+ * but loopback. Where no such namespace can be made, the tests are skipped.
  *
  * Started as a program, it runs what its argument says, and prints the result.
  */
@@ -15,12 +15,14 @@ import type { TlcResult } from '../../conformance/models/tlc/result.js';
 /** @param enough a file that is written when so many states were seen */
 type Run = Omit<DistributedRun, 'onProgress' | 'signal'> & { readonly enough?: { readonly states: number; readonly file: string } };
 
-const ALONE = ['-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+/** Arguments of `unshare` that run the command after them with nothing but loopback, and a host name that fits. */
+export const ALONE = ['-rnu', 'sh', '-c', 'ip link set lo up && hostname localhost && exec "$@"', 'sh'];
+
+export const hasNamespaces = (): boolean => spawnSync('unshare', [...ALONE, 'true']).status === 0;
 
 export async function distributed(run: Run): Promise<TlcResult> {
   const command = [process.execPath, fileURLToPath(import.meta.url), JSON.stringify(run)] as const;
-  const alone = spawnSync('unshare', [...ALONE, 'true']).status === 0;
-  const child = alone ? spawn('unshare', [...ALONE, ...command], { stdio: ['ignore', 'pipe', 'inherit'] }) : spawn(command[0], command.slice(1), { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn('unshare', [...ALONE, ...command], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [printed] = await Promise.all([text(child.stdout), once(child, 'close')]);
   return JSON.parse(printed) as TlcResult;
 }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
+import { hasNamespaces } from './only-loopback.js';
 
 const required = (process.env['CUTCHECK_REQUIRE_TLC'] ?? '') !== '';
 const missing = await Promise.all([findJava(), findJar()]).then(() => null, (error: Error) => error.message);
@@ -31,6 +32,12 @@ export const withTlc = (title: string, work: (t: ExecutionContext, folder: strin
       rmSync(folder, { recursive: true, force: true });
     }
   });
+};
+
+/** A test of distributed TLC, which listens on all interfaces. It has to start TLC through only-loopback.ts. */
+export const withNamespace: typeof withTlc = (title, work) => {
+  if (hasNamespaces()) withTlc(title, work);
+  else test.skip(`${title} (not run: unshare and ip cannot make a network namespace here)`, () => undefined);
 };
 
 export const write = (folder: string, files: Readonly<Record<string, string>>): void => {

@@ -5,20 +5,20 @@
  * the same. So a configuration with a PROPERTY is refused, and what does not end as a whole search is run again in the ordinary mode. Its
  * depth is not exact and is left out.
  */
-import { copyFile, mkdir, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { InputError } from '../../../spec/common/errors.js';
-import { looksForDeadlocks, readConfig } from './config.js';
-import { findJar } from './jar.js';
+import { looksForDeadlocks, readConfig, type Config } from './config.js';
+import { jarAt } from './jar.js';
 import { findJava } from './java.js';
 import { MessageReader } from './messages.js';
 import { runLines } from './process.js';
 import { ResultReader } from './read.js';
 import type { TlcResult } from './result.js';
-import { runTlc, type TlcRun } from './run.js';
+import { runTlc, withAliasHint, type TlcRun } from './run.js';
 import { isHere, reached, SERVER, work, type WorkEnd } from './workers.js';
 
 export interface DistributedRun extends Omit<TlcRun, 'workers' | 'small' | 'coverage' | 'flags'> {
@@ -40,7 +40,7 @@ const READY = 7000;
 const GOODBYE_MS = 10_000;
 
 /**
- * @throws InputError for a configuration with temporal or action properties, and when there is no host
+ * @throws InputError for a configuration with temporal or action properties, and for a missing or malformed host
  * @throws SetUpError when there is no Java or no jar here; the reason of the signal when that ended it
  */
 export async function runDistributed(run: DistributedRun): Promise<TlcResult> {
@@ -50,9 +50,12 @@ export async function runDistributed(run: DistributedRun): Promise<TlcResult> {
     throw new InputError(`${run.config}: the distributed mode checks only invariants, and would ignore the PROPERTY ${properties.join(' ')}: run it in the ordinary mode`);
   }
   if (run.hosts.length === 0) throw new InputError('the distributed mode needs at least one host');
+  // A host becomes an argument of ssh, and a part of the command line that it runs.
+  const odd = run.hosts.find((host) => !/^(?!-)(.*@)?[\w.:%-]+$/.test(host));
+  if (odd !== undefined) throw new InputError(`hosts: expected a host name or address, or USER@HOST, got "${odd}"`);
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
   try {
-    const result = await serve(run, own, looksForDeadlocks(config) ? [] : ['-deadlock']);
+    const result = await serve(run, own, config);
     if (result.verdict !== 'nothing-found') return result;
   } finally {
     await rm(own, { recursive: true, force: true });
@@ -62,15 +65,18 @@ export async function runDistributed(run: DistributedRun): Promise<TlcResult> {
   return { ...ordinary, verdict: 'broken', problem: 'the distributed run found an error without naming it, and the ordinary run found none' };
 }
 
-async function serve(run: DistributedRun, own: string, flags: readonly string[]): Promise<TlcResult> {
-  const [java, jar, port] = await Promise.all([findJava(), findJar(), run.port ?? freePort()]);
+async function serve(run: DistributedRun, own: string, config: Config): Promise<TlcResult> {
+  const [java, jar, port] = await Promise.all([findJava(), jarAt(run.jar), run.port ?? freePort()]);
+  // The server has another working directory.
+  const [tools, libraries] = [resolve(jar.path), (run.libraries ?? []).map((path) => resolve(path))];
+  const flags = looksForDeadlocks(config) ? [] : ['-deadlock'];
   const name = await layOut(run, join(own, 'model'));
   const server = run.server ?? (run.hosts.every(isHere) ? '127.0.0.1' : hostname());
   const stop = new AbortController();
   const signal = run.signal === undefined ? stop.signal : AbortSignal.any([run.signal, stop.signal]);
   let workers: Promise<WorkEnd[]> = Promise.resolve([]);
   const begin = (): void => {
-    const place = { java: java.command, jar: jar.path, folder: own, server, port, threads: run.threads ?? 1, shell: run.shell ?? ['ssh'] as const, signal };
+    const place = { java: java.command, jar: tools, libraries, folder: own, server, port, threads: run.threads ?? 1, shell: run.shell ?? ['ssh'] as const, signal };
     workers = Promise.all(run.hosts.map((host) => work(host, place)));
     // The server would wait for ever for another.
     void workers.then((ends) => { if (!ends.some(({ done }) => done)) stop.abort(); });
@@ -84,13 +90,14 @@ async function serve(run: DistributedRun, own: string, flags: readonly string[])
     const { exitCode, milliseconds, late, stderr } = await runLines(java.command, {
       args: [
         ...reached(server, port), `-D${SERVER}.report=1000`, ...run.heap === undefined ? [] : [`-Xmx${run.heap}`], `-Djava.io.tmpdir=${own}`,
-        '-cp', jar.path, SERVER, ...flags, '-tool', '-checkpoint', '0', '-metadir', join(own, 'states'), '-config', `${name}.cfg`, name,
+        '-cp', [tools, ...libraries].join(delimiter), SERVER, ...flags, '-tool', '-checkpoint', '0', '-metadir', join(own, 'states'), '-config', `${name}.cfg`, name,
       ],
       cwd: join(own, 'model'), onLine: (line) => messages.line(line), deadlineMs: run.deadlineMs, signal,
     });
     messages.end();
     await Promise.race([workers, after(GOODBYE_MS, undefined, { ref: false })]);
-    return { ...reader.result({ exitCode, milliseconds, stderr, ended: late ? `TLC was stopped: it did not finish within ${String(run.deadlineMs)} ms` : null }), depth: null };
+    const ended = late ? `TLC was stopped: it did not finish within ${String(run.deadlineMs)} ms` : null;
+    return withAliasHint({ ...reader.result({ exitCode, milliseconds, stderr, ended }), depth: null }, config, jar);
   } catch (error) {
     if (run.signal?.aborted === true || !stop.signal.aborted) throw error;
     return reader.result({ exitCode: null, milliseconds: 0, stderr: '', ended: `no worker is left (${(await workers).map(({ told }) => told).join('; ')})` });
@@ -106,15 +113,16 @@ async function layOut(run: DistributedRun, folder: string): Promise<string> {
   const name = basename(run.module, '.tla');
   // The first folder that has a module of a name wins, so it is copied last.
   for (const from of [dirname(await realpath(run.module)), ...run.include ?? []].reverse()) {
-    for (const file of await readdir(from)) if (file.endsWith('.tla')) await copyFile(join(from, file), join(folder, file));
+    for (const file of await readdir(from)) if (/\.(tla|class)$/.test(file)) await copyFile(join(from, file), join(folder, file));
   }
-  await copyFile(run.config, join(folder, `${name}.cfg`));
+  // TLC reads a byte order mark as a part of the first word.
+  await writeFile(join(folder, `${name}.cfg`), (await readFile(run.config, 'utf8')).replace(/^\ufeff/, ''));
   return name;
 }
 
-const freePort = (): Promise<number> => new Promise((resolve, reject) => {
+const freePort = (): Promise<number> => new Promise((found, reject) => {
   const server = createServer().once('error', reject).listen(0, () => {
     const { port } = server.address() as AddressInfo;
-    server.close(() => resolve(port));
+    server.close(() => found(port));
   });
 });

@@ -55,6 +55,10 @@ export function findJar(search?: JarSearch): Promise<Jar> {
   });
 }
 
+/** The jar at this path; without one, the default. @throws SetUpError */
+export const jarAt = (path: string | undefined): Promise<Jar> =>
+  findJar(path === undefined ? undefined : { env: { ...process.env, TLA2TOOLS_JAR: path } });
+
 async function look({ env = process.env, maven = MAVEN, release = RELEASE, onFetch }: JarSearch): Promise<Jar> {
   const own = env['TLA2TOOLS_JAR'] ?? '';
   if (own !== '') return named(own, [maven, release]);

@@ -65,6 +65,8 @@ export class ResultReader {
   readonly #states: TraceState[] = [];
   readonly #coverage = new Map<string, { distinct: number; generated: number }>();
   readonly #branches = new Map<string, TlcResult['branches'][number]>();
+  /** Outside of all messages. A JVM that cannot start prints its reason there. */
+  #lastLines: readonly string[] = [];
   #action = '';
   #traces = 0;
   #where = '';
@@ -125,7 +127,7 @@ export class ResultReader {
       return `${causes || 'TLC reported an error without a text'}${this.#where === '' ? '' : ` (${this.#where})`}`;
     }
     if (exitCode === null) return 'TLC was killed';
-    if (!this.#seen.has(DONE)) return `TLC did not finish, and ended with exit code ${exitCode}: ${sentence(stderr) || 'it gave no reason'}`;
+    if (!this.#seen.has(DONE)) return `TLC did not finish, and ended with exit code ${exitCode}: ${sentence(stderr) || sentence(this.#lastLines.join('\n')) || 'it gave no reason'}`;
     if (this.#violated !== null || this.#seen.has(DEADLOCK)) return null;
     if (exitCode !== 0) return `TLC ended with exit code ${exitCode}, and did not say what is violated`;
     if (behaves && this.#counts.generated === 0) return 'no state satisfies the initial predicate, so nothing was checked';
@@ -162,6 +164,7 @@ export class ResultReader {
 
   /** The parser tells its errors outside of all messages, from a line like these on. */
   #parserLine(line: string): void {
+    this.#lastLines = [...this.#lastLines.slice(-2), line];
     // A translation of PlusCal that is older than its algorithm.
     if (line.startsWith('!! WARNING: ')) this.#warnings.push(line.slice(12));
     else if (this.#parser.length > 0 || /^(\*\*\*|Semantic errors|Cannot find source file|Fatal errors)/.test(line)) this.#parser.push(line);

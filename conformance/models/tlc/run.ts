@@ -10,7 +10,7 @@ import { delimiter, dirname, join, relative } from 'node:path';
 import { InputError } from '../../../spec/common/errors.js';
 import { classArchive } from './archive.js';
 import { configText, readConfig, type Config } from './config.js';
-import { findJar } from './jar.js';
+import { jarAt, MAVEN, RELEASE, type Jar } from './jar.js';
 import { collectorOf, findJava, quickStart } from './java.js';
 import { MessageReader } from './messages.js';
 import { runLines } from './process.js';
@@ -84,8 +84,16 @@ async function nameProperty(run: TlcRun, asked: Config, properties: readonly str
   }
 }
 
+/** An older TLC takes the keyword ALIAS for a syntax error, or for one more name or constant in the list before it. */
+export function withAliasHint(result: TlcResult, asked: Config, jar: Jar): TlcResult {
+  const { problem } = result;
+  if (problem === null || !asked.has('ALIAS')) return result;
+  const older = [MAVEN.sha256, RELEASE.sha256].includes(jar.sha256) || /\bALIAS\b|was expecting/.test(problem);
+  return older ? { ...result, problem: `${problem} (ALIAS needs TLC 1.8: try --tlc 1.8)` } : result;
+}
+
 async function runOnce(run: TlcRun, asked: Config): Promise<TlcResult> {
-  const [java, jar] = await Promise.all([findJava(), findJar(run.jar === undefined ? undefined : { env: { ...process.env, TLA2TOOLS_JAR: run.jar } })]);
+  const [java, jar] = await Promise.all([findJava(), jarAt(run.jar)]);
   const [module, config, ...include] = await Promise.all([run.module, run.config, ...run.include ?? []].map(existing));
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-tlc-'));
   try {
@@ -119,9 +127,7 @@ async function runOnce(run: TlcRun, asked: Config): Promise<TlcResult> {
     const result = reader.result({ exitCode, milliseconds, ended, stderr, stopped, behaves: asked.has('SPECIFICATION') || asked.has('INIT') });
     // A run that broke off has not loaded what the next one needs.
     if (result.verdict !== 'broken') await archive.keep();
-    // An older TLC takes the keyword for a syntax error, or for a name in the list before it.
-    const lacksAlias = asked.has('ALIAS') && /\bALIAS\b|expecting a keyword/.test(result.problem ?? '');
-    return lacksAlias ? { ...result, problem: `${result.problem ?? ''} (ALIAS needs TLC 1.8: try --tlc 1.8)` } : result;
+    return withAliasHint(result, asked, jar);
   } finally {
     await rm(own, { recursive: true, force: true });
   }

@@ -14,6 +14,7 @@ import { benchRoundTrip } from './round-trip.js';
 import { benchSafety } from './safety.js';
 import { benchSizes } from './sizes.js';
 import { benchRun } from './whole-run.js';
+import { benchTlc } from './tlc.js';
 import { benchWrites } from './writes.js';
 
 const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says: string]>> = {
@@ -28,6 +29,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
   safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
+  tlc: [benchTlc, 'a small and a large question to the models against plain TLC, in CPU seconds'],
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };
 

@@ -28,7 +28,7 @@ export const operatorsOf = (terms: Terms): Operators => ({
 
   '\\in': (element, set) => bool(as('set', set).has(element)),
   '..': (from, to) => terms.range(I(from), I(to)),
-  'BOOLEAN': () => terms.setOf('bool', () => 'true'),
+  'BOOLEAN': () => terms.setOf('bool', () => 'true', { terms: ['false', 'true'], fits: 'true' }),
   'Nat': () => terms.setOf('int', (x) => app('>=', x, '0')),
   '$SetEnumerate': (...all) => {
     const first = all[0] ?? refuse('the empty set');
