@@ -56,8 +56,9 @@ export const ENVIRONMENT: readonly EnvironmentRule[] = [
     breaks: 'log-matching', bounds: { nodes: 3, calls: 0, proposals: 2 },
   },
   {
-    rule: 'A crash loses no applied entry', lines: [['last \\in Synced(n)..', 'last \\in 0..']],
-    breaks: 'type-ok', bounds: { calls: 0, deaths: 1, tails: true },
+    rule: 'A snapshot replaces the log of its receiver',
+    lines: [['SubSeq(log[l], 1, node[l].applied)', '@'], ['SubSeq(terms[l], 1, node[l].applied)', '@']],
+    breaks: 'type-ok', bounds: { nodes: 3, terms: 1, proposals: 0, snapshots: true },
   },
 ];
 
