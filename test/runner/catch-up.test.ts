@@ -1,14 +1,19 @@
 /** The random histories of every run reach the states in which catching up goes wrong, and the invariants see faults there. */
 import test from 'ava';
+import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
+import { serve } from '../../conformance/adapters/serve.js';
+import type { StateMessage } from '../../conformance/protocol/operations.js';
 import { Able } from '../../conformance/runner/explore/able.js';
 import { glance } from '../../conformance/runner/explore/explore.js';
 import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { Player } from '../../conformance/runner/explore/player.js';
 import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
+import { startsInProcess, startsServed } from '../../conformance/runner/process/in-process.js';
 import { verdictsOf } from '../../conformance/selftest/drive.js';
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { invariantChecks, loadSuite, scenarioChecks } from '../../conformance/suite/scenarios/library.js';
+import { designOf } from '../../src/node/design.js';
+import { aeadProvider } from '../../src/ports/aead-provider.js';
 
 const start = startsInProcess(servedInProcess);
 const playerOf = (command: readonly string[]): Player => new Player({ command, start, profile: 'repaired', seed: '5e1f02', slow: 100 });
@@ -39,9 +44,16 @@ test('the eight histories of a run find a fault in each of the four states', asy
 });
 
 test('a wrong chain in a history is explained by its first wrong entry', async (t) => {
-  const command = mutantCommand('hash-goes-with-the-log');
-  const glanced = await glance({ command, start, profile: 'repaired', slow: 100, from: 1, histories: 1 });
-  t.regex(glanced?.found[0]?.first.finding.breaks?.got ?? '', /^it lacks "[^"]+" at \d+, the first entry that differs/);
+  const adapter = referenceAdapter(await aeadProvider('node'), designOf(), { virtual: true, around: (handlers) => ({
+    ...handlers,
+    state: async (args, node) => {
+      const state = await handlers.state?.(args, node) as StateMessage;
+      return /^0+$/.test(state.chain ?? '') ? state : { ...state, chain: 'ab'.repeat(32) };
+    },
+  }) });
+  const served = startsServed({ serveCommand: (_args, streams) => serve(adapter, streams) });
+  const glanced = await glance({ command: ['-', '-'], start: served, profile: 'repaired', slow: 100, from: 1, histories: 1 });
+  t.regex(glanced?.found[0]?.first.finding.breaks?.expected ?? '', /"[^"]+" at \d+, the first entry that differs$/);
 });
 
 test('the reference installs a snapshot without a key that the log has rotated back from (N7), and I16 exempts that', async (t) => {

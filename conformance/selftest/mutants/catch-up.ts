@@ -58,7 +58,7 @@ export const catchUpMutants = edited({ format: 'scenarios' }, [
   ['last-name-is-active', '6E-2/wrap-switch', 'wraps under the raft key whose id sorts last as text after a start', lastKey('')],
   ['greatest-storage-id-is-active', 'base/start', 'makes the storage key with the greatest id active at a start',
     greatestAtStart('storage')],
-  ['greatest-raft-id-is-active', '6E-1/cutover-recorded', 'makes the raft key with the greatest id active at a start',
+  ['greatest-raft-id-is-active', 'base/start', 'makes the raft key with the greatest id active at a start',
     greatestAtStart('raft')],
   ['smaller-key-id-refused', '6E-1/admin-entries', 'refuses a rotation to an id below that of the active key',
     ['6E-1/admin-entries', 'const dekId = request.newDekId as KeyId;', `const dekId = request.newDekId as KeyId;

@@ -53,9 +53,11 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['refused-start-renames-file', 'repair/log-identity', 'changes the identity next to the sidecar when it refuses to start',
       refusing(`const path = replicaPaths(options.directory).identity;
     try { ports.files.remove(path); } catch {}
-    const file = ports.files.create(path, 0o600);
-    file.write(Buffer.from('5a'.repeat(16) + '\\n'));
-    file.close();`)],
+    try {
+      const file = ports.files.create(path, 0o600);
+      file.write(Buffer.from('5a'.repeat(16) + '\\n'));
+      file.close();
+    } catch {}`)],
     ['older-sidecar-opens', 'repair/sidecar-in-place', 'does not compare the sidecar with what the store has applied',
       identity('index < mark', 'false'), identity('cutover !== 0n && sidecar.raftEnvelopeCutover !== cutover', 'false'), ['6E-3/sidecar-behind-log', 'if (seen >= applied) return;', 'return;']],
     ['changed-cutover-opens', 'repair/sidecar-in-place', 'does not compare the cutover of the sidecar with that of the store',

@@ -30,6 +30,8 @@ export const FILES = { sidecar: 'encryption/keys.json', log: 'log/log.json', fsm
 type Role = keyof typeof FILES;
 /** The one raft key that the nodes have. */
 export const KEY = { id: 8, bytes: dataKey('raft-1') } as const;
+/** The storage key of their bootstrap. They only report it. */
+const STORAGE_KEY_ID = 7;
 
 export class PuppetNode implements Operations {
   readonly id: string;
@@ -167,7 +169,10 @@ export class PuppetNode implements Operations {
     return {
       ...this.fsm, applied: `${this.fsm.applied}`, cutover: `${cutover}`, wrap: this.wraps(), halted: this.#halted,
       sidecar: { index: `${index}`, cutover: `${cutover}`, storage: false, storage_cutover: '0' }, epochs: { storage: epoch, raft: epoch },
-      keys: [{ id: KEY.id, purpose: 'raft', epoch: 0, loaded: true, active: true }],
+      keys: [
+        { id: STORAGE_KEY_ID, purpose: 'storage', epoch: 0, loaded: true, active: true },
+        { id: KEY.id, purpose: 'raft', epoch: 0, loaded: true, active: true },
+      ],
       registry: [{ dek_id: KEY.id, full_node_id: `${fullNodeId('n1')}`, first_seen: 0, last_seen: 0 }],
       log: { first: this.last === 0 ? '0' : `${this.first}`, last: `${this.last}`, commit: `${this.#commit}` },
     };
@@ -184,7 +189,7 @@ export class PuppetNode implements Operations {
     const text = Buffer.from(data, 'hex').toString('latin1');
     const { fsm, cutover } = JSON.parse(text.slice(text.indexOf('{'))) as { fsm: PuppetNode['fsm']; cutover: number };
     if (fsm.applied <= this.fsm.applied) throw refused('snapshot-old');
-    this.sidecar = { ...this.sidecar, cutover, index: cutover };
+    this.sidecar = { ...this.sidecar, cutover, index: fsm.applied };
     this.write('sidecar', this.sidecar);
     [this.fsm, this.log, this.#commit] = [fsm, [], Math.max(this.#commit, fsm.applied)];
     this.write('fsm', fsm);
