@@ -114,7 +114,7 @@ export class GroupIdentity {
     if (this.id !== null) return;
     this.#orEnd(() => {
       this.#read(entry);
-      // The no-op entry of a term: the id comes before the first writes of clients.
+      // The no-op entry of a term: from here on, a leader knows whether its log has an id.
       if (entry.data.length === 0) this.#create();
     });
   }

@@ -31,12 +31,13 @@ const METADATA = { index: 2, term: 3 } as const;
 
 /** @returns null for a message that names no entry of a leader @clause base/leader-role */
 export function leaderMessage(message: Uint8Array): LeaderMessage | null {
-  const type = numberIn(message, MESSAGE.type);
+  const type = typeOf(message);
+  if (type !== APPEND && type !== READ_ANSWER && type !== SNAPSHOT) return null;
   const head = { from: numberIn(message, MESSAGE.from), term: numberIn(message, MESSAGE.term) };
   if (type === APPEND) return { ...head, after: pointIn(message, { index: MESSAGE.index, term: MESSAGE.logTerm }), entries: () => partsOf(message, MESSAGE.entries).map((entry) => pointIn(entry, ENTRY)) };
   // A leader answers reads only when the last committed entry is of its own term.
   if (type === READ_ANSWER) return { ...head, after: pointIn(message, { index: MESSAGE.index, term: MESSAGE.term }), entries: () => [] };
-  const [metadata] = type === SNAPSHOT ? partsOf(message, MESSAGE.snapshot).flatMap((snapshot) => partsOf(snapshot, SNAPSHOT_METADATA)) : [];
+  const [metadata] = partsOf(message, MESSAGE.snapshot).flatMap((snapshot) => partsOf(snapshot, SNAPSHOT_METADATA));
   return metadata === undefined ? null : { ...head, after: pointIn(metadata, METADATA), entries: () => [] };
 }
 
@@ -47,7 +48,7 @@ export function leaderMessage(message: Uint8Array): LeaderMessage | null {
  * @returns 0 for another message, and for a heartbeat that names no commit index
  */
 export const termOfConfirmation = (message: Uint8Array): bigint =>
-  numberIn(message, MESSAGE.type) === HEARTBEAT && numberIn(message, MESSAGE.commit) > 0n ? numberIn(message, MESSAGE.term) : 0n;
+  typeOf(message) === HEARTBEAT && numberIn(message, MESSAGE.commit) > 0n ? numberIn(message, MESSAGE.term) : 0n;
 
 /** Who has sent a message, and as what. `other` is the role in an election, a transfer or a read. */
 export interface Sender {
@@ -57,7 +58,7 @@ export interface Sender {
 
 /** @clause base/leader-role */
 export function senderOf(message: Uint8Array): Sender {
-  const [id, type] = [numberIn(message, MESSAGE.from), numberIn(message, MESSAGE.type)];
+  const [id, type] = [numberIn(message, MESSAGE.from), typeOf(message)];
   if (type === APPEND || type === SNAPSHOT || type === HEARTBEAT) return { id, role: 'leader' };
   return { id, role: type === APPEND_ANSWER || type === HEARTBEAT_ANSWER ? 'follower' : 'other' };
 }
@@ -69,18 +70,27 @@ export function senderOf(message: Uint8Array): Sender {
  * @clause base/leader-role
  */
 export function isMisplacedAppend(message: Uint8Array): boolean {
-  if (numberIn(message, MESSAGE.type) !== APPEND) return false;
-  const [first] = partsOf(message, MESSAGE.entries);
-  return first !== undefined && numberIn(first, ENTRY.index) !== numberIn(message, MESSAGE.index) + 1n;
+  if (typeOf(message) !== APPEND) return false;
+  for (const { number, value: first } of fieldsOf(message)) {
+    if (number !== MESSAGE.entries || typeof first === 'bigint') continue;
+    return numberIn(first, ENTRY.index) !== numberIn(message, MESSAGE.index) + 1n;
+  }
+  return false;
 }
 
 /** The index up to which a follower acknowledges the log; 0 for any other message. @clause base/leader-role */
 export function acknowledgedIndex(message: Uint8Array): bigint {
-  const accepts = numberIn(message, MESSAGE.type) === APPEND_ANSWER && numberIn(message, MESSAGE.reject) === 0n;
+  const accepts = typeOf(message) === APPEND_ANSWER && numberIn(message, MESSAGE.reject) === 0n;
   return accepts ? numberIn(message, MESSAGE.index) : 0n;
 }
 
 const pointIn = (bytes: Uint8Array, { index, term }: { readonly index: number; readonly term: number }): LogPoint => ({ index: numberIn(bytes, index), term: numberIn(bytes, term) });
+
+/** Each message is asked for its type several times. The core writes that field first, in two bytes. */
+function typeOf(message: Uint8Array): bigint {
+  const type = message[1] ?? 0x80;
+  return message[0] === MESSAGE.type << 3 && type < 0x80 ? BigInt(type) : numberIn(message, MESSAGE.type);
+}
 
 /** A number that is 0 is left out. */
 function numberIn(bytes: Uint8Array, field: number): bigint {
