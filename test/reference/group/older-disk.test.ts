@@ -4,9 +4,8 @@ import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { StartCore } from '../../../src/ports/raft-core.js';
 import { simulateOlderDisk } from '../../tools/simulate/older-disk.js';
 
-/** So many groups, from another place each time. */
-const SEEDS = 40;
-const FROM = 1 + Math.floor(Math.random() * 9_900);
+/** Always the same groups, so that a failure is repeatable. `npm run simulate` searches further. */
+const [FROM, SEEDS] = [1, 40];
 
 test('what is confirmed after the disk is back stays, also when members come back that have lost entries', async (t) => {
   let [confirmed, stopped, removed, led] = [0, 0, 0, 0];

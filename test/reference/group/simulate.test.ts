@@ -14,9 +14,8 @@ import { readPlan, writePlan } from '../../tools/simulate/plan-file.js';
 import { planRun, type RunPlan } from '../../tools/simulate/plan.js';
 import { simulate } from '../../tools/simulate/run.js';
 
-/** So many groups, from another place each time. `npm run simulate` runs as many as it is told to. */
-const SEEDS = 100;
-const FROM = 1 + Math.floor(Math.random() * 9_900);
+/** Always the same groups, so that a failure is repeatable. `npm run simulate` searches further. */
+const [FROM, SEEDS] = [1, 100];
 
 test('the same seed gives the same run, and another one another', async (t) => {
   const transcript = async (seed: number): Promise<readonly string[]> => {
@@ -31,7 +30,6 @@ test('the same seed gives the same run, and another one another', async (t) => {
 });
 
 test('the repaired design holds through a cutover and 30 faults', async (t) => {
-  t.log(`seeds from ${FROM} on`);
   let [groups, acknowledged] = [0, 0];
   await simulateAll({ composition: 'repaired', from: FROM, seeds: SEEDS }, (report) => {
     groups += 1;

@@ -31,5 +31,7 @@ export async function simulateAll(batch: Batch, done: (report: SeedReport) => vo
 
 if (!isMainThread && parentPort !== null) {
   const { composition, groups, from, seeds, step } = workerData as Share;
+  // A run makes hundreds of refusals. A replay has their whole stacks.
+  Error.stackTraceLimit = 2;
   for (let seed = from; seed < from + seeds; seed += step) parentPort.postMessage({ seed, ...await simulate(planRun(seed, composition, groups)) } satisfies SeedReport);
 }

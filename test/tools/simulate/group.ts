@@ -41,10 +41,11 @@ const [EXIT_MS, RESTART_MS] = [10, 200];
 
 /**
  * What can be wrong with a member or its link, each until a time. `reset`: calls arrive, and some of their responses
- * are lost. `late`: what it sends is delayed. `busy`: several events share one turn of its event loop.
+ * are lost. `late`: what it sends is delayed. `busy`: several events share one turn of its event loop. `paused`: all
+ * events wait for one turn, as during a long garbage collection.
  */
-type Trouble = 'cut' | 'slow' | 'bad' | 'narrow' | 'reset' | 'late' | 'busy';
-const NO_TROUBLE: Readonly<Record<Trouble, number>> = { cut: 0, slow: 0, bad: 0, narrow: 0, reset: 0, late: 0, busy: 0 };
+type Trouble = 'cut' | 'slow' | 'bad' | 'narrow' | 'reset' | 'late' | 'busy' | 'paused';
+const NO_TROUBLE: Readonly<Record<Trouble, number>> = { cut: 0, slow: 0, bad: 0, narrow: 0, reset: 0, late: 0, busy: 0, paused: 0 };
 
 export interface Member {
   readonly name: string;
@@ -200,8 +201,11 @@ export class SimulatedGroup {
   /** An event reaches the process of a member: at once, or with others in the next turn of a busy event loop. */
   deliver({ trouble, waiting }: Member, event: () => void): void {
     const { world } = this.#parts;
-    if (waiting.length === 0 && trouble.busy <= world.now) return event();
-    if (waiting.length === 0) world.after(this.#draws.between(...TURN_MS), () => { for (const one of waiting.splice(0)) one(); });
+    if (waiting.length === 0) {
+      if (Math.max(trouble.busy, trouble.paused) <= world.now) return event();
+      const ms = trouble.paused > world.now ? trouble.paused - world.now : this.#draws.between(...TURN_MS);
+      world.after(ms, () => { for (const one of waiting.splice(0)) one(); });
+    }
     // An event loop takes its sockets in any order.
     waiting.splice(this.#draws.below(waiting.length + 1), 0, event);
   }
@@ -280,7 +284,7 @@ export class SimulatedGroup {
   /** Carries something from one member to another; it may come late, twice, or never. False: the call fails for its caller. */
   #carry(from: Member, to: Member | undefined, arrives: (node: GroupNode) => void, bytes = 0): boolean {
     const { world } = this.#parts;
-    const is = (trouble: Trouble): boolean => [from, to].some((member) => (member?.trouble[trouble] ?? 0) > world.now);
+    const is = (trouble: Trouble): boolean => Math.max(from.trouble[trouble], to?.trouble[trouble] ?? 0) > world.now;
     if (to === undefined || is('cut') || (bytes > NARROW && is('narrow')) || (is('bad') && this.#draws.percent(LOST))) return false;
     const era = this.#era;
     const times = is('bad') && this.#draws.percent(DOUBLED) ? 2 : 1;

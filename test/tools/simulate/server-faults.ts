@@ -64,14 +64,36 @@ const wrongDirectory: Theme = (draws, voters) => {
   ];
 };
 
+/**
+ * The leader of two removes itself among writes. It takes the late responses in one turn, so it commits writes that
+ * follow its removal. Its last messages are lost or reordered, while clients read at the member that is left.
+ */
+const lastFollower: Theme = (draws) => {
+  const at = draws.between(1_500, 3_000);
+  const resumes = at + 200;
+  return [
+    step(draws.below(500), 'remove member', 'follower', 3_000),
+    step(at, 'delay responses', 'follower', 40), step(at, 'remove member', 'leader', 3_000),
+    step(at, 'write and read', 'leader', 0), step(at + draws.between(10, 20), 'pause', 'leader', resumes - at),
+    step(resumes, 'lose messages', 'all', 100), step(resumes, 'delay messages', 'all', 100),
+    ...times(4, () => [step(resumes + draws.between(200, 800), 'write and read', 'follower', 0)]),
+  ];
+};
+
 const THEMES = [overload, partitionedChanges, oneMember, fullDisks, wrongDirectory];
 /** So many of 100 seeds have a theme. */
 const WITH_THEME = 60;
+/** So many of 100 other seeds have `lastFollower`. It needs a calm group, so their other faults follow the cutover. */
+const WITH_LAST_FOLLOWER = 25;
 
 /** The same steps, with those of the theme of this seed. */
 export function withServerFaults(seed: number, voters: readonly string[], steps: readonly Step[]): readonly Step[] {
   const draws = new Draws(seed, 'server faults');
-  if (!draws.percent(WITH_THEME)) return steps;
+  if (!draws.percent(WITH_THEME)) {
+    if (!draws.percent(WITH_LAST_FOLLOWER)) return steps;
+    const later = steps.filter(({ after, does }) => after !== undefined && does !== 'restore disk');
+    return [...later, ...lastFollower(draws, voters)];
+  }
   const added = draws.pick(THEMES)(draws, voters);
   // A restore is safe only while the other first voters are a quorum that has everything.
   const restores = !added.some(({ does }) => does === 'remove member' || does === 'swap directory');

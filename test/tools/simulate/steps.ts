@@ -12,6 +12,7 @@ export type CallStep = 'call cutover' | 'encrypt storage' | 'rotate key' | 'tran
 /** The steps that only server-faults.ts draws. */
 export const SERVER_STEPS = [
   'batch events', 'lose responses', 'delay responses', 'write and read', 'fill disk', 'compact', 'swap directory',
+  'pause',
 ] as const;
 export type SimulatedStep = FaultStep | CallStep | typeof SERVER_STEPS[number];
 
@@ -63,6 +64,8 @@ function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { w
       return group.trouble(name, 'narrow', lasts);
     case 'batch events':
       return group.trouble(name, 'busy', lasts);
+    case 'pause':
+      return group.trouble(name, 'paused', lasts);
     case 'lose responses':
       return group.trouble(name, 'reset', lasts);
     case 'delay responses':
