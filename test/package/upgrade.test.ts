@@ -6,7 +6,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { fill, keyOf } from '../tools/operate/data.js';
 import { LocalGroup } from '../tools/operate/local-group.js';
-import { addMember, compact, done, leaderOf, valuesAt, within } from '../tools/operate/steps.js';
+import { addMember, compact, done, doneSoon, leaderOf, valuesAt, within } from '../tools/operate/steps.js';
 import { CallFailed } from '../../src/server/client.js';
 import { addressText } from '../../src/server/listen.js';
 import { keyValueService } from '../../src/server/services.js';
@@ -85,7 +85,11 @@ test.serial('each of three members becomes a new one while clients write, the le
   await upgrade(second);
   await done(group, ['bootstrap', '--kek', group.kek], { version: OLD });
   await upgrade(first);
+  // A cutover is refused while a member has not applied the last key change. A read waits for that.
+  const caughtUp = () => Promise.all(NAMES.map((name) => valuesAt(group, name, ['before'])));
+  await caughtUp();
   await done(group, ['enable-storage-envelope'], { version: OLD });
+  await caughtUp();
   t.regex(await done(group, ['enable-raft-envelope'], { version: OLD }), /^enabled /);
   await writing.goesOn();
   await upgrade(last);
@@ -107,11 +111,10 @@ test.serial('a group of 67fc15a gets its id during an upgrade under writes, and 
     await writing.goesOn();
     t.deepEqual(await valuesAt(group, name, ['before']), ['v'], name);
   };
-  const lead = (name: string): Promise<unknown> => within(LONG_MS, `${name} leads`, async () =>
-    (await group.admin(NAMES, ['transfer-leader', name])).code === 0 || null);
+  const lead = (name: string): Promise<unknown> => doneSoon(group, ['transfer-leader', name]);
   await Promise.all(NAMES.map((name) => group.start(name, { peers: NAMES.filter((other) => other !== name) }, released)));
   await done(group, ['put', 'before', 'v']);
-  for (const call of [['bootstrap', '--kek', group.kek], ['enable-raft-envelope']]) await done(group, call);
+  for (const call of [['bootstrap', '--kek', group.kek], ['enable-raft-envelope']]) await doneSoon(group, call);
   const writing = new Writing(group);
   t.teardown(() => writing.stop());
 

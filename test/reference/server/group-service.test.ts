@@ -60,6 +60,8 @@ test('a client finds the leader from any member, also after its death, and a new
   nodes.set('n4', await start('n4', { joins: true, peers: peersOf('n4', [follower]) }));
   const change = async (what: keyof typeof CHANGE, id: string, address = ''): Promise<void> => { await client.call(groupService, 'ChangeMembers', { change: CHANGE[what], id, address }); };
   await change('add', 'n4', `127.0.0.1:${addressAt('n4').port}`);
+  // A learner is promoted only when it has caught up, which a read waits for.
+  await nodes.get('n4')?.node.read(text('k'));
   await change('promote', 'n4');
   await change('remove', leader);
   const { response: { members } } = await client.call(groupService, 'Members', {});

@@ -94,7 +94,10 @@ test('a node joins all groups of a store, and a call finds a member that has its
   t.teardown(() => Promise.all([first.close(), second.close(), alone.close()]));
   // Without a log to read, it needs a snapshot of each group.
   for (const [group, node] of first.groups) await node.put({ key: bytes('early'), value: bytes(`of ${group}`) });
-  const [compacted, added, members, health, removed] = await admin([first.address], ['compact'], ['add-member', `m2=${addressText(second.address)}`], ['members'], ['health'], ['remove-member', 'm2']);
+  const [compacted, added] = await admin([first.address], ['compact'], ['add-member', `m2=${addressText(second.address)}`]);
+  // Until the leader hears that a snapshot is installed, the group is not healthy. With two voters, a write waits for that.
+  for (const node of first.groups.values()) await node.put({ key: bytes('late'), value: bytes('v') });
+  const [members, health, removed] = await admin([first.address], ['members'], ['health'], ['remove-member', 'm2']);
   t.is(health?.[0], 0);
   t.is(compacted?.[1], 'group=a compacted\ngroup=b compacted\n');
   for (const [group, node] of second.groups) t.is(Buffer.from(node.get(bytes('early')) ?? []).toString(), `of ${group}`);
@@ -117,7 +120,10 @@ test('a cutover is not done as long as a group is left that only another member 
   ]);
   t.teardown(() => Promise.all([first.close(), second.close()]));
   while ([...first.groups.values()].some(({ standing }) => standing.leader === null)) await after(20);
-  const [keys, cutover, health] = await admin([first.address], ['bootstrap', '--kek', kek], ['enable-raft-envelope', '--timeout', '2000'], ['health']);
+  const [keys] = await admin([first.address], ['bootstrap', '--kek', kek]);
+  // A cutover is refused while a member has not applied the keys. A read waits for that.
+  for (const { node } of [first, second]) await node.read(bytes('k'));
+  const [cutover, health] = await admin([first.address], ['enable-raft-envelope', '--timeout', '4000'], ['health']);
   t.regex(keys?.[1] ?? '', /^bootstrapped /);
   t.is(cutover?.[0], 6);
   t.regex(cutover?.[1] ?? '', /^group=a enabled applied_index=\d+\ncutcheck: group b: .*\ncutcheck: done for a; left: b\. /);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
 import { LocalGroup } from '../../tools/operate/local-group.js';
-import { done, within } from '../../tools/operate/steps.js';
+import { done, doneSoon, within } from '../../tools/operate/steps.js';
 import { CallFailed, NodeClient } from '../../../src/server/client.js';
 import { groupDirectory } from '../../../src/server/groups.js';
 import { readLog } from '../../../src/server/log-reader.js';
@@ -42,10 +42,11 @@ test('each of three groups is cut over once, while clients write and a leader di
   const writers = Promise.all(GROUPS.map((group) => writing(members, group, () => stopped)));
 
   // n1 leads b alone, and dies when it has proposed the cutover entry of b.
-  await done(members, ['transfer-leader', 'n2']);
+  await doneSoon(members, ['transfer-leader', 'n2']);
   await members.stop('n1');
   const dying = await members.start('n1', undefined, undefined, 'proposed');
-  await done(members, ['transfer-leader', 'n1', '--group', 'b']);
+  await doneSoon(members, ['health']);
+  await doneSoon(members, ['transfer-leader', 'n1', '--group', 'b']);
   const first = await members.admin(NAMES, ['enable-raft-envelope'], { timeoutMs: 20_000 });
   t.is(await dying.ended, 'SIGKILL');
   t.is(first.code, 6, first.stderr);

@@ -1,5 +1,5 @@
 /** Processes with a directory that is not theirs: exit codes, messages, and what `admin health` advises. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -8,7 +8,7 @@ import { healthOf } from '../../../src/server/group-health.js';
 import type { GroupView, MemberLine } from '../../../src/server/services.js';
 import { manyCommands } from '../../support/many-commands.js';
 import { LocalGroup } from '../../tools/operate/local-group.js';
-import { done, valuesAt, write } from '../../tools/operate/steps.js';
+import { valuesAt, within, write } from '../../tools/operate/steps.js';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -20,6 +20,8 @@ test('a member with the directory of another cluster ends with exit code 2, and 
   await Promise.all(NAMES.map((name) => group.start(name, { peers: NAMES.filter((other) => other !== name) })));
   await write(group, 'k', 'v');
   t.deepEqual(await valuesAt(group, 'n3', ['k']), ['v']);
+  const owner = () => /"group": "\w+"/.exec(readFileSync(join(group.dataOf('n3'), 'group.json'), 'utf8'));
+  await within(120_000, 'n3 to learn the group id', () => Promise.resolve(owner()));
   await group.stop('n3');
   cpSync(group.dataOf('n3'), join(home, 'right'), { recursive: true });
 
@@ -31,7 +33,7 @@ test('a member with the directory of another cluster ends with exit code 2, and 
   t.is(await (await group.start('n3')).ended, 2);
   const { stdout } = await group.admin(['n1', 'n2'], ['health']);
   t.regex(stdout, /\nn3 at .* has stopped for good: .* got that of n3 in group (ab){16} .* Start this member with its own directory/);
-  await done(group, ['put', 'k', 'later']);
+  await write(group, 'k', 'later');
 
   rmSync(group.dataOf('n3'), { recursive: true });
   cpSync(join(home, 'right'), group.dataOf('n3'), { recursive: true });

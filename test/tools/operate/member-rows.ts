@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { freePorts } from '../../../src/server/free-ports.js';
 import { patient } from '../../../conformance/rehearse/cluster/patience.js';
 import { TRIO, type Row } from './scene.js';
-import { addMember, done, leaderOf, NotAsExpected, valuesAt, within, write } from './steps.js';
+import { addMember, done, doneSoon, leaderOf, NotAsExpected, valuesAt, within, write } from './steps.js';
 
 /** Members have so long to find a leader, or each other. */
 const LIMIT_MS = 30_000;
@@ -36,6 +36,8 @@ export const memberRows: Readonly<Record<string, Row>> = {
         await addMember(group, name);
       }
       await write(group, 'k', 'v');
+      // A membership change takes effect when it is applied. Two members that have not applied it are no quorum.
+      for (const name of ['n2', 'n3']) await valuesAt(group, name, ['k']);
       await group.close();
       await Promise.all(['n2', 'n3'].map((name) => group.start(name)));
       await write(group, 'k', 'again', patient(LIMIT_MS));
@@ -55,6 +57,7 @@ export const memberRows: Readonly<Record<string, Row>> = {
         await group.stop(old);
       }
       await write(group, 'k', 'v');
+      for (const name of ['n5', 'n6']) await valuesAt(group, name, ['k']);
       await group.close();
       await Promise.all(['n5', 'n6'].map((name) => group.start(name)));
       await write(group, 'k', 'again', patient(LIMIT_MS));
@@ -85,7 +88,7 @@ export const memberRows: Readonly<Record<string, Row>> = {
       await write(group, 'k', 'v');
       const why: string[] = [];
       const copy = `${group.dataOf('n2')}.copy`;
-      if (await leaderOf(group) !== 'n3') await done(group, ['transfer-leader', 'n3']);
+      if (await leaderOf(group) !== 'n3') await doneSoon(group, ['transfer-leader', 'n3']);
       group.nodeOf('n2').freeze(true);
       cpSync(group.dataOf('n2'), copy, { recursive: true });
       group.nodeOf('n2').freeze(false);

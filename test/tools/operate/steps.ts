@@ -9,6 +9,7 @@ import type { LocalGroup } from './local-group.js';
 
 const AGAIN_MS = 100;
 const CALL_MS = 5_000;
+const REPEAT_MS = 120_000;
 
 /** The group did not do what it has to. */
 export class NotAsExpected extends Error {
@@ -37,6 +38,22 @@ export async function done(group: LocalGroup, args: readonly string[], { timeout
 export async function addMember(group: LocalGroup, name: string, more: Parameters<typeof done>[2] = {}): Promise<void> {
   const said = await done(group, ['add-member', `${name}=${addressText(group.addressOf(name))}`], more);
   if (!/role=voter/.test(said)) throw new NotAsExpected(`${name} as a voter`, said.trim());
+}
+
+/**
+ * Repeats an idempotent call until it succeeds. A leadership transfer, a cutover and `health` are rightly refused
+ * during an election, and while a member lags.
+ *
+ * @returns what it prints @throws NotAsExpected with the last refusal
+ */
+export async function doneSoon(group: LocalGroup, args: readonly string[], more: Parameters<typeof done>[2] = {}): Promise<string> {
+  for (const deadline = performance.now() + REPEAT_MS; ; await after(AGAIN_MS)) {
+    try {
+      return await done(group, args, more);
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+  }
 }
 
 /** The member that leads, and runs. */
@@ -71,7 +88,11 @@ export async function compact(group: LocalGroup, name: string, limitMs = 600_000
   const client = new NodeClient(group.addressOf(name), { timeoutMs: limitMs });
   try {
     await client.unreached();
-    await client.call(keyValueService, 'Compact', {});
+    // A member refuses the call while it finds no leader to catch up with.
+    await within(limitMs, `${name} to catch up`, () => client.call(keyValueService, 'Compact', {}).catch((error: unknown) => {
+      if (error instanceof CallFailed && error.message.includes('has not caught up')) return null;
+      throw error;
+    }));
   } finally {
     client.close();
   }
