@@ -16,7 +16,7 @@ import { registerLines } from './lines.js';
 import { registerMembers } from './members.js';
 
 export function register(program: Command): void {
-  const admin = program.command('admin').description("the operator's calls to a node: keys, the cutover, put and get").addHelpText('after', CALL_HELP);
+  const admin = program.command('admin').description("admin RPCs: keys, the cutover, put and get").addHelpText('after', CALL_HELP);
   const call = callsOf(admin);
 
   call('status', 'show the capabilities of the node, and the state of its sidecar').action(askedOfEach(async ({ operator }) => {
@@ -40,7 +40,7 @@ export function register(program: Command): void {
       return answerLines(wasAlreadyActive ? 'already-bootstrapped' : 'bootstrapped', { storage_dek_id: flags.storageDekId, raft_dek_id: flags.raftDekId, writers: writers.length, applied_index: appliedIndex });
     }));
 
-  call('rotate-dek', 'replace an active data key by a new one')
+  call('rotate-dek', 'rotate an active data key')
     .addOption(new Option('--purpose <purpose>', 'purpose of the key').choices(['storage', 'raft']).makeOptionMandatory())
     .requiredOption('--kek <file>', 'the key-encryption key of the cluster')
     .option('--new-dek-id <id>', 'id of the new key (default: the highest id + 1)', idOf)
@@ -67,7 +67,7 @@ export function register(program: Command): void {
     }, { asksAll: true }));
   }
 
-  call('compact', 'write the files of the node anew, so that no overwritten value is left in them; a large store takes longer than the default --timeout')
+  call('compact', 'compact the files of the node, so that no overwritten value remains; a large store takes longer than the default --timeout')
     .action(askedOfEach(async ({ client }) => {
       await client.call(keyValueService, 'Compact', {});
       return answerLines('compacted', {});

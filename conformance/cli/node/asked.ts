@@ -29,7 +29,7 @@ Exit codes:
   1    refused, and nothing has changed; for "get": there is no such key; for "health": the group is not healthy
   2    usage or input error
   4    the node could not be reached, or did not answer; nothing has changed
-  6    the outcome is unknown: the call may still take effect, or some groups are left. Check with "status", or repeat the call: that does no harm
+  6    the result is indeterminate: the call may still take effect, or some groups are left. Check with "status", or retry: the call is idempotent
   70   an internal error of cutcheck`;
 
 /** What a subcommand has of its node. */
@@ -42,7 +42,7 @@ export interface Session {
 export const callsOf = (admin: Command) => (name: string, description: string): Command => tlsOptions(admin.command(name).description(description))
   .addOption(addressOption('--endpoint', 'address of the node, or of several members of its group, with commas between them'))
   .option('--group <name>', 'the group, where the node has several (default: a for "put", "get" and "client"; for other calls each of them, one after the other)', groupOf)
-  .option('--timeout <ms>', 'time limit for the whole call', millisOf, 10_000)
+  .option('--timeout <ms>', 'deadline of the whole call', millisOf, 10_000)
   .option('--json', 'print the answer as JSON')
   .addHelpText('after', CALL_HELP);
 

@@ -24,11 +24,11 @@ export const addressSource = (flag: '--endpoint' | '--listen', command: Command)
 
 /** How many groups a node has. */
 export const groupsOption = (): Option =>
-  new Option('--groups <n>', 'so many Raft groups in this node, named a, b, c and so on; new ones begin empty (default: those that it has; one in a new directory)').argParser(groupCountOf);
+  new Option('--groups <n>', 'number of Raft groups per node, named a, b, c and so on; new ones begin empty (default: those that it has; one in a new directory)').argParser(groupCountOf);
 
 /** By which rules a node goes: only the repaired design is sound. */
 export const compositionOption = (): Option =>
-  new Option('--composition <name>', 'the design that it follows; all but "repaired" are faulty on purpose').choices(Object.keys(compositions)).default('repaired');
+  new Option('--composition <name>', 'design variant; all but "repaired" are faulty on purpose').choices(Object.keys(compositions)).default('repaired');
 
 /** Reads a file or directory that the user gave. @throws InputError if it is refused, with the option that named it */
 export function givenBy<T>(what: string, read: () => T): T {
@@ -45,9 +45,9 @@ export const kekOf = (path: string): Kek => givenBy('--kek', () => kekAt(path));
 export interface TlsFlags { readonly tlsCert?: string; readonly tlsKey?: string; readonly tlsCa?: string }
 
 export const tlsOptions = (command: Command): Command => command
-  .option('--tls-cert <file>', 'certificate of this side, PEM')
+  .option('--tls-cert <file>', 'TLS certificate, PEM')
   .option('--tls-key <file>', 'its private key, PEM')
-  .option('--tls-ca <file>', 'the authority that has signed the certificate of the other side, PEM');
+  .option('--tls-ca <file>', 'CA certificate that verifies the peer, PEM');
 
 /** All three or none: a node with a certificate alone would serve every caller that reaches it. @throws UsageError, InputError */
 export function tlsOf({ tlsCert, tlsKey, tlsCa }: TlsFlags): TlsMaterial | null {

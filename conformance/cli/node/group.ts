@@ -16,7 +16,7 @@ import { addressOption, addressSource, compositionOption, groupsOption } from '.
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 const NOT_STARTED = 1;
-/** A node that has not stopped by then is killed: everything that it has confirmed is on its disk. */
+/** A node that has not stopped by then is killed: every write that it has acknowledged is on its disk. */
 const PATIENCE_MS = 10_000;
 
 const HELP = `

@@ -43,8 +43,8 @@ export function registerMembers(admin: Command): void {
     };
   }));
 
-  call('add-member', 'add a node that was started with --join: first as a learner, and as a voter when it has caught up. While it comes nearer, --timeout begins anew').argument('<id=host:port>')
-    .option('--learner', 'leave it a learner: it takes the log and does not vote')
+  call('add-member', 'add a node that was started with --join: first as a learner, and as a voter when it has caught up. --timeout restarts while it makes progress').argument('<id=host:port>')
+    .option('--learner', 'keep it a learner: it replicates the log and does not vote')
     .action(askedOfEach(async ({ client }, { learner = false, timeout }: { learner?: boolean; timeout: number }, text: string) => {
       const { name, address } = peerOf('add-member', text);
       const added = await change(client, 'add', name, addressText(address));
@@ -61,7 +61,7 @@ export function registerMembers(admin: Command): void {
       return answerLines('not-a-member', { id, members: members.map((member) => member.id).join(), applied_index: applied });
     }));
 
-  call('transfer-leader', 'hand the leadership over to another voter').argument('<id>').action(askedOfEach(async ({ client }, _flags, id: string) => {
+  call('transfer-leader', 'transfer leadership to another voter').argument('<id>').action(askedOfEach(async ({ client }, _flags, id: string) => {
     await change(client, 'transfer', id);
     return answerLines('transferred', { leader: id });
   }));

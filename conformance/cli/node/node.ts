@@ -27,9 +27,9 @@ const exitCodeOf = (why: unknown): number =>
 
 const HELP = `
 It prints "ready" and its address when it accepts calls, and stops on SIGINT or SIGTERM. You can kill it at any moment: after the next start it still has
-everything that it has confirmed.
+every write that it has acknowledged.
 
-What happens to it stands on stderr, a line each: time, level (info, warning or error), id, event. A node that is alone leaves out the level info.
+It logs to stderr, one line per event: time, level (info, warning or error), id, event. A single node omits the level info.
 
 Exit codes:
   0    it stopped on a signal
@@ -43,10 +43,10 @@ export function register(program: Command): void {
     .requiredOption('--data <dir>', 'directory for its data; created if it does not exist')
     .option('--kek <file>', 'the key-encryption key: a file of 32 bytes that only its owner may read (default: DIR.kek, created for an empty directory)')
     .option('--id <raft-id>', 'its Raft id', 'n1')
-    .addOption(addressOption('--listen', 'address for calls; with port 0 the system chooses one'))
+    .addOption(addressOption('--listen', 'gRPC address; with port 0 the system chooses one'))
     .addOption(new Option('--insecure-listen', 'serve without TLS on an address that others can reach'))
     .addOption(groupsOption())
-    .option('--peer <id=host:port>', 'another member of its group, which listens there; repeatable. An address that the node has learned since goes before it, until this option changes', (text: string, before: readonly Peer[] = []) => [...before, ...peersOf('--peer', text)])
+    .option('--peer <id=host:port>', 'another member of its group, which listens there; repeatable. An address learned later takes precedence, until this option changes', (text: string, before: readonly Peer[] = []) => [...before, ...peersOf('--peer', text)])
     .option('--join', 'the group runs already, and "admin add-member" brings this node in; any member is enough as --peer')
     .addOption(compositionOption())
     .addHelpText('after', HELP)
