@@ -41,6 +41,13 @@ test('the repaired design holds through a cutover and 30 faults', async (t) => {
   t.true(acknowledged > SEEDS);
 });
 
+test('a forwarded call that the network duplicates runs once', async (t) => {
+  const steps = [
+    { at: 35, does: 'lose messages', to: 'n2', lasts: 641 }, { at: 244, does: 'call cutover', to: 'n2', lasts: 1_801 },
+  ] as const;
+  t.is((await simulate({ seed: 738, composition: 'repaired', steps })).finding, null);
+});
+
 test('a fault that hits the messages of one group leaves the other as it is', async (t) => {
   const linesOf = async (plan: Pick<RunPlan, 'groups' | 'steps'>): Promise<readonly string[]> => {
     const lines: string[] = [];

@@ -331,7 +331,12 @@ export class SimulatedGroup {
         const answer = await node.admin('GetCapability', adminMessage('Empty'), never);
         return answer.is === 'response' ? answer.response : null;
       }, null),
-      forward: (to, rpc, request) => this.#ask(from, life, this.members.get(to), (node) => node.admin(rpc, request, never, true), NO_ANSWER),
+      forward: (to, rpc, request) => {
+        // gRPC runs a call at most once. A duplicate would be a second call, and the first one could get it refused.
+        let answer: Promise<AdminAnswer<typeof rpc>> | undefined;
+        const once = (node: GroupNode): NonNullable<typeof answer> => answer ??= node.admin(rpc, request, never, true);
+        return this.#ask(from, life, this.members.get(to), once, NO_ANSWER);
+      },
     };
   }
 }
