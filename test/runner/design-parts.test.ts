@@ -48,7 +48,7 @@ test('to install a snapshot that the spec wants refused does not expose H16: it 
 });
 
 test('a wrong field of an absent part exposes nothing', async (t) => {
-  const { report } = await ran(['snapshot/behind-the-storage-cutover/in-its-sidecar'], { sidecar: null });
+  const { report } = await ran(['cutover/first-wins/index-stays'], { sidecar: null });
   t.deepEqual([report.summary.failed, report.holesExposed], [1, []]);
 });
 
