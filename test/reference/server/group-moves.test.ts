@@ -17,6 +17,9 @@ test('members that knew only the first one find each other without it, also wher
   }
   first.close();
   for (const [name, other] of [['n2', 'n3'], ['n3', 'n2']] as const) await until(`${name} has stored where ${other} is`, () => readFileSync(members.file(name), 'utf8').includes(`"${other}"`));
+  // A change takes effect at a member when it applies the entry. Until then, n2 and n3 are no quorum without n1.
+  await until('all know that n3 votes', () => ['n2', 'n3'].every((name) =>
+    members.logged.some((line) => new RegExp(`^info ${name}: n3 (is now|has joined as) a voter`).test(line))));
   await members.close('n1', 'n2', 'n3');
 
   await members.start('n2', ['n1'], { joins: true });

@@ -4,8 +4,10 @@
 #        client.py ADDRESSES healthy    the same, and one of them has to lead
 #        client.py ADDRESSES leader     prints the name of the server that leads
 #        client.py ADDRESSES applied    prints the number of the last change
+#        client.py ADDRESS refuses-plaintext    exits with 0 when this port for elections takes only TLS
 import json
 import socket
+import struct
 import sys
 
 addresses, command = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
@@ -36,6 +38,18 @@ def leader():
         except (OSError, SystemExit):
             pass
     return ""
+
+
+def refuses_plaintext(address):
+    """Asks for the server's vote in plaintext, as a non-voter with a high id. A port that takes only TLS alerts or hangs up."""
+    server_id, empty_vote = 1000, bytes(40)
+    host, port = address.split(":")
+    with socket.create_connection((host, int(port)), 20) as connection:
+        try:
+            connection.sendall(struct.pack(">qi", server_id, len(empty_vote)) + empty_vote)
+            return connection.recv(1) in (b"", b"\x15")
+        except ConnectionResetError:
+            return True
 
 
 def say(answer):
@@ -71,7 +85,8 @@ def serve():
             client.create_async(path, value), number, stored, [(NodeExistsError, lambda: write(number, path, value))]))])
 
     def read(number, path):
-        # A server may lag. After "sync" it has all that was confirmed before.
+        # A server may lag. After "sync" it has all that its leader has committed. "sync" needs no quorum, so a leader that
+        # was replaced may still answer with an old value. The short session timeout of this client makes that unlikely.
         then(client.sync_async(path), number, lambda _: then(
             client.get_async(path), number, lambda found: say({"id": number, "ok": True, "value": found[0].decode()}),
             [(NoNodeError, lambda: say({"id": number, "ok": True, "value": None}))]))
@@ -93,6 +108,9 @@ if command is None:
     serve()
 elif command == "leader":
     print(leader())
+elif command == "refuses-plaintext":
+    if not refuses_plaintext(addresses):
+        raise SystemExit(f"error: {addresses} still accepts plaintext")
 elif command == "applied":
     print(int(status(addresses)["Zxid"], 16))
 else:
