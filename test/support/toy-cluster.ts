@@ -23,11 +23,11 @@ export const TOY = {
 export interface Ran { readonly code: number | null; readonly output: string; readonly report: Rehearsal }
 
 /** Rehearses it, with these faults. */
-export function start(name: string, file: object, faults = 'none', more: readonly string[] = ['--no-repeat']): { readonly ran: Promise<Ran>; readonly kill: (signal?: NodeJS.Signals) => void; readonly temporary: string; readonly out: string } {
+export function start(name: string, file: object, faults = 'none', more: readonly string[] = ['--no-repeat'], env: NodeJS.ProcessEnv = {}): { readonly ran: Promise<Ran>; readonly kill: (signal?: NodeJS.Signals) => void; readonly temporary: string; readonly out: string } {
   const path = join(home, `${name}.json`);
   const [out, temporary] = [join(home, `${name}-out`), mkdtempSync(join(home, 'tmp-'))];
   writeFileSync(path, JSON.stringify(file));
-  const child = spawn(process.execPath, [COMMAND, 'rehearse', path, '--faults', faults, '--seed', '1', '--out', out, ...more], { env: { ...process.env, TMPDIR: temporary }, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [COMMAND, 'rehearse', path, '--faults', faults, '--seed', '1', '--out', out, ...more], { env: { ...process.env, ...env, TMPDIR: temporary }, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text: string) => { output += text; });
   return {
