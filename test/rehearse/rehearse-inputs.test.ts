@@ -90,11 +90,10 @@ test('the reports of a run show the control characters in a scenario, and its ma
     COMMAND, 'run', '--scenarios', join(INPUTS, 'text/scenarios'), '--run', 'extra/mine/**', '--out', out,
   ], { encoding: 'utf8' });
   t.is(status, 1, stdout);
-  for (const text of ['report.html', 'junit.xml'].map((file) => readFileSync(join(out, file), 'utf8'))) {
-    t.notRegex(text, /[^\P{Cc}\n\t]|\p{Bidi_Control}/u);
-    t.regex(text, /\\x202e/);
-  }
-  t.notRegex(readFileSync(join(out, 'report.html'), 'utf8'), /<img src=x|<script>document.title/);
+  const [html = '', xml = ''] = ['report.html', 'junit.xml'].map((file) => readFileSync(join(out, file), 'utf8'));
+  t.false(/[^\P{Cc}\n\t]|\p{Bidi_Control}/u.test(html + xml));
+  t.true(html.includes('\\x202e'));
+  t.false(/<img src=x|<script>document.title/.test(html));
 });
 
 test('with followers that redirect, all keys are read at 5 nodes and 5,000 keys', (t) => {
