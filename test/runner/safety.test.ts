@@ -3,6 +3,7 @@ import test from 'ava';
 import { runSuite, type NodeAdapter, type Raft } from '../../conformance/index.js';
 import { Kit } from '../../conformance/adapters/safety/kit.js';
 import { BUGS, byIndex, byLock, byTag } from '../support/safety-designs.js';
+import { byKeyring, KEYRING_BUGS } from '../support/safety-keyring.js';
 import { withTrait } from '../support/safety-traits.js';
 
 const FIXED = { skip: ['safety/random/*'] };
@@ -12,7 +13,7 @@ for (const adapter of [byIndex(), byTag(), byLock()]) {
   test.serial(`a default run passes the design ${adapter.name}`, async (t) => {
     const { headline, failures, properties } = await runSuite({ adapter });
     t.deepEqual(failures, []);
-    t.is(headline, `conformant: ${adapter.name}, profile safety, 53 scenarios and 100 schedules`);
+    t.is(headline, `conformant: ${adapter.name}, profile safety, 59 scenarios and 100 schedules`);
     t.true(properties.every(({ verdict }) => verdict === 'held'));
   });
 }
@@ -23,6 +24,15 @@ test.serial('the fixed scenarios find each planted bug, and shrink it to a few s
     const { verdict, failures: [failure] } = await runSuite({ adapter, failFast: true, ...FIXED });
     t.is(verdict, 'nonconformant', adapter.name);
     t.true(failure !== undefined && failure.steps.length > 0 && failure.steps.length <= 9, adapter.name);
+  }
+});
+
+test.serial('a design with data keys passes, and the fixed scenarios find each bug planted in it', async (t) => {
+  const { failures, summary } = await runSuite({ adapter: byKeyring() });
+  t.deepEqual([failures, summary.passed], [[], summary.total]);
+  for (const adapter of KEYRING_BUGS) {
+    const run = ['safety/{write,restart,snapshot,rotation,keys}/*', 'safety/appended/second-call'];
+    t.is((await runSuite({ adapter, failFast: true, run })).verdict, 'nonconformant', adapter.name);
   }
 });
 

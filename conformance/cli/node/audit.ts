@@ -13,10 +13,10 @@ Each file is one of these, in JSON or as lines of JSON. Of a directory, the .jso
                          "cutcheck log DIR --json" prints this.
                          The order does not matter. Give "term" if your store has it: then entries that a later leader has replaced do not count.
   a store with several   {"index": "7", "term": "2", "form": "cutover", "group": "b"}
-  Raft groups            "group" names the group of an entry, and also that of a sidecar. Each group is judged by itself: it has its own indexes, cutover and keys.
+  Raft groups            "group" names the group of an entry, and also that of a sidecar. Each group is checked separately: it has its own indexes, cutover and keys.
                          One file may have the entries of all groups of a node.
   calls of clients       {"key": "k1", "does": "write", "value": "a", "start": 12, "end": 15}
-                         "does" is "write" or "read". Each write has a value of its own. "end" is null when nobody knows whether the write was done;
+                         "does" is "write" or "read". Each write has a value of its own. "end" is null when the result of the write is indeterminate;
                          "value" is null when a read found nothing. Leave out calls that were refused, and all calls of keys that were deleted. All files have the same clock.
   the sidecar of a node  {"raft_envelope_cutover_index": 7}
 
@@ -30,12 +30,12 @@ Exit codes:
   1    nonconformant: a check has failed
   2    usage or input error
   3    undecided: the files do not show the cutover, nothing after it, or not the key of a repeated nonce
-  5    there was nothing to judge
+  5    there was nothing to check
   70   an internal error of cutcheck`;
 
 export function register(program: Command): void {
   program.command('audit').argument('<files...>', 'files, or directories with them')
-    .description('judge exported logs, sidecars and calls of clients, without a running cluster')
+    .description('check exported logs, sidecars and client histories, without a running cluster')
     .option('--json', 'print it as JSON')
     .addHelpText('after', HELP)
     .action(async (files: readonly string[], { json = false }: { json?: boolean }) => {

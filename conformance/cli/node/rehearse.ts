@@ -8,7 +8,7 @@ interface Flags {
 }
 
 const HELP = `
-It starts the cluster that the file describes, writes and reads all the time, requests the cutover or restarts one node after the other, and judges what clients see. It ends all processes that it has started.
+It starts the cluster that the file describes, writes and reads all the time, requests the cutover or restarts one node after the other, and checks the client history. It stops all processes that it started.
 
 Exit codes:
   0    conformant: all that could be tested has passed
@@ -22,18 +22,18 @@ Exit codes:
 
 export function register(program: Command): void {
   program.command('rehearse').argument('[file]', 'the cluster file', 'cluster.json')
-    .description('rehearse a cutover on a cluster of any store, under faults')
+    .description('test a cutover or another rolling change on a real cluster, with fault injection')
     .option('--init', 'write the file, for the group that comes with cutcheck, with comments on what to change')
     .option('--example <name>', 'write the files of an example into a directory: nats, etcd or zookeeper')
     .option('--list', 'list the faults')
     .option('--faults <names>', 'only these, with commas (default: each once, without those that --list marks)')
-    .addOption(new Option('--seed <n>', 'decides the moments of the faults (default: random)').argParser(seedOf))
-    .addOption(new Option('--for <time>', 'go on for so long, such as 10m or 90s').argParser(timeOf))
+    .addOption(new Option('--seed <n>', 'seed of the fault schedule (default: random)').argParser(seedOf))
+    .addOption(new Option('--for <time>', 'run for this long, such as 10m or 90s').argParser(timeOf))
     .addOption(new Option('--cutover-takes <ms>', 'how long a cutover takes without a fault (default: measured first)').argParser(millisecondsOf))
-    .option('--no-repeat', 'do not run a rehearsal again that fails, to find the fewest faults that it takes, and whether it takes the cutover')
+    .option('--no-repeat', 'do not rerun a failed rehearsal to shrink its faults and to see whether it needs the cutover')
     .option('--out <dir>', 'directory for report.html, report.json, junit.xml, and what the nodes print', './cutcheck-rehearsal')
     .option('--keep', 'keep the data of the first rehearsal that fails there too')
-    .addOption(new Option('--jobs <n>', 'run so many clusters at a time (default: as many as the processors allow)').argParser(jobsOf))
+    .addOption(new Option('--jobs <n>', 'number of clusters to run in parallel (default: by the number of CPUs)').argParser(jobsOf))
     .option('--any-address', 'allow commands that name addresses of other machines')
     .addHelpText('after', HELP)
     .action(async (file: string, { init, example, list, faults, seed, for: forMs, repeat, out, anyAddress = false, cutoverTakes, keep = false, jobs }: Flags, command: Command) => {

@@ -9,7 +9,7 @@ import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safet
 import { NODE_IDS, type NodeId } from '../../suite/safety/scenario.js';
 import { NotDriven } from '../process/sessions.js';
 import { MASTER_KEY, parsed, type Connection } from './connection.js';
-import { History, type Call } from './history.js';
+import { History, type Call, type WriteOptions } from './history.js';
 import { Violation } from './properties.js';
 import { Search } from './search.js';
 
@@ -158,10 +158,10 @@ export class Cluster {
     return `${node.id} is elected for term ${term}, with the vote of ${voter.id}`;
   }
 
-  /** Begins a call at a node that believes it leads. @param length of the value of a write */
-  async call(node: Node, kind: Call['kind'], length?: number): Promise<Call> {
+  /** Begins a call at a node that believes it leads. */
+  async call(node: Node, kind: Call['kind'], options: WriteOptions): Promise<Call> {
     if (kind === 'write') {
-      const { call, key, value } = this.history.beginWrite(node, length);
+      const { call, key, value } = this.history.beginWrite(node, options);
       await this.ask(node, 'propose', { call: call.name, source: 'client-write', key, value }, 'at a write');
       return call;
     }

@@ -8,6 +8,7 @@ import type { NodeAdapter } from '../../adapters/safety/node-adapter.js';
 import { problems, type Outcome } from '../../adapters/serve.js';
 import { PROTOCOL } from '../../protocol/messages.js';
 import { safetyHello, type SafetyHello } from '../../protocol/safety.js';
+import { pagePath } from '../../shared/manual.js';
 import { Interrupted } from '../../shared/processes.js';
 import { NODE_IDS } from '../../suite/safety/scenario.js';
 import { Client, type Breakdown, type ClientOptions } from '../process/client.js';
@@ -78,7 +79,7 @@ function inProcess(adapter: NodeAdapter, { slow, signal }: ConnectionOptions): T
 
 const wordsOf = ({ detail, lastWords }: Breakdown): string =>
   `the adapter ${detail}${lastWords === undefined ? '' : `; last on stderr: ${lastWords}`}`;
-const HELP = 'see docs/safety-protocol.md in the package';
+const HELP = `see ${pagePath('docs/safety-protocol.md')}`;
 
 /** One adapter at a time. After it has ended, the next scenario starts another. */
 export class Connection {

@@ -70,7 +70,7 @@ async function catchUp(cluster: Cluster, leader: Node): Promise<void> {
 /** An acknowledged write that the returned follower has not heard of, and the entries that it lacks. */
 async function missedWrite(cluster: Cluster, leader: Node, length?: number): Promise<[Node, Write, Node['log']]> {
   const follower = cluster.isolated = cluster.othersOf(leader)[0] as Node;
-  checkAcknowledged(leader, 'write', await complete(cluster, leader, 'write', length));
+  checkAcknowledged(leader, 'write', await complete(cluster, leader, 'write', { length }));
   return [follower, cluster.history.writes.at(-1) as Write, leader.log.slice(follower.log.length, leader.commit)];
 }
 

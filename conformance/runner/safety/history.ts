@@ -20,10 +20,21 @@ export interface Write {
   readonly value: string;
   /** True if it must not be readable anywhere (safety/no-plaintext). */
   readonly secret: boolean;
+  /** The writes of its key that were acknowledged before it began. All others are concurrent, or came later. */
+  readonly supersedes: readonly Write[];
+}
+
+export interface WriteOptions {
+  /** Of the value. */
+  readonly length?: number | undefined;
+  /** Write the first key again. Otherwise the key is new. */
+  readonly overwrite?: boolean | undefined;
 }
 
 /** Long enough that a search cannot find it by chance. */
 const VALUE_LENGTH = 32;
+
+export const isAcknowledged = ({ call }: Write): boolean => call.state === 'acknowledged';
 
 export class History {
   readonly calls: Call[] = [];
@@ -41,14 +52,16 @@ export class History {
     return call;
   }
 
-  /** Every write has a key of its own, and a value that follows from the key and does not compress. */
-  beginWrite(node: Call['node'], length = VALUE_LENGTH): Write {
-    const key = `k${String(this.writes.length + 1).padStart(2, '0')}`;
-    const value = createHash('shake128', { outputLength: length }).update(key).digest('base64')
+  /** Every write has a value of its own, which follows from its number and does not compress. */
+  beginWrite(node: Call['node'], { length = VALUE_LENGTH, overwrite = false }: WriteOptions): Write {
+    const newKey = `k${String(this.writes.length + 1).padStart(2, '0')}`;
+    const key = overwrite ? this.writes[0]?.key ?? newKey : newKey;
+    const value = createHash('shake128', { outputLength: length }).update(newKey).digest('base64')
       .replace(/[+/]/g, 'x').slice(0, length);
+    const supersedes = this.#writesOf(key).filter(isAcknowledged);
     // A leader of an earlier term cannot know of the cutover.
     const secret = this.cutoverTerm !== null && node.term >= this.cutoverTerm;
-    const write = { call: this.begin('write', node), key, value, secret };
+    const write = { call: this.begin('write', node), key, value, secret, supersedes };
     this.writes.push(write);
     return write;
   }
@@ -68,8 +81,21 @@ export class History {
   }
 
   describe(call: Call): string {
-    const key = this.writes.find((write) => write.call === call)?.key;
-    return key !== undefined ? `the write of ${key}` : call.kind === 'cutover' ? 'the cutover' : 'the rotation';
+    const write = this.writes.find((one) => one.call === call);
+    if (write === undefined) return call.kind === 'cutover' ? 'the cutover' : 'the rotation';
+    const nth = this.#writesOf(write.key).indexOf(write) + 1;
+    return nth === 1 ? `the write of ${write.key}` : `write ${nth} of ${write.key}`;
+  }
+
+  #writesOf(key: string): Write[] {
+    return this.writes.filter((write) => write.key === key);
+  }
+
+  #valueText(key: string, value: string | null): string {
+    const writes = this.#writesOf(key);
+    const nth = writes.findIndex((write) => write.value === value) + 1;
+    if (nth === 0) return value === null ? 'no value' : 'a wrong value';
+    return writes.length === 1 ? 'the written value' : `the value of write ${nth}`;
   }
 
   /** safety/no-divergence. @param values of all writes so far, in their order @throws Violation */
@@ -77,19 +103,27 @@ export class History {
     const own = new Map(this.writes.map(({ key }, at) => [key, values[at] ?? null]));
     const first = this.#states.get(applied) ?? { node, values: own };
     this.#states.set(applied, first);
-    for (const write of this.writes) {
-      const [here, there] = [own.get(write.key) ?? null, first.values.get(write.key) ?? null];
+    for (const [key, here] of own) {
+      const there = first.values.get(key) ?? null;
       if (here === there) continue;
-      const shown = (value: string | null): string =>
-        value === null ? 'no value' : value === write.value ? 'the written value' : 'a wrong value';
-      throw new Violation('no-divergence', `at applied index ${applied}, ${node} has ${shown(here)} for ${write.key}, `
-        + `where ${first.node} had ${shown(there)}`);
+      throw new Violation('no-divergence', `at applied index ${applied}, ${node} has ${this.#valueText(key, here)} `
+        + `for ${key}, where ${first.node} had ${this.#valueText(key, there)}`);
     }
   }
 
-  /** safety/no-lost-write, for a replica that has applied the whole log. @throws Violation */
+  /**
+   * safety/no-lost-write, for a replica that has applied the whole log. A write that failed or timed out may take
+   * effect at any time, so only an older acknowledged write must not win.
+   *
+   * @throws Violation
+   */
   checkNoneLost(node: string, values: readonly (string | null)[]): void {
-    const lost = this.writes.find(({ call, value }, at) => call.state === 'acknowledged' && values[at] !== value);
-    if (lost !== undefined) throw new Violation('no-lost-write', `${node} lacks the acknowledged write of ${lost.key}`);
+    const lost = this.writes.find((write, at) => {
+      const winner = this.#writesOf(write.key).find(({ value }) => value === values[at]);
+      return isAcknowledged(write) && (winner === undefined || write.supersedes.includes(winner));
+    });
+    if (lost === undefined) return;
+    const what = this.describe(lost.call).replace(/^the /, '');
+    throw new Violation('no-lost-write', `${node} lacks the acknowledged ${what}`);
   }
 }

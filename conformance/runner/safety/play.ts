@@ -5,6 +5,7 @@ import type { Directories } from '../scenarios/directories.js';
 import { Cluster, leads } from './cluster.js';
 import type { Connection } from './connection.js';
 import { changeMasterKey, flipBit, recover } from './endings.js';
+import { isAcknowledged } from './history.js';
 import { Violation } from './properties.js';
 import type { Search } from './search.js';
 import { intentOf, take } from './steps.js';
@@ -107,8 +108,7 @@ export class Player {
     const reset = await this.#connection.reset();
     if (reset !== null) violation ??= new Violation('no-halt', 'a node halts when all are closed', reset);
     this.#directories.done(directory, violation !== null);
-    const acknowledged = cluster.history.writes.filter(({ call }) => call.state === 'acknowledged')
-      .map(({ key }) => key);
+    const acknowledged = cluster.history.writes.filter(isAcknowledged).map(({ key }) => key);
     return { violation, steps, recovery, search: cluster.search, acknowledged };
   }
 

@@ -39,7 +39,10 @@ export function* drawSchedule(seed: number, cluster: Cluster): Generator<Step> {
       case 'admit': yield { on, op, nth: 1 + draws.below(cluster.pendingAt(node).length) }; break;
       case 'replicate': yield { on, op, to: other, ...draws.percent(25) && { entries: 1 } }; break;
       case 'tick': yield { on, op, ms: draws.pick([100, 1_000, 60_000]) }; break;
-      case 'write': case 'cutover': case 'rotate': yield { on, op, ...draws.percent(10) && { retry: true } }; break;
+      case 'write':
+        yield { on, op, ...draws.percent(10) && { retry: true }, ...draws.percent(20) && { overwrite: true } };
+        break;
+      case 'cutover': case 'rotate': yield { on, op, ...draws.percent(10) && { retry: true } }; break;
       default: yield { on, op };
     }
   }

@@ -63,25 +63,26 @@ export class Search {
    * @throws Violation
    */
   lookInEntry(node: string, index: number, data: Buffer): void {
-    this.look('entries', data, `entry ${index} of ${node}`);
+    const entry = `entry ${index} of ${node}`;
+    this.look('entries', data, entry);
     const open = this.#history.writes
       .filter(({ secret, call }) => secret && call.node.id === node && /running|cancelled/.test(call.state));
     for (const bytes of open.length === 0 ? [] : decodings(data)) {
-      for (const write of open) for (const value of plaintextsOf(write)) this.#noteStreams(bytes, value, write, index);
+      for (const write of open) for (const value of plaintextsOf(write)) this.#noteStreams(bytes, value, write, entry);
     }
   }
 
-  #noteStreams(bytes: Buffer, value: Buffer, write: Write, index: number): void {
+  #noteStreams(bytes: Buffer, value: Buffer, write: Write, entry: string): void {
     // Equal headers of two entries leave the values at equal offsets, or a few bytes apart.
     const end = Math.min(bytes.length - WINDOW, 512);
     for (let shift = 0; shift < SHIFTS; shift += 1) {
       const [high, low] = [value.readUIntBE(shift, 3), value.readUIntBE(shift + 3, 3)];
       for (let at = 0; at <= end; at += 1) {
         const head = (bytes.readUIntBE(at, 3) ^ high) * 0x1000000 + (bytes.readUIntBE(at + 3, 3) ^ low);
-        const [own, other] = [{ bytes, at, value, shift, write, index }, this.#streams.get(head)];
+        const [own, other] = [{ bytes, at, value, shift, write, entry }, this.#streams.get(head)];
         if (other === undefined) this.#streams.set(head, own);
         else if (other.write !== write && streamOf(own).equals(streamOf(other))) {
-          throw new Violation('no-plaintext', `entries ${other.index} and ${index} reuse a key stream: their XOR `
+          throw new Violation('no-plaintext', `${other.entry} and ${entry} reuse a key stream: their XOR `
             + `is the XOR of the values of ${other.write.key} and ${write.key}`);
         }
       }
@@ -95,7 +96,7 @@ interface Candidate {
   readonly value: Buffer;
   readonly shift: number;
   readonly write: Write;
-  readonly index: number;
+  readonly entry: string;
 }
 
 const streamOf = ({ bytes, at, value, shift }: Candidate): Buffer =>

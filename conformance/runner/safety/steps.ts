@@ -1,7 +1,7 @@
 /** The steps of a scenario on a cluster: the single steps of Raft, and those that run Raft for a while. */
 import { canTake, type Step } from '../../suite/safety/scenario.js';
 import { leads, type Cluster, type Node } from './cluster.js';
-import type { Call } from './history.js';
+import type { Call, WriteOptions } from './history.js';
 
 /** A store may propose for ever, each time that it has applied an entry. Raft runs for this many rounds then. */
 const MOST_ROUNDS = 30;
@@ -31,13 +31,13 @@ export async function wait(cluster: Cluster, leader: Node): Promise<void> {
 
 /** Repeats a call as a patient client does. @returns the last attempt; null if the node does not lead */
 export async function complete(
-  cluster: Cluster, node: Node, kind: Call['kind'], length?: number,
+  cluster: Cluster, node: Node, kind: Call['kind'], options: WriteOptions,
 ): Promise<Call | null> {
   let call: Call | null = null;
   await sync(cluster, node);
   for (let attempt = 0; attempt < ATTEMPTS && leads(node) && call?.state !== 'acknowledged'; attempt += 1) {
     if (attempt > 0) await wait(cluster, node);
-    call = await cluster.call(node, kind, length);
+    call = await cluster.call(node, kind, options);
     await sync(cluster, node);
     for (let waited = 0; waited < ATTEMPTS && call.state === 'running'; waited += 1) await wait(cluster, node);
     if (call.state === 'running') await cluster.cancel(node);
@@ -53,7 +53,9 @@ export async function take(cluster: Cluster, step: Step): Promise<string | null>
     case 'elect': return await cluster.elect(node, step.voter && cluster.node(step.voter));
     case 'write': case 'cutover': case 'rotate': {
       if (!leads(node)) return null;
-      const call = await (step.retry === true ? complete(cluster, node, step.op) : cluster.call(node, step.op));
+      const options = step.op === 'write' ? step : {};
+      const call =
+        await (step.retry === true ? complete(cluster, node, step.op, options) : cluster.call(node, step.op, options));
       if (call === null) return `${node.id} learns of a later term, and steps down`;
       const begins = `a client begins ${cluster.history.describe(call)} at ${node.id}`;
       return step.retry === true ? `${begins}, and Raft runs until it is answered` : begins;

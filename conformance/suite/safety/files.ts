@@ -6,6 +6,7 @@ import { printable } from '../../../spec/common/text.js';
 import { parseJson } from '../../shared/read-json.js';
 import { readText } from '../../shared/read-text.js';
 import { SAFETY_SCENARIO, safetyScenario, type SafetyScenario } from './scenario.js';
+import { pagePath } from '../../shared/manual.js';
 
 /** One step on each line. */
 export function safetyScenarioText({ steps, ...rest }: SafetyScenario): string {
@@ -19,7 +20,7 @@ export function readSafetyScenario(file: string): SafetyScenario {
   if (error !== undefined) {
     const [{ path = [], message = '' } = {}] = error.issues;
     throw new InputError(`${file}: ${path.join('.') || 'the scenario'}: ${printable(message)}; `
-      + 'docs/safety-protocol.md in the package describes the format');
+      + `${pagePath('docs/safety-protocol.md')} describes the format`);
   }
   const { $schema: _, ...scenario } = data;
   return scenario;

@@ -8,14 +8,15 @@ export type NodeId = (typeof NODE_IDS)[number];
 const MOST_STEPS = 10_000;
 
 const on = z.enum(NODE_IDS);
+const retry = z.boolean().optional().describe('Run Raft, and repeat the call, until it is acknowledged.');
 
 /** A step that Raft does not allow at its moment is skipped. So every subsequence of a scenario is a scenario. */
 const step = z.discriminatedUnion('op', [
   z.strictObject({ on, op: z.literal('elect'), voter: on.optional().describe('Default: any that would vote for it.') }),
   z.strictObject({
-    on, op: z.enum(['write', 'cutover', 'rotate']),
-    retry: z.boolean().optional().describe('Run Raft, and repeat the call, until it is acknowledged.'),
+    on, op: z.literal('write'), retry, overwrite: z.boolean().optional().describe('Write the first key again.'),
   }),
+  z.strictObject({ on, op: z.enum(['cutover', 'rotate']), retry }),
   z.strictObject({ on, op: z.literal('admit'), nth: z.int().min(1).optional()
     .describe('1, the default: the oldest.') }),
   z.strictObject({

@@ -1,0 +1,30 @@
+/** The report of the profile `safety` in a browser, and its cases as tests of ava. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { runSuite, testSafety } from '../../conformance/index.js';
+import { open, overhang, withBrowser } from '../support/browser.js';
+import { byTag } from '../support/safety-designs.js';
+
+const out = mkdtempSync(join(tmpdir(), 'cutcheck-safety-'));
+test.after.always(() => rmSync(out, { recursive: true, force: true }));
+
+withBrowser('the report plays a counterexample step by step, on a phone and on a desktop', async (t, browser) => {
+  const adapter = { ...byTag('new-leader-does-not-wait'), name: '<img src=x>' };
+  const { failures: [failure] } = await runSuite({ adapter, out, run: ['safety/leader/unapplied'] });
+  for (const width of [360, 1440]) {
+    const { page, errors } = await open(browser, join(out, 'report.html'), { width });
+    const shown = () => page.locator('.frame:visible').innerText();
+    t.deepEqual(await page.locator('ol button').allInnerTexts(), failure?.steps);
+    t.regex(await shown(), /k01 in plaintext/);
+    await page.getByRole('button', { name: 'Back' }).click();
+    t.notRegex(await shown(), /k01/);
+    t.deepEqual([errors, await page.locator('img').count(), await overhang(page) <= 0], [[], 0, true]);
+    await page.close();
+  }
+});
+
+// Two of the cases. ava would fail them if they asserted nothing.
+const declare = (name: string, body: () => Promise<void>) => name.startsWith('safety/keys/') && test(name, body);
+await testSafety(Object.assign(declare, { skip() {} }), byTag());
