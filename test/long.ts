@@ -15,6 +15,9 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',
   'models': 'the models, checked by TLC',
+  'tlc-habits': 'refinements, ALIAS, libraries, other runtimes, and distributed TLC',
+  'proof': 'the translator to SMT agrees with TLC',
+  'symmetry': 'verdicts are the same with and without SYMMETRY',
   'second-models': 'the models under a second checker',
   'check-command': 'cutcheck check on specs of all shapes',
   'rehearse-verdicts': 'rehearsals of a sound store, and of faulty ones',
@@ -71,7 +74,7 @@ export const LONG: Readonly<Record<string, string>> = {
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
-  'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-wrapper', 'vector-commands',
+  'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */

@@ -16,6 +16,7 @@ import type { RehearsalVerdict } from './report/schema.js';
 import { lastLinesText, linesOf } from './report/round-lines.js';
 import { impossible } from './faults/steps.js';
 import { unusedEntries } from './config/unused.js';
+import { COLUMNS, fitLine } from '../shared/fit-line.js';
 
 export interface Options {
   readonly faults: readonly FaultName[];
@@ -135,6 +136,10 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
   if (problem !== null) tell(`the cluster could not be run: ${problem}`);
   for (const line of lastLinesText(lastLines)) say(`  ${line}`);
   const names = new Set([...notTested].map((one) => one.split(':')[0]));
-  printLines([`${verdict}: ${file.name}, ${verdicts().filter((each) => each === 'conformant').length} of ${done.size} rehearsals passed${names.size === 0 ? '' : `, not tested: ${[...names].join(', ')}`}`, `reports: ${out}`]);
+  const passed = verdicts().filter((each) => each === 'conformant').length;
+  const line = fitLine(`${verdict}: `, file.name, `, ${passed} of ${done.size} rehearsals passed`);
+  const gaps = names.size === 0 ? '' : `not tested: ${[...names].join(', ')}`;
+  const joined = gaps === '' ? line : `${line}, ${gaps}`;
+  printLines([...joined.length <= COLUMNS ? [joined] : [line, `  ${gaps}`], `reports: ${out}`]);
   process.exitCode = exitCodeOf(verdict);
 }

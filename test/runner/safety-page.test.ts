@@ -7,6 +7,10 @@ import { runSuite, testSafety } from '../../conformance/index.js';
 import { open, overhang, withBrowser } from '../support/browser.js';
 import { byTag } from '../support/safety-designs.js';
 
+// Two of the cases. They come first: ava takes no declaration after an await that follows another one.
+const declare = (name: string, body: () => Promise<void>) => name.startsWith('safety/keys/') && test(name, body);
+await testSafety(Object.assign(declare, { skip() {} }), byTag());
+
 const out = mkdtempSync(join(tmpdir(), 'cutcheck-safety-'));
 test.after.always(() => rmSync(out, { recursive: true, force: true }));
 
@@ -24,7 +28,3 @@ withBrowser('the report plays a counterexample step by step, on a phone and on a
     await page.close();
   }
 });
-
-// Two of the cases. ava would fail them if they asserted nothing.
-const declare = (name: string, body: () => Promise<void>) => name.startsWith('safety/keys/') && test(name, body);
-await testSafety(Object.assign(declare, { skip() {} }), byTag());

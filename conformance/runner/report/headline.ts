@@ -3,8 +3,7 @@ import { count, printable, shellWords } from '../../../spec/common/text.js';
 import { DISKS_CHECK, SYNCS_CHECK } from './events.js';
 import type { Report, Verdict } from './schema.js';
 import { shelfOf, type Tally } from './tally.js';
-
-const COLUMNS = 120;
+import { COLUMNS, fitLine } from '../../shared/fit-line.js';
 
 /** What a verdict holds for. A text is empty where there is nothing to say. */
 interface Scope {
@@ -101,9 +100,7 @@ export function verdictLine(tallied: Tally, report: Report): string {
   const start = `${report.verdict}: ${isPartial(tallied, report) ? `in part${share}, ` : ''}`;
   const scope = hello === null ? null : scopeOf(tallied, hello);
   const end = scope === null ? '' : `, level ${scope.level}, profile ${run.profile}${around(', ', scope.formatCount)}`;
-  const name = scope?.name ?? shellWords(run.command);
-  const room = COLUMNS - start.length - end.length;
-  return `${start}${name.length <= room ? name : `${name.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`}${end}`;
+  return fitLine(start, scope?.name ?? shellWords(run.command), end);
 }
 
 /** What the verdict line has no room for, as indented lines. */

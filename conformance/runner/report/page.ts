@@ -19,7 +19,7 @@ import { again } from './report-json.js';
 import type { Report } from './schema.js';
 import type { Tally, TalliedCheck } from './tally.js';
 import { testedPart, type Scenarios } from './tested.js';
-import { count, printable } from '../../../spec/common/text.js';
+import { count, jsonText, printable } from '../../../spec/common/text.js';
 
 /** A failed case of a scenario, as the runner recorded it (runner/recording.ts) and the player reads it. */
 export interface Recording { readonly scenario: object; readonly moments: readonly object[]; readonly stopped: object | null; readonly failed: readonly object[] }
@@ -56,7 +56,7 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
   const [news, known] = [false, true].map((is) => partsOf(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied.end.absent), tallied, scenarios));
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
-  const data = JSON.stringify({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
+  const data = jsonText({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
   return [
     ...pageHead(report.verdict, STYLE, plays?.policy), '<body>', '<main>',

@@ -1,7 +1,8 @@
 /** report.json of the profile `safety`: a statement for the users of a store. */
 import { z } from 'zod';
-import { count, printable } from '../../../spec/common/text.js';
+import { count, visible } from '../../../spec/common/text.js';
 import { safetyDeclaration, safetyHello, type SafetyDeclaration } from '../../protocol/safety.js';
+import { fitLine } from '../../shared/fit-line.js';
 import { report, verdict } from '../report/schema.js';
 import { isSchedule } from './cases.js';
 import { nameOf, PROPERTIES, PROPERTY_IDS, type Property } from './properties.js';
@@ -88,7 +89,8 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'not_test
   const says = verdict === 'nonconformant' ? `; violated: ${names('violated')}`
     : verdict === 'conformant' ? `, ${casesText(split(passed))}${untested}` : '';
   const part = verdict === 'conformant' && summary.deselected > 0 ? 'in part, ' : '';
-  const headline = `${verdict}: ${part}${printable(implementation?.name ?? 'the adapter', 40)}, profile safety${says}`;
+  const headline =
+    fitLine(`${verdict}: ${part}`, visible(implementation?.name ?? 'the adapter'), `, profile safety${says}`);
   const declared = implementation?.safety;
   return {
     verdict, headline, summary, properties,

@@ -13,7 +13,8 @@ interface TestFunction {
 
 /**
  * Declares one test for each scenario and each random schedule of the profile `safety`. A test plays its case when it
- * runs, so filters and timings work as usual. What the store does not support is a skipped test.
+ * runs, so filters and timings work as usual. What the store does not support is a skipped test. With ava, call it
+ * before any other test or hook of the file.
  *
  * @param test the function `test` of node:test, ava or vitest
  * @throws if the store does not start
