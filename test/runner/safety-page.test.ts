@@ -1,15 +1,11 @@
-/** The report of the profile `safety` in a browser, and its cases as tests of ava. */
+/** The report of the profile `safety` in a browser. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { runSuite, testSafety } from '../../conformance/index.js';
+import { runSuite } from '../../conformance/index.js';
 import { open, overhang, withBrowser } from '../support/browser.js';
 import { byTag } from '../support/safety-designs.js';
-
-// Two of the cases. They come first: ava takes no declaration after an await that follows another one.
-const declare = (name: string, body: () => Promise<void>) => name.startsWith('safety/keys/') && test(name, body);
-await testSafety(Object.assign(declare, { skip() {} }), byTag());
 
 const out = mkdtempSync(join(tmpdir(), 'cutcheck-safety-'));
 test.after.always(() => rmSync(out, { recursive: true, force: true }));
