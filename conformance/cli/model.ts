@@ -198,7 +198,7 @@ async function ask(name: string, options: Options): Promise<void> {
   ];
   const { distributed, coverage = false } = options;
   if (coverage && (flags.some((flag) => flag === '-simulate') || distributed !== undefined)) {
-    throw new UsageError('--coverage: it needs a full search on one machine; leave out --simulate, --for and --distributed');
+    throw new UsageError('--coverage: it needs a full search; leave out --simulate, --for and --distributed');
   }
   const result = await withSignals((signal) => withCounts((onProgress) => {
     if (distributed !== undefined) {

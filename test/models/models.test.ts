@@ -28,7 +28,8 @@ test('a row of the record is marked as outdated exactly if its input has changed
 });
 
 test('every invariant fails in a current row of the record, or without a rule of Raft', (t) => {
-  const recorded = [...record.values()].flatMap((row) => row.comes_to === 'breaks' && !row.outdated ? [row.breaks] : []);
+  const recorded = [...record.values()]
+    .flatMap((row) => row.comes_to === 'breaks' && !row.outdated ? [row.breaks] : []);
   const broken = [...recorded, ...ENVIRONMENT.map(({ breaks }) => breaks)];
   t.deepEqual(Object.keys(INVARIANTS).filter((id) => !broken.includes(id)), []);
 });
@@ -36,7 +37,8 @@ test('every invariant fails in a current row of the record, or without a rule of
 test('only a small question pays for coverage and for the JIT setting that starts fastest', async (t) => {
   const runs = async (bounds: object, distinct: number, verdict = 'holds'): Promise<string[]> => {
     const seen: string[] = [];
-    const question = { name: '', model: 'cutover', design: 'repaired', dropped: [], bounds, asks: { invariants: [] } } as const;
+    const asks = { invariants: [] };
+    const question = { name: '', model: 'cutover', design: 'repaired', dropped: [], bounds, asks } as const;
     await runQuestion(question, {}, async ({ small, coverage }) => {
       seen.push(`${small === true ? 'quick' : 'full'}${coverage === true ? ' with coverage' : ''}`);
       return { verdict, distinct, milliseconds: 1 } as TlcResult;

@@ -127,12 +127,14 @@ withTlc('each supported operator has the truth table that TLC computes, and othe
   const module = await parseModule(join(folder, 'Operators.tla'));
   const used = FORMULAS.flatMap((_, at) => operatorsIn(module.get(`F${at}`)?.body()));
   const binding = ["'", 'UNCHANGED', '$BoundedForall', '$BoundedExists', '$Except'];
-  t.deepEqual([...Object.keys(operatorsOf(new Terms('unbounded'))), ...binding].filter((one) => !used.includes(one)), []);
+  const supported = [...Object.keys(operatorsOf(new Terms('unbounded'))), ...binding];
+  t.deepEqual(supported.filter((one) => !used.includes(one)), []);
 
   const rows = await printedBy(t, folder, 'Operators');
   t.is(rows.length, 3 * 3 * 3 * 2 * 2);
   // Written in SMT-LIB directly, so that the expected side does not pass through the translator.
-  const stepOf = (row: string[]): string => and(...COLUMNS.map((name, at) => app('=', name, row[at]?.toLowerCase() ?? '')));
+  const stepOf = (row: string[]): string =>
+    and(...COLUMNS.map((name, at) => app('=', name, row[at]?.toLowerCase() ?? '')));
   await withSolver(async (solve) => {
     for (const scope of ['unbounded', 'example'] as const) {
       const smt = new Translator(module, scope);
@@ -200,7 +202,8 @@ withTlc('TLC and Z3 agree: Next preserves Inv, and each dropped rule breaks it',
 withTlc('the proof fails when > becomes >=', async (t, folder) => {
   write(folder, { 'DispatchSafety.tla': source.replace('i > recorded[n]', 'i >= recorded[n]') });
   const main = fileURLToPath(new URL('../tools/prove/main.js', import.meta.url));
-  const { status, stdout } = spawnSync(process.execPath, [main, join(folder, 'DispatchSafety.tla')], { encoding: 'utf8' });
+  const args = [main, join(folder, 'DispatchSafety.tla')];
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   t.is(status, 1);
   t.regex(stdout, /^FAIL {2}proved: Apply preserves Inv: expected unsat, got (sat|unknown)$/m);
   t.regex(stdout, /\n8 passed, 1 failed\n$/);

@@ -100,9 +100,10 @@ withTlc('--with community chooses TLC 1.8 and says so, unless a jar is named', a
     'META-INF/MANIFEST.MF': 'Manifest-Version: 1.0\nClass-Path: ../older.jar\n',
     'Newer.tla': '---- MODULE Newer ----\nEXTENDS Naturals\n====\n',
   });
+  const libraries = import.meta.resolve('../../conformance/models/tlc/libraries.js');
   write(folder, {
     'Count.tla': COUNT.replace('Naturals', 'Extra'), 'Count.cfg': `${BASE}CHECK_DEADLOCK FALSE\n`,
-    'cutcheck/pin.mjs': `import { COMMUNITY } from '${import.meta.resolve('../../conformance/models/tlc/libraries.js')}';
+    'cutcheck/pin.mjs': `import { COMMUNITY } from '${libraries}';
       COMMUNITY.sha256 = '${createHash('sha256').update(modules).digest('hex')}';`,
   });
   writeFileSync(join(folder, 'cutcheck', COMMUNITY.file), modules);
@@ -137,7 +138,7 @@ withTlc('Java without a class-data archive works, and one that cannot start is q
 const PAGE = blocksOf('docs/tlc.md');
 
 function followExamples(t: ExecutionContext, folder: string, distributed: boolean): void {
-  write(folder, Object.fromEntries(PAGE.flatMap(({ mark, text }) => mark.startsWith('save as ') ? [[mark.slice(8), text]] : [])));
+  for (const { mark, text } of PAGE) if (mark.startsWith('save as ')) write(folder, { [mark.slice(8)]: text });
   const env = { ...terminal(join(folder, 'npm')), GITHUB_ACTIONS: '' };
   const steps = PAGE.filter(({ text }) => text.includes('--distributed') === distributed)
     .flatMap(({ text }) => text.split(/^\$ /m).slice(1));
@@ -166,7 +167,8 @@ withNamespace('the server and all workers of distributed TLC get the chosen jar 
   writeFileSync(join(folder, 'own.jar'), own);
   // Each Java notes its main class, and the size of each jar and class on its class path.
   await javaIn(folder, String.raw`(while [ $# -gt 0 ] && [ "$1" != -cp ]; do shift; done; [ $# = 0 ] && exit; IFS=:
-    sizes=$(find $2 -name '*.jar' -printf ' %s' -o -name '*.class' -printf ' %s'); echo "$3$sizes" >> '${folder}/started')`);
+    sizes=$(find $2 -name '*.jar' -printf ' %s' -o -name '*.class' -printf ' %s')
+    echo "$3$sizes" >> '${folder}/started')`);
   const env = { JAVA_HOME: folder, PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH'] ?? ''}` };
   const check = (more: string): string => run(folder, [
     'unshare', ...ALONE, ...cutcheck(`check Count.tla --jar own.jar --lib library.jar ${more}`), '--lib', 'my lib',

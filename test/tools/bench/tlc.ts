@@ -1,4 +1,4 @@
-/** `cutcheck model` against plain TLC on the same configuration. CPU seconds depend less on load than wall time does. */
+/** `cutcheck model` against plain TLC on the same configuration. CPU time varies less with load than wall time. */
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,8 @@ interface Timed { readonly stdout: string; readonly seconds: number }
 async function timed(cwd: string, command: readonly string[]): Promise<Timed> {
   const { stdout } = await promisify(execFile)('sh', ['-c', '"$@" && times', 'sh', ...command], { cwd });
   const parts = [...(stdout.trim().split('\n').at(-1) ?? '').matchAll(/(\d+)m([\d.]+)s/g)];
-  return { stdout, seconds: parts.reduce((sum, [, minutes, seconds]) => sum + Number(minutes) * 60 + Number(seconds), 0) };
+  const seconds = parts.reduce((sum, [, minutes, rest]) => sum + Number(minutes) * 60 + Number(rest), 0);
+  return { stdout, seconds };
 }
 
 export async function benchTlc(): Promise<void> {
@@ -42,9 +43,12 @@ export async function benchTlc(): Promise<void> {
         timed(own, [...tlc, '-config', 'question.cfg', basename(models[question[0]].module)]), timed(own, ask),
       ]);
       const states = /holds in all (\d+) states/.exec(ours.stdout)?.[1] ?? 'none';
-      if (!plain.stdout.includes(` ${states} distinct states found, 0`)) throw new Error(`TLC did not find ${states} states`);
+      if (!plain.stdout.includes(` ${states} distinct states found, 0`)) {
+        throw new Error(`${question.join(' ')}: expected ${states} states from plain TLC too, got another result`);
+      }
       const ratio = ours.seconds / plain.seconds;
-      rows.push([question.join(' '), states, plain.seconds.toFixed(1), ours.seconds.toFixed(1), ratio.toFixed(2), aim(ratio, 1)]);
+      const seconds = [plain, ours].map((one) => one.seconds.toFixed(1));
+      rows.push([question.join(' '), states, ...seconds, ratio.toFixed(2), aim(ratio, 1)]);
     }
     console.log('\nCPU seconds with one worker, one run each');
     table(['question', 'states', 'plain TLC', 'cutcheck model', 'ratio', 'aim'], rows);
