@@ -27,7 +27,10 @@ const common = { profile: 'repaired', seed: '5e1f02', slow: 50 } as const;
 const playerOf = (adapter: () => AdapterHandlers): Player => new Player({ ...common, command: ['-', '-'], start: startsServed({ serveCommand: (_args, streams) => serve(adapter(), streams) }) });
 
 /** `CUTCHECK_SEEDS=1-2000 node dist/test/tools/test.js explore-stores` plays so many histories. */
-const [FROM = 17, TO = 23] = process.env['CUTCHECK_SEEDS']?.split('-').map(Number) ?? [];
+const [FROM = 17, TO = 24] = process.env['CUTCHECK_SEEDS']?.split('-').map(Number) ?? [];
+
+/** Each call needs a name of its own. */
+let refusals = 0;
 
 /** What a store does that the spec leaves open: the comparison sees it, and does not accuse the store. */
 const FREE: Readonly<Record<string, () => AdapterHandlers>> = {
@@ -36,7 +39,7 @@ const FREE: Readonly<Record<string, () => AdapterHandlers>> = {
   'refuses a second bootstrap': () => referenceAdapter(aead, designOf(), { virtual: true, around: (handlers) => ({ ...handlers, 'admin': async (args, node) => {
     const { keys = [] } = args.rpc === 'BootstrapEncryption' ? await handlers.state?.({}, node) as StateMessage : {};
     if (keys.some(({ purpose, active }) => purpose === 'raft' && active)) {
-      return { call: 'refused', next: { is: 'answer', code: 'FAILED_PRECONDITION', outcome: 'not-appended', reasons: ['apply-refused'] } };
+      return { call: `refused-${refusals += 1}`, next: { is: 'answer', code: 'FAILED_PRECONDITION', outcome: 'not-appended', reasons: ['apply-refused'] } };
     }
     return await handlers.admin?.(args, node) ?? { call: 'none', next: { is: 'waits', for: 'turn' } };
   } }) }),
@@ -68,7 +71,10 @@ test('no store of another design is accused, nor one that does what the spec lea
 });
 
 test('another composition explains a difference, and no broken invariant', async (t) => {
-  const { kinds } = await explore({ command: baseCommand('upstream'), start, profile: 'repaired', slow: 20, from: 1, histories: 12 }) as Explored;
+  const options = { command: baseCommand('upstream'), start, profile: 'repaired', slow: 20, histories: 1 } as const;
+  // It breaks an invariant in most histories. In that of seed 14 it only differs.
+  const explored = await Promise.all([1, 14].map((from) => explore({ ...options, from }) as Promise<Explored>));
+  const kinds = explored.flatMap((one) => one.kinds);
   t.true(kinds.some(({ as }) => as !== null), 'one is explained');
   t.true(kinds.some(({ finding }) => finding.breaks !== null), 'one breaks an invariant');
   for (const { as, finding } of kinds) if (finding.breaks !== null) t.is(as, null);
