@@ -12,6 +12,7 @@ import { FAILED_STARTS } from './limits.js';
 import type { Asked } from '../plan.js';
 import { SpawnError } from './process.js';
 import { Interrupted } from '../../shared/processes.js';
+import { pagePath } from '../../shared/manual.js';
 
 /** The adapter cannot be driven; the message says what it did and which page helps. */
 export class NotDriven extends Error {
@@ -26,7 +27,7 @@ export interface SessionsOptions extends Omit<SessionOptions, 'number' | 'onAnsw
   readonly declared?: HelloReply;
 }
 
-const HELP = 'see docs/adapter-guide.md of cutcheck ("cutcheck book adapter-guide" opens it)';
+const HELP = `see ${pagePath('docs/adapter-guide.md')}`;
 
 export class Sessions {
   readonly #options: SessionsOptions;

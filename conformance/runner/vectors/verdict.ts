@@ -85,7 +85,7 @@ function words(reply: object): string {
 
 /** What helps to understand a breakdown. */
 export function hint({ kind, lastWords }: Breakdown): string {
-  if (kind === 'garbage') return '; only the protocol may write to stdout: write your log to stderr (docs/adapter-guide.md: "cutcheck book adapter-guide")';
+  if (kind === 'garbage') return '; only the protocol may write to stdout: write your log to stderr (see "cutcheck book adapter-guide")';
   return kind === 'exited' && lastWords !== undefined ? `; last on stderr: ${lastWords}` : '';
 }
 

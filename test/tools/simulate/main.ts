@@ -30,12 +30,12 @@ const groupsOf = (given: string): number => {
 };
 
 const command = new Command('npm run simulate --')
-  .description('run groups of three members in memory, each with a cutover and 30 or more faults that its seed decides, and look after each event whether everything holds')
+  .description('simulate Raft groups in memory, each with a cutover and seeded faults, and check the invariants after each event')
   .argument('[seeds]', 'so many groups', whole, 300)
   .option('--from <seed>', 'the first seed', whole, 1)
   .option('--groups <n>', 'so many groups share the three members of a run; some faults are for the messages of one group alone', groupsOf, 1)
   .addOption(compositionOption())
-  .option('--older-disks', 'only groups in which a member gets an older disk back: every write that is confirmed afterwards has to stay; a single group prints what happens')
+  .option('--older-disks', 'only groups in which a member gets an older disk back: every write that is acknowledged afterwards has to stay; a single group prints what happens')
   .option('--digests <file>', 'write a digest of each run: two versions do the same when their files are equal')
   .option('--replay <file>', 'run the group of a file again, and print what happens')
   .addHelpText('after', `
