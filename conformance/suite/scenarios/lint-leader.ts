@@ -30,7 +30,8 @@ function stepShape(step: WrittenStep): string[] {
     if ('save' in step && step.save !== undefined) found.push('save: expected a step on one node, whose answer is saved, got one on several');
   }
   if (!('op' in step)) return found;
-  const strict = 'if' in step && step.if !== undefined ? (step.checks ?? []).find(({ expect, any_of: anyOf = [] }) => ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
+  // A check of one profile may forbid a refusal that the other profile allows.
+  const strict = 'if' in step && step.if !== undefined ? (step.checks ?? []).find(({ profile, expect, any_of: anyOf = [] }) => profile === undefined && ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
   if (strict !== undefined) found.push(`if: expected checks that also accept the refusal for which "${'if' in step ? step.if ?? '' : ''}" does not exist, got "${strict.check}"`);
   if (step.op === 'role' && step.is === 'leader' && step.entry === undefined) found.push('entry: expected a name for the empty entry of the new leader, got none');
   if (step.op === 'role' && step.is === 'follower' && step.entry !== undefined) found.push(`entry: expected none, since a follower appends nothing, got "${step.entry}"`);

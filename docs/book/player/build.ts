@@ -16,6 +16,10 @@ import { decisionsOf } from './decisions.js';
 const root = packageRoot();
 const here = (path: string): string => join(root, 'dist/docs/book/player', path);
 
+/** A namespace import lets the bundler drop the unused parts of zod. Only the manual reads a schema's descriptions. */
+const forBundle = (source: string): string => source.replace("import { z } from 'zod'", "import * as z from 'zod'")
+  .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '');
+
 const platform: Plugin = {
   name: 'platform',
   setup({ onResolve, onLoad }) {
@@ -28,8 +32,9 @@ const platform: Plugin = {
     onLoad({ filter: /./, namespace: 'vectors' }, () => ({ contents: 'export const vectorAnswerer = () => ({ formats: {} });', loader: 'js' }));
     // No module here does anything when it is loaded: of what nobody uses nothing stays.
     onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) => resolveDir.startsWith(join(root, 'dist')) ? { path: join(resolveDir, path), sideEffects: false } : undefined);
-    // Of a namespace that is imported as one, the bundler leaves out what nobody uses.
-    onLoad({ filter: /\/dist\/(conformance|docs)\/.*\.js$/ }, ({ path }) => ({ contents: readFileSync(path, 'utf8').replace("import { z } from 'zod'", "import * as z from 'zod'"), loader: 'js' }));
+    onLoad({ filter: /\/dist\/(conformance|docs)\/.*\.js$/ }, ({ path }) => ({ contents: forBundle(readFileSync(path, 'utf8')), loader: 'js' }));
+    // A page writes no JSON Schema.
+    onResolve({ filter: /\/json-schema-processors\.js$/ }, ({ path }) => ({ path, namespace: 'absent' }));
     // zod has its messages in all languages.
     onResolve({ filter: /\/locales\/index\.js$/ }, ({ path }) => ({ path, namespace: 'locales' }));
     // Whoever calls it all the same hears so.
