@@ -21,7 +21,7 @@ const PROGRESS_LENGTH = 20; // id, index, flags
  * - `check_quorum` (2): a partitioned leader steps down, so its clients move on. Reads do not rely on it: they keep the
  *   default `ReadOnlyOption::Safe`, which asks a quorum each time.
  * - `batch_append` (8) must stay off. `try_batching` adds entries to a queued message without entries, whatever its
- *   previous index. The follower then acknowledges entries that it does not have.
+ *   previous index. The follower then acknowledges entries that it does not have. It also ignores `max_size_per_msg`.
  */
 const FLAGS = 0b0011;
 /** `max_size_per_msg`. The default, 0, sends one entry in each message, also to a member that is far behind. */

@@ -48,6 +48,14 @@ test('a forwarded call that the network duplicates runs once', async (t) => {
   t.is((await simulate({ seed: 738, composition: 'repaired', steps })).finding, null);
 });
 
+test('a deposed leader that receives the cutover entry is not accused of an open gate', async (t) => {
+  const steps = [
+    { at: 217, does: 'isolate', to: 'n1', lasts: 1_699 }, { at: 966, does: 'isolate', to: 'n3', lasts: 419 },
+    { at: 1_456, does: 'isolate', to: 'n3', lasts: 2_200 }, { at: 4_199, does: 'isolate', to: 'leader', lasts: 2_159 },
+  ] as const;
+  t.is((await simulate({ seed: 2753, composition: 'repaired', steps })).finding, null);
+});
+
 test('a fault that hits the messages of one group leaves the other as it is', async (t) => {
   const linesOf = async (plan: Pick<RunPlan, 'groups' | 'steps'>): Promise<readonly string[]> => {
     const lines: string[] = [];

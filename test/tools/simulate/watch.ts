@@ -195,7 +195,9 @@ export class Watch {
     if (!this.#strict) return;
     if (due !== 0n && !sealing.on) this.found('I8', `${name} has applied the cutover entry and does not wrap`);
     if (sealing.on && due === 0n && replica.last < this.cutover) this.found('I8', `${name} wraps, and its log does not reach the cutover index`);
-    const pending = leader?.standing.leads === true ? this.#pending(name, replica) : null;
+    // The gate of a deposed leader learns the new term after the next fsync. Until then the core refuses proposals.
+    const leads = leader?.standing.leads === true && member.core?.status.role === 'leader';
+    const pending = leads ? this.#pending(name, replica) : null;
     if (pending !== null && leader?.state().gate.users === true) this.found('H6', `the gate of ${name} is open, and the cutover entry at ${pending} is not applied`);
   }
 
