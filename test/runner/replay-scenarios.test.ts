@@ -6,7 +6,7 @@ import type { ReplayEvent } from '../../conformance/runner/replay/replay.js';
 import type { ScenarioFile } from '../../conformance/suite/scenarios/schema.js';
 import { manyCommands } from '../support/many-commands.js';
 import { cutcheck, stepsOf } from '../support/replay-command.js';
-import { home, puppet } from '../support/puppet-run.js';
+import { home, puppet, replica } from '../support/puppet-run.js';
 
 const ndjson = (text: string): unknown[] => text.trim().split('\n').map((line) => JSON.parse(line) as unknown);
 
@@ -44,6 +44,22 @@ test.serial('a scenario of a user fails with exit code 1, and what is not declar
   // One without checks.
   const leading = await cutcheck(['replay', 'leader/dies-at-any-point', '--', ...puppet('well')]);
   t.is(leading.code, 5);
+});
+
+test.serial('a wrong chain is explained by one entry of the batch, and the second play is not shown', async (t) => {
+  const file = join(home, 'batch.json');
+  writeFileSync(file, JSON.stringify({
+    ...toyFile, id: 'mine/batch',
+    entries: { a: { plain: { text: 'a' } }, b: { plain: { text: 'b' } } },
+    steps: [
+      { op: 'open' }, { op: 'append', entries: ['a', 'b'] }, { op: 'commit', to: 'last' }, { op: 'apply' },
+      ...toyFile.steps.slice(2),
+    ].map((step) => ({ on: 'n1', ...step })),
+  }));
+  const { code, stdout, stderr } = await cutcheck(['replay', file, '--', ...replica('chain-wrong')]);
+  t.is(code, 1, stderr);
+  t.regex(stdout, /expected a chain with the plaintext of "a" at 1, the first entry that differs/);
+  t.is(stdout.match(/→ n1 open/g)?.length, 1);
 });
 
 test.serial('it waits before each step, when it is asked to', async (t) => {

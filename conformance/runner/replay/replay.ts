@@ -17,7 +17,7 @@ import { kekOf } from '../process/handshake.js';
 import type { Stop } from '../scenarios/nodes.js';
 import { checkIds, lacks, planFor, type Judged } from '../plan.js';
 import type { StartAdapter } from '../process/process.js';
-import { diskOf, playOnce, prepared, verdictsOn } from '../scenarios/run.js';
+import { diskOf, hasWrongChain, playOnce, playStepwise, prepared, verdictsOn } from '../scenarios/run.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../process/sessions.js';
 
@@ -62,7 +62,9 @@ export interface Replayed {
 /** @throws NotDriven, Interrupted */
 export async function replayScenario(loaded: LoadedScenario, options: ReplayOptions): Promise<Replayed> {
   const { scenario } = loaded;
-  return withSessions(options, async (sessions, directories, tell) => {
+  let silent = false;
+  const onEvent = (event: ReplayEvent): void => { if (!silent) options.onEvent(event); };
+  return withSessions({ ...options, onEvent }, async (sessions, directories, tell) => {
     const { hello } = await sessions.current();
     const suite: Judged = {
       digest: options.digest, checks: [], unjudged: [], notOurs: 0, scenarios: [loaded], scenarioChecks: scenarioChecks(scenario), invariantChecks: invariantChecks([scenario]),
@@ -82,8 +84,9 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     };
     let quit = false;
     const told = new Set<string>();
+    const once = { disk, sync: scenario.sync, asked: new ScenarioAsked(scenario.id), impatient: false, until: Infinity };
     const { played } = await playOnce(ready, { sessions, directories }, {
-      disk, sync: scenario.sync, asked: new ScenarioAsked(scenario.id), impatient: false, until: Infinity,
+      ...once,
       play: {
         everyState: true,
         onlooker: {
@@ -105,7 +108,11 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
         },
       },
     });
-    const verdicts = verdictsOn(ready, played);
+    // The second play only explains the first, so its requests are not shown.
+    silent = !quit && hasWrongChain(ready, played);
+    const stepwise = silent ? await playStepwise(ready, { sessions, directories }, once) : undefined;
+    silent = false;
+    const verdicts = verdictsOn(ready, played, false, stepwise);
     // What was told at its step is not told again, unless something behind the scenario turned it.
     for (const { check, failure } of verdicts) if (!told.has(check) || (failure !== null && failure.step === undefined)) judged(check, failure);
     return { failed: verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true), quit, unable: [] };

@@ -85,12 +85,8 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     probation.on = played.stopped?.kind === 'timed-out' && again.played.stopped?.kind === 'timed-out';
     await sessions.close();
   }
-  // The protocol returns one hash. To find the entry that makes it wrong, the entries are applied one at a time.
-  const stepwise = context.brief === true || brokeDown(played) || !hasWrongChain(ready, played) ? undefined
-    : (await playOnce(ready, context, {
-      ...once, asked: ledger.asked(scenario.id + ONCE_MORE), play: { oneByOne: true }, discarded: true,
-    })).played;
-  if (stepwise !== undefined && brokeDown(stepwise)) await sessions.close();
+  const stepwise = context.brief === true || !hasWrongChain(ready, played) ? undefined
+    : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
   emit({ type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun) });
   const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
   if (verdicts.some(({ failure }) => failure !== null)) context.record?.(scenario.id, scenario, played, verdicts);
@@ -100,9 +96,19 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
 const isAboutChain = (failure: Failure | null): boolean =>
   failure?.kind === 'answer' && failure.member === 'chain';
 
-const hasWrongChain = ({ followed }: Prepared, played: Played): boolean =>
+/** Did a node report a wrong chain, in a process that still works? */
+export const hasWrongChain = ({ followed }: Prepared, played: Played): boolean => !brokeDown(played) && (
   [...played.verdicts.values()].some(isAboutChain)
-  || [...brokenInvariants(followed, played).values()].some(({ about }) => about === 'chain');
+  || [...brokenInvariants(followed, played).values()].some(({ about }) => about === 'chain'));
+
+/** The protocol returns one hash. To find the entry that makes it wrong, this applies the entries one at a time. */
+export async function playStepwise(
+  ready: Prepared, context: Pick<ScenarioContext, 'sessions' | 'directories'>, once: Once,
+): Promise<Played> {
+  const { played } = await playOnce(ready, context, { ...once, play: { oneByOne: true }, discarded: true });
+  if (brokeDown(played)) await context.sessions.close();
+  return played;
+}
 
 /** Stops of which the process knows nothing: it answered as an adapter does. */
 const HARMLESS: ReadonlySet<string> = new Set(['setup', 'malformed', 'not-sent', 'suite-fault', 'not-run', 'unsupported', 'unknown', 'fault']);
