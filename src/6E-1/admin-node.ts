@@ -69,6 +69,8 @@ export interface AdminNode {
   readonly ownTermApplied: boolean;
   readonly applied: RaftIndex;
   readonly commit: RaftIndex;
+  /** Is it sending a snapshot to this member? Absent if the node does not send snapshots itself. */
+  readonly sendsSnapshotTo?: (member: FullNodeId) => boolean;
 
   readonly sidecar: SidecarAtPath;
   readonly rows: Pick<RegistryRows, 'get'>;

@@ -58,7 +58,7 @@ export function sidecarState(node: AdminNode): AdminResponse<'GetSidecarState'> 
 
 /**
  * ResyncSidecar: if a member gets a snapshot and lacks a key, it gets the key here. The leader first applies all entries that were
- * committed when the call arrived.
+ * committed when the call arrived, unless it is sending that member a snapshot.
  *
  * @clause 6E-1/sidecar-reports repair/keys-first
  * @throws Refusal `proposer-absent`, `not-bootstrapped`, `node-id16-taken`; of the sidecar; `call-expired`
@@ -67,9 +67,12 @@ export async function* resyncSidecar(node: AdminNode, { callerFullNodeId }: Admi
   // 1. The request must name the caller.
   if (callerFullNodeId === 0n) refuse('proposer-absent', { clause: '6E-1/admin-requests', field: 'caller_full_node_id', expected: 'the id of a node', got: '0' });
   const caller = callerFullNodeId as FullNodeId;
-  // 2. Wait until everything that is committed now is applied.
+  // 2. Wait until everything that is committed now is applied. A member that is getting a snapshot must not wait: a
+  // new leader may need it for the quorum that commits its no-op.
   const { commit } = node;
-  yield* until(() => node.ownTermApplied && node.applied >= commit, () => ({ is: 'waits', for: node.ownTermApplied ? 'apply' : 'own-term-entry', cutover: null }));
+  if (node.sendsSnapshotTo?.(caller) !== true) {
+    yield* until(() => node.ownTermApplied && node.applied >= commit, () => ({ is: 'waits', for: node.ownTermApplied ? 'apply' : 'own-term-entry', cutover: null }));
+  }
   // 3. Answer with the sidecar, and with the registry rows of the caller.
   const sidecar = sidecarOf(node);
   const keys = keysOf(sidecar);

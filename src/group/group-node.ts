@@ -126,8 +126,10 @@ export class GroupNode {
       let said = '';
       const core = (ports.startCore ?? bundledCore)({ ...start, hard: { ...start.hard, commit } }, { random: ports.random, tell: (text) => { said = text; } });
       const leader = await openLeader(design, replica, prefix, new CoreLogEnd(core));
-      const node = new GroupNode(ports, options, {
-        node: { replica, leader }, replica, admin: openAdmin(design, replica, leader, options), core, members, size, terms: new LogTerms(replica, start.terms), whyEnded: (error) => notGoingOn(said, error),
+      const sendsSnapshotTo = (member: bigint): boolean => node.#loop.core.snapshots.sendsTo(member);
+      const admin = openAdmin(design, replica, leader, { ...options, sendsSnapshotTo });
+      const node: GroupNode = new GroupNode(ports, options, {
+        node: { replica, leader }, replica, admin, core, members, size, terms: new LogTerms(replica, start.terms), whyEnded: (error) => notGoingOn(said, error),
         owner,
       });
       await node.#membership.begin(replica);

@@ -83,6 +83,11 @@ export class GroupSnapshots {
     await this.#taking;
   }
 
+  /** Is this member getting one? That lasts until it has the keys, and has taken or refused the snapshot. */
+  sendsTo(member: bigint): boolean {
+    return this.#sendingTo.has(member);
+  }
+
   /** Time goes by. */
   tick(): void {
     if (this.#taken !== null && ++this.#unsentTicks > UNSENT_TICKS) void this.#close();

@@ -19,6 +19,7 @@ export interface AdminOptions {
   readonly buildSha?: string;
   /** What the names of its calls begin with. */
   readonly prefix?: string;
+  readonly sendsSnapshotTo?: AdminNode['sendsSnapshotTo'];
 }
 
 /** The admin side of a node: the service, and what the raft core tells it. */
@@ -35,12 +36,13 @@ export interface Admin {
  *
  * @clause 6E-1/admin-checks
  */
-export function openAdmin(design: Design, replica: Replica, leader: Leader, { raftId, buildSha = '', prefix = '' }: AdminOptions): Admin {
+export function openAdmin(design: Design, replica: Replica, leader: Leader, options: AdminOptions): Admin {
+  const { raftId, buildSha = '', prefix = '', sendsSnapshotTo = () => false } = options;
   let configuration: Configuration | null = null;
   const { applier: { kek, keys, sidecar, rows }, sealing } = replica;
   if (sidecar === null) throw new Error('a replica has a path for its sidecar');
   const node: AdminNode = {
-    raftId, buildSha, fullNodeId: deriveNodeId(raftId), kekOpened: kek !== null, sidecar, rows,
+    raftId, buildSha, fullNodeId: deriveNodeId(raftId), kekOpened: kek !== null, sidecar, rows, sendsSnapshotTo,
     get leads() { return leader.standing.leads; },
     get leader() { return leader.standing.leader; },
     get ownTermApplied() { return leader.standing.ownTermApplied; },

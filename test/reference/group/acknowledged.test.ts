@@ -212,3 +212,21 @@ test('a member that installs a snapshot has a key that was active only while it 
   await group.open(second);
   t.is(await group.read(second, 'under 9'), 'v');
 });
+
+test('a new leader whose quorum needs a member that lacks a snapshot and a key commits again', async (t) => {
+  const { group, leader, second, third } = await started();
+  await group.bootstrap(leader);
+  await group.wait(200);
+  await group.stop(second);
+  const rotation = { purpose: 1, newDekId: 9, wrappedNewDek: wrapped(9), ...proposer(leader) } as const;
+  t.is((await group.ask(leader, 'RotateDEK', rotation)).code, 'OK');
+  await group.put(leader, 'k', 'new');
+  await group.wait(200);
+  await group.during(group.node(third).compact());
+  group.kill(leader);
+  await group.open(second);
+  await group.wait(8_000);
+  t.deepEqual(group.node(second).get(text('k')), text('new'));
+  await group.put(third, 'k', 'later');
+  t.is(await group.read(second, 'k'), 'later');
+});
