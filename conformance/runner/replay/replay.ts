@@ -84,7 +84,8 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     };
     let quit = false;
     const told = new Set<string>();
-    const once = { disk, sync: scenario.sync, asked: new ScenarioAsked(scenario.id), impatient: false, until: Infinity };
+    const asked = new ScenarioAsked(scenario.id);
+    const once = { disk, sync: scenario.sync, asked, impatient: false, until: Infinity };
     const { played } = await playOnce(ready, { sessions, directories }, {
       ...once,
       play: {
