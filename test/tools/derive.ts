@@ -1,7 +1,8 @@
 /** Writes the files that follow from the code alone (derived-files.ts, edited-files.ts, forwarders.ts), when the code has changed since the last time. */
-import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { optimizeOnlyHotCode } from '../../conformance/shared/warm-up.js';
 
 const root = packageRoot();
 const done = join(root, 'dist/.derived');
@@ -11,6 +12,7 @@ const FOLDERS = ['schemas', 'conformance/vectors/own', 'dist/edited', 'dist/froz
 const isFresh = existsSync(done) && FOLDERS.every((folder) => existsSync(join(root, folder)))
   && ['dist/.tsbuildinfo', 'conformance/compat/frozen.json'].every((input) => statSync(done).mtimeMs >= statSync(join(root, input)).mtimeMs);
 if (!isFresh) {
+  optimizeOnlyHotCode();
   const { derivedFiles } = await import('./derived-files.js');
   const { editedFiles } = await import('./edited-files.js');
   const { forwarders } = await import('./forwarders.js');
@@ -28,6 +30,7 @@ if (!isFresh) {
     }
   }
   for (const [name, text] of files) {
+    if (existsSync(join(root, name)) && readFileSync(join(root, name), 'utf8') === text) continue;
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
     if (text.startsWith('#!')) chmodSync(join(root, name), 0o755);

@@ -15,7 +15,7 @@ const USED = 'conformance/selftest/mutants/used-by-edits.js';
 const path = (from: string, to: string): string => relative(dirname(from), to).replace(/^(?!\.)/, './');
 
 /** The text of a file in the copy. What it imports from beside the copy is one folder further away. */
-const moved = (file: string, text: string): string => text.replace(/(\bfrom |\bimport\(|^import )'(\.[^']+)'/gm, (whole, before: string, name: string) => {
+const moved = (file: string, text: string): string => text.replace(/(\bfrom |\bimport\(|^import )['"](\.[^'"]+)['"]/gm, (whole, before: string, name: string) => {
   const target = join(dirname(file), name);
   return COPIED.test(target) ? whole : `${before}'${path(join('edited', file), target)}'`;
 });

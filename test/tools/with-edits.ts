@@ -4,6 +4,7 @@
  *
  * What is right notes where an edit would come to something else, so that a mutant need not be played where it does not.
  */
+import { transformSync } from 'esbuild';
 import type { Block, Expression, Node } from 'typescript';
 import { ts } from '../../docs/book/code/typescript.js';
 import { mayAct } from './mutate/mutations.js';
@@ -74,8 +75,11 @@ export function withEdits(text: string, edits: readonly FileEdit[], imports: str
     }
     return out + text.slice(at, to);
   };
-  const { outputText } = ts.transpileModule(`${imports} ${written(0, text.length)}`, { compilerOptions: { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext, verbatimModuleSyntax: true } });
-  return { built: outputText, problems };
+  // Every build waits for this, and TypeScript's own transpiler takes seconds.
+  const { code } = transformSync(`${imports} ${written(0, text.length)}`, {
+    loader: 'ts', target: 'es2023', charset: 'utf8', tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+  });
+  return { built: code, problems };
 }
 
 /** An edit without what both texts begin and end with: it may say more, to be found, than the function holds. */
