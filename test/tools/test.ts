@@ -1,6 +1,6 @@
 /**
  * Runs the tests and counts them: failures as they come, and as the last line the plain count `N passed, N failed` (`, N skipped` behind it when
- * something was not run).
+ * something was not run). Before it stand the ten slowest files; dist/test-times.txt has all.
  *
  * Without arguments it runs what belongs before a commit, and names what it leaves out (test/long.ts). With `--all` it runs everything; what belongs
  * before a commit then runs under c8 with some of the longer ones (COUNTED), and they have to hold the floor of coverage. With names of test files it runs those (`node dist/test/tools/test.js runner vectors`).
@@ -8,13 +8,15 @@
  * Fails on a failed test, on a run that did not finish its plan, on coverage below the floor, and when no test ran at all.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { readdirSync, statSync } from 'node:fs';
+import { once } from 'node:events';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { COUNTED, LONG } from '../long.js';
 import { notCovered } from './covered.js';
+import { Results, runAva } from './test-run/ava.js';
+import { batchesOf, runJobs, type Job } from './test-run/pool.js';
 
 const root = packageRoot();
 const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
@@ -33,47 +35,15 @@ for (const name of [...named, ...Object.keys(LONG)]) {
   }
 }
 
-const count = { passed: 0, failed: 0, skipped: 0 };
-const fail = (why: string): void => {
-  console.log(why);
-  count.failed += 1;
-};
-
-/** Runs test files, and counts. */
-async function run(names: readonly string[], covered = false): Promise<void> {
-  const bin = (name: string): string => join(root, 'node_modules', '.bin', name);
-  const [command = '', ...args] = [...covered ? [bin('c8')] : [], bin('ava'), '--tap', ...names.map((name) => built.get(name) ?? name)];
-  const ava = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
-  const exit = new Promise<number>((resolve) => { ava.once('exit', (code) => resolve(code ?? 1)); });
-  const before = { ...count };
-  let [planned, inFailure] = [-1, false];
-  for await (const line of createInterface({ input: ava.stdout })) {
-    // Behind the plan come ava's own counts, and then the coverage.
-    if (planned >= 0) {
-      if (line !== '' && !line.startsWith('# ')) console.log(line);
-      continue;
-    }
-    if (line.startsWith('not ok ')) count.failed += 1;
-    else if (line.startsWith('ok ')) count[line.includes('# SKIP') ? 'skipped' : 'passed'] += 1;
-    if (line.startsWith('1..')) planned = Number(line.slice(3));
-    // A failure is shown whole, down to the end of its YAML block, and what was not run for it; of the rest what was skipped and what was said, and on a terminal all.
-    if (line.startsWith('not ok ')) inFailure = true;
-    else if (/^(ok |1\.\.)/.test(line)) inFailure = false;
-    if (inFailure || line.includes('# SKIP') || line.startsWith('#   ') || line.includes(' remaining in ') || (process.stdout.isTTY && line.startsWith('ok '))) console.log(line);
-  }
-  const code = await exit;
-  const seen = count.passed + count.failed + count.skipped - before.passed - before.failed - before.skipped;
-  // Where a hook fails, the tests of its file do not run.
-  if (planned < 0 || (planned !== seen && count.failed === before.failed)) fail(`the run was cut short: ${planned < 0 ? 'no plan line' : `${planned} tests planned`}, ${seen} seen`);
-  if (code !== 0 && count.failed === before.failed) fail(`all tests passed, and yet the run ended with exit code ${code}${covered ? ': is the coverage below its floor?' : ''}`);
-}
-
 // Node would read these certificates at each of its many starts, which takes a tenth of a second. Only downloads need them: that of TLC, here, and those of npm.
 if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
   await findJar().catch(() => undefined);
   process.env['CUTCHECK_TEST_CERTS'] = process.env['NODE_EXTRA_CA_CERTS'];
   delete process.env['NODE_EXTRA_CA_CERTS'];
 }
+
+const preload = `--require ${JSON.stringify(join(root, 'test/tools/test-run/quick-start.cjs'))}`;
+process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`.trim();
 
 // Some tests read the book as it was built, and `npm ci` does not build it.
 const readsBook = (name: string): boolean => /^(book|player)/.test(name);
@@ -82,17 +52,49 @@ if (all || builtAt('dist/book/index.html') === 0 || (builtAt('dist/book/index.ht
   execFileSync('npm', ['run', '--silent', 'book'], { cwd: root, stdio: 'inherit' });
 }
 
-const before = known.filter((name) => !Object.hasOwn(LONG, name));
+const results = new Results();
+const short = known.filter((name) => !Object.hasOwn(LONG, name));
 const long = Object.keys(LONG);
-if (named.length === 0 && !all) process.env['CUTCHECK_FEWER_CASES'] = '1';
-if (named.length > 0) await run(named);
-else await run(all ? [...long.filter((name) => COUNTED.includes(name)), ...before] : before, all);
+const jobOf = (names: readonly string[], env = process.env): Job =>
+  () => runAva(root, names.map((name) => built.get(name) ?? name), results, env);
+
+/** Merges what the covered processes have written, and holds it against the floor. */
+async function reportCoverage(): Promise<void> {
+  const c8 = spawn(join(root, 'node_modules/.bin/c8'), ['report'], { cwd: root, stdio: 'inherit' });
+  const [code] = await once(c8, 'exit') as [number | null];
+  if (code !== 0) return results.fail(`c8 ended with exit code ${code}: is the coverage below its floor?`);
+  for (const file of notCovered(root)) results.fail(`${file}: no test that counts for the coverage runs it`);
+}
+
+/** The covered files come first, so that their report is made while the others run. */
+async function runAll(): Promise<void> {
+  rmSync(join(root, 'coverage'), { recursive: true, force: true });
+  const env = { ...process.env, NODE_V8_COVERAGE: join(root, 'coverage/tmp') };
+  const covered = [...long.filter((name) => COUNTED.includes(name)).map((name) => [name]), ...batchesOf(short)];
+  let left = covered.length;
+  const coveredJob = (names: readonly string[]): Job => async () => {
+    await jobOf(names, env)();
+    left -= 1;
+    if (left === 0) await reportCoverage();
+  };
+  const others = long.filter((name) => !COUNTED.includes(name));
+  await runJobs([...covered.map(coveredJob), ...others.map((name) => jobOf([name]))]);
+}
+
 if (all) {
-  for (const file of notCovered(root)) fail(`${file}: no test that counts for the coverage runs it`);
-  await run(long.filter((name) => !COUNTED.includes(name)));
-} else if (named.length === 0) {
+  await runAll();
+} else if (named.length > 0) {
+  await runJobs(named.map((name) => jobOf([name])));
+} else {
+  process.env['CUTCHECK_FEWER_CASES'] = '1';
+  await runJobs(batchesOf(short).map((names) => jobOf(names)));
   console.log(`left out, and run by "npm run test:all":\n  ${'four fifths'.padEnd(18)} of the random cases of most properties\n${Object.entries(LONG).map(([name, shows]) => `  ${name.padEnd(18)} ${shows}`).join('\n')}`);
 }
-if (count.passed + count.failed === 0) fail('no test ran');
-console.log(`${count.passed} passed, ${count.failed} failed${count.skipped > 0 ? `, ${count.skipped} skipped` : ''}`);
-process.exit(count.failed > 0 ? 1 : 0);
+if (results.passed + results.failed === 0) results.fail('no test ran');
+
+const times = results.timeLines();
+writeFileSync(join(root, 'dist/test-times.txt'), `${times.join('\n')}\n`);
+console.log(`slowest files:\n${times.slice(0, 10).join('\n')}`);
+const { passed, failed, skipped } = results;
+console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+process.exit(failed > 0 ? 1 : 0);
