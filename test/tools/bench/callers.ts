@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { addressText, type Address } from '../../../src/server/listen.js';
+import { quotient } from './figures.js';
 
 /** How many write at a time. */
 export const CALLERS = 32;
@@ -9,16 +10,11 @@ export const CALLERS = 32;
 /** Milliseconds that the clients waited, and of processor time that the nodes spent on it; both for one write. */
 export interface Cost { readonly waited: number; readonly spent: number }
 
-/**
- * Two rows of a table, from the wall time per write of each case. Each client sends its next write when it has an
- * answer, so the mean latency follows from Little's law.
- *
- * @param ratio wall time per write, divided by that of the baseline
- */
-export const speedRows = (waited: readonly number[], ratio: number): readonly (readonly string[])[] => [
-  ['throughput, writes/s', ...waited.map((ms) => (1_000 / ms).toFixed(0)), ratio.toFixed(2)],
-  ['mean latency, ms', ...waited.map((ms) => (ms * CALLERS).toFixed(0)), ratio.toFixed(2)],
-];
+/** A row of a table, from the wall time per write of each case. Its cost ratio is the first rate over the second. */
+export function throughputRow(waited: readonly number[]): readonly string[] {
+  const rates = waited.map((ms) => 1_000 / ms);
+  return ['throughput, writes/s', ...rates.map((rate) => rate.toFixed(0)), quotient(rates.toReversed(), 0).toFixed(2)];
+}
 
 /** Milliseconds of processor time that this process has used. */
 export function ownTime(): number {

@@ -7,6 +7,14 @@ export function median(values: readonly number[]): number {
   return ((sorted[Math.ceil(middle) - 1] ?? NaN) + (sorted[Math.floor(middle)] ?? NaN)) / 2;
 }
 
+/** The second value divided by the first, both as they are printed, so that a reader can check the ratio. */
+export const quotient = ([baseline = NaN, other = NaN]: readonly number[], digits: number): number =>
+  Number(other.toFixed(digits)) / Number(baseline.toFixed(digits));
+
+/** A row of a table: a cost in the baseline, the same in the other case, and their quotient. */
+export const costRow = (name: string, costs: readonly number[], digits: number): readonly string[] =>
+  [name, ...costs.map((cost) => cost.toFixed(digits)), quotient(costs, digits).toFixed(2)];
+
 /** Prints rows under a head, columns aligned, numbers to the right. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): void {
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]?.length ?? 0)));

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startProcess, type NodeProcess } from '../kills/process.js';
 import { LocalGroup } from '../operate/local-group.js';
-import { CALLERS, speedRows, startLoad, type Cost } from './callers.js';
-import { median, table } from './figures.js';
+import { CALLERS, startLoad, throughputRow, type Cost } from './callers.js';
+import { costRow, median, table } from './figures.js';
 
 const [ROUNDS, WRITES] = [9, 1_000];
 const [FEW, MANY] = [10_000, 100_000];
@@ -46,7 +46,7 @@ export async function benchGroup(): Promise<void> {
     const [few, many] = [await afterWrites(group, FEW), await afterWrites(group, MANY - FEW)];
     console.log('\nThe member of a group that needs most, after many writes to 1000 keys');
     table(['', `${FEW}`, `${MANY}`, 'ratio'], ['start, ms of CPU time', 'disk, MB', 'memory, MB'].map((name, at) =>
-      [name, (few[at] ?? NaN).toFixed(0), (many[at] ?? NaN).toFixed(0), ((many[at] ?? NaN) / (few[at] ?? NaN)).toFixed(2)]));
+      costRow(name, [few[at] ?? NaN, many[at] ?? NaN], 0)));
   } finally {
     rmSync(home, { recursive: true, force: true });
   }
@@ -60,11 +60,10 @@ async function compared(home: string): Promise<void> {
     for (let round = 0; round <= ROUNDS; round += 1) costs.push([await ofOne.write([one.address], WRITES), await ofThree.write(three.map(({ address }) => address), WRITES)]);
     const counted = costs.slice(1); // the first turn warms up
     const medians = (of: keyof Cost): number[] => ([0, 1] as const).map((at) => median(counted.map((pair) => pair[at][of])));
-    const ratio = (of: keyof Cost): number => median(counted.map(([alone, group]) => group[of] / alone[of]));
     console.log(`\n${CALLERS} clients over gRPC, values of 1024 bytes, medians of ${ROUNDS} rounds of ${WRITES}; aim: a group of three writes at least half as much`);
     table(['', 'one', 'three', 'cost ratio'], [
-      ...speedRows(medians('waited'), ratio('waited')),
-      ['CPU time per write, all nodes, ms', ...medians('spent').map((ms) => ms.toFixed(3)), ratio('spent').toFixed(2)],
+      throughputRow(medians('waited')),
+      costRow('CPU time per write, all nodes, ms', medians('spent'), 2),
     ]);
   } finally {
     for (const load of [ofOne, ofThree]) load.close();

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { startProcess, type NodeProcess } from '../kills/process.js';
-import { CALLERS, speedRows, startLoad, type Cost } from './callers.js';
-import { median, table } from './figures.js';
+import { CALLERS, startLoad, throughputRow, type Cost } from './callers.js';
+import { costRow, median, table } from './figures.js';
 
 const [ROUNDS, WRITES, STARTS, IDLE_S] = [9, 1_000, 5, 10];
 const GROUPS = [1, 3];
@@ -19,9 +19,7 @@ async function byTurns<Answer>(rounds: number, ask: (at: number) => Promise<Answ
 
 type Pairs = readonly (readonly number[])[];
 const mediansOf = (pairs: Pairs): number[] => GROUPS.map((_, at) => median(pairs.map((pair) => pair[at] ?? NaN)));
-const ratioOf = (pairs: Pairs): number => median(pairs.map(([one = NaN, three = NaN]) => three / one));
-const row = (name: string, pairs: Pairs, digits: number): readonly string[] =>
-  [name, ...mediansOf(pairs).map((value) => value.toFixed(digits)), ratioOf(pairs).toFixed(2)];
+const row = (name: string, pairs: Pairs, digits: number): readonly string[] => costRow(name, mediansOf(pairs), digits);
 
 export async function benchGroups(): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-bench-'));
@@ -46,7 +44,7 @@ export async function benchGroups(): Promise<void> {
     // The first turn makes the stores, and warms up.
     const waits = costs.slice(1).map((pair) => pair.map(({ waited }) => waited));
     table(['', 'one', 'three', 'cost ratio'], [
-      ...speedRows(mediansOf(waits), ratioOf(waits)),
+      throughputRow(mediansOf(waits)),
       row('CPU time of a write, ms', costs.slice(1).map((pair) => pair.map(({ spent }) => spent)), 3),
       row('start, ms of CPU time', starts.slice(1), 0), row('memory, MB', [memory], 0), row('CPU time of a second without calls, ms', [idle], 1),
     ]);

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { aim, median, table } from './figures.js';
+import { aim, median, quotient, table } from './figures.js';
 
 const ROUNDS = 3;
 
@@ -22,7 +22,7 @@ export async function benchSafety(): Promise<void> {
   }));
   rmSync(out, { recursive: true });
   const [reference, example] = [median(rounds.map((one) => one.reference)), median(rounds.map((one) => one.example))];
-  const ratio = example / reference;
+  const ratio = quotient([reference, example], 1);
   console.log(`\nA default run, median of ${ROUNDS} by turns`);
   table(['', 's', 'ratio', 'aim'], [
     ['cutcheck run on the reference', reference.toFixed(1), '1.00', ''],

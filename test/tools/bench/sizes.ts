@@ -8,7 +8,7 @@ import { compact, valuesAt, within } from '../operate/steps.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { addressText } from '../../../src/server/listen.js';
 import { CHANGE, groupService } from '../../../src/server/services.js';
-import { table } from './figures.js';
+import { costRow, table } from './figures.js';
 
 /** The small store, the one with ten times the keys, and one that has as many bytes in few values: of 1 MB, less what goes with them in a call. */
 const SIZES: readonly Data[] = [{ keys: 30_000, bytes: 841 }, { keys: 300_000, bytes: 841 }, { keys: 256, bytes: 2 ** 20 - 64 }];
@@ -79,7 +79,7 @@ export async function benchSizes(): Promise<void> {
     console.log('\nA store of two sizes, n1, and a new member that gets a snapshot of it, n2');
     table(['', ...SIZES.map((data) => `${data.keys} keys, ${megabytes(data).toFixed(0)} MB`).flatMap((name, at) => at === 1 ? [name, 'ratio'] : [name])], [...small?.keys() ?? []].map((name) => {
       const [one, ten, few] = [small, large, long].map((figures) => figures?.get(name) ?? NaN) as [number, number, number];
-      return [name, one.toFixed(1), ten.toFixed(1), (ten / one).toFixed(1), few.toFixed(1)];
+      return [...costRow(name, [one, ten], 2), few.toFixed(2)];
     }));
   } finally {
     clearTimeout(late);

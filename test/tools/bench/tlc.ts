@@ -8,7 +8,7 @@ import { models, MODULES, type ModelName } from '../../../conformance/models/mod
 import { findJar } from '../../../conformance/models/tlc/jar.js';
 import { findJava } from '../../../conformance/models/tlc/java.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { aim, table } from './figures.js';
+import { aim, quotient, table } from './figures.js';
 
 const QUESTIONS: readonly (readonly [model: ModelName, ...options: string[]])[] = [
   ['barrier', '--property', 'I12'],
@@ -46,7 +46,7 @@ export async function benchTlc(): Promise<void> {
       if (!plain.stdout.includes(` ${states} distinct states found, 0`)) {
         throw new Error(`${question.join(' ')}: expected ${states} states from plain TLC too, got another result`);
       }
-      const ratio = ours.seconds / plain.seconds;
+      const ratio = quotient([plain.seconds, ours.seconds], 1);
       const seconds = [plain, ours].map((one) => one.seconds.toFixed(1));
       rows.push([question.join(' '), states, ...seconds, ratio.toFixed(2), aim(ratio, 1)]);
     }

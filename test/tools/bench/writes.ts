@@ -13,8 +13,8 @@ import { startProcess } from '../kills/process.js';
 import { NodeClient } from '../../../src/server/client.js';
 import { newKey, Operator } from '../../../src/server/operator.js';
 import { startNode, type RunningNode } from '../../../src/server/running-node.js';
-import { CALLERS, ownTime, speedRows, startLoad, type Cost } from './callers.js';
-import { aim, median, table } from './figures.js';
+import { CALLERS, ownTime, startLoad, throughputRow, type Cost } from './callers.js';
+import { aim, costRow, median, quotient, table } from './figures.js';
 import { readKekFile } from '../../../src/base/kek-file.js';
 
 const [ROUNDS, WRITES, STARTS] = [9, 1_000, 5];
@@ -37,14 +37,12 @@ async function encrypt({ address }: RunningNode, data: string): Promise<void> {
 }
 
 /** Two nodes by turns, so that the other load of the machine is the same for both. */
-async function byTurns(write: (node: RunningNode) => Promise<Cost>, one: RunningNode, other: RunningNode, of: keyof Cost): Promise<readonly [number, number, number]> {
+async function byTurns(write: (node: RunningNode) => Promise<Cost>, one: RunningNode, other: RunningNode, of: keyof Cost): Promise<readonly [number, number]> {
   const costs: (readonly [number, number])[] = [];
   for (let round = 0; round <= ROUNDS; round += 1) costs.push([(await write(one))[of], (await write(other))[of]]);
   const counted = costs.slice(1); // the first turn warms up
-  return [median(counted.map(([cost]) => cost)), median(counted.map(([, cost]) => cost)), median(counted.map(([cost, against]) => cost / against))];
+  return [median(counted.map(([cost]) => cost)), median(counted.map(([, cost]) => cost))];
 }
-
-const aimed = (ratio: number, met: boolean, limit: string): readonly string[] => [ratio.toFixed(2), `${met ? 'met' : 'missed'} (aim ${limit})`];
 
 /** Milliseconds of processor time until a process serves the directory. */
 async function startCost(data: string): Promise<number> {
@@ -85,22 +83,22 @@ export async function benchWrites(): Promise<void> {
   try {
     const write = (node: RunningNode): Promise<Cost> => clients.write([node.address], WRITES);
     const [synced, unsynced] = [await open(join(home, 'synced'), openLevelStore), await open(join(home, 'unsynced'), openUnsyncedLevelStore)];
-    const [withSyncs, without, syncs] = await byTurns(write, synced, unsynced, 'waited');
+    const [withSyncs, without] = await byTurns(write, synced, unsynced, 'waited');
     const sealed = await open(join(home, 'sealed'), openUnsyncedLevelStore);
     await encrypt(sealed, join(home, 'sealed'));
-    const [encrypted, plain, sealing] = await byTurns(write, sealed, unsynced, 'spent');
+    const [encrypted, plain] = await byTurns(write, sealed, unsynced, 'spent');
     const among: (readonly [number, number])[] = [];
     for (let round = 0; round < ROUNDS; round += 1) among.push([await costAmong(CALLERS, unsynced), await costAmong(CROWD, unsynced)]);
     await Promise.all([synced.close(), unsynced.close(), sealed.close()]);
     console.log(`\n${CALLERS} clients over gRPC, values of 1024 bytes, medians of ${ROUNDS} rounds of ${WRITES}`);
     table(['', 'no fsync', 'fsync', 'cost ratio', 'aim'],
-      speedRows([without, withSyncs], syncs).map((row) => [...row, aim(syncs, 1.25)]));
+      [[...throughputRow([without, withSyncs]), aim(withSyncs / without, 1.25)]]);
     table(['', 'plaintext', 'encrypted', 'cost ratio', 'aim'],
-      [['CPU time per write, ms', plain.toFixed(3), encrypted.toFixed(3), sealing.toFixed(2), aim(sealing, 1.11)]]);
+      [[...costRow('CPU time per write, ms', [plain, encrypted], 2), aim(encrypted / plain, 1.11)]]);
 
-    const crowded = median(among.map(([few, many]) => many / few));
+    const crowded = ([0, 1] as const).map((at) => median(among.map((costs) => costs[at])));
     console.log('\nCPU time of a write, ms, while others wait too');
-    table(['', `${CALLERS}`, `${CROWD}`, 'ratio', 'aim'], [['writes at a time', ...([0, 1] as const).map((at) => median(among.map((costs) => costs[at])).toFixed(3)), ...aimed(crowded, crowded <= 1.2, '1.2')]]);
+    table(['', `${CALLERS}`, `${CROWD}`, 'ratio', 'aim'], [[...costRow('writes at a time', crowded, 3), aim(quotient(crowded, 3), 1.2)]]);
 
     const long = join(home, 'long');
     const grown = async (writes: number): Promise<number> => {
@@ -116,7 +114,7 @@ export async function benchWrites(): Promise<void> {
     const many = await startCost(long);
     const late = await grown(MOST);
     console.log('\nThe same node after many writes to 1000 keys');
-    table(['', `${FEW}`, `${MANY}`, 'ratio', 'aim'], [['start, ms of CPU time', few.toFixed(0), many.toFixed(0), ...aimed(many / few, many / few <= 1.5, '1.5')]]);
+    table(['', `${FEW}`, `${MANY}`, 'ratio', 'aim'], [[...costRow('start, ms of CPU time', [few, many], 0), aim(many / few, 1.5)]]);
     table(['', `${FEW}`, `${MOST} more`], [['heap, MB', early.toFixed(1), late.toFixed(1)]]);
   } finally {
     clients.close();
