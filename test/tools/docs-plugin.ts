@@ -10,12 +10,18 @@ import { Comment, CommentTag, Converter, JSX, MinimalSourceFile, PageEvent, Refl
 import { declarationHtml, type Source } from '../../docs/book/code/panel.js';
 import { barHtml } from '../../docs/book/pages/page.js';
 import { isClause, pageOfClause } from '../../docs/book/pages/places.js';
+import { MILESTONES, milestones, type Milestone } from '../../spec/milestones.js';
 
 const CLAUSE_ID = /((?:base|6E-1|6E-2|6E-3|repair)\/[a-z0-9]+(?:-[a-z0-9]+)*)(?![\w.-]*\.(?:md|ts|js))/;
 const text = (content: string): CommentDisplayPart => ({ kind: 'text', text: content });
 
-export const ENTRY_POINTS = 'Entry points';
-const READING = 'Annotated source, for reading';
+const ENTRY_POINTS = 'Entry points';
+const OTHER_SOURCE = 'Other source files';
+const titleOf = (milestone: Milestone): string => `${milestone}: ${milestones[milestone].title}`;
+/** The sections of the first page, in their order. */
+export const CATEGORIES = [ENTRY_POINTS, ...MILESTONES.map(titleOf), OTHER_SOURCE];
+const OPEN_FILES =
+  new RegExp(`(<details[^>]*?) open([^>]*><summary [^>]*"section-(?:${CATEGORIES.slice(1).join('|')})")`, 'g');
 const NOT_EXPORTED = 'Reading material: this page shows the source, not an import path of the package. '
   + 'Programs import from cutcheck and cutcheck/reference.';
 
@@ -23,6 +29,12 @@ const NOT_EXPORTED = 'Reading material: this page shows the source, not an impor
 const moduleOf = (one: Reflection | undefined): Reflection | undefined =>
   one === undefined || one.kindOf(ReflectionKind.Module) ? one : moduleOf(one.parent);
 const isEntryPoint = ({ name }: Reflection): boolean => /^cutcheck(\/|$)/.test(name);
+
+function categoryOf(module: Reflection): string {
+  if (isEntryPoint(module)) return ENTRY_POINTS;
+  const milestone = MILESTONES.find((one) => module.name.startsWith(`src/${one}/`));
+  return milestone === undefined ? OTHER_SOURCE : titleOf(milestone);
+}
 
 /** The comment at the head of a file, without its stars. */
 const headOf = (source: string): string => (/^\/\*\*(.*?)\*\//s.exec(source)?.[1] ?? '').replace(/^ *\* ?/gm, '').trim();
@@ -52,7 +64,7 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
     }
     for (const module of project.getReflectionsByKind(ReflectionKind.Module)) {
       module.comment ??= new Comment();
-      module.comment.blockTags.push(new CommentTag('@category', [text(isEntryPoint(module) ? ENTRY_POINTS : READING)]));
+      module.comment.blockTags.push(new CommentTag('@category', [text(categoryOf(module))]));
     }
     for (const reflection of Object.values(project.reflections)) {
       const { comment } = reflection;
@@ -84,6 +96,8 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
         return all + declarationHtml(sourceOf(file), Number(line));
       })
       .replace(/"book:([^"]+)"/g, (_, to: string) => `"${posix.relative(here, to)}"`)
+      // The first page opens with the entry points. Its other sections are folded, so that all are in view.
+      .replace(OPEN_FILES, '$1$2')
       // The icons are in the page; from a disk a browser would not take them from another file.
       .replace(/href="[^"]*assets\/icons\.svg#/g, 'href="#');
   });

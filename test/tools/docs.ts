@@ -10,7 +10,7 @@ import { sourceReader } from '../../docs/book/code/panel.js';
 import type { Entry } from '../../docs/book/pages/search-index.js';
 import { writeBook } from '../../docs/book/pages/write.js';
 import { packageRoot, packageVersion } from '../../spec/common/package-root.js';
-import { ENTRY_POINTS, inTheBook } from './docs-plugin.js';
+import { CATEGORIES, inTheBook } from './docs-plugin.js';
 
 const root = packageRoot();
 const site = join(root, 'site');
@@ -37,7 +37,8 @@ const app = await Application.bootstrapWithPlugins({
   hideGenerator: true,
   sort: ['source-order'],
   sortEntryPoints: false,
-  categoryOrder: [ENTRY_POINTS, '*'],
+  categoryOrder: CATEGORIES,
+  useFirstParagraphOfCommentAsSummary: true,
   categorizeByGroup: false,
   navigation: { includeGroups: false, includeFolders: true, excludeReferences: true, includeCategories: true, compactFolders: true },
   validation: { invalidLink: true, invalidPath: true, rewrittenLink: true, notExported: false, notDocumented: false, unusedMergeModuleWith: true },
