@@ -57,6 +57,8 @@ function filesOf(language: string, safety: boolean): ReadonlyMap<string, string>
   ]);
 }
 
+const LINKED = 'its package.json links this installation of cutcheck; the README says how to use it on another machine';
+
 /** A project in TypeScript imports its kit from this installation. */
 const content = (source: string): Buffer | string =>
   !source.endsWith('safety/templates/typescript/package.json') ? readFileSync(source)
@@ -78,7 +80,7 @@ function writeProject(files: ReadonlyMap<string, string>, folder: string): void 
 }
 
 export function register(program: Command): void {
-  program.command('init').description('create a self-contained adapter project')
+  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, the profile safety links this installation instead')
     .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',
@@ -86,5 +88,6 @@ export function register(program: Command): void {
     .action((language: string, folder: string, { profile }: { profile?: string }) => {
       writeProject(filesOf(language, profile === 'safety'), folder);
       printLines([`wrote ${folder}; ${join(folder, 'README.md')} has the command of the first check`]);
+      if (language === 'typescript' && profile === 'safety') printLines([LINKED]);
     });
 }

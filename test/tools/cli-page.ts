@@ -26,6 +26,13 @@ const optionList = (command: Command, options: readonly Option[]): string[] => {
   return options.length === 0 ? [] : [...options.flatMap((option) => wrapped(`\`${help.optionTerm(option)}\`: ${help.optionDescription(option).replace(' (default: [])', '')}`, '- ', '  ')), ''];
 };
 
+/** The same, below the headings that the help groups them by. */
+const groupedOptions = (command: Command, options: readonly Option[]): string[] =>
+  [...new Set(options.map(({ helpGroupHeading }) => helpGroupHeading))].flatMap((heading) => [
+    ...heading === undefined ? [] : [heading, ''],
+    ...optionList(command, options.filter(({ helpGroupHeading }) => helpGroupHeading === heading)),
+  ]);
+
 const sentence = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 /** A command, then its own commands. What the parent has said already is left out. */
@@ -38,7 +45,7 @@ function part(command: Command, path: string, depth: string, told: ReadonlySet<s
   return [
     `${depth} \`${name}\``, '', ...wrapped(`${sentence(command.description())}.`), '',
     ...calls.length > 0 ? [] : ['```text', `${name} ${command.usage()}`.trimEnd(), '```', ''],
-    ...optionList(command, command.options.filter(({ flags }) => !told.has(flags))),
+    ...groupedOptions(command, command.options.filter(({ flags }) => !told.has(flags))),
     ...shared.length === 0 ? [] : ['Options of each of its commands:', '', ...optionList(command, shared)],
     ...note === '' || told.has(note) ? [] : ['```text', note, '```', ''],
     ...calls.flatMap((call) => part(call, name, `${depth}#`, known)),

@@ -29,7 +29,7 @@ Exit codes:
   1    refused, and nothing has changed; for "get": there is no such key; for "health": the group is not healthy
   2    usage or input error
   4    the node could not be reached, or did not answer; nothing has changed
-  6    the result is indeterminate: the call may still take effect, or some groups are left. Check with "status", or retry: the call is idempotent
+  6    the result is indeterminate: the call may still take effect, or some groups are left. Check with "status" before you retry: "rotate-dek" is not idempotent
   70   an internal error of cutcheck`;
 
 /** What a subcommand has of its node. */
