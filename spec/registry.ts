@@ -25,7 +25,7 @@ export interface Clause {
   readonly keyword: 'MUST' | 'SHOULD';
   /** The lowest level at which the suite can exercise it; null when no check can. */
   readonly level: Level | null;
-  /** Where it comes from: the proposal, a file of elastickv, a hole, a rule. */
+  /** Where it comes from: the design document, a file of elastickv, a finding, a rule. */
   readonly source: string;
   /** The addresses of the sources outside of this repository. */
   readonly links: readonly string[];
@@ -54,7 +54,7 @@ export class SpecPageError extends Error {
 const HEADING = /^#{1,6} /;
 const CLAUSE_HEADING = /^#{2,4} `([^`]+)`$/;
 const LINK = /\[([^\]]+)\]/g;
-const SOURCE_HERE = /^(reading|rules? R\d+.*|holes? [HN]\d+.*|I\d+)$/;
+const SOURCE_HERE = /^(reading|rules? R\d+.*|findings? [HN]\d+.*|I\d+)$/;
 const CLAUSE_ID = /^(base|6E-1|6E-2|6E-3|repair|safety)\/[a-z0-9]+(-[a-z0-9]+)*$/;
 
 /** Reads the clauses of one page, in order. @throws SpecPageError naming page and line. */

@@ -22,7 +22,7 @@ import { checkMembershipEntry } from './membership-entry.js';
 export function openEntry(design: HookParts, { index, type, data }: CommittedEntry, { boundary, keys }: Dispatch): OpenedEntry {
   // The raft core encodes membership entries itself. They are never unwrapped, and must only parse.
   if (type === 'conf-change') return attempt(() => (checkMembershipEntry(data), NOTHING), () => 'halt');
-  // 1. "The entry has no data: it is the empty entry of a new leader." Other kinds of entry belong to the raft core.
+  // 1. "The entry has no data: it is the no-op of a new leader." Other kinds of entry belong to the raft core.
   if (type === 'other' || data.length === 0) return NOTHING;
   // 2. "Decode the proposal envelope. If the data is no proposal, the applied index advances."
   const proposal = attempt(() => decoded(design, data), () => design.onUndecodable());

@@ -72,8 +72,8 @@ test('a numbered sentence that a comment quotes is that of its step on the page 
 
 test('a clause cites only sources that a reader can open', (t) => {
   const page = (source: string, end = ''): string => `# A\n\n### \`base/a\`\n\n**MUST** · L0 · ${source}\n\nIt MUST.\n${end}`;
-  const [clause] = parsePage('base/a.md', page('reading; [the code]; hole H2', '\n[the code]: https://example.org/code\n'));
-  t.deepEqual([clause?.source, clause?.links], ['reading; the code; hole H2', ['https://example.org/code']]);
+  const [clause] = parsePage('base/a.md', page('reading; [the code]; finding H2', '\n[the code]: https://example.org/code\n'));
+  t.deepEqual([clause?.source, clause?.links], ['reading; the code; finding H2', ['https://example.org/code']]);
   t.throws(() => parsePage('base/a.md', page('wire 3.1')), { message: /^spec\/base\/a\.md:3: nobody can open the source "wire 3\.1"/ });
   t.throws(() => parsePage('base/a.md', page('[the code]')), { message: /the source \[the code\] has no address/ });
 });
@@ -149,6 +149,8 @@ const ABANDONED: readonly (readonly [RegExp, string])[] = [
   [/\bbehind (?:the cutover|N)\b/, 'write "after" for a position in the log; a replica that lags is behind'],
   [/\bupstream\b|\b(?:Go|existing) implementation\b/i, 'write "elastickv"'],
   [/\bseal(?:s|ed)?\b/i, 'write "encrypted" for an entry or a value, and "wrapped" for a key'],
+  [/\bthe proposal (?:says|does|calls|names|as written)\b|\bdesign proposal\b/i, 'write "the design document"'],
+  [/\bholes?\b/i, 'write "finding", or "gap" for a log'],
   [/\bis told\b|\bcomes to\b/i, 'write the plain verb: hears, returns, is'],
 ];
 const WIDTH = 160;

@@ -82,7 +82,7 @@ async function failing(rules: Rules, scenarios: Suite['scenarios'], without: rea
 }
 
 test('each check of the proposal that the Go implementation fails, it fails by the decision that the guide names', async (t) => {
-  const [, section = ''] = /^## Where elastickv departs from the proposal$([^]*)/m.exec(readFileSync(join(packageRoot(), 'docs/verdicts.md'), 'utf8')) ?? [];
+  const [, section = ''] = /^## Where elastickv departs from the design document$([^]*)/m.exec(readFileSync(join(packageRoot(), 'conformance/README.md'), 'utf8')) ?? [];
   const rows = section.split(/^### /m).slice(1).map((part) => ({ decisions: [...(/^.*$/m.exec(part)?.[0] ?? '').matchAll(/`(\w+)`/g)].map(([, name = '']) => name), checks: [...part.matchAll(/^- `(.+)`$/gm)].map(([, check = '']) => check).sort() }));
   t.deepEqual(await failing(compositions.upstream, suite.scenarios), rows.flatMap(({ checks }) => checks).sort());
   for (const { decisions, checks } of rows) {

@@ -142,7 +142,7 @@ function holes(exposed: readonly TalliedCheck[], absent: readonly string[] = [])
     const answered = cases.flatMap(({ failure }) => failure === undefined || failure.other_reasons === true || comparesAbsent(failure, absent) ? [] : [failure]);
     if (check.kind !== undefined) return answered.flatMap((failure) => failure.kind !== 'answer' ? [] : check.clause.startsWith('repair/') ? failure.holes ?? [] : shownBy(check, failure));
     const source = Object.hasOwn(clauses, check.clause) ? clauses[check.clause as ClauseId].source : '';
-    return answered.length === 0 ? [] : [...source.matchAll(/\bhole ([A-Z]\d+[a-z]?)/g)].map(([, hole]) => hole ?? '');
+    return answered.length === 0 ? [] : [...source.matchAll(/\bfinding ([A-Z]\d+[a-z]?)/g)].map(([, hole]) => hole ?? '');
   };
   const found = exposed.flatMap((each) => shown(each).filter((hole) => canExpose(hole, each.check, absent)));
   const number = (hole: string): number => Number(/\d+/.exec(hole)?.[0] ?? 0);

@@ -188,7 +188,7 @@ function belongs(hole: string, { scenarios, mutants }: Sources): string[] {
   const ids = new Set(shown.filter(({ id }) => id.startsWith('holes/')).map(({ id }) => id));
   const citing = Object.values(clauses).filter(({ source }) => new RegExp(`\\b${hole}\\b`).test(source)).map(({ id }) => id as ClauseId);
   const named = [...new Set([...rows.map(([, { clause }]) => clause), ...citing])];
-  if (named.length === 0) throw new Error(`spec/findings: no clause belongs to ${hole}: write "hole ${hole}" in the line of facts of its clauses`);
+  if (named.length === 0) throw new Error(`spec/findings: no clause belongs to ${hole}: write "finding ${hole}" in the line of facts of its clauses`);
   const others = mutants.filter(({ id, clause, caught }) => !id.startsWith('without-') && named.some((one) => one === clause) && [...caught].some((check) => ids.has(check.slice(0, check.lastIndexOf('/')))));
   return [
     `**Clauses**: ${named.map(linkTo).join(', ')}`, '',
