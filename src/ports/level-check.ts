@@ -5,7 +5,7 @@
  * Call it for a closed store, or for a copy. If a file is damaged while the store is open, the next check finds that. But it finds nothing
  * if LevelDB has already merged the damaged table into another one: LevelDB has no option to verify the table then.
  */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkBatches } from './level-batches.js';
 import { LevelFile } from './level-file.js';
@@ -15,6 +15,8 @@ import { faultOfTable } from './level-table.js';
 import { DamagedStore } from './store.js';
 
 const CURRENT = 'CURRENT';
+/** LevelDB replaces it before it opens a new store, so it never describes a row. */
+const FIRST_MANIFEST = 'MANIFEST-000001';
 
 /**
  * Reads every file that a store is made of, and changes nothing.
@@ -44,6 +46,28 @@ export async function checkLevelFiles(store: string): Promise<void> {
   await checkBatches(store, logs, synced);
 }
 
+/**
+ * LevelDB does not fsync its first MANIFEST, so a power loss can leave it empty or torn, and LevelDB then refuses to
+ * open. If the store has no row yet, this removes CURRENT, and LevelDB creates the store again.
+ *
+ * @clause base/start
+ * @throws DamagedStore; the system's errors
+ */
+export async function discardUnfinishedCreation(store: string): Promise<void> {
+  const names = await namesIn(store);
+  if (!names.includes(FIRST_MANIFEST) || await manifestOf(store, names) !== FIRST_MANIFEST) return;
+  if (typeof await LevelFile.read(store, FIRST_MANIFEST, readManifest) !== 'string') return;
+  if (!await hasRows(store, names)) await rm(join(store, CURRENT));
+}
+
+async function hasRows(store: string, names: readonly string[]): Promise<boolean> {
+  if (names.some((name) => /^\d+\.(ldb|sst)$/.test(name))) return true;
+  for (const log of logsAmong(names)) {
+    if (await LevelFile.read(store, log, (file) => Promise.resolve(file.size > 0))) return true;
+  }
+  return false;
+}
+
 const nameOf = (number: number, ending: string): string => `${`${number}`.padStart(6, '0')}.${ending}`;
 
 async function namesIn(store: string): Promise<readonly string[]> {
@@ -62,11 +86,6 @@ async function manifestOf(store: string, names: readonly string[]): Promise<stri
     if (name === undefined) throw new DamagedStore({ file: CURRENT, got: 'others' });
     return name;
   }
-  const tables = names.some((name) => /^\d+\.(ldb|sst)$/.test(name));
-  for (const log of tables ? [] : logsAmong(names)) {
-    if (await LevelFile.read(store, log, (file) => Promise.resolve(file.size === 0))) continue;
-    throw new DamagedStore({ file: CURRENT, got: 'no file' });
-  }
-  if (tables) throw new DamagedStore({ file: CURRENT, got: 'no file' });
+  if (await hasRows(store, names)) throw new DamagedStore({ file: CURRENT, got: 'no file' });
   return null;
 }

@@ -113,8 +113,7 @@ export class LevelLog {
   async #syncAll(): Promise<void> {
     const { log } = this.#end;
     for (const name of logsAmong(readdirSync(this.#store))) await syncFile(join(this.#store, name));
-    // Windows cannot sync a directory.
-    if (process.platform !== 'win32') await syncFile(this.#store);
+    await syncDirectory(this.#store);
     if (log === this.#end.log) this.#isNew = false;
   }
 
@@ -125,6 +124,16 @@ export class LevelLog {
     bytes.writeUInt32BE(crc32c(bytes.subarray(0, SYNCED_LENGTH)), SYNCED_LENGTH);
     writeSync(this.#synced, bytes, 0, bytes.length, 0);
   }
+}
+
+/**
+ * Syncs the names in a store. Windows cannot sync a directory.
+ *
+ * @clause base/start
+ * @throws the system's errors
+ */
+export async function syncDirectory(store: string): Promise<void> {
+  if (process.platform !== 'win32') await syncFile(store);
 }
 
 /** A file that is gone by now has all its batches in a table. */

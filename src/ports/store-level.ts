@@ -5,8 +5,8 @@
  * they answer.
  */
 import { Level } from 'level';
-import { checkLevelFiles } from './level-check.js';
-import { LevelLog } from './level-log.js';
+import { checkLevelFiles, discardUnfinishedCreation } from './level-check.js';
+import { LevelLog, syncDirectory } from './level-log.js';
 import { DamagedStore, type OpenStore, type Store, type StoreChange, type StoreRow } from './store.js';
 
 /**
@@ -28,6 +28,7 @@ export const openUnsyncedLevelStore: OpenStore = openingWith(false);
 function openingWith(syncs: boolean): OpenStore {
   return async (path) => {
     try {
+      await discardUnfinishedCreation(path);
       await checkLevelFiles(path);
     } catch (error) {
       // The files of a store that another process has open change under the check.
@@ -37,6 +38,8 @@ function openingWith(syncs: boolean): OpenStore {
     const level = levelAt(path);
     await opened(level);
     try {
+      // LevelDB has renamed CURRENT without a sync. After a power loss, rows could stand beside the first MANIFEST.
+      if (syncs) await syncDirectory(path);
       return storeOver(level, syncs ? new LevelLog(path) : null);
     } catch (error) {
       await level.close();

@@ -223,3 +223,23 @@ test('store: one that another handle has open is in use, and never damaged', asy
   await store.close();
   t.is(await lastOf(path), 400);
 });
+
+test('a store whose creation a power loss has cut short is created again, unless it has rows', async (t) => {
+  const unfinished = (manifest: string): string => {
+    const store = mkdtempSync(join(home, 'unfinished-'));
+    writeFileSync(join(store, 'CURRENT'), 'MANIFEST-000001\n');
+    writeFileSync(join(store, 'MANIFEST-000001'), manifest, 'latin1');
+    return store;
+  };
+  for (const manifest of ['', '\x95\x7c\xb9\xc5\x22\x00\x01\x01\x1aleveldb.Byt']) {
+    const store = await openLevelStore(unfinished(manifest));
+    t.deepEqual(await store.rows(bytes('a'), null), []);
+    await store.close();
+  }
+  for (const file of ['000003.log', '000005.ldb']) {
+    const store = unfinished('');
+    writeFileSync(join(store, file), 'rows');
+    await t.throwsAsync(openLevelStore(store), { instanceOf: DamagedStore });
+    t.true(existsSync(join(store, 'CURRENT')));
+  }
+});
