@@ -5,16 +5,15 @@
  * Input: the starts and the lines of adapter processes. Output: how many such answers there were, and which came too early. What is written through
  * memory maps is not seen, and such answers are not counted.
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import picomatch from 'picomatch';
-import { UsageError } from '../../../spec/common/errors.js';
 import { AdapterProcess, type StartAdapter } from './process.js';
+import { requireStrace, underStrace } from './strace.js';
 
 const CALLS = 'openat,write,writev,pwrite64,pwritev,pwritev2,sendmsg,fsync,fdatasync,msync,sync,syncfs';
-const FLAGS = ['-f', '-qq', '-ttt', '-y', '-s', '0', '-e', 'signal=none', '-e', `trace=${CALLS}`];
+const FLAGS = ['-ttt', '-s', '0', '-e', `trace=${CALLS}`];
 
 /** Operations after which entries are durable. */
 const APPENDS: ReadonlySet<string> = new Set(['append', 'admit', 'role']);
@@ -42,15 +41,13 @@ function nextMillisecond(): number {
 }
 
 export class TracedSyncs {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'cutcheck-strace-'));
+  readonly #directory: string;
   readonly #processes: { readonly file: string; readonly windows: Window[] }[] = [];
 
   /** @throws UsageError if `strace` is missing, or the system does not let it trace */
   constructor() {
-    const tried = spawnSync('strace', [...FLAGS, '-o', join(this.#directory, 'tried'), 'true'], { encoding: 'utf8' });
-    if (tried.status === 0) return;
-    this.end();
-    throw new UsageError(`--strace: expected "strace" to run and to be allowed to trace, got ${tried.error === undefined ? `exit code ${tried.status}: ${tried.stderr.split('\n')[0] ?? ''}` : 'no such command'}`);
+    requireStrace('--strace', FLAGS);
+    this.#directory = mkdtempSync(join(tmpdir(), 'cutcheck-strace-'));
   }
 
   /** Starts a command under the tool. */
@@ -59,7 +56,7 @@ export class TracedSyncs {
     this.#processes.push(traced);
     const directories = new Map<string, string>();
     let open: Window | null = null;
-    const child = await AdapterProcess.start(['strace', ...FLAGS, '-o', traced.file, ...command], {
+    const child = await AdapterProcess.start(underStrace(FLAGS, traced.file, command), {
       ...listener,
       onStdout: (chunk) => {
         if (open !== null) {

@@ -1,0 +1,98 @@
+/** The output of strace, as system calls. */
+import { closeSync, openSync, readSync } from 'node:fs';
+
+/** With `?`, strace accepts a call that the architecture lacks. */
+const TRACED = `?open openat ?openat2 ?creat write writev pwrite64 pwritev pwritev2 read readv lseek dup ?dup2 dup3
+  fcntl ftruncate truncate fallocate copy_file_range sendfile splice ioctl mmap ?rename ?renameat renameat2 ?link linkat
+  ?symlink symlinkat ?unlink unlinkat ?mkdir mkdirat ?rmdir chdir fchdir fsync fdatasync sync syncfs
+  io_uring_setup io_setup`.split(/\s+/);
+
+export const STRACE_FLAGS = [
+  '--seccomp-bpf', '-e', `trace=${TRACED.join(',')}`,
+  // Strings and paths are in hex, so no name or content can be mistaken for syntax.
+  '-xx', '-s', `${16 << 20}`,
+  // A read only moves an offset: its data is not needed.
+  '-e', 'raw=read,readv',
+  // Asynchronous I/O would hide an fsync. Libraries fall back to system calls if the kernel lacks it.
+  '-e', 'inject=io_uring_setup,io_setup:error=ENOSYS',
+];
+
+/** A system call that has succeeded. Arguments and result are as strace prints them. */
+export interface SystemCall {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly result: string;
+}
+
+const UNFINISHED = ' <unfinished ...>';
+/** Commas inside an array or a struct do not end an argument. */
+const ARGUMENT = /(?:\[[^\]]*\]|\{[^}]*\}|[^,[{]+)+/g;
+
+export class TraceParser {
+  /** By thread: the start of a call that the line of another thread has interrupted. */
+  readonly #unfinished = new Map<string, string>();
+  #partialLine = '';
+
+  /** The calls that end in this part of the output, which may stop in the middle of a line. */
+  parse(output: string): SystemCall[] {
+    const lines = (this.#partialLine + output).split('\n');
+    this.#partialLine = lines.pop() ?? '';
+    return lines.flatMap((line) => this.#callOf(line) ?? []);
+  }
+
+  #callOf(line: string): SystemCall | null {
+    const [prefix = '', thread = '', resumed] = /^(\d+) +(<\.\.\. \w+ resumed>)?/.exec(line) ?? [];
+    const text = (resumed === undefined ? '' : this.#unfinished.get(thread) ?? '') + line.slice(prefix.length);
+    if (text.endsWith(UNFINISHED)) {
+      this.#unfinished.set(thread, text.slice(0, -UNFINISHED.length));
+      return null;
+    }
+    const [, name, args = '', result = ''] = /^(\w+)\((.*)\) += (\d\S*)/.exec(text) ?? [];
+    if (name === undefined) return null;
+    return { name, args: (args.match(ARGUMENT) ?? []).map((arg) => arg.trim()), result };
+  }
+}
+
+const unhex = (text: string): Buffer => Buffer.from(text.replaceAll('\\x', ''), 'hex');
+
+/** The bytes of a string, or of all strings in an I/O vector. */
+export const bytesOf = (arg = ''): Buffer =>
+  Buffer.concat([...arg.matchAll(/"([^"]*)"/g)].map(([, hex = '']) => unhex(hex)));
+
+/** The number in `3</a/file>`, `0x3` or `[3]`. NaN for `NULL`. */
+export const numberOf = (arg = ''): number => parseInt(arg.replace(/^\[/, ''));
+
+/** The path in `3</a/file>`, with one character for each byte. Empty if there is none. */
+export const pathOf = (descriptor = ''): string =>
+  unhex(/<((?:\\x\w\w)*)/.exec(descriptor)?.[1] ?? '').toString('latin1');
+
+/** Has the file lost the name that `pathOf` gives? Another file may have it now. */
+export const isUnlinked = (descriptor = ''): boolean => descriptor.includes('(deleted)');
+
+/**
+ * Reads the file that strace is writing. strace prints a call before it lets the thread go on, so all calls that led to
+ * a reply are in the file when the reply arrives.
+ */
+export class TraceFile {
+  bytesRead = 0;
+  readonly #descriptor: number;
+  readonly #parser = new TraceParser();
+  readonly #chunk = Buffer.alloc(1 << 20);
+
+  constructor(path: string) {
+    this.#descriptor = openSync(path, 'r');
+  }
+
+  * newCalls(): Generator<SystemCall> {
+    for (;;) {
+      const length = readSync(this.#descriptor, this.#chunk);
+      if (length === 0) return;
+      this.bytesRead += length;
+      yield* this.#parser.parse(this.#chunk.toString('latin1', 0, length));
+    }
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+}
