@@ -38,7 +38,7 @@ function checkFree(folder: string): void {
 
 /** Files of a kit for Stage 6E that the kit for the profile `safety` uses too. */
 const SHARED: Readonly<Record<string, readonly string[]>> = {
-  go: ['stdout.go', 'stdout_bsd.go', 'stdout_linux.go', 'stdout_other.go'],
+  go: ['goroutines.go', 'stdout.go', 'stdout_bsd.go', 'stdout_linux.go', 'stdout_other.go'],
 };
 
 /** The files of a project, from their paths in it to those in the package. */

@@ -1,17 +1,20 @@
 /**
- * The profile `safety` in Go: the example of the kit, the store on etcd's Raft, and the one on hashicorp/raft. Each
- * passes, and a copy with one wrong line fails with the property that it breaks.
+ * The profile `safety` in Go: the example of the kit, the stores in safety-go/stores, and those on etcd's Raft and on
+ * hashicorp/raft. Each passes, and a variant with a bug fails with the property that it breaks. Only the example
+ * gets the whole suite.
  *
  * Without Go or a store's modules, its tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/runner/safety/cases.js';
-import { safetyReport } from '../../conformance/runner/safety/report.js';
+import type { SafetyReport } from '../../conformance/runner/safety/report.js';
+import { runSafety } from '../../conformance/runner/safety/run.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-safety-go-'));
@@ -20,6 +23,7 @@ test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const CUTCHECK = join(root, 'dist/conformance/cli/main.js');
 const ETCD = join(root, 'conformance/rehearse/examples/go-store');
 const HASHICORP = join(root, 'conformance/adapters/safety/hashicorp');
+const FIXTURES = join(root, 'test/adapters/safety-go');
 const env = { ...process.env, CUTCHECK, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
 const run = (cwd: string, command: string, ...args: string[]) =>
   spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
@@ -28,7 +32,7 @@ const required = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
 const hasGo = run(root, 'go', 'version').status === 0;
 const hasModules = (folder: string) => hasGo && run(folder, 'go', 'mod', 'download').status === 0;
 
-function withGo(there: boolean, title: string, work: (t: ExecutionContext) => void) {
+function withGo(there: boolean, title: string, work: (t: ExecutionContext) => void | Promise<void>) {
   if (there || required) test.serial(title, work);
   else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
 }
@@ -39,12 +43,14 @@ function done(t: ExecutionContext, folder: string, ...command: [string, ...strin
   return stdout;
 }
 
-/** What `init` writes, or its kit beside the sources of another store. */
+const INIT = join(home, 'init');
+
+/** The kit that `init` writes, beside the sources of a store. */
 function project(t: ExecutionContext, name: string, ...sources: string[]) {
-  const [written, folder] = [join(home, `${name}-init`), join(home, name)];
-  done(t, home, CUTCHECK, 'init', 'go', written, '--profile', 'safety');
-  for (const source of sources.length > 0 ? sources : [written]) cpSync(source, folder, { recursive: true });
-  cpSync(join(written, 'cutcheck'), join(folder, 'cutcheck'), { recursive: true });
+  const folder = join(home, name);
+  if (!existsSync(INIT)) done(t, home, CUTCHECK, 'init', 'go', INIT, '--profile', 'safety');
+  for (const source of sources) cpSync(source, folder, { recursive: true });
+  cpSync(join(INIT, 'cutcheck'), join(folder, 'cutcheck'), { recursive: true });
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   return folder;
 }
@@ -55,60 +61,176 @@ function plant(t: ExecutionContext, file: string, right: string, wrong: string) 
   writeFileSync(file, parts.join(wrong));
 }
 
-const judged = (folder: string, ...options: string[]) => safetyReport.parse(
-  JSON.parse(run(folder, CUTCHECK, 'run', '--json', '--slow', '10', ...options, '--', './store').stdout));
+/** The command of the program `store` in a folder, with these variables in its environment. */
+const storeIn = (folder: string, ...variables: string[]) => ['env', ...variables, join(folder, 'store')];
 
-function passes(t: ExecutionContext, folder: string, lacks: string[]) {
-  const { verdict, headline, problem, failures, summary, properties, not_tested: gaps } = judged(folder);
-  t.is(verdict, 'conformant', [headline, problem, ...failures.map(({ check, got }) => `${check}: ${got}`)].join('\n'));
-  t.is(summary.deselected, 0);
-  t.deepEqual(properties.filter((one) => one.verdict !== 'held'), []);
-  t.deepEqual(gaps.slice(0, -1).map((gap) => gap.split(':')[0]), lacks);
+/** Runs the cases whose ids match, from this process. */
+function judge(target: readonly string[], ids: RegExp, slow = 10): Promise<SafetyReport> {
+  const cases = new Map([...safetyCases()].filter(([id]) => ids.test(id)));
+  return runSafety({ target, cases, slow, jobs: 1 });
 }
 
-const violated = (folder: string, id: string) => judged(folder, '--run', id).failures.map(({ property }) => property);
+async function passes(t: ExecutionContext, target: readonly string[], ids: RegExp) {
+  const report = await judge(target, ids);
+  const { verdict, headline, problem, failures } = report;
+  t.is(verdict, 'conformant', [headline, problem, ...failures.map(({ check, got }) => `${check}: ${got}`)].join('\n'));
+  return report;
+}
+
+async function violated(target: readonly string[], ids: RegExp) {
+  const { failures } = await judge(target, ids);
+  return [...new Set(failures.map(({ property }) => property))];
+}
+
+const subtestsOf = (output: string) => Object.fromEntries([...output.matchAll(/--- (\w+): Test\w+\/(\S+)/g)]
+  .map(([, result = '', name = '']) => [name, result]));
 
 withGo(hasGo, 'go test passes the example with a subtest for each case, and fails it without its barrier', (t) => {
-  const folder = project(t, 'example');
+  const folder = project(t, 'example', INIT);
   done(t, folder, 'go', 'vet', './...');
-  const output = done(t, folder, 'go', 'test', '-count=1', '-v', '.');
-  const subtests = [...output.matchAll(/--- (PASS|SKIP): TestSafety\/(\S+)/g)];
-  t.deepEqual(subtests.map(([, , name = '']) => `safety/${name}`).sort(), [...safetyCases().keys()].sort());
-  for (const [, result, name = ''] of subtests) t.is(result, /timer|rotation/.test(name) ? 'SKIP' : 'PASS', name);
+  const output = done(t, folder, 'go', 'test', '-v', '.');
+  const subtests = subtestsOf(output);
+  t.deepEqual(Object.keys(subtests).map((name) => `safety/${name}`).sort(), [...safetyCases().keys()].sort());
+  t.like(subtests, { 'leader/unapplied': 'PASS', 'random/seed-100': 'PASS', 'rotation/missed': 'SKIP' });
   t.regex(output, /conformant: go-example, profile safety, \d+ scenarios and \d+ schedules\n/);
 
   plant(t, join(folder, 'store.go'), 's.raft.Barrier(ctx)', 'ctx.Err()');
-  const wrong = run(folder, 'go', 'test', '-count=1', '-v', '-run', 'TestSafety/leader/^(change|unapplied)$', '.');
+  const wrong = run(folder, 'go', 'test', '-v', '-run', 'TestSafety/^leader$/^(change|unapplied)$', '.');
   t.is(wrong.status, 1);
-  t.deepEqual(wrong.stdout.match(/--- \w+: TestSafety\/\S+/g)?.sort(),
-    ['--- FAIL: TestSafety/leader/unapplied', '--- PASS: TestSafety/leader/change']);
+  t.deepEqual(subtestsOf(wrong.stdout), { 'leader/unapplied': 'FAIL', 'leader/change': 'PASS' });
   t.regex(wrong.stdout, / 1\. [^]*Violated "no-plaintext"/);
+});
+
+/** Puts a script in the place of cutcheck. It lists the cases a to d, and then runs these commands. */
+function fakeSuite(commands: string) {
+  const list = JSON.stringify(['a', 'b', 'c', 'd'].map((name) => ({ id: `safety/${name}` })));
+  // Outside the module, like an installed cutcheck: go test ignores changes there.
+  const script = join(home, 'suite.sh');
+  writeFileSync(script, `#!/bin/sh\nif [ "$1" = list ]; then echo '${list}'; exit; fi\n${commands}\n`, { mode: 0o755 });
+  return `CUTCHECK=${script}`;
+}
+
+const printing = (report: object) => `cat <<'END'\n${JSON.stringify(report)}\nEND`;
+
+withGo(hasGo, 'go test shows skips, stacks and problems, is never cached, and stops the suite in time', async (t) => {
+  const folder = project(t, 'example', INIT);
+  const goTest = (commands: string, ...flags: string[]) =>
+    run(folder, 'env', fakeSuite(commands), 'go', 'test', '-vet=off', '-v', ...flags, '.');
+  const first = goTest(printing({ cases: [
+    { id: 'safety/a', verdict: 'passed' },
+    { id: 'safety/b', verdict: 'passed', reached: false },
+    { id: 'safety/c', verdict: 'unsupported' },
+  ] }));
+  t.is(first.status, 0);
+  t.deepEqual(subtestsOf(first.stdout), { a: 'PASS', b: 'SKIP', c: 'SKIP', d: 'SKIP' });
+  t.regex(first.stdout, /did not reach/);
+
+  const failure = { case: 'safety/a', property: 'no-halt', got: 'n1 halts', stack: 'at main.apply (store.go:7)' };
+  t.regex(goTest(printing({ failures: [failure] })).stdout, /n1 halts\n\s+at main\.apply \(store\.go:7\)/);
 
   // A suite that cannot drive the store is a failure, although each subtest is skipped.
-  plant(t, join(folder, 'store.go'), 'aes.NewCipher(node.MasterKey)', 'aes.NewCipher(nil)');
-  const broken = run(folder, 'go', 'test', '-count=1', '.');
+  const broken = goTest(printing({ problem: 'open: no key', stack: 'at main.open (store.go:3)' }));
   t.is(broken.status, 1);
-  t.regex(broken.stdout, /invalid key size 0/);
+  t.regex(broken.stdout, /open: no key\n\s+at main\.open/);
+
+  t.is(goTest('echo $$ > suite.pid; exec sleep 60', '-timeout=4s').status, 1);
+  await sleep(100);
+  t.throws(() => process.kill(Number(readFileSync(join(folder, 'suite.pid'), 'utf8')), 0), { code: 'ESRCH' });
 });
 
-withGo(hasModules(ETCD), "the store on etcd's Raft passes, and halts if it keeps a cutover that was rolled back", (t) => {
+withGo(hasGo, 'a project of 9314957 passes with its own kit, and with the current one', async (t) => {
+  const released = join(home, 'released');
+  mkdirSync(released);
+  done(t, released, 'tar', '-xzf', join(FIXTURES, 'project-9314957.tar.gz'));
+  const ids = /^safety\/(leader\/stale|snapshot\/relayed|keys\/.*|random\/seed-1)$/;
+  const output = done(t, released, 'go', 'test', '-vet=off', '-v', '-run',
+    'TestSafety/^(leader|snapshot|keys|random)$/^(stale|relayed|wrong-master-key|bit-flip|seed-[1-3])$', '.');
+  t.deepEqual(Object.values(subtestsOf(output)), Array(7).fill('PASS'));
+
+  const renewed = project(t, 'renewed', released);
+  done(t, renewed, 'go', 'build', '-o', 'store', '.');
+  await passes(t, storeIn(renewed), ids);
+});
+
+const hasStores = hasModules(join(FIXTURES, 'stores'));
+
+/** The folder with the program that has all stores of safety-go/stores. */
+function stores(t: ExecutionContext) {
+  const folder = join(home, 'stores');
+  if (existsSync(folder)) return folder;
+  project(t, 'stores', INIT, join(FIXTURES, 'stores'));
+  done(t, folder, 'go', 'test', '-vet=off', '-c', '-o', 'store', '.');
+  return folder;
+}
+
+const store = (t: ExecutionContext, name: string, ...variables: string[]) =>
+  storeIn(stores(t), `STORE=${name}`, ...variables);
+
+withGo(hasStores, 'child processes, an open iterator and a panic under a lock accuse no store', async (t) => {
+  await passes(t, store(t, 'ordinary'), /^safety\/keys\//);
+});
+
+withGo(hasStores, 'the kit names a goroutine that never blocks', async (t) => {
+  const { problem } = await judge(store(t, 'spins'), /cutover\/no-faults/, 1);
+  t.regex(problem ?? '', /the store is not idle: goroutine \d+ \[runnable\] in \S+\.spin \(ordinary_test\.go:\d+\)/);
+});
+
+const minor = Number(/go1\.(\d+)/.exec(hasGo ? run(root, 'go', 'version').stdout : '')?.[1]);
+const SYNCTEST = "under testing/synctest, real timers run on the suite's clock";
+if (hasGo && minor < 25) test.skip(`${SYNCTEST} (not run: it needs Go 1.25)`, () => {});
+else {
+  withGo(hasStores, SYNCTEST, (t) => {
+    const output = done(t, stores(t), './store', '-test.v', '-test.run', 'TestTimers/^leader$/^change$');
+    t.deepEqual(subtestsOf(output), { 'leader/change': 'PASS' });
+  });
+}
+
+withGo(hasModules(ETCD), "the store on etcd's Raft passes, and halts if it keeps a rolled-back cutover", async (t) => {
   const folder = project(t, 'etcd', ETCD, join(root, 'test/adapters/go-kit/go-store-safety'));
-  const build = () => done(t, folder, 'go', 'test', '-vet=off', '-c', '-o', 'store', '.');
-  build();
-  passes(t, folder, ['compaction and snapshot installs', 'key rotation', 'timers']);
-  plant(t, join(folder, 'log.go'), 'if entry.Index <= l.cutover {', 'if false {');
-  build();
-  t.deepEqual(violated(folder, 'safety/appended/rollback'), ['no-halt']);
+  const bug = 'if entry.Index <= l.cutover && os.Getenv("BUG") == "" {';
+  plant(t, join(folder, 'log.go'), 'if entry.Index <= l.cutover {', bug);
+  done(t, folder, 'go', 'test', '-vet=off', '-c', '-o', 'store', '.');
+  await passes(t, storeIn(folder), /^safety\/(appended\/rollback|restart\/all|keys\/.*|random\/seed-[1-3])$/);
+  t.deepEqual(await violated(storeIn(folder, 'BUG=1'), /^safety\/appended\/rollback$/), ['no-halt']);
 });
 
-withGo(hasModules(HASHICORP), 'the store on hashicorp/raft passes on the library and under the suite', (t) => {
-  const folder = project(t, 'hashicorp', HASHICORP);
-  const build = () => done(t, folder, 'go', 'build', '-o', 'store', './adapter');
-  t.regex(done(t, folder, 'go', 'test', '-vet=off', '-count=1', '-v', '.'), /--- PASS: TestCutoverOnTheRealLibrary/);
-  build();
-  passes(t, folder, ['timers']);
-  // The library goes on after an error that the FSM returns.
-  plant(t, join(folder, 'fsm.go'), 'panic(fmt.Errorf("entry %d: %w", entry.Index, err))', 'return err');
-  build();
-  t.deepEqual(violated(folder, 'safety/keys/bit-flip'), ['integrity']);
+/** The example on hashicorp/raft with the variants of safety-go/hashicorp, built for the suite and for the library. */
+function hashicorp(t: ExecutionContext) {
+  const folder = join(home, 'hashicorp');
+  if (existsSync(folder)) return folder;
+  project(t, 'hashicorp', HASHICORP, join(FIXTURES, 'hashicorp'));
+  for (const [file, right, wrong] of [
+    ['fsm.go', 'type FSM struct {', 'type FSM struct {\nadditions'],
+    ['fsm.go', 'func (f *FSM) Apply(', 'func (f *FSM) exampleApply('],
+    ['fsm.go', 'func (f *FSM) Snapshot(', 'func (f *FSM) exampleSnapshot('],
+    ['store.go', 'if !s.FSM.encrypts() {\n\t\tif err', 'if s.FSM.needsBarrier() {\n\t\tif err'],
+    ['store.go', 's.FSM.mutex.RLock()', 'if variant != "" { return s.put(key, value) }\ns.FSM.mutex.RLock()'],
+    ['adapter/main.go', 'return node{', 'go fsm.Watch(library.LeaderCh())\nreturn node{'],
+  ] as const) plant(t, join(folder, file), right, wrong);
+  done(t, folder, 'go', 'build', '-o', 'store', './adapter');
+  done(t, folder, 'go', 'test', '-vet=off', '-c', '-o', 'real', '.');
+  return folder;
+}
+
+const onLibrary = (folder: string, variant: string, tests: string) =>
+  run(folder, 'env', `VARIANT=${variant}`, './real', '-test.v', '-test.run', tests);
+
+const hasHashicorp = hasModules(HASHICORP);
+
+withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and under the suite', async (t) => {
+  const folder = hashicorp(t);
+  const { status, stdout } = onLibrary(folder, '', '.');
+  t.is(status, 0, stdout);
+  t.regex(stdout, /--- PASS: TestCutoverOnTheRealLibrary/);
+  await passes(t, storeIn(folder), /^safety\/(rotation\/missed|keys\/.*|random\/seed-[1-5])$/);
+  t.deepEqual(await violated(storeIn(folder, 'VARIANT=returns-error'), /keys\/bit-flip/), ['integrity']);
 });
+
+for (const variant of ['lock-across-apply', 'response', 'locked-snapshot', 'ordered']) {
+  withGo(hasHashicorp, `the variant ${variant} passes on hashicorp/raft and under the suite`, async (t) => {
+    const folder = hashicorp(t);
+    const { status, stdout } = onLibrary(folder, variant, 'SlowPersist|LateLeaderCh');
+    t.is(status, 0, stdout);
+    await passes(t, storeIn(folder, `VARIANT=${variant}`), /^safety\/(write\/concurrent|rotation\/(over|conc).*)$/);
+  });
+}

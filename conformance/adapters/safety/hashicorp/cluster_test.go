@@ -127,7 +127,7 @@ func (c *cluster) checkNoSecret(m *member) {
 	}
 }
 
-func TestCutoverOnTheRealLibrary(t *testing.T) {
+func newCluster(t *testing.T) *cluster {
 	c := &cluster{T: t, written: map[string]string{}}
 	var voters raft.Configuration
 	for _, id := range []string{"n1", "n2", "n3"} {
@@ -138,7 +138,11 @@ func TestCutoverOnTheRealLibrary(t *testing.T) {
 		t.Cleanup(func() { c.stop(m) })
 	}
 	c.must(c.members[0].raft.BootstrapCluster(voters).Error())
+	return c
+}
 
+func TestCutoverOnTheRealLibrary(t *testing.T) {
+	c := newCluster(t)
 	c.put("before", "public")
 	for _, m := range c.members {
 		if c.awaitValues(m); !c.readable(m, "public") {

@@ -3,7 +3,7 @@ package cutcheck
 
 import "context"
 
-// NodeAdapter is a store, as the suite starts it.
+// NodeAdapter is a store, as the suite starts it. With adds further declarations.
 type NodeAdapter struct {
 	Name string
 	// ProposalsOutliveTerm: a pending proposal can be appended in a later term. True for most Raft libraries.
@@ -33,12 +33,13 @@ type Entry struct {
 type Node interface {
 	// Apply applies a committed entry. No-ops are left out, unless the node is a LogKeeper.
 	Apply(index uint64, data []byte) error
-	// OnLeadership reports a change. A new leader may not have applied its log yet: see Raft.Barrier.
+	// OnLeadership reports a change, before OnAppend gets the no-op. A loss reports the term that ended the
+	// leadership. A new leader may not have applied its log yet: see Raft.Barrier.
 	OnLeadership(leads bool, term uint64)
 	Write(ctx context.Context, key, value string) error
 	// Read reads the applied state, on a follower too.
 	Read(key string) (value string, found bool, err error)
-	// EnableEncryption returns when the cutover is done, by this call or an earlier one.
+	// EnableEncryption returns when the cutover is done, by this call or an earlier one. See also NoCutover.
 	EnableEncryption(ctx context.Context) error
 }
 
@@ -49,6 +50,14 @@ type (
 		Snapshot() (index uint64, data []byte, err error)
 		Restore(snapshot Entry) error
 	}
+	// LateSnapshotter takes the place of Snapshotter. BeginSnapshot captures the applied state, or returns ErrLater.
+	// Later entries may be applied before persist encodes that state, and after a crash persist is never called.
+	LateSnapshotter interface {
+		BeginSnapshot() (persist func() ([]byte, error), err error)
+		Restore(snapshot Entry) error
+	}
+	// BatchApplier gets several committed entries in one call. Apply is then never called.
+	BatchApplier interface{ ApplyBatch(entries []Entry) error }
 	// Recoverer has recovered an applied index from its files. Raft replays the log from there.
 	Recoverer interface{ Applied() uint64 }
 	// Rotator rotates its data key.
@@ -59,10 +68,15 @@ type (
 	Ticker interface{ Tick(ms uint32) error }
 	// LogKeeper keeps its own log: the entries replace it from the first one's index on.
 	LogKeeper interface{ OnAppend(entries []Entry) error }
+	// LogReader returns the entries in its own log, as OnAppend got them. --crash all checks that none is lost.
+	LogReader interface{ ReadLog() ([]Entry, error) }
 	// Callee answers Raft.CallLeader.
 	Callee interface {
 		OnCall(ctx context.Context, request []byte) ([]byte, error)
 	}
 	// Idler waits for real timers, sockets or processes. Idle returns when only Raft or a tick can make it do more.
 	Idler interface{ Idle() }
+	// Unblocker is the glue of a library that works on while a method of the store waits for a lock. The kit calls
+	// Unblock when such a method and all other goroutines are blocked, until it returns false.
+	Unblocker interface{ Unblock() bool }
 )

@@ -10,42 +10,25 @@ import (
 	"sync"
 )
 
-type call struct {
-	node   *Raft
-	cancel context.CancelFunc
-}
-
 // kit answers requests. It never holds its mutex while the store runs.
 type kit struct {
-	NodeAdapter
-	logs  map[string]*raftLog
-	nodes map[string]*Raft
-	dump  []byte
+	Adapter
+	logs   map[string]*raftLog
+	nodes  map[string]*Raft
+	others goroutines
 
-	mutex    sync.Mutex // guards the rest
-	calls    map[string]call
-	answers  []object
-	ready    []*waiter
-	tickets  int
-	panicked any
-}
-
-// must turns an error of the store into a halt.
-func must(err error) {
-	if err != nil {
-		panic(err)
-	}
+	mutex     sync.Mutex // guards the rest
+	isolated  map[string]bool
+	answers   []object
+	ready     []*waiter
+	proposals int
+	halted    *halt
 }
 
 func (k *kit) locked(do func()) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	do()
-}
-
-func (k *kit) nextTicket() string {
-	k.tickets++
-	return fmt.Sprint("p", k.tickets)
 }
 
 func (k *kit) ids() (ids []string) {
@@ -57,14 +40,20 @@ func (k *kit) ids() (ids []string) {
 }
 
 func (k *kit) respond(q request) (outcome string, body object) {
-	defer func() {
-		if reason := recover(); reason != nil && q.Node == "" {
-			outcome, body = "fault", object{"message": fmt.Sprint(q.Op, ": ", reason)}
-		} else if reason != nil {
-			outcome, body = "halted", object{"reasons": []string{fmt.Sprint(reason)}}
-		}
-	}()
-	r, a, ok := k.nodes[q.Node], q.Args, object{}
+	caught := catch(func() { outcome, body = k.dispatch(q) })
+	switch {
+	case caught == nil:
+		return outcome, body
+	case q.Op == "hello":
+		return "fault", caught.withTrace(object{"message": "open: " + caught.Error()})
+	case q.Node == "":
+		return "fault", caught.withTrace(object{"message": q.Op + ": " + caught.Error()})
+	}
+	return "halted", caught.withTrace(object{"reasons": []string{caught.Error()}})
+}
+
+func (k *kit) dispatch(q request) (outcome string, body object) {
+	a, ok := q.Args, object{}
 	switch q.Op {
 	case "hello":
 		return "ok", k.hello(a)
@@ -72,66 +61,28 @@ func (k *kit) respond(q request) (outcome string, body object) {
 		k.reset()
 		return "ok", ok
 	case "open":
-		ok["applied"] = fmt.Sprint(k.open(q.Node, a.Directory, a.Kek).applied)
+		ok["applied"] = fmt.Sprint(k.open(q.Node, a).applied)
 	case "close":
 		k.close(q.Node)
-	case "role":
-		r.role(a.Is == "leader", a.Term, k.nodes[a.Leader])
-	case "propose":
-		k.begin(a.Call, r, func(ctx context.Context) error {
-			if a.Source == "rotation" {
-				return r.store.(Rotator).RotateKey(ctx)
-			}
-			return r.store.Write(ctx, a.Key, a.Value)
-		})
-	case "cutover.begin":
-		k.begin(a.Call, r, r.store.EnableEncryption)
-	case "cancel":
-		k.locked(func() {
-			if c, running := k.calls[a.Call]; running {
-				c.cancel()
-			}
-		})
-	case "admit":
-		if data, appended := r.admit(a.Ticket); appended {
-			ok["data"] = hexBytes(data)
-		}
-	case "append":
-		var entries []Entry
-		for _, e := range a.Entries {
-			entries = append(entries, Entry{e.Index, e.Term, e.Data})
-		}
-		r.append(entries...)
-	case "apply":
-		r.apply(a.To)
-	case "read":
-		values := make([]any, len(a.Keys))
-		for i, key := range a.Keys {
-			value, found, err := r.store.Read(key)
-			if must(err); found {
-				values[i] = value
-			}
-		}
-		ok["values"] = values
-	case "tick":
-		must(r.store.(Ticker).Tick(a.Ms))
-	case "compact":
-		if r.compact() {
-			ok["snapshot"] = object{"index": fmt.Sprint(r.log.snapshot.Index), "data": hexBytes(r.log.snapshot.Data)}
-		}
-	case "snapshot.install":
-		s := Entry{a.Index, a.Term, a.Data}
-		installed := r.restore(s)
-		if ok["installed"] = installed; installed {
-			k.locked(func() { *r.log = raftLog{map[uint64]Entry{s.Index: s}, s.Index, s} })
-		}
+	case "partition":
+		k.locked(func() { k.isolated[q.Node] = a.Isolated })
+	case "log.load":
+		k.logs[q.Node] = loadLog(a)
 	default:
-		return "unsupported", object{"what": q.Op}
+		operation, r := operations[q.Op], k.nodes[q.Node]
+		if operation == nil {
+			return "unsupported", object{"what": q.Op}
+		}
+		if r == nil {
+			must(fmt.Errorf("the node %s is not open", q.Node))
+		}
+		k.unblocking(r, func() { operation(r, a, ok) })
 	}
 	k.settle()
 	k.locked(func() {
-		if k.panicked != nil {
-			panic(k.panicked)
+		if caught := k.halted; caught != nil {
+			k.halted = nil
+			panic(caught)
 		}
 		pending := []object{}
 		for _, id := range k.ids() {
@@ -144,48 +95,113 @@ func (k *kit) respond(q request) (outcome string, body object) {
 	return "ok", ok
 }
 
+// operations are those of an open node. They add their results to ok.
+var operations = map[string]func(r *Raft, a arguments, ok object){
+	"role":          func(r *Raft, a arguments, _ object) { r.role(a.Is == "leader", a.Term, r.kit.nodes[a.Leader]) },
+	"commit":        func(r *Raft, a arguments, _ object) { r.kit.locked(func() { r.commit = a.Index }) },
+	"append":        func(r *Raft, a arguments, _ object) { r.append(a.entries()...) },
+	"apply":         func(r *Raft, a arguments, _ object) { r.apply(a.To) },
+	"drop":          func(r *Raft, a arguments, _ object) { r.drop(a.Ticket) },
+	"delay":         func(r *Raft, _ arguments, _ object) { r.delays = true },
+	"deliver":       func(r *Raft, _ arguments, ok object) { r.reportSnapshot(ok, r.deliver) },
+	"compact":       func(r *Raft, _ arguments, ok object) { r.reportSnapshot(ok, r.compact) },
+	"cancel":        func(r *Raft, a arguments, _ object) { r.cancel(a.Call) },
+	"cutover.begin": func(r *Raft, a arguments, _ object) { r.begin(a.Call, r.store.EnableEncryption) },
+	"propose": func(r *Raft, a arguments, _ object) {
+		r.begin(a.Call, func(ctx context.Context) error {
+			if a.Source != "rotation" {
+				return r.store.Write(ctx, a.Key, a.Value)
+			}
+			if rotator, rotates := r.store.(Rotator); rotates {
+				return rotator.RotateKey(ctx)
+			}
+			return errors.New("the node has no RotateKey")
+		})
+	},
+	"admit": func(r *Raft, a arguments, ok object) {
+		if data, appended := r.admit(a.Ticket); appended {
+			ok["data"] = hexBytes(data)
+		}
+	},
+	"read": func(r *Raft, a arguments, ok object) {
+		values := make([]any, len(a.Keys))
+		for i, key := range a.Keys {
+			value, found, err := r.store.Read(key)
+			must(err)
+			if found {
+				values[i] = value
+			}
+		}
+		ok["values"] = values
+	},
+	"tick": func(r *Raft, a arguments, _ object) {
+		if ticker, ticks := r.store.(Ticker); ticks {
+			must(ticker.Tick(a.Ms))
+		}
+	},
+	"snapshot.install": func(r *Raft, a arguments, ok object) {
+		installed := r.restore(a.entry())
+		if installed {
+			r.kit.locked(func() { r.log.install(a.entry()) })
+		}
+		ok["installed"] = installed
+	},
+	"log.read": func(r *Raft, _ arguments, ok object) {
+		if reader, reads := r.store.(LogReader); reads {
+			entries, err := reader.ReadLog()
+			must(err)
+			objects := []object{}
+			for _, e := range entries {
+				objects = append(objects, e.object())
+			}
+			ok["entries"] = objects
+		}
+	},
+}
+
 // hello opens a node once, to see which optional interfaces it has.
 func (k *kit) hello(a arguments) object {
 	directory, err := os.MkdirTemp(a.DataRoot, "hello-")
 	must(err)
 	k.reset()
 	defer k.reset()
-	store := k.open("n1", directory, a.Kek).store
-	_, snapshots := store.(Snapshotter)
-	_, rotation := store.(Rotator)
-	_, timers := store.(Ticker)
-	return object{"protocol": 1, "implementation": object{"name": k.Name, "language": "Go"}, "safety": object{
-		"proposalsOutliveTerm": k.ProposalsOutliveTerm, "encryptsState": k.EncryptsState,
-		"snapshots": snapshots, "rotation": rotation, "timers": timers,
-	}}
+	declared := k.declare(k.open("n1", arguments{Directory: directory, Kek: a.Kek}).store)
+	return object{"protocol": 1, "implementation": object{"name": k.Name, "language": "Go"}, "safety": declared}
 }
 
 func (k *kit) reset() {
 	for _, id := range k.ids() {
-		func() {
-			defer func() { _ = recover() }() // A node that has halted may panic again.
-			k.close(id)
-		}()
+		_ = catch(func() { k.close(id) }) // A node that has halted may do so again.
 	}
-	k.logs, k.nodes = map[string]*raftLog{}, map[string]*Raft{}
+	k.logs = map[string]*raftLog{}
+	k.nodes = map[string]*Raft{}
 	k.settle()
-	k.locked(func() { k.calls, k.answers, k.tickets, k.panicked = map[string]call{}, nil, 0, nil })
+	k.locked(func() { k.isolated, k.answers, k.halted = map[string]bool{}, nil, nil })
 }
 
-func (k *kit) open(id, directory string, masterKey []byte) *Raft {
+func (k *kit) open(id string, a arguments) *Raft {
 	if k.logs[id] == nil {
-		k.logs[id] = &raftLog{entries: map[uint64]Entry{}}
+		k.logs[id] = loadLog(arguments{})
 	}
-	r := &Raft{kit: k, log: k.logs[id]}
-	store, err := k.Open(NodeContext{id, directory, masterKey, r})
+	open := k.Open
+	if a.Generation != nil {
+		open = k.EarlierGenerations[*a.Generation].Open
+	}
+	r := &Raft{kit: k, id: id, log: k.logs[id], calls: map[string]context.CancelFunc{}}
+	store, err := open(NodeContext{id, a.Directory, a.Kek, r})
 	must(err)
+	if store == nil {
+		must(errors.New("expected a node or an error, got neither"))
+	}
 	r.store, k.nodes[id] = store, r
-	if recoverer, ok := store.(Recoverer); ok {
-		r.applied = recoverer.Applied()
-	}
-	if r.log.snapshot.Index > r.applied && !r.restore(r.log.snapshot) {
-		must(errors.New("it defers its own snapshot"))
-	}
+	r.guard(func() {
+		if recoverer, ok := store.(Recoverer); ok {
+			r.advance(recoverer.Applied())
+		}
+		if r.log.snapshot.Index > r.applied && !r.restore(r.log.snapshot) {
+			must(errors.New("it defers its own snapshot"))
+		}
+	})
 	return r
 }
 
@@ -197,42 +213,45 @@ func (k *kit) close(id string) {
 	}
 	delete(k.nodes, id)
 	k.locked(func() {
-		r.leader = nil
+		r.closed, r.leader = true, nil
 		r.stepDown(true)
-		for name, c := range k.calls {
-			if c.node == r {
-				delete(k.calls, name)
-				c.cancel()
-			}
+		for _, cancel := range r.calls {
+			cancel()
 		}
 	})
 	k.settle()
-	if closer, ok := r.store.(io.Closer); ok {
+	closer, ok := r.store.(io.Closer)
+	if ok && r.hasPanicked() {
+		k.spawn(r, func() { _ = closer.Close() }) // It may never get its lock.
+	} else if ok {
 		must(closer.Close())
 	}
 }
 
-func (k *kit) begin(name string, r *Raft, run func(context.Context) error) {
+// begin starts a call of a client.
+func (r *Raft) begin(name string, run func(context.Context) error) {
+	k := r.kit
 	ctx, cancel := context.WithCancel(context.Background())
-	k.locked(func() { k.calls[name] = call{r, cancel} })
-	go func() {
+	k.locked(func() { r.calls[name] = cancel })
+	k.spawn(r, func() {
+		defer cancel()
 		answer := object{"call": name}
-		defer func() {
-			reason := recover()
-			cancel()
-			k.locked(func() {
-				if k.calls[name].node != r {
-					return
-				}
-				if delete(k.calls, name); reason != nil {
-					k.panicked = reason
-				} else {
-					k.answers = append(k.answers, answer)
-				}
-			})
-		}()
 		if err := run(ctx); err != nil {
 			answer["error"] = err.Error()
 		}
-	}()
+		k.locked(func() {
+			delete(r.calls, name)
+			if !r.closed {
+				k.answers = append(k.answers, answer)
+			}
+		})
+	})
+}
+
+func (r *Raft) cancel(name string) {
+	r.kit.locked(func() {
+		if cancel, running := r.calls[name]; running {
+			cancel()
+		}
+	})
 }

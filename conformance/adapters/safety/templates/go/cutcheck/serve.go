@@ -3,6 +3,7 @@ package cutcheck
 import (
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
 	"os"
@@ -27,8 +28,24 @@ type arguments struct {
 	Index, Term, To uint64 `json:",string"`
 	Kek, Data       hexBytes
 	Entries         []arguments
+	Snapshot        *arguments
+	Generation      *int
+	Isolated        bool
 	Keys            []string
 	Ms              uint32
+}
+
+func (a arguments) entry() Entry { return Entry{a.Index, a.Term, a.Data} }
+
+func (a arguments) entries() (entries []Entry) {
+	for _, e := range a.Entries {
+		entries = append(entries, e.entry())
+	}
+	return entries
+}
+
+func (e Entry) object() object {
+	return object{"index": fmt.Sprint(e.Index), "term": fmt.Sprint(e.Term), "data": hexBytes(e.Data)}
 }
 
 type request struct {
@@ -38,13 +55,14 @@ type request struct {
 }
 
 // Main serves the store on stdin and stdout, and exits when the suite is done. What the store prints goes to stderr.
-func Main(adapter NodeAdapter) {
+// The adapter is a NodeAdapter or an Adapter.
+func Main(adapter anyAdapter) {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1) // quiesce stops the world at each step, which is slow with several threads.
 	}
 	stdout, err := takeStdout()
 	must(err)
-	k, requests, replies := &kit{NodeAdapter: adapter}, json.NewDecoder(os.Stdin), json.NewEncoder(stdout)
+	k, requests, replies := &kit{Adapter: adapter.complete()}, json.NewDecoder(os.Stdin), json.NewEncoder(stdout)
 	for op := ""; op != "bye"; {
 		var q request
 		if err := requests.Decode(&q); err == io.EOF {

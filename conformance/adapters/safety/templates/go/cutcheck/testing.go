@@ -3,35 +3,46 @@ package cutcheck
 import (
 	"bytes"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
+	"time"
 )
 
 // report is the part of report.json that the subtests need.
 type report struct {
-	Headline, Problem string
-	NotTested         []string `json:"not_tested"`
-	Notes             []string
-	Cases             []struct{ ID, Verdict string }
-	Failures          []struct {
-		Case, Property, Got, Scenario string
-		Steps                         []string
+	Headline, Problem, Stack string
+	NotTested                []string `json:"not_tested"`
+	Notes                    []string
+	Cases                    []struct {
+		ID, Verdict string
+		Reached     *bool
+	}
+	Failures []struct {
+		Case, Property, Got, Scenario, Stack string
+		Steps                                []string
 	}
 }
 
+// Serving says whether Test has started this process as its adapter. Test then calls Main. A test that wants Main
+// elsewhere, as inside synctest.Test, calls it first.
+func Serving() bool { return os.Getenv("CUTCHECK_SERVE") != "" }
+
 // Test runs the suite, with a subtest for each scenario and each random schedule. Call it from a top-level test: the
 // suite starts that test again as its adapter. $CUTCHECK names the command, if it is not in PATH.
-func Test(t *testing.T, adapter NodeAdapter) {
-	if os.Getenv("CUTCHECK_SERVE") != "" {
+func Test(t *testing.T, adapter anyAdapter) {
+	if Serving() {
 		Main(adapter)
 	}
+	disableCache()
 	var cases []struct{ ID string }
-	if err := suite(&cases, "list"); err != nil {
+	if err := suite(t, &cases, "list"); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
@@ -43,11 +54,14 @@ func Test(t *testing.T, adapter NodeAdapter) {
 	var once sync.Once
 	var result report
 	run := func() {
-		err = suite(&result, "run", append(selected, "--", self, "-test.run=^"+regexp.QuoteMeta(t.Name())+"$")...)
+		if len(selected) == 2*len(cases) {
+			selected = nil
+		}
+		err = suite(t, &result, "run", append(selected, "--", self, "-test.run=^"+regexp.QuoteMeta(t.Name())+"$")...)
 		if err != nil {
 			t.Error(err)
 		} else if result.Problem != "" {
-			t.Error(result.Problem)
+			t.Errorf("%s\n%s", result.Problem, result.Stack)
 		} else {
 			t.Logf("%s\nNot tested:\n  %s\n%s",
 				result.Headline, strings.Join(result.NotTested, "\n  "), strings.Join(result.Notes, "\n"))
@@ -64,6 +78,14 @@ func Test(t *testing.T, adapter NodeAdapter) {
 	}
 }
 
+// disableCache keeps go test from caching the result, which depends on a cutcheck outside the module. go test caches
+// only a run that leaves the list of the files that it has read.
+func disableCache() {
+	if list := flag.Lookup("test.testlogfile"); list != nil && list.Value.String() != "" {
+		_ = os.Remove(list.Value.String())
+	}
+}
+
 func (r *report) judge(t *testing.T, id string) {
 	for _, failure := range r.Failures {
 		if failure.Case == id {
@@ -71,34 +93,59 @@ func (r *report) judge(t *testing.T, id string) {
 			for i, step := range failure.Steps {
 				fmt.Fprintf(&steps, "%3d. %s\n", i+1, step)
 			}
-			t.Fatalf("\n%sViolated %q: %s\n%s", &steps, failure.Property, failure.Got, failure.Scenario)
+			details := strings.TrimSpace(failure.Stack + "\n" + failure.Scenario)
+			t.Fatalf("\n%sViolated %q: %s\n%s", &steps, failure.Property, failure.Got, details)
 		}
 	}
 	for _, one := range r.Cases {
-		if one.ID == id && one.Verdict == "passed" {
+		switch {
+		case one.ID != id:
+		case one.Reached != nil && !*one.Reached:
+			t.Skip("not tested: the case did not reach the state that it is about")
+		case one.Verdict == "passed":
 			return
-		} else if one.ID == id && one.Verdict == "unsupported" {
-			t.Skip("it needs an optional interface that the store lacks")
+		case one.Verdict == "unsupported":
+			t.Skip("does not apply: the store lacks an optional interface or a declaration")
 		}
 	}
-	t.Skip("not run: the suite has stopped at an earlier failure")
+	t.Skip("not run: the suite has stopped early")
 }
 
 // suite runs a subcommand of cutcheck, and decodes what it prints. The exit code adds nothing to a report.
-func suite(result any, subcommand string, args ...string) error {
+func suite(t *testing.T, result any, subcommand string, args ...string) error {
 	name := os.Getenv("CUTCHECK")
 	if name == "" {
 		name = "cutcheck"
 	}
 	command := exec.Command(name, append([]string{subcommand, "--profile", "safety", "--json"}, args...)...)
-	var stderr bytes.Buffer
-	command.Env, command.Stderr = append(os.Environ(), "CUTCHECK_SERVE=1"), &stderr
-	output, err := command.Output()
-	if command.ProcessState == nil {
+	var stdout, stderr bytes.Buffer
+	command.Env = append(os.Environ(), "CUTCHECK_SERVE=1")
+	command.Stdout, command.Stderr = &stdout, &stderr
+	if err := command.Start(); err != nil {
 		return fmt.Errorf("%v; put cutcheck in PATH, or set CUTCHECK to its path", err)
 	}
-	if json.Unmarshal(output, result) != nil {
+	if !awaitBeforeTimeout(t, command) {
+		return fmt.Errorf("%s %s: stopped before the timeout of go test; raise -timeout", name, subcommand)
+	}
+	if json.Unmarshal(stdout.Bytes(), result) != nil {
 		return fmt.Errorf("%s %s: expected JSON, got none (%v)\n%s", name, subcommand, command.ProcessState, &stderr)
 	}
 	return nil
+}
+
+// awaitBeforeTimeout returns false if it had to stop the command. The timeout of go test ends only this process.
+func awaitBeforeTimeout(t *testing.T, command *exec.Cmd) bool {
+	deadline, limited := t.Deadline()
+	if !limited {
+		_ = command.Wait()
+		return true
+	}
+	left := time.Until(deadline)
+	margin := left / 4
+	if margin > 5*time.Second {
+		margin = 5 * time.Second
+	}
+	stop := time.AfterFunc(left-margin, func() { _ = command.Process.Signal(syscall.SIGTERM) })
+	_ = command.Wait()
+	return stop.Stop()
 }
