@@ -113,7 +113,12 @@ test.serial('the TypeScript project of the profile safety installs and passes, a
   await says(t, packed, command(packed), ['init', 'typescript', '../store', '--profile', 'safety']);
   t.is(blocksOf('conformance/adapters/safety/templates/typescript/README.md')[0]?.text, 'npm install\nnpm start\n');
   await says(t, join(home, 'store'), 'npm', ['install']);
-  t.regex(await says(t, join(home, 'store'), 'npm', ['start']), /^conformant: my-store, profile safety/m);
+  // The test safety-commands has the full run of this example.
+  const manifest = join(home, 'store/package.json');
+  const text = readFileSync(manifest, 'utf8');
+  t.true(text.includes('cutcheck run -- '));
+  writeFileSync(manifest, text.replace('cutcheck run -- ', "cutcheck run --run 'safety/leader/*' -- "));
+  t.regex(await says(t, join(home, 'store'), 'npm', ['start']), /^conformant: .*my-store, profile safety/m);
 });
 
 test.serial('a node of the packed tarball serves, and takes the calls of an operator', async (t) => {
@@ -149,7 +154,7 @@ withTlc('the packed tarball has what TLC reads', async (t) => {
 
 test.serial('in a clone, the first reader builds the book', async (t) => {
   const folder = join(home, 'read');
-  const left = ['.git', 'node_modules', 'coverage', 'dist/book/index.html'].map((name) => join(root, name));
+  const left = ['.git', 'node_modules', 'coverage', 'site', 'dist/book/index.html'].map((name) => join(root, name));
   cpSync(root, folder, { recursive: true, filter: (path) => !left.includes(path) });
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   // No browser opens for a page that there is not.
@@ -162,7 +167,7 @@ test.serial('in a clone, the first reader builds the book', async (t) => {
 /** The checkout as git would have it, and nothing that was built. */
 async function clone(t: ExecutionContext): Promise<string> {
   const folder = join(home, 'clone');
-  const left = ['.git', 'node_modules', 'dist', 'coverage'].map((name) => join(root, name));
+  const left = ['.git', 'node_modules', 'dist', 'coverage', 'site'].map((name) => join(root, name));
   cpSync(root, folder, { recursive: true, filter: (path) => !left.includes(path) });
   const git = (...args: readonly string[]): Promise<string> => says(t, folder, 'git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args]);
   await git('init', '--quiet');
