@@ -26,7 +26,7 @@ EXTENDS Naturals
 (* any proposal behind an unapplied cutover entry, or in the wrong form.   *)
 (*                                                                         *)
 (* In the design document (`proposal`) the hold lasts until step 6, step 5 *)
-(* turns the switch on, and there is no append rule.                       *)
+(* turns the switch on, and there is no append rule: QuiescenceBarrier.    *)
 (***************************************************************************)
 
 CONSTANTS

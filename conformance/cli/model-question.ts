@@ -1,10 +1,12 @@
 /** A question to the models: the configuration that the options of `cutcheck model` stand for. */
-import { modelSwitch, COMPOSITIONS, type Composition } from '../../spec/rules.js';
-import { designs, MODELLED, OF_MEMBERS, type ModelledRule } from '../../spec/rule-switches.js';
+import type { ModelEvidence } from '../../spec/rule-row.js';
+import { modelSwitch, rules, COMPOSITIONS, type Composition } from '../../spec/rules.js';
+import { designs, MODELLED, type ModelledRule } from '../../spec/rule-switches.js';
 import { UsageError } from '../../spec/common/errors.js';
 import type { Configuration } from '../models/configuration.js';
 import { configurations } from '../models/configurations.js';
 import { INVARIANTS, LIVENESS, MODEL_NAMES, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
+import { rulesRead } from '../models/rules-read.js';
 import { LEVEL, parseModule, type Expression } from '../models/tlc/sany.js';
 import { checkText } from './spec-file.js';
 
@@ -26,9 +28,7 @@ export async function questionOf(name: string, { design, drop, bound, property, 
     const found = MODELLED.find((one) => one === rule || modelSwitch(one) === rule);
     if (found === undefined) throw new UsageError(`--drop: the models know no rule "${rule}"; they know: ${MODELLED.join(', ')}`);
     if (!designs[composition].on.includes(found)) throw new UsageError(`--drop: ${composition} does not have the rule ${found}`);
-    // Elsewhere it would change nothing, and the answer would be that all holds.
-    const ofMembers = (one: ModelledRule): boolean => (OF_MEMBERS as readonly ModelledRule[]).includes(one);
-    if (ofMembers(found) !== (modelName === 'members')) throw new UsageError(`--drop: the model ${modelName} does not have the rule ${found}${modelName === 'members' ? `; it has: ${OF_MEMBERS.join(', ')}` : ', but "members" does'}`);
+    checkDrop(modelName, found, module);
     return found;
   });
   const answers = modelName === 'cutover' && OF_ANSWERS.some((id) => id === property || INVARIANTS[id] === property);
@@ -37,8 +37,26 @@ export async function questionOf(name: string, { design, drop, bound, property, 
     name, model: modelName, design: composition, dropped: [...known?.dropped ?? [], ...dropped], bounds: { ...known?.bounds ?? boundsWithout(modelName, dropped), ...boundsOf(modelName, bound) },
     asks: await askedOfModule(module, property) ?? askedOf(modelName, composition, property) ?? known?.asks ?? { invariants: [...models[modelName].outcomes, ...composition === 'repaired' ? models[modelName].restated : []] },
     ...constants !== undefined && { constants }, ...module !== undefined && { module },
+    ...known?.specification !== undefined && property === undefined && { specification: known.specification },
   };
 }
+
+/** Dropping a rule that the model never reads would change nothing, and the answer would be that all holds. */
+function checkDrop(name: ModelName, rule: ModelledRule, module: string | undefined): void {
+  if (module !== undefined) checkText(module, 'a module of TLA+');
+  const own = rulesRead(name, module);
+  if (own.includes(rule)) return;
+  const evidence: ModelEvidence | string = rules[rule].models;
+  const right = typeof evidence === 'string'
+    ? MODEL_NAMES.find((one) => rulesRead(one).includes(rule)) : evidence.model;
+  const missing = `--drop: the model ${name} does not have the rule ${rule}`;
+  const elsewhere = `"${right}" does: ask "cutcheck model ${right} --drop ${rule}"`;
+  throw new UsageError(own.length === 0 || own.length > FEW_RULES ? `${missing}, but ${elsewhere}`
+    : `${missing}; it has: ${own.join(', ')}. The model ${elsewhere}`);
+}
+
+/** A message lists up to so many rules. */
+const FEW_RULES = 8;
 
 /** A property that a module of one's own defines. Null: there is no module, or it defines no property of that name. */
 async function askedOfModule(module: string | undefined, property: string | undefined): Promise<Configuration['asks'] | null> {

@@ -20,6 +20,8 @@ export interface Configuration {
    * situation, by the statement that it never comes up.
    */
   readonly asks: { readonly invariants: readonly InvariantId[] } | { readonly liveness: LivenessId } | { readonly refines: string; readonly module: string } | { readonly reaches: string; readonly inStep?: boolean; readonly fair?: boolean };
+  /** Another formula than `Spec` for the behaviours. */
+  readonly specification?: string;
   /** Other values of constants. */
   readonly constants?: Readonly<Record<string, boolean | number | string>>;
   /** A module of the user that extends the module of the model. */
@@ -46,7 +48,9 @@ export function switchLines(design: Composition, dropped: readonly ModelledRule[
 }
 
 /** The text of the `.cfg`. */
-export function configurationText({ model: name, design, dropped, bounds, asks, constants = {}, graph = false }: Configuration): string {
+export function configurationText(configuration: Configuration): string {
+  const { model: name, design, dropped, bounds, asks, constants = {}, graph = false } = configuration;
+  const { specification = 'Spec' } = configuration;
   const model = models[name];
   const bound = boundConstants(model, bounds).map(([constant, value]): [string, typeof value] => [constant, constants[constant] ?? value]);
   const lines = bound.flatMap(([constant, value]) => {
@@ -56,7 +60,7 @@ export function configurationText({ model: name, design, dropped, bounds, asks, 
   });
   const lively = 'liveness' in asks || ('reaches' in asks && asks.fair === true);
   return [
-    `SPECIFICATION ${lively ? 'FairSpec' : 'Spec'}`, 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switchLines(design, dropped), ...lines,
+    `SPECIFICATION ${lively ? 'FairSpec' : specification}`, 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switchLines(design, dropped), ...lines,
     // TLC's answers about what comes true are wrong under symmetry.
     ...model.symmetric && !lively && !graph ? ['SYMMETRY Exchangeable'] : [],
     ...graph ? ['ACTION_CONSTRAINT Sound']

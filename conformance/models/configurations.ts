@@ -84,6 +84,10 @@ const harder: readonly Planned[] = [
 
 /** The link from the model that is proved to the one with elections, calls and the barrier. */
 const refinesProof = { refines: 'RefinesDispatchSafety', module: 'DispatchRefinement.tla' } as const;
+const alsoRefinesProof = (name: string, says: string, bounds: Partial<Bounds>): Planned => ({
+  ...whole('cutover', 'repaired', { rotations: 0, snapshots: true, ...bounds }),
+  name: `cutover/repaired-${name}-refines-dispatch-safety`, asks: refinesProof, says: `the same with ${says}`,
+});
 const refinementsOfProof: readonly Planned[] = [
   {
     ...whole('cutover', 'repaired', { nodes: 3, snapshots: true }), name: 'cutover/repaired-refines-dispatch-safety',
@@ -93,10 +97,34 @@ const refinementsOfProof: readonly Planned[] = [
     ...whole('cutover', 'repaired', HARDER), name: 'cutover/repaired-loses-tails-refines-dispatch-safety',
     asks: refinesProof, extent: 'full', says: 'the same with step-downs, a crash and lost log tails',
   },
+  alsoRefinesProof('two-writes', 'writes on both sides of the cutover', { terms: 1, proposals: 2 }),
+  alsoRefinesProof('three-terms', 'two elections', { terms: 3 }),
+  alsoRefinesProof('snapshot-and-crash', 'snapshots and a crash', { nodes: 3, terms: 1, deaths: 1 }),
   {
     ...whole('cutover', 'proposal'), name: 'cutover/proposal-refines-dispatch-safety',
     asks: refinesProof, expects: { breaks: 'refines' }, says: 'the proposal does not refine the model that is proved',
   },
+];
+
+/** The design document under the assumptions of QuiescenceBarrier.tla. */
+const refinesBarrier: Planned = {
+  ...whole('barrier', 'proposal'),
+  bounds: { terms: 1, calls: 1, proposals: 3, deaths: 0, rotations: 0, callers: ['write', 'lease'] },
+  name: 'barrier/proposal-refines', specification: 'NoTimeouts',
+  asks: { refines: 'RefinesQuiescenceBarrier', module: 'BarrierRefinement.tla' },
+  says: 'under its assumptions, the design document refines the short model of the barrier',
+};
+const withoutAssumption = (name: string, finding: string, bounds: Partial<Bounds>): Planned => ({
+  ...refinesBarrier, name: `barrier/proposal-${name}-refines`, bounds: { ...refinesBarrier.bounds, ...bounds },
+  asks: { refines: 'StaysSafe', module: 'BarrierRefinement.tla' }, extent: 'full', expects: { breaks: 'refines' },
+  says: `without the assumption that hides ${finding}, a plaintext entry follows the cutover entry`,
+});
+const refinementsOfBarrier: readonly Planned[] = [
+  refinesBarrier,
+  withoutAssumption('leader-change', 'H2', { terms: 3 }),
+  withoutAssumption('two-calls', 'H5', { calls: 2 }),
+  { ...withoutAssumption('timeouts', 'H6', {}), specification: 'Spec' },
+  withoutAssumption('admin', 'H7', { callers: ['write', 'admin'] }),
 ];
 
 /** For an invariant that no other configuration breaks first. */
@@ -187,5 +215,5 @@ export const configurations: readonly Planned[] = [
     return typeof evidence === 'string' || evidence.model !== model ? [] : [withoutRule(id, evidence)];
   })),
   ...asWritten, ...lively, cutsOver, ...harder, ...situations, ...installs, ...keysAndGroups, ...wholeMinusEach,
-  ...refinementsOfProof, twoProposals, ...witnesses,
+  ...refinementsOfProof, ...refinementsOfBarrier, twoProposals, ...witnesses,
 ];

@@ -16,6 +16,9 @@ import { verifyTraces, type Seen, type TraceRun } from './trace.js';
 export interface Outside { readonly scenario: string; readonly why: string }
 export interface Recording { readonly profile: Profile; /** By case, in the order in which they came. */ readonly cases: ReadonlyMap<string, readonly Exchange[]> }
 
+const ONLY_6E = 'The models and their counterexamples cover Stage 6E adapters only, not the profile "safety"; '
+  + 'for another design, give your own events and model with --module';
+
 /** @throws InputError */
 export function readRecording(name: string, text: string): Recording {
   if (text.startsWith('{"type":"transcript"')) {
@@ -23,6 +26,7 @@ export function readRecording(name: string, text: string): Recording {
     return { profile: head.profile, cases: new Map([[head.case, exchanges]]) };
   }
   let profile: Profile | null = null;
+  const types = new Set<string>();
   const cases = new Map<string, Exchange[]>();
   const asked = new Map<string, { request: EventOf<'request'>; answer: EventOf<'reply'> | EventOf<'breakdown'> | null }>();
   const put = (id: string, exchange: Exchange): void => {
@@ -34,6 +38,7 @@ export function readRecording(name: string, text: string): Recording {
     // Vectors are the bulk, and no part of a scenario.
     if (line === '' || line.includes('"op":"vec"')) continue;
     const event = eventIn(name, line, at + 1);
+    types.add(event.type);
     if (event.type === 'run') profile = event.profile;
     else if (event.type === 'files') put(event.case, { files: event });
     else if (event.type === 'request' && event.case !== undefined) {
@@ -45,7 +50,12 @@ export function readRecording(name: string, text: string): Recording {
       if (exchange !== undefined) exchange.answer ??= event;
     }
   }
-  if (profile === null) throw new InputError(`${name}: expected events.ndjson of a report, or the transcript of a failing case, got a file that does not name its profile`);
+  // A run of the profile `safety` records only when its processes start and stop.
+  if (types.has('start') && [...types].every((type) => type === 'start' || type === 'stop')) {
+    throw new InputError(`${name}: expected a run of a Stage 6E adapter, got a run of the profile "safety". `
+      + ONLY_6E);
+  }
+  if (profile === null) throw new InputError(`${name}: expected events.ndjson of a report, or the transcript of a failing case, got a file that does not name its profile. ${ONLY_6E}`);
   return { profile, cases };
 }
 

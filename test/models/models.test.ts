@@ -6,16 +6,20 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { questionOf } from '../../conformance/cli/model-question.js';
 import { checkAll, covers, judgeRow } from '../../conformance/models/check.js';
 import { configurations } from '../../conformance/models/configurations.js';
 import { ENVIRONMENT, FAIRNESS, withoutEnvironmentRule } from '../../conformance/models/environment.js';
 import { stateGraph } from '../../conformance/models/graph.js';
-import { INVARIANTS, LIVENESS } from '../../conformance/models/models.js';
+import { INVARIANTS, LIVENESS, MODEL_NAMES, MODULES } from '../../conformance/models/models.js';
 import { runQuestion, SMALL_STATES } from '../../conformance/models/question-run.js';
 import { inputHash, parseRecord } from '../../conformance/models/record.js';
+import { rulesRead } from '../../conformance/models/rules-read.js';
 import type { TlcResult } from '../../conformance/models/tlc/result.js';
+import { runTlc } from '../../conformance/models/tlc/run.js';
+import { UsageError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { withTlc } from '../support/with-tlc.js';
+import { withTlc, write } from '../support/with-tlc.js';
 
 const quick = configurations.filter(({ extent }) => extent === 'quick');
 const record = new Map(parseRecord(readFileSync(join(packageRoot(), 'tla/record.json'), 'utf8')).map((row) => [row.name, row]));
@@ -63,6 +67,33 @@ withTlc('the quick configurations come to what is expected and on record', async
   t.is(checked.length, asked.length);
   t.log(`TLC ran on ${asked.length} of ${quick.length}; the input of the others is that of the record`);
   t.deepEqual(checked.flatMap(({ configuration, problem }) => problem === null ? [] : [`${configuration.name}: ${problem}`]), []);
+});
+
+withTlc('TLC runs the short modules with the configurations beside them', async (t, folder) => {
+  const run = (module: string, config: string): Promise<TlcResult> =>
+    runTlc({ module: join(MODULES, `${module}.tla`), config, small: true });
+  t.like(await run('QuiescenceBarrier', join(MODULES, 'QuiescenceBarrier.cfg')), { verdict: 'holds', distinct: 264 });
+  const { violated, trace } = await run('QuiescenceBarrier', join(MODULES, 'LeaderChange.cfg'));
+  t.is(violated?.name, 'NoPlaintextAfterCutover');
+  t.deepEqual(trace?.states.slice(1).map(({ action }) => action),
+    ['Step1Block', 'Step2Drain', 'Step3Propose', 'ChangeLeader', 'AcceptWrite', 'FinishWrite']);
+  // One node shows that the search ends. The proof covers the others.
+  write(folder, { 'one.cfg': readFileSync(join(MODULES, 'DispatchSafety.cfg'), 'utf8').replace('n1, n2', 'n1') });
+  t.like(await run('DispatchSafety', join(folder, 'one.cfg')), { verdict: 'holds', problem: null });
+});
+
+test('--drop takes the rules that a model reads, and names the right model for another', async (t) => {
+  const read = new Map(MODEL_NAMES.map((model) => [model, rulesRead(model)]));
+  for (const { name, model, dropped } of configurations) {
+    t.deepEqual(dropped.filter((rule) => !read.get(model)?.includes(rule)), [], name);
+  }
+  for (const [model, rule, right] of [
+    ['cutover', 'epoch-above-row', 'keys'], ['dispatch', 'pend-term-check', 'cutover'], ['keys', 'drain', 'cutover'],
+    ['barrier', 'sidecar-before-store', 'dispatch'], ['install', 'yes-is-kept', 'members'],
+  ] as const) {
+    const message = new RegExp(`the model ${model} does not have the rule ${rule}.*"cutcheck model ${right} --drop`);
+    await t.throwsAsync(questionOf(model, { drop: [rule], bound: [] }), { instanceOf: UsageError, message });
+  }
 });
 
 withTlc('without any rule of Raft in the environment, the property that the README names is violated', async (t) => {

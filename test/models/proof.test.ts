@@ -7,6 +7,8 @@ import test, { type ExecutionContext } from 'ava';
 import { runTlc } from '../../conformance/models/tlc/run.js';
 import { parseModule, type Expression } from '../../conformance/models/tlc/sany.js';
 import { withTlc, write } from '../support/with-tlc.js';
+import { diagnose, quoting } from '../tools/prove/diagnosis.js';
+import { induction, parseVariants } from '../tools/prove/obligations.js';
 import { operatorsOf } from '../tools/prove/operators.js';
 import { MODULE, RULES, withoutRule } from '../tools/prove/rules.js';
 import { withSolver } from '../tools/prove/solver.js';
@@ -41,6 +43,7 @@ const FORMULAS = tla`
   p <=> q
   a = b
   a # b
+  a < b
   a > b
   a <= b
   a >= b
@@ -49,6 +52,7 @@ const FORMULAS = tla`
   a - b \in Nat
   a \in 1..b
   a \in {0, b}
+  a \notin 1..b
   p /\ q \in BOOLEAN
   \E r \in BOOLEAN : r /\ (r = p)
   (IF p THEN a ELSE b) = 1
@@ -78,12 +82,14 @@ const FORMULAS = tla`
   UNCHANGED a
   UNCHANGED <<b, a>>
   UNCHANGED f
+  UNCHANGED <<p, pair>>
 `.trim().split('\n').map((line) => line.trim());
 
 const REFUSED: readonly (readonly [formula: string, names: string])[] = [
   [tla`a * b = 1`, '*'],
   [tla`(CHOOSE n \in Node : TRUE) \in Node`, '$BoundedChoose'],
   [tla`LET c == a IN c = b`, 'LetInNode'],
+  [tla`CASE p -> q [] OTHER -> p`, '$Case'],
   [tla`a = p`, 'a bool in the place of a int'],
   [tla`a \in {}`, 'the empty set'],
   [tla`s = <<"x">>`, 'a tuple'],
@@ -101,11 +107,13 @@ const laidOut = (formula: string): string =>
 const OPERATORS = tla`---- MODULE Operators ----
 EXTENDS Naturals, Sequences, TLC
 CONSTANT Node
+ASSUME Node # {}
 VARIABLES a, b, p, q, f, s
 TypeOK == a \in Nat /\ b \in Nat /\ p \in BOOLEAN /\ q \in BOOLEAN /\ f \in [Node -> Nat] /\ s \in Seq({"x", "y"})
 All(c) == [n \in Node |-> c]
 Word == Append(Append(<<>>, "x"), "y")
 Grows(c) == c' > c
+pair == <<b, a>>
 Start == a \in 0..2 /\ b \in 0..2 /\ p \in BOOLEAN /\ q \in BOOLEAN /\ f = All(a) /\ s = SubSeq(Word, 1, b)
 Step == a' \in 0..2 /\ f' = All(a') /\ UNCHANGED <<b, p, q, s>>
 ${FORMULAS.map((formula, at) => `F${at} == ${laidOut(formula)}`).join('\n')}
@@ -139,11 +147,15 @@ withTlc('each supported operator has the truth table that TLC computes, and othe
     for (const scope of ['unbounded', 'example'] as const) {
       const smt = new Translator(module, scope);
       const given = [TWO_NODES, smt.formula('Start'), smt.formula('Step')];
-      for (const [at, formula] of FORMULAS.entries()) {
+      const differences = FORMULAS.map((formula, at) => {
         const holds = rows.filter((row) => row[COLUMNS.length + at] === 'TRUE');
         t.true(holds.length > 0 && holds.length < rows.length, `${formula} is constant`);
-        const differs = app('distinct', smt.formula(`F${at}`), or(...holds.map(stepOf)));
-        t.is(await solve(smt.script(...given, differs)), 'unsat', `${scope}: ${formula}`);
+        return app('distinct', smt.formula(`F${at}`), or(...holds.map(stepOf)));
+      });
+      // One query covers all formulas. Only if it fails does each get its own, which names it.
+      const noneDiffers = await solve(smt.script(...given, or(...differences))) === 'unsat';
+      for (const [at, differs] of differences.entries()) {
+        t.is(noneDiffers ? 'unsat' : await solve(smt.script(...given, differs)), 'unsat', `${scope}: ${FORMULAS[at]}`);
       }
       // Otherwise `unsat` could mean that the premises exclude the step.
       for (const row of rows.filter(([, , next, p, q]) => next === '0' && p === 'TRUE' && q === 'TRUE')) {
@@ -155,6 +167,8 @@ withTlc('each supported operator has the truth table that TLC computes, and othe
   for (const [at, [formula, names]] of REFUSED.entries()) {
     const { message } = t.throws(() => new Translator(module, 'unbounded').formula(`Refused${at}`), undefined, formula);
     t.true(message.startsWith(`the translator to SMT does not support ${names}`), message);
+    const line = OPERATORS.split('\n').findIndex((text) => text.startsWith(`Refused${at} ==`)) + 1;
+    t.true(message.endsWith(`(line ${line} of Operators)`), message);
   }
 });
 
@@ -162,9 +176,9 @@ withTlc('each supported operator has the truth table that TLC computes, and othe
 function variants(): string {
   const defined = [...source.matchAll(/^(\w+)(?:\(.*?\))? ==/gm)].map(([, name]) => name);
   return RULES.map((rule, at) => {
-    const edited = withoutRule(source, rule);
-    const actions = edited.slice(edited.indexOf('vars =='), edited.indexOf('Next =='));
-    const step = new RegExp(tla`\\E .* : ${rule.action}\(.*`).exec(edited)?.[0];
+    const text = withoutRule(source, rule);
+    const actions = text.slice(text.indexOf('vars =='), text.indexOf('Next =='));
+    const step = new RegExp(tla`\\E .* : ${rule.action}\(.*`).exec(text)?.[0];
     const renamed = `${actions}\nWithout == ${step ?? ''}`;
     return renamed.replace(new RegExp(tla`\b(${defined.join('|')}|Without)\b`, 'g'), `$1_${at}`);
   }).join('\n');
@@ -176,9 +190,9 @@ EXTENDS DispatchSafety, TLC
 ${variants()}
 Logs == {s \in UNION {[1..k -> Form] : k \in 0..2} : RightForm(s)}
 Indices == {f \in [Node -> 0..2] : \A n \in Node : Holds(n, f[n])}
-Start == committed \in Logs /\ log \in [Node -> Logs] /\ applied \in Indices /\ recorded \in Indices
+Armed == \A i \in 0..${RULES.length} : TLCSet(i, TRUE)
+Start == Armed = TRUE /\ committed \in Logs /\ log \in [Node -> Logs] /\ applied \in Indices /\ recorded \in Indices
          /\ failed = FALSE /\ Inv = TRUE
-ASSUME \A i \in 0..${RULES.length} : TLCSet(i, TRUE)
 Found(i, name) == ~Inv' /\ TLCSet(i, FALSE) /\ PrintT(name) /\ FALSE
 Probe ==
     \/ Next /\ Found(${RULES.length}, "Next")
@@ -206,7 +220,60 @@ withTlc('the proof fails when > becomes >=', async (t, folder) => {
   const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   t.is(status, 1);
   t.regex(stdout, /^FAIL {2}proved: Apply preserves Inv: expected unsat, got (sat|unknown)$/m);
+  t.regex(stdout, /^ +breaks: ~failed \(line \d+ of DispatchSafety\)\n +counterexample to induction/m);
+  t.regex(stdout, /^ +failed = FALSE → TRUE$/m);
   t.regex(stdout, /\n8 passed, 1 failed\n$/);
+});
+
+type Edit = readonly [text: string, replacement: string];
+const edited = (...edits: Edit[]): string =>
+  edits.reduce((text, [from, to]) => withoutRule(text, { name: from, action: '', text: from, without: to }), source);
+
+const THEOREM = 'THEOREM Spec => []Safe';
+const LOSES_SIDECAR: Edit = [
+  'UNCHANGED <<log, committed, recorded, failed>>',
+  tla`UNCHANGED <<log, committed, failed>> /\ recorded' \in {recorded, [recorded EXCEPT ![n] = 0]}`,
+];
+const WRITE_ONCE = tla`\A n \in Node : recorded[n] # 0 => recorded'[n] = recorded[n]`;
+
+/** Modules that claim what the obligations do not show: the text, the refusal, and a part of the line that it names. */
+const UNCHECKED: readonly (readonly [text: string, refusal: string, line: string])[] = [
+  [edited(LOSES_SIDECAR, [tla`TypeOK /\ Safe`, tla`TypeOK /\ Safe /\ ${WRITE_ONCE}`]), 'operator in Inv', WRITE_ONCE],
+  [edited([THEOREM, 'Short == Len(committed) <= 1\nTHEOREM Spec => []Short']), 'this THEOREM', 'THEOREM'],
+  [edited([THEOREM, tla`THEOREM failed /\ Spec => []Safe`]), 'this THEOREM', 'THEOREM'],
+  [edited([THEOREM, `${THEOREM}\nTHEOREM FALSE`]), 'a second THEOREM', 'THEOREM FALSE'],
+  [edited([THEOREM, '']), 'without a THEOREM', 'Spec =='],
+  [edited(['ASSUME Node # {}', 'ASSUME Node = {}']), 'an ASSUME other than', 'ASSUME'],
+  [edited(['ASSUME Node # {}', '']), 'Node, which has no shape', '[Node -> Seq(Form)]'],
+];
+
+/** Faults that violate Safe: the text, the action that has the fault, and a part of a conjunct that it can break. */
+const MUTANTS: readonly (readonly [text: string, action: string, conjunct: RegExp])[] = [
+  [edited(['i > recorded[n]', 'i > recorded[n] + 1']), 'Apply', /~failed/],
+  [edited(['(applied[n] + 1)..Len', '(applied[n] + 2)..Len']), 'Propose', /RightForm\(log/],
+  [edited(['![n] = recorded[m]]', '![n] = k]']), 'Install', /"cutover"/],
+  [edited(LOSES_SIDECAR), 'Replay', /=> recorded\[n\] = i/],
+  [edited(['0..applied[n] : Replay', tla`0..Len(log[n]) : Holds(n, k) /\ Replay`]), 'Replay', /=> recorded\[n\] = i/],
+  [edited(['"plain" => recorded[n] = 0', tla`"plain" => recorded[n] \in {0, Len(log[n])}`]), 'Propose', /RightForm/],
+];
+
+withTlc('a false theorem is refused with its line, and a fault gets a conjunct and a counterexample', async (t) => {
+  const variant = await parseVariants(MODULE, [...UNCHECKED, ...MUTANTS].map(([text]) => text));
+  for (const [at, [text, refusal, line]] of UNCHECKED.entries()) {
+    const { message } = t.throws(() => induction(variant(at)), undefined, refusal);
+    t.true(message.includes(refusal), message);
+    t.true(text.split('\n')[Number(/\(line (\d+) of/.exec(message)?.[1]) - 1]?.includes(line), message);
+  }
+  await withSolver(async (solve) => {
+    for (const [at, [text, action, conjunct]] of MUTANTS.entries()) {
+      const module = variant(UNCHECKED.length + at);
+      // The query of the proof takes long to give up, so only the test above waits for one.
+      const implication = induction(module).find(({ claim }) => claim.includes(action))?.implication;
+      const lines = implication === undefined ? [] : await diagnose(solve, module, implication, quoting(text));
+      t.regex(lines.filter((line) => line.startsWith('breaks: ')).join('\n'), conjunct, action);
+      t.regex(lines.join('\n'), /^ {2}log = \(n1 :> <<[^?\n]*>> @@ n2 :> <<[^?\n]*>>\)$/m);
+    }
+  });
 });
 
 test.serial('the solver answers unknown at its limit of work', async (t) => {

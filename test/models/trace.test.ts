@@ -31,4 +31,7 @@ withTlc('a wrong word in an answer is refused at its own event', async (t) => {
 test('a file that is no recording is refused with its line', (t) => {
   t.throws(() => readRecording('x.ndjson', '{"type":"hello'), { message: 'x.ndjson: line 1: expected JSON, got the end after "o"' });
   t.throws(() => readRecording('x.ndjson', ''), { message: /does not name its profile/ });
+  const safety = '{"type":"start","process":1,"pid":7}\n'
+    + '{"type":"stop","process":1,"code":0,"signal":null,"stderr_bytes":0,"stderr":null}\n';
+  t.throws(() => readRecording('x.ndjson', safety), { message: /of the profile "safety"\. .* 6E adapters only/ });
 });

@@ -1,5 +1,8 @@
 /** The files that are made from the code and kept in the repository: path from the root to text. */
+import { basename } from 'node:path';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
+import { configurationText, moduleOf } from '../../conformance/models/configuration.js';
+import { configurations } from '../../conformance/models/configurations.js';
 import { scenariosOfRules } from '../../conformance/models/to-scenario.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { designMap } from '../../docs/book/pages/design-map.js';
@@ -18,8 +21,16 @@ export async function playedFiles(root: string): Promise<ReadonlyMap<string, str
   return new Map([...await findingPages(root, { scenarios, mutants: knownFaults() }), ...await pictures(root, scenarios)]);
 }
 
+/** Beside each module of the record, its first configuration that holds. So any tool for TLA+ runs it in a clone. */
+function modelConfigs(): ReadonlyMap<string, string> {
+  const holding = configurations.filter(({ expects }) => expects === 'holds');
+  return new Map(holding.reverse()
+    .map((one) => [`tla/${basename(moduleOf(one), '.tla')}.cfg`, configurationText(one)]));
+}
+
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
   ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
   [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,
+  ...modelConfigs(),
 ]);

@@ -20,9 +20,19 @@ export interface Operator {
   readonly body: () => Expression | null;
 }
 
-export interface Application {
+/** Lines and columns count from 1, and the last column is part of the text. */
+export interface Location {
+  readonly module: string;
+  readonly line: number;
+  readonly column: number;
+  readonly lastLine: number;
+  readonly lastColumn: number;
+}
+
+interface Syntax { readonly level: number; readonly location: Location }
+
+export interface Application extends Syntax {
   readonly kind: 'application';
-  readonly level: number;
   readonly operator: Operator;
   readonly operands: readonly Expression[];
   /** Each bound name with its set. The set is null where the name is unbounded or part of a tuple. */
@@ -30,13 +40,21 @@ export interface Application {
 }
 
 export type Expression = Application
-  | { readonly kind: 'number' | 'string'; readonly level: number; readonly value: string }
-  | { readonly kind: 'at'; readonly level: number }
+  | Syntax & { readonly kind: 'number' | 'string'; readonly value: string }
+  | Syntax & { readonly kind: 'at' }
   /** LET, the substitution of an INSTANCE, a label and the like, with the expression inside it. */
-  | { readonly kind: 'other'; readonly level: number; readonly tag: string; readonly body: Expression | null };
+  | Syntax & { readonly kind: 'other'; readonly tag: string; readonly body: Expression | null };
 
 /** The definitions that are visible in a module, by name. */
 export type Definitions = ReadonlyMap<string, Operator>;
+
+export interface Module extends Definitions {
+  /** The formulas of each ASSUME and of each THEOREM, also those of the modules that it extends. */
+  readonly assumptions: () => readonly Expression[];
+  readonly theorems: () => readonly Expression[];
+  /** A module that this one extends or instantiates, as it is written. */
+  readonly imported: (name: string) => Module;
+}
 
 /** SANY did not accept the module. */
 export class SanyError extends Error {
@@ -47,7 +65,7 @@ export class SanyError extends Error {
  * @param include folders with further modules
  * @throws SetUpError without Java or TLC; SanyError
  */
-export async function parseModule(path: string, include: readonly string[] = []): Promise<Definitions> {
+export async function parseModule(path: string, include: readonly string[] = []): Promise<Module> {
   const [java, jar, module] = await Promise.all([findJava(), findJar(), realpath(path)]);
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-sany-'));
   try {
@@ -65,7 +83,7 @@ export async function parseModule(path: string, include: readonly string[] = [])
     if (exitCode !== 0 || start < 0 || /^\*\*\* Errors: [1-9]/m.test(stderr)) {
       throw new SanyError(`${path}: SANY cannot parse it: ${causeIn(`${stderr}\n${start < 0 ? output : ''}`)}`);
     }
-    return definitionsOf(parseXml(output.slice(start)).root, basename(module, '.tla'));
+    return moduleOf(parseXml(output.slice(start)).root, basename(module, '.tla'));
   } finally {
     await rm(own, { recursive: true, force: true });
   }
@@ -86,7 +104,17 @@ function needed<T>(value: T | undefined, what: string): T {
 }
 const textOf = (element: XmlElement | undefined, tag: string): string => needed(child(element, tag), tag).text;
 
-function definitionsOf(root: XmlElement | null, module: string): Definitions {
+function locationOf(node: XmlElement): Location {
+  const location = child(node, 'location');
+  const at = (axis: string, end: string): number => Number(child(child(location, axis), end)?.text ?? 0);
+  return {
+    module: child(location, 'filename')?.text ?? '',
+    line: at('line', 'begin'), column: at('column', 'begin'),
+    lastLine: at('line', 'end'), lastColumn: at('column', 'end'),
+  };
+}
+
+function moduleOf(root: XmlElement | null, module: string): Module {
   const entries = children(needed(child(root, 'context'), 'context'))
     .map((entry) => [textOf(entry, 'UID'), needed(children(entry)[1], 'a symbol')] as const);
   const operators = new Map(entries.map(([id, symbol]): [string, Operator] => [id, {
@@ -107,21 +135,35 @@ function definitionsOf(root: XmlElement | null, module: string): Definitions {
   }
 
   function expression(node: XmlElement): Expression {
-    const level = Number(child(node, 'level')?.text ?? LEVEL.constant);
+    const syntax = { level: Number(child(node, 'level')?.text ?? LEVEL.constant), location: locationOf(node) };
     switch (node.name) {
-      case 'NumeralNode': return { kind: 'number', level, value: textOf(node, 'IntValue') };
-      case 'StringNode': return { kind: 'string', level, value: textOf(node, 'StringValue') };
-      case 'AtNode': return { kind: 'at', level };
+      case 'NumeralNode': return { kind: 'number', ...syntax, value: textOf(node, 'IntValue') };
+      // The OTHER of a CASE is a string without a value.
+      case 'StringNode': return child(node, 'StringValue') === undefined
+        ? { kind: 'other', ...syntax, tag: 'OTHER', body: null }
+        : { kind: 'string', ...syntax, value: textOf(node, 'StringValue') };
+      case 'AtNode': return { kind: 'at', ...syntax };
       case 'OpApplNode': return {
-        kind: 'application', level, operator: resolve(children(child(node, 'operator'))[0]),
+        kind: 'application', ...syntax, operator: resolve(children(child(node, 'operator'))[0]),
         operands: children(child(node, 'operands')).map(expression),
         binders: children(child(node, 'boundSymbols')).flatMap(binders),
       };
-      default: return { kind: 'other', level, tag: node.name, body: bodyOf(node) };
+      default: return { kind: 'other', ...syntax, tag: node.name, body: bodyOf(node) };
     }
   }
 
-  const own = entries.find(([, symbol]) => symbol.name === 'ModuleNode' && textOf(symbol, 'uniquename') === module);
-  const visible = children(needed(own, `the module ${module}`)[1]).filter(({ name }) => name === 'UserDefinedOpKindRef');
-  return new Map(visible.map(resolve).map((operator) => [operator.name, operator]));
+  const symbols = new Map(entries);
+  function named(wanted: string): Module {
+    const own = entries.find(([, symbol]) => symbol.name === 'ModuleNode' && textOf(symbol, 'uniquename') === wanted);
+    const references = (tag: string): XmlElement[] =>
+      children(needed(own, `the module ${wanted}`)[1]).filter(({ name }) => name === tag);
+    const formulas = (tag: string) => (): Expression[] => references(tag)
+      .map((reference) => needed(symbols.get(textOf(reference, 'UID')), 'a known UID'))
+      .map((statement) => needed(bodyOf(statement) ?? undefined, `the formula of ${tag}`));
+    const definitions = new Map(references('UserDefinedOpKindRef').map(resolve).map((one) => [one.name, one]));
+    return Object.assign(definitions, {
+      assumptions: formulas('AssumeNodeRef'), theorems: formulas('TheoremNodeRef'), imported: named,
+    });
+  }
+  return named(module);
 }

@@ -20,6 +20,7 @@ export const operatorsOf = (terms: Terms): Operators => ({
   '/=': (a, b) => bool(app('not', terms.equal(a, b))),
   '$IfThenElse': (condition, a, b) => terms.ifThenElse(B(condition), a, b),
 
+  '<': (a, b) => bool(app('<', I(a), I(b))),
   '>': (a, b) => bool(app('>', I(a), I(b))),
   '\\leq': (a, b) => bool(app('<=', I(a), I(b))),
   '\\geq': (a, b) => bool(app('>=', I(a), I(b))),
@@ -27,6 +28,7 @@ export const operatorsOf = (terms: Terms): Operators => ({
   '-': (a, b) => int(app('-', I(a), I(b))),
 
   '\\in': (element, set) => bool(as('set', set).has(element)),
+  '\\notin': (element, set) => bool(app('not', as('set', set).has(element))),
   '..': (from, to) => terms.range(I(from), I(to)),
   'BOOLEAN': () => terms.setOf('bool', () => 'true', { terms: ['false', 'true'], fits: 'true' }),
   'Nat': () => terms.setOf('int', (x) => app('>=', x, '0')),

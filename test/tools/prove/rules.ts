@@ -1,8 +1,9 @@
-/** The rules and assumptions of DispatchSafety.tla, each as the edit that drops it. So the model needs no switches. */
+/** The rules and assumptions of the proved modules, each as the edit that drops it. So they need no switches. */
 import { join } from 'node:path';
 import { MODULES } from '../../../conformance/models/models.js';
 
 export const MODULE = join(MODULES, 'DispatchSafety.tla');
+export const BARRIER = join(MODULES, 'QuiescenceBarrier.tla');
 
 export interface Rule {
   readonly name: string;
@@ -32,6 +33,15 @@ export const RULES: readonly Rule[] = [
   rule('snap-adopts-cutover', 'Install', 'recorded[m] \\in 1..k', 'FALSE'),
   rule('snap-waits-for-cutover', 'Install', 'recorded[m] \\in 1..k', 'recorded[m] # 0'),
 ];
+
+const BARRIER_RULES: readonly Rule[] = [
+  rule('gate-users', 'AcceptWrite', 'gate = "open" /\\ inFlight[c] = "none"', 'inFlight[c] = "none"'),
+  rule('drain', 'Step2Drain', '    /\\ inFlight = NoWrites\n', ''),
+  rule('barrier-switches', 'Step5Switch', 'wrap\' = TRUE', 'wrap\' = wrap'),
+];
+
+/** The modules that `npm run prove` proves, with their rules. */
+export const PROVED: ReadonlyMap<string, readonly Rule[]> = new Map([[MODULE, RULES], [BARRIER, BARRIER_RULES]]);
 
 /** The text of the module without a rule. */
 export function withoutRule(module: string, { name, text, without }: Rule): string {

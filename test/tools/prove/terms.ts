@@ -1,9 +1,12 @@
 /**
  * TLA+ values as SMT-LIB terms. Trusted code of the proof, with operators.ts and translator.ts.
  *
- * `Node` is an uninterpreted sort, so it has any size. A string is an integer that is only compared. A sequence is a
- * length and a function of the index. A function always has the domain `Node`. A set is its membership test.
+ * The module's constant set, here called `Node`, is an uninterpreted sort, so it has any size but 0. A string is an
+ * integer that is only compared. A sequence is a length and a function of the index. A function always has the domain
+ * `Node`. A set is its membership test.
  */
+import type { Expression } from '../../../conformance/models/tlc/sany.js';
+
 export type Sort = 'bool' | 'int' | 'string' | 'node';
 export interface Scalar { readonly kind: Sort; readonly smt: string }
 export interface Sequence { readonly kind: 'sequence'; readonly length: string; readonly at: (index: Scalar) => Value }
@@ -20,8 +23,23 @@ export interface TlaSet {
 }
 export type Value = Scalar | Sequence | NodeFunction | TlaSet;
 
-export function refuse(what: string): never {
-  throw new Error(`the translator to SMT does not support ${what}`);
+export const lineOf = ({ location }: Expression): string => `line ${location.line} of ${location.module}`;
+
+/** A refusal that does not have its line yet. */
+class Unsupported extends Error {}
+
+export function refuse(what: string, where?: Expression): never {
+  const message = `the translator to SMT does not support ${what}`;
+  throw where === undefined ? new Unsupported(message) : new Error(`${message} (${lineOf(where)})`);
+}
+
+/** Gives a refusal the line of the innermost expression around it. */
+export function within<T>(expression: Expression, translate: () => T): T {
+  try {
+    return translate();
+  } catch (error) {
+    throw error instanceof Unsupported ? new Error(`${error.message} (${lineOf(expression)})`) : error;
+  }
 }
 
 type OfKind<K extends Value['kind']> = K extends Sort ? Scalar : Extract<Value, { kind: K }>;
@@ -43,6 +61,8 @@ const SORTS: Readonly<Record<Sort, string>> = { bool: 'Bool', int: 'Int', string
  */
 export type Scope = 'unbounded' | 'example';
 
+export const EXAMPLE_NODES = ['n1', 'n2'];
+
 export class Terms {
   readonly #scope: Scope;
   readonly #declarations = new Set<string>();
@@ -51,7 +71,7 @@ export class Terms {
   /** The quantified variables around the term that is being built. */
   readonly #bound: Scalar[] = [];
   #names = 0;
-  readonly nodes = this.setOf('node', () => 'true', { terms: ['n1', 'n2'], fits: 'true' });
+  readonly nodes = this.setOf('node', () => 'true', { terms: EXAMPLE_NODES, fits: 'true' });
 
   constructor(scope: Scope) {
     this.#scope = scope;
@@ -66,6 +86,11 @@ export class Terms {
   string(text: string): Scalar {
     if (!this.#strings.includes(text)) this.#strings.push(text);
     return { kind: 'string', smt: String(this.#strings.indexOf(text)) };
+  }
+
+  /** The string that a number stands for, if the module has it. */
+  textOf(number: string): string | undefined {
+    return this.#strings[Number(number)];
   }
 
   /** An uninterpreted function, applied to its arguments. */

@@ -1,0 +1,136 @@
+------------------------- MODULE QuiescenceBarrier --------------------------
+(***************************************************************************)
+(* The six-step barrier of the design document, on the leader.  It must    *)
+(* keep plaintext writes before the cutover entry and encrypted ones after *)
+(* it, because a replica decrypts by index and halts on a plaintext write. *)
+(*                                                                         *)
+(* The barrier does that under four assumptions.  Each hides a finding:    *)
+(*                                                                         *)
+(* - The leader is stable (H2).  LeaderMayChange drops this assumption.    *)
+(* - There is one call (H5).  A retry would append a second cutover entry. *)
+(* - The call never times out (H6).  That would open the gate early.       *)
+(* - There are no admin entries (H7).  They would pass the closed gate.    *)
+(*                                                                         *)
+(* The cutover entry always takes effect: its key is not rotated meanwhile.*)
+(* `npm run prove` proves the theorem at the end.  TLC checks GateReopens. *)
+(***************************************************************************)
+EXTENDS Naturals, Sequences
+
+CONSTANTS
+    Client,            \* each client has at most one write in flight
+    MaxLog,            \* clients stop at this log length, so that TLC terminates
+    LeaderMayChange    \* FALSE in the theorem.  With TRUE, TLC finds H2
+
+ASSUME Client # {} /\ MaxLog \in Nat /\ LeaderMayChange \in BOOLEAN
+
+VARIABLES
+    log,        \* the leader's log
+    applied,    \* its applied index
+    phase,      \* how far the operator's call has come
+    gate,       \* a closed gate refuses new writes
+    wrap,       \* the wrap switch: TRUE if the leader encrypts the writes that it accepts
+    inFlight    \* inFlight[c]: the write of client c that is accepted and not yet appended
+
+vars == <<log, applied, phase, gate, wrap, inFlight>>
+
+TypeOK ==
+    /\ log \in Seq({"plaintext", "cutover", "encrypted"}) /\ applied \in Nat
+    /\ phase \in {"idle", "gated", "drained", "proposed", "applied", "switched", "done"}
+    /\ gate \in {"open", "closed"} /\ wrap \in BOOLEAN
+    /\ inFlight \in [Client -> {"none", "plaintext", "encrypted"}]
+
+NoWrites == [c \in Client |-> "none"]
+CutoverUpTo(k) == \E i \in 1..k : log[i] = "cutover"
+
+Init == log = <<>> /\ applied = 0 /\ phase = "idle" /\ gate = "open" /\ wrap = FALSE /\ inFlight = NoWrites
+
+---------------------------------------------------------------------------
+\* A write takes two steps.  The leader accepts it, and decides there whether to encrypt it.
+AcceptWrite(c) ==
+    /\ gate = "open" /\ inFlight[c] = "none" /\ Len(log) < MaxLog
+    /\ inFlight' = [inFlight EXCEPT ![c] = IF wrap THEN "encrypted" ELSE "plaintext"]
+    /\ UNCHANGED <<log, applied, phase, gate, wrap>>
+
+\* Later it appends the write without another check, unless the client has cancelled it.
+FinishWrite(c) ==
+    /\ inFlight[c] # "none" /\ inFlight' = [inFlight EXCEPT ![c] = "none"]
+    /\ log' \in {Append(log, inFlight[c]), log}
+    /\ UNCHANGED <<applied, phase, gate, wrap>>
+
+\* Raft commits the next entry, and the leader applies it.
+Apply ==
+    /\ applied < Len(log) /\ applied' = applied + 1
+    /\ UNCHANGED <<log, phase, gate, wrap, inFlight>>
+
+---------------------------------------------------------------------------
+\* Step 1: block new writes.
+Step1Block ==
+    /\ phase = "idle" /\ phase' = "gated"
+    /\ gate' = "closed"
+    /\ UNCHANGED <<log, applied, wrap, inFlight>>
+
+\* Step 2: drain the writes in flight.  The design document waits until they are applied; appended is enough.
+Step2Drain ==
+    /\ phase = "gated" /\ phase' = "drained"
+    /\ inFlight = NoWrites
+    /\ UNCHANGED <<log, applied, gate, wrap, inFlight>>
+
+\* Step 3: propose the cutover entry.  It is not encrypted.
+Step3Propose ==
+    /\ phase = "drained" /\ phase' = "proposed"
+    /\ log' = Append(log, "cutover")
+    /\ UNCHANGED <<applied, gate, wrap, inFlight>>
+
+\* Step 4: wait until the leader has applied that entry.
+Step4Wait ==
+    /\ phase = "proposed" /\ phase' = "applied"
+    /\ CutoverUpTo(applied)
+    /\ UNCHANGED <<log, applied, gate, wrap, inFlight>>
+
+\* Step 5: switch to encryption.
+Step5Switch ==
+    /\ phase = "applied" /\ phase' = "switched"
+    /\ wrap' = TRUE
+    /\ UNCHANGED <<log, applied, gate, inFlight>>
+
+\* Step 6: open the gate.
+Step6Open ==
+    /\ phase = "switched" /\ phase' = "done"
+    /\ gate' = "open"
+    /\ UNCHANGED <<log, applied, wrap, inFlight>>
+
+---------------------------------------------------------------------------
+\* A new leader has the log, but the call and the closed gate were in the old leader's memory.  At best, it encrypts
+\* once it has applied the cutover entry.  Until then it appends plaintext after that entry: finding H2.
+\* This is the reason for the append rule of DispatchSafety: no leader appends a write while its own log has an
+\* unapplied cutover entry.  Unlike the gate, the log is replicated.
+ChangeLeader ==
+    /\ LeaderMayChange
+    /\ phase' = "done" /\ gate' = "open" /\ inFlight' = NoWrites
+    /\ wrap' = CutoverUpTo(applied)
+    /\ UNCHANGED <<log, applied>>
+
+Steps == Step1Block \/ Step2Drain \/ Step3Propose \/ Step4Wait \/ Step5Switch \/ Step6Open
+Next == Steps \/ Apply \/ ChangeLeader \/ (\E c \in Client : AcceptWrite(c)) \/ (\E c \in Client : FinishWrite(c))
+
+Spec == Init /\ [][Next]_vars
+FairSpec == Spec /\ WF_vars(Steps) /\ WF_vars(Apply) /\ \A c \in Client : WF_vars(FinishWrite(c))
+
+---------------------------------------------------------------------------
+NoPlaintextAfterCutover == \A i \in 1..Len(log) : CutoverUpTo(i - 1) => log[i] = "encrypted"
+NoEncryptedBeforeCutover == \A i \in 1..Len(log) : log[i] = "encrypted" => CutoverUpTo(i - 1)
+Safe == NoPlaintextAfterCutover /\ NoEncryptedBeforeCutover
+
+GateReopens == gate = "closed" ~> gate = "open"
+
+\* The inductive invariant.  From the drain until step 6, the gate is closed and no write is in flight.
+Inv ==
+    /\ TypeOK /\ Safe
+    /\ gate = "open" <=> phase \in {"idle", "done"}
+    /\ wrap <=> phase \in {"switched", "done"}
+    /\ CutoverUpTo(Len(log)) <=> phase \notin {"idle", "gated", "drained"}
+    /\ phase \notin {"idle", "gated", "done"} => inFlight = NoWrites
+    /\ \A c \in Client : inFlight[c] \in {"none", IF wrap THEN "encrypted" ELSE "plaintext"}
+
+THEOREM ~LeaderMayChange /\ Spec => []Safe
+=============================================================================
