@@ -16,7 +16,7 @@ const groupsState = z.object({
 type GroupsState = z.infer<typeof groupsState>;
 
 const FORMS: Readonly<Record<string, string>> = {
-  bootstrap: 'the bootstrap', rotation: 'a rotation of the Raft key', cutover: 'the cutover entry', empty: 'the empty entry of a term', registration: 'a registration of the node', write: 'a write',
+  bootstrap: 'the bootstrap', rotation: 'a rotation of the Raft key', cutover: 'the cutover entry', empty: 'the no-op of a term', registration: 'a registration of the node', write: 'a write',
   plain: 'a plaintext entry', sealed: 'a wrapped entry',
 };
 const formOf = (form: string | undefined): string => FORMS[form ?? ''] ?? form ?? 'nothing';
@@ -39,7 +39,7 @@ function keysSentence(action: string, before: KeysState, after: KeysState): stri
     case 'PutBack': return `${name} crashes, and its disk is restored from an image; ${starts}.`;
     case 'TakeImage': return `An image of the disk of ${name} is taken.`;
     case 'Install': return `${name} installs a snapshot with all entries up to ${is.applied}.`;
-    case 'Elect': return `${name} is elected, and appends the empty entry of its term at ${after.log.length}.`;
+    case 'Elect': return `${name} is elected, and appends the no-op of its term at ${after.log.length}.`;
     case 'Register': return `${name} registers epoch ${last?.e ?? 0} at ${after.log.length}${nonce}.`;
     case 'Write': return `${name} appends a write at ${after.log.length}${nonce}.`;
     case 'Deliver': return `Another leader appends ${formOf(last?.f)} at ${after.log.length}.`;

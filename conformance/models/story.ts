@@ -3,7 +3,7 @@ import { beginningOf, movesOf, type Move, type Told } from './moves.js';
 import { otherStory } from './story-keys.js';
 
 const FORMS: Readonly<Record<string, string>> = {
-  'empty': 'the empty entry of its term', 'plain': 'a plaintext entry', 'sealed': 'a wrapped entry', 'cutover': 'the cutover entry',
+  'empty': 'the no-op of its term', 'plain': 'a plaintext entry', 'sealed': 'a wrapped entry', 'cutover': 'the cutover entry',
   'sealed-cutover': 'a wrapped cutover entry', 'stale': 'a cutover entry for a key that is not active', 'lease': 'a lease',
   'wrong': 'a request that the state machine refuses', 'none': 'data that are no proposal', 'damaged': 'a wrapped entry that is damaged on this disk',
 };
@@ -79,7 +79,7 @@ function tell(move: Move): string {
     }
     case 'Elect': {
       const votes = move.voters.length === 0 ? '' : ` with the vote of ${listed(move.voters)}`;
-      return `${node} is elected in term ${is.term}${votes}, and appends the empty entry of the term as entry ${is.log.length}.`;
+      return `${node} is elected in term ${is.term}${votes}, and appends its no-op as entry ${is.log.length}.`;
     }
     case 'Depose': {
       const cut = was.log.length >= is.log.length ? `, and keeps the first ${is.log.length - 1} of its ${was.log.length} entries` : '';

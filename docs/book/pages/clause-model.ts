@@ -1,6 +1,6 @@
 /** The TLA+ definitions that model a clause. They stand below its code in a wide window, and in a fold on a phone. */
 import { basename } from 'node:path';
-import { modelsOf } from '../../../conformance/models/clause-models.js';
+import { modelsOf, type ClauseModel } from '../../../conformance/models/clause-models.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { paintTla } from '../code/paint-tla.js';
 import { definitionOf, type Definition } from '../code/tla-definitions.js';
@@ -9,14 +9,31 @@ import { linkBetween, pageOf } from './places.js';
 export const moduleLink = (page: string, module: string): string =>
   `<a href="${linkBetween(page, pageOf(module))}">${basename(module)}</a>`;
 
+const SHORT_BARRIER = 'tla/QuiescenceBarrier.tla';
+const SHORT_ACTIONS: Readonly<Partial<Record<ClauseId, readonly string[]>>> = {
+  '6E-2/barrier-1-block': ['Step1Block', 'AcceptWrite'],
+  '6E-2/barrier-2-drain': ['Step2Drain', 'FinishWrite'],
+  '6E-2/barrier-3-propose': ['Step3Propose'],
+  '6E-2/barrier-4-wait': ['Step4Wait'],
+  '6E-2/barrier-5-switch': ['Step5Switch'],
+  '6E-2/barrier-6-open': ['Step6Open'],
+};
+
+/** The modules that have definitions for a clause. The short model of the barrier comes before the full one. */
+function definersOf(id: ClauseId): Pick<ClauseModel, 'module' | 'definitions'>[] {
+  return [{ module: SHORT_BARRIER, definitions: SHORT_ACTIONS[id] ?? [] }, ...modelsOf(id)]
+    .filter(({ definitions }) => definitions.length > 0);
+}
+
 /** The models that have definitions for some of these clauses. */
 export const modulesOf = (ids: readonly ClauseId[]): string[] =>
-  [...new Set(ids.flatMap(modelsOf).filter(({ definitions }) => definitions.length > 0).map(({ module }) => module))];
+  [...new Set(ids.flatMap(definersOf).map(({ module }) => module))];
 
 /** Empty if no model has a definition for the clause. */
 export function modelHtml(root: string, page: string, id: ClauseId): string {
-  const [model] = modelsOf(id);
-  if (model === undefined || model.definitions.length === 0) return '';
+  const definers = definersOf(id);
+  const [model] = definers;
+  if (model === undefined) return '';
   const definitions = model.definitions.map((name) => definitionOf(root, model.module, name));
   const cites = (line: string): boolean => line.split(/[\s,]+/).includes(id);
   const anyCites = definitions.some(({ text }) => cites(text));
@@ -26,10 +43,13 @@ export function modelHtml(root: string, page: string, id: ClauseId): string {
     return `<pre><code>${paintTla(lines.join('\n')).map((html, number) =>
       `<span${(anyCites ? cites(lines[number] ?? '') : at === 0) ? ' class="lit"' : ''}>${html}</span>`).join('')}</code></pre>`;
   };
-  const links = definitions.map(({ name, module }) => `<a href="${linkBetween(page, `${pageOf(module)}#${name}`)}">${name}</a>`);
+  const link = ({ name, module }: Definition): string =>
+    `<a href="${linkBetween(page, `${pageOf(module)}#${name}`)}">${name}</a>`;
+  const places = definers.map(({ module, definitions: names }) =>
+    `${moduleLink(page, module)}: ${names.map((name) => link(definitionOf(root, module, name))).join(', ')}`);
   return [
     `<details class="model"><summary>TLA+: <code>${model.definitions.join(', ')}</code></summary>`,
-    `<p>In the model ${moduleLink(page, model.module)}: ${links.join(', ')}</p>`,
+    `<p>In the model ${places.join('. In ')}</p>`,
     `<div tabindex="0">${definitions.map(block).join('')}</div></details>`,
   ].join('');
 }

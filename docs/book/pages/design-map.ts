@@ -106,6 +106,7 @@ export function designMap(root: string, suite: Suite): string {
   return [
     HEAD, ...MILESTONES.flatMap(table), '## Models', '',
     `Start with ${link('DispatchSafety.tla', 'tla/DispatchSafety.tla')}: it proves that dispatch by index is safe.`,
+    `${link('QuiescenceBarrier.tla', 'tla/QuiescenceBarrier.tla')} proves the barrier for a stable leader.`,
     `${link('The guide to the models', 'tla/README.md')} explains these, and how to check them.`, '',
     ...modelsOfAll(covered).flatMap(({ model, module, properties }) => [
       `- **${link(basename(module), module)}** (\`cutcheck model ${model}\`):`,

@@ -70,7 +70,7 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
         // A clause id leads to its clause, and the number of a hole to its finding.
         if (child.type === 'code_inline' && isClause(child.content)) return [raw(`<a href="${linkBetween(here.page, pageOfClause(child.content))}">`), child, raw('</a>')];
         if (child.type !== 'text') return [child];
-        return child.content.split(/\b((?:(?<=holes? )|(?<=holes? [^.]*(?:, | and )))[HN]\d+[a-z]?)\b/).map((piece) => {
+        return child.content.split(/\b((?:(?<=(?:hole|[Ff]inding)s? )|(?<=(?:hole|[Ff]inding)s? [^.]*(?:, | and )))[HN]\d+[a-z]?)\b/).map((piece) => {
           const finding = here.findings.get(piece);
           const text = Object.assign(new Token('text', '', 0), { content: piece });
           return finding === undefined || finding === here.page ? text : raw(`<a href="${linkBetween(here.page, finding)}">${piece}</a>`);

@@ -40,6 +40,7 @@ export function moduleText(module: string): string {
 }
 
 const FIRST = 'DispatchSafety.tla';
+const SECOND = 'QuiescenceBarrier.tla';
 const LIBRARIES = ['EncryptedLog.tla', 'Rules.tla', 'Replica.tla', 'Invariants.tla'];
 
 /** Pages by file name: one for each module, and one that lists them above the table of results. */
@@ -53,10 +54,11 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
     return `# ${module}\n\n${extended.length === 0 ? '' : `Extends ${extended.join(', ')}.\n\n`}${moduleText(read(module))}\n`;
   };
   const checked = Object.values(models).map(({ module, question }) => ({ module: basename(module), question }));
-  const others = modules.filter((name) => ![FIRST, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
+  const others = modules.filter((name) => ![FIRST, SECOND, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
   const list = [
     '# Models', '',
     `Start with ${link(FIRST)}. It shows why dispatch by index is safe, for any number of nodes and any log length.`,
+    `${link(SECOND)} shows the six steps of the barrier, and why a change of leader breaks them.`,
     '[The guide](tla/README.md) explains how to check the models, and [what is not modelled](tla/assumptions.md).', '',
     '## Modules', '', ...checked.map(({ module, question }) => `- ${link(module)}. ${question}`), '',
     `They build on ${LIBRARIES.map(link).join(', ')}.`, '', `Refinement, liveness and trace validation: ${others.map(link).join(', ')}.`, '',
@@ -87,7 +89,7 @@ function tableOf(record: readonly RecordRow[]): string {
     'and its states are those explored until it was found. `cutcheck model NAME` reruns a row; with `--config` it prints the TLC configuration.', '',
     '## Designs', '', ...table(({ dropped, expects }) => dropped.length === 0 && expects !== 'reached'),
     '## Each rule, dropped where it is needed', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'quick'),
-    '## Each rule, dropped from the whole', '', 'Most are masked: the append rule stands in for them.', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'full'),
+    '## Each rule, dropped from the whole', '', 'Most of these hold. [The guide](tla/README.md#rules-are-switches) says why.', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'full'),
     '## Reachability', '', 'These states must be reachable, so that no property holds vacuously.', '', ...table(({ expects }) => expects === 'reached'),
     '## Rules that no model shows', '', '| rule | switch | why |', '|---|---|---|', ...without.map(([id, why]) => `| ${code(id)} (${code(rules[id].clause)}) | ${code(modelSwitch(id))} | ${why} |`), '',
     '## Properties', '', ...Object.entries(INVARIANTS).map(([id, name]) => `- ${id}: ${code(name)}`), '',
