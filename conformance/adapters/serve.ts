@@ -91,10 +91,12 @@ export async function serve(handlers: AdapterHandlers, streams: Streams = stdio(
 export const stdio = (): Streams => ({ input: process.stdin, output: process.stdout });
 
 /** The same loop around any function from a request to its outcome. */
-export async function serveLines(respond: (asked: Request) => Promise<Outcome>, { input, output }: Streams): Promise<void> {
+export async function serveLines(
+  respond: (asked: Request) => Promise<Outcome>, { input, output }: Streams, maxLine = MAX_LINE,
+): Promise<void> {
   // If the runner has gone away, nothing reads our stdout any more. So the adapter ends.
   output.on('error', () => process.exit(1));
-  for await (const line of lines(input)) {
+  for await (const line of lines(input, maxLine)) {
     const asked = parseRequest(line);
     const outcome = await respond(asked);
     // Backpressure: the next request is not read before this reply was taken.
@@ -104,7 +106,7 @@ export async function serveLines(respond: (asked: Request) => Promise<Outcome>, 
 }
 
 /** The lines of a stream without their line breaks; bytes behind the last line break are no line. */
-async function* lines(input: Readable): AsyncGenerator<string> {
+async function* lines(input: Readable, maxLine: number): AsyncGenerator<string> {
   const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   let held: Buffer[] = [];
   let length = 0;
@@ -112,18 +114,18 @@ async function* lines(input: Readable): AsyncGenerator<string> {
     let from = 0;
     for (let end = chunk.indexOf(0x0a); end >= 0; end = chunk.indexOf(0x0a, from)) {
       held.push(chunk.subarray(from, end));
-      bounded(length + end - from + 1);
+      bounded(length + end - from + 1, maxLine);
       yield utf8.decode(held.length === 1 ? held[0] : Buffer.concat(held));
       [held, length, from] = [[], 0, end + 1];
     }
     held.push(chunk.subarray(from));
     length += chunk.length - from;
-    bounded(length);
+    bounded(length, maxLine);
   }
 }
 
-function bounded(length: number): void {
-  if (length > MAX_LINE) throw new Error(`a request of more than ${MAX_LINE} bytes`);
+function bounded(length: number, maxLine: number): void {
+  if (length > maxLine) throw new Error(`a request of more than ${maxLine} bytes`);
 }
 
 function parseRequest(line: string): Request {

@@ -19,7 +19,7 @@ import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
-import { printSafety } from './safety.js';
+import { printSafety, watchFailures } from './safety.js';
 
 interface Flags extends ReferenceFlags {
   readonly profile?: Profile | 'safety';
@@ -114,7 +114,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
-      record, cache: true, onCrashProgress: crashProgress,
+      record, cache: true, onCrashProgress: crashProgress, watch: watchFailures(flags.json === true),
       ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
       ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {

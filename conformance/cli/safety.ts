@@ -1,44 +1,76 @@
 /** The profile `safety` on the command line: its console summary, and its part of `explore` and `replay`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import { UsageError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
 import { referenceFlags, safetyReferenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
 import { comparedLines } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
 import { lackedBy, safetyCases, schedules, seedOf } from '../runner/safety/cases.js';
-import { Connection } from '../runner/safety/connection.js';
+import { AdapterFault, Connection } from '../runner/safety/connection.js';
+import { MOST_GROUPS } from '../runner/safety/counterexamples.js';
 import { Player, type Script } from '../runner/safety/play.js';
 import { nameOf } from '../runner/safety/properties.js';
-import { failureLines, propertyRow, type SafetyReport } from '../runner/safety/report.js';
-import { runSafety } from '../runner/safety/run.js';
+import { countRows, failureLines, propertyRow, stackLines, type SafetyReport } from '../runner/safety/report.js';
+import { runSafety, type SafetyRun } from '../runner/safety/run.js';
 import { Directories } from '../runner/scenarios/directories.js';
 import { tell } from '../shared/exit.js';
 import { didYouMean } from '../shared/nearest.js';
-import { palette, printJsonLine, printLines } from '../shared/print.js';
-import { withSignals } from '../shared/processes.js';
+import { palette, printJsonLine, printLines, tellText } from '../shared/print.js';
+import { removeAtExit, withSignals } from '../shared/processes.js';
 import { isOfSafety, readSafetyScenario } from '../suite/safety/files.js';
 import { progressBar } from './progress.js';
+
+/** One failure of each message, with its counterexample. */
+function counterexampleLines({ failures, baseline }: SafetyReport): string[] {
+  const { red } = palette();
+  const isKnown = (check: string): boolean => baseline?.differing.every((one) => one.check !== check) === true;
+  const groups = failures.filter(({ check, same_as: like }) => like === undefined && !isKnown(check));
+  return [
+    ...groups.slice(0, MOST_GROUPS).flatMap((failure) => {
+      const others = failures.filter(({ same_as: like }) => like === failure.case).length;
+      return [
+        `${red('FAIL')} ${failure.case}`, ...failureLines(failure), `  again: ${failure.again}`,
+        ...others > 0 ? [`  ${count(others, 'more case fails', 'more cases fail')} with this message.`] : [], '',
+      ];
+    }),
+    ...groups.length <= MOST_GROUPS ? [] : [
+      `A run shrinks ${MOST_GROUPS} failures. The report lists ${count(groups.length - MOST_GROUPS, 'other message')}.`,
+      '',
+    ],
+  ];
+}
 
 /** The counterexamples, then the verdict with what it rests on. */
 export function printSafety(report: SafetyReport, out: string): void {
   const { bold, green, red } = palette();
-  const { failures, baseline } = report;
-  const shrunk = failures.filter(({ steps }) => steps.length > 0);
-  const others = failures.length - shrunk.length - (baseline?.same ?? 0);
+  const { verdict, counts, baseline, stderr: [stderr, ...moreStderr] = [] } = report;
+  const row = ([name, text]: readonly string[]): string => `  ${name?.padEnd(15)}${text}`;
   printLines([
-    ...shrunk.flatMap((failure) => [
-      `${red('FAIL')} ${failure.case}`, ...failureLines(failure), `  again: ${failure.again}`, '',
-    ]),
-    ...others > 0 ? [`${count(others, 'more case fails', 'more cases fail')}; the report lists them.`, ''] : [],
-    bold((report.verdict === 'conformant' ? green : red)(report.headline)),
+    ...stackLines(report.stack),
+    ...counterexampleLines(report),
+    bold((verdict === 'conformant' ? green : red)(report.headline)),
     ...report.implementation === null ? [] : [
-      ...report.properties.map(propertyRow).map(([name, result]) => `  ${name.padEnd(15)}${result}`),
+      ...report.properties.map(propertyRow).map(row),
+      ...counts === undefined ? [] : ['Reached:', ...countRows(counts).map(row)],
       'Not tested:', ...report.not_tested.map((gap) => `  ${gap}`), ...report.notes,
     ],
     ...baseline === undefined ? [] : comparedLines(baseline),
+    ...stderr === undefined || verdict === 'conformant' ? []
+      : [`The adapter's stderr: ${stderr}${moreStderr.length > 0 ? `, and ${moreStderr.length} more beside it` : ''}`],
     `Report: ${join(out, 'report.html')}`,
   ]);
+}
+
+/** Prints each failure when it is found, and at a signal the counterexamples as far as they are shrunk. */
+export function watchFailures(isJson: boolean): Pick<SafetyRun, 'onFailure' | 'onInterrupt'> {
+  const print = (lines: readonly string[]): void => isJson ? lines.forEach(tellText) : printLines(lines);
+  return {
+    onFailure: ({ case: id, property, got, scenario }) =>
+      print([`Found in ${id}, "${nameOf(property)}": ${got}`, `  saved as ${scenario}`]),
+    onInterrupt: (report) => print(counterexampleLines(report)),
+  };
 }
 
 interface ExploreFlags extends ReferenceFlags {
@@ -62,7 +94,7 @@ export async function exploreSafety(
   const { onProgress, stop } = progressBar();
   const report = await withSignals((signal) => runSafety({
     target: command ?? safetyReferenceCommand(flags), cases: schedules(from, histories), out, slow, signal, onProgress,
-    replayWith: command === null ? referenceFlags(flags) : undefined,
+    replayWith: command === null ? referenceFlags(flags) : undefined, ...watchFailures(false),
   })).finally(stop);
   if (report.problem !== null) tell(report.problem);
   printSafety(report, out);
@@ -87,6 +119,22 @@ interface ReplayFlags extends ReferenceFlags { readonly slow?: number; readonly 
 
 class Quit extends Error {}
 
+/** Prints the adapter's stderr between the steps, in whole lines. */
+class StderrEcho {
+  readonly #decoder = new StringDecoder();
+  #rest = '';
+
+  readonly push = (chunk: Buffer): void => {
+    const lines = `${this.#rest}${this.#decoder.write(chunk)}`.split(/\r?\n/);
+    this.#rest = lines.pop() ?? '';
+    for (const line of lines) tellText(`     stderr: ${line.replaceAll('\t', '    ')}`);
+  };
+
+  end(): void {
+    if (this.#rest !== '') this.push(Buffer.from('\n'));
+  }
+}
+
 /**
  * Plays one case, and prints its steps.
  *
@@ -100,35 +148,47 @@ export async function replaySafety(
 ): Promise<number> {
   const script = scriptOf(what);
   const directories = Directories.below(null);
+  const stderr = new StderrEcho();
   const connection = new Connection({
     target: command ?? safetyReferenceCommand(flags), slow: flags.slow ?? 1, signal, dataRoot: directories.root,
-    nextNumber: () => 1,
+    nextNumber: () => 1, onStderr: stderr.push,
   });
-  const show = (event: object, line: string): void => flags.json === true ? printJsonLine(event) : printLines([line]);
+  const endWatch = removeAtExit(directories.root);
+  const show = (event: object, ...lines: string[]): void =>
+    flags.json === true ? printJsonLine(event) : printLines(lines);
   try {
     const lacked = lackedBy((await connection.hello()).safety, script);
     if (lacked !== undefined) {
-      tell(`the scenario needs ${lacked}, which the adapter does not declare`);
+      tell(`the scenario needs ${lacked.what}, which the adapter does not declare`);
       return exitCodeOf('nothing-ran');
     }
     show({ type: 'replay', title: script.title }, script.title);
     let step = 0;
-    const { violation } = await new Player(connection, directories).play(script, {
+    const { violation, got, missing, untested } = await new Player(connection, directories).play(script, {
       onFrame: async (frame) => {
-        show({ type: 'step', step: step += 1, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);
+        step += 1;
+        show({ type: 'step', step, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);
         if (!await pace()) throw new Quit();
       },
     });
-    const line = violation === null ? 'nothing failed'
-      : `Violated "${nameOf(violation.property)}": ${violation.message}`;
-    show({ type: 'replayed', failed: violation !== null, property: violation?.property, got: violation?.message },
-      line);
-    return violation === null ? 0 : 1;
+    if (violation !== null) {
+      const { property, storeStack: stack } = violation;
+      show({ type: 'replayed', failed: true, property, got, stack }, `Violated "${nameOf(property)}": ${got}`,
+        ...stackLines(stack));
+      return 1;
+    }
+    show({ type: 'replayed', failed: false, ...missing && { missing }, ...untested && { untested } }, 'nothing failed',
+      ...missing === null ? [] : [`The scenario did not reach its state: it never happened that ${missing}.`],
+      ...untested === null ? [] : [`Not tested: ${untested}`]);
+    return 0;
   } catch (error) {
     if (error instanceof Quit) return 0;
+    if (error instanceof AdapterFault) stackLines(error.trace).forEach(tellText);
     throw error;
   } finally {
     await connection.close();
+    stderr.end();
     await directories.end();
+    await endWatch();
   }
 }

@@ -101,6 +101,7 @@ export const outcomes = {
   refused: z.object({ reasons: reasonsOfNo, detail: text }).describe('The node refuses, and nothing happened. That is a correct answer.'),
   halted: z.object({
     reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('Of `apply`: the entries before it.'), detail: text,
+    trace: text,
   }).describe('The replica halted before the entry at this index.'),
   unsupported: z.object({ what: z.string() }).describe('The adapter does not support this. If the handshake declared it, that is a failure.'),
   unknown: z.object({ detail: text }).describe('The node does not know whether it happened. Allowed for proposals, the cutover and calls of an operator.'),

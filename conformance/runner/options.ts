@@ -2,8 +2,9 @@
 import { z } from 'zod';
 import { UsageError } from '../../spec/common/errors.js';
 import { printable } from '../../spec/common/text.js';
-import type { NodeAdapter } from '../adapters/safety/node-adapter.js';
+import type { AdapterOfAnyKind, NodeAdapter } from '../adapters/safety/node-adapter.js';
 import { profile, type Profile } from '../protocol/messages.js';
+import { safetyDeclaration } from '../protocol/safety.js';
 import { didYouMean } from '../shared/nearest.js';
 import type { Progress } from './progress.js';
 
@@ -98,15 +99,27 @@ export function checkOptions(options: unknown): void {
   }
 }
 
+const flag = z.boolean().optional().describe('true or false');
+
 const adapterShape = {
   name: z.string().min(1).describe('the name of the store'),
   proposalsOutliveTerm: z.boolean().describe('true, or false if the store checks the term at the append'),
-  encryptsState: z.boolean().optional().describe('true or false'),
+  encryptsState: flag,
+  encryption: safetyDeclaration.shape.encryption.describe('"by-call", "always" or "by-configuration"'),
+  encryptsBelowRaft: flag,
+  earlierGenerations: z.array(z.object({ name: z.string(), encrypts: flag, open: z.function() })).optional()
+    .describe('an array of objects with a name and a function open'),
+  lateLeadership: flag,
+  dropsProposals: flag,
+  forwardsWrites: flag,
+  readIndex: flag,
+  syncs: flag,
+  ownSnapshot: flag,
   open: z.function().describe('a function that starts a node'),
 } satisfies Record<keyof NodeAdapter, z.ZodType>;
 
 /** @throws UsageError that names the field */
-export function checkAdapter(adapter: NodeAdapter): void {
+export function checkAdapter(adapter: AdapterOfAnyKind): void {
   for (const [name, schema] of Object.entries<z.ZodType>(adapterShape)) {
     const value: unknown = (adapter as Partial<NodeAdapter> | undefined)?.[name as keyof NodeAdapter];
     if (schema.safeParse(value).success) continue;

@@ -2,7 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import type { NodeAdapter } from '../adapters/safety/node-adapter.js';
+import { packageVersion } from '../../spec/common/package-root.js';
+import type { AdapterOfAnyKind, NodeAdapter, NodeWithoutCutover } from '../adapters/safety/node-adapter.js';
 import type { Profile } from '../protocol/messages.js';
 import { isOfSafety } from '../suite/safety/files.js';
 import { loadSuite } from '../suite/scenarios/library.js';
@@ -14,14 +15,14 @@ import { referenceCommand, referenceFlags, safetyReferenceCommand, type Referenc
 import { SafetyOnly } from './process/handshake.js';
 import { trackProgress, type Progress } from './progress.js';
 import type { Compared } from './report/baseline.js';
-import { knownIn, readBaseline, writeBaseline, type BaselineFile } from './report/baseline-file.js';
+import { knownIn, readBaseline, stamped, versionOf, writeBaseline, type BaselineFile } from './report/baseline-file.js';
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
 import { safetyCases } from './safety/cases.js';
-import { PROPERTY_IDS } from './safety/properties.js';
+import { CheckNames } from './safety/known-failures.js';
 import type { SafetyReport } from './safety/report.js';
-import { runSafety } from './safety/run.js';
+import { runSafety, type SafetyRun } from './safety/run.js';
 
 /**
  * Runs the conformance suite on an adapter, and resolves with the report, whatever its verdict. It prints nothing,
@@ -42,13 +43,17 @@ import { runSafety } from './safety/run.js';
 export function runSuite(
   options: SuiteOptions & ({ adapter: NodeAdapter } | { profile: 'safety' }),
 ): Promise<SafetyReport>;
+/** The same for a store in which no call enables encryption. */
+export function runSuite(
+  options: Omit<SuiteOptions, 'adapter'> & { adapter: NodeAdapter<NodeWithoutCutover> },
+): Promise<SafetyReport>;
 /** A profile of Stage 6E gives a `Report`. So does the bundled reference without a profile. */
 export function runSuite(
   options?: SuiteOptions & ({ profile: Profile } | Partial<Record<Deciding, never>>),
 ): Promise<Report>;
 /** Without a profile, the adapter decides. `profile` in the report tells the two kinds apart. */
 export function runSuite(options?: SuiteOptions): Promise<Report | SafetyReport>;
-export async function runSuite(options: SuiteOptions = {}): Promise<Report | SafetyReport> {
+export async function runSuite(options: OptionsOfAnyKind = {}): Promise<Report | SafetyReport> {
   checkOptions(options);
   const failed = new AbortController();
   const signal = AbortSignal.any([failed.signal, ...options.signal === undefined ? [] : [options.signal]]);
@@ -70,6 +75,8 @@ export async function runSuite(options: SuiteOptions = {}): Promise<Report | Saf
 
 /** What `cutcheck run` has beyond the options of `runSuite`. */
 export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced' | 'crashMs' | 'onCrashProgress'> {
+  /** Under the profile `safety`: for printing failures before the run ends. */
+  readonly watch?: Pick<SafetyRun, 'onFailure' | 'onInterrupt'>;
   readonly onEvent?: (event: RunEvent) => void;
   /** Write the failures into the list of known failures, if the run has a verdict. */
   readonly record?: boolean;
@@ -78,7 +85,8 @@ export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced
 }
 
 type Deciding = 'command' | 'adapter' | 'profile';
-type Options = SuiteOptions & { readonly signal: AbortSignal };
+type OptionsOfAnyKind = Omit<SuiteOptions, 'adapter'> & { readonly adapter?: AdapterOfAnyKind | undefined };
+type Options = OptionsOfAnyKind & { readonly signal: AbortSignal };
 
 /** Runs the profile that the options name, or that the adapter declares. @throws UsageError, InputError, Interrupted */
 export async function judgeAdapter(options: Options, more: CommandOptions): Promise<Report | SafetyReport> {
@@ -114,14 +122,20 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
   }
   const cases = safetyCases(options.scenarios);
   const ids = [...cases.keys()];
-  const baseline = baselineOf(options, record, ids.flatMap((id) => PROPERTY_IDS.map((name) => `${id}/${name}`)));
+  const checks = new CheckNames(ids);
+  const baseline = baselineOf(options, record, ids.flatMap((id) => checks.ofCase(id)));
+  const { run: only = [], skip = [] } = options;
   const report = await runSafety({
-    ...options, cases, selected: selectIds(ids, options.run ?? [], options.skip ?? []),
+    ...options, ...more.watch, cases, selected: selectIds(ids, only, skip), namesCases: only.length > 0,
+    records: record,
     target: adapter ?? command ?? safetyReferenceCommand(more),
     replayWith: command === undefined ? referenceFlags(more) : undefined,
-    baseline: baseline === null ? undefined : { file: baseline.path, known: knownIn(baseline) },
+    baseline: baseline === null ? undefined
+      : { file: baseline.path, known: knownIn(baseline), version: versionOf(baseline) },
   });
-  if (record && baseline !== null && isRecordable(report)) writeBaseline(baseline, report.baseline);
+  if (record && baseline !== null && isRecordable(report)) {
+    writeBaseline(stamped(baseline, packageVersion()), report.baseline);
+  }
   return report;
 }
 
@@ -162,7 +176,7 @@ async function judgeStage6E(
 export const isRecordable = <Of extends Report | SafetyReport>(report: Of): report is Of & { baseline: Compared } =>
   report.baseline !== undefined && report.verdict !== 'nothing-ran';
 
-function baselineOf(options: SuiteOptions, record: boolean, checks: readonly string[]): BaselineFile | null {
+function baselineOf(options: Options, record: boolean, checks: readonly string[]): BaselineFile | null {
   const { baseline, failFast } = options;
   if (baseline === undefined) return null;
   if (failFast) {
@@ -176,7 +190,7 @@ function baselineOf(options: SuiteOptions, record: boolean, checks: readonly str
 }
 
 /** The flags that run a failed check again: those that change what it asks, or how long it may take. */
-function flagsOf(options: SuiteOptions, { aead, composition, traced }: CommandOptions): string[] {
+function flagsOf(options: Options, { aead, composition, traced }: CommandOptions): string[] {
   const flag = (name: string, value: string | number | undefined, usual?: string | number): string[] =>
     value === undefined || value === usual ? [] : [`--${name}`, String(value)];
   return [

@@ -6,7 +6,7 @@
  */
 import { spawn, spawnSync, type ChildProcess, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { SpawnOptions, SpawnOptionsWithoutStdio } from 'node:child_process';
-import { closeSync } from 'node:fs';
+import { closeSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { EndedBySignal } from '../../spec/common/errors.js';
 import { takePipe } from './pipes.js';
@@ -111,6 +111,32 @@ export function onEndingSignal(handler: (signal: EndingSignal) => void): () => v
   const signals = Object.keys(EXIT_CODES) as EndingSignal[];
   for (const signal of signals) process.on(signal, handler);
   return () => { for (const signal of signals) process.off(signal, handler); };
+}
+
+/** @returns a function that removes the listener */
+export function onUnhandledRejection(listener: (reason: unknown) => void): () => void {
+  process.on('unhandledRejection', listener);
+  return () => { process.off('unhandledRejection', listener); };
+}
+
+/**
+ * Removes a temporary directory if this process ends before it could, also by a signal for which it has no handler:
+ * a shell outside the process group waits for the end of its input.
+ *
+ * @returns a function that ends the watch
+ */
+export function removeAtExit(directory: string): () => Promise<void> {
+  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  const script = 'read -r done || rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; }';
+  const shell = spawn('sh', ['-c', script, 'sh', directory], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  const ended = new Promise((resolve) => { shell.once('close', resolve).once('error', resolve); });
+  shell.stdin.on('error', () => undefined);
+  process.on('exit', remove);
+  return async () => {
+    process.off('exit', remove);
+    shell.stdin.end('\n');
+    await ended;
+  };
 }
 
 /** Exits now, and kills all children. */

@@ -1,8 +1,9 @@
 /**
  * The reference as a store of the profile `safety`. It keeps its own log, and encodes at the append.
  *
- * Stage 6E leaves four duties to the store around it, and this adapter does them: the first keys, the storage cutover,
- * a registration after each election, and the keys of the leader before a snapshot install.
+ * Stage 6E leaves five duties to the store around it, and this adapter does them: the first keys, the storage cutover,
+ * a registration after each election, the keys of the leader before a snapshot install, and no cutover before all
+ * nodes are upgraded.
  */
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
@@ -15,6 +16,7 @@ import { designOf } from '../../../src/node/design.js';
 import type { Snapshot } from '../../../src/node/kept-state.js';
 import { encodePut, KeyValues } from '../../../src/node/key-values.js';
 import { Replica } from '../../../src/node/replica.js';
+import type { Rules } from '../../../src/node/rules.js';
 import type { Aead } from '../../../src/ports/aead.js';
 import type { Caller } from '../../protocol/leader-operations.js';
 import { PROTOCOL } from '../../protocol/messages.js';
@@ -26,6 +28,7 @@ import type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from '../safety
 import type { OperationHandlers } from '../serve.js';
 import { referenceAdapter } from './adapter.js';
 import { compositions } from './designs/compositions.js';
+import { always, never } from './designs/departures.js';
 import { elastickvAdapter } from './elastickv.js';
 import { bytes } from './handlers.js';
 import type { OpenReplica } from './nodes.js';
@@ -33,15 +36,21 @@ import type { OpenReplica } from './nodes.js';
 const [STORAGE_KEY, FIRST_RAFT_KEY] = [1, 2];
 const ignore = (): void => {};
 
-export const safetyReference = (aead: Aead, composition: Composition): NodeAdapter => ({
-  name: `cutcheck reference${composition === 'repaired' ? '' : ` (${composition})`}`,
-  proposalsOutliveTerm: true,
-  encryptsState: true,
-  async open(context) {
+/** The release before 6E-2: the repaired rules, without wrap and unwrap. */
+const withoutWrap: Rules =
+  { ...compositions.repaired, mustUnwrap: never, formAtAcceptance: () => 'plain', formIsDue: always };
+
+export function safetyReference(aead: Aead, composition: Composition): NodeAdapter {
+  /** The nodes that run the earlier release. The capability check of a real cluster asks them. */
+  const outdated = new Set<string>();
+  const opener = (rules: Rules) => async (context: NodeContext): Promise<StoreNode> => {
+    if (rules === withoutWrap) outdated.add(context.id);
+    else outdated.delete(context.id);
     let replica: Replica<KeyValues> | undefined;
-    const open: OpenReplica = async (design, ports, options) =>
+    const open: OpenReplica = async (design, ports, options) => {
       replica = await Replica.open(design, ports, { ...options, requests: (parts) => new KeyValues(design, parts) });
-    const rules = compositions[composition];
+      return replica;
+    };
     const adapter = composition === 'upstream' ? elastickvAdapter(aead, rules, { open })
       : referenceAdapter(aead, designOf(rules), { open });
     await adapter.hello({
@@ -52,9 +61,17 @@ export const safetyReference = (aead: Aead, composition: Composition): NodeAdapt
     await operations.open({ disk: 'dir', directory: context.directory, sync: false }, context.id);
     const { applied } = await operations.state({}, context.id);
     return new ReferenceNode(context, new Kek(aead, 'master', context.masterKey), operations,
-      replica as Replica<KeyValues>, applied);
-  },
-});
+      replica as Replica<KeyValues>, applied, outdated);
+  };
+  return {
+    name: `cutcheck reference${composition === 'repaired' ? '' : ` (${composition})`}`,
+    proposalsOutliveTerm: true,
+    encryptsState: true,
+    dropsProposals: true,
+    open: opener(compositions[composition]),
+    ...composition === 'repaired' && { earlierGenerations: [{ name: 'before 6E-2', open: opener(withoutWrap) }] },
+  };
+}
 
 /** An answer of a node that no crash point has stopped. */
 type Answer<Op extends OperationName> = Exclude<OperationAnswer<Op>, { crashed: string }>;
@@ -66,6 +83,7 @@ class ReferenceNode implements StoreNode {
   readonly #kek: Kek;
   readonly #operations: Required<OperationHandlers>;
   readonly #replica: Replica<KeyValues>;
+  readonly #outdated: ReadonlySet<string>;
   /** Conditions that calls wait for. Each is looked at when the node becomes idle, and says whether it is over. */
   readonly #conditions = new Set<() => Promise<boolean>>();
   /** The replica takes one operation at a time. */
@@ -75,16 +93,20 @@ class ReferenceNode implements StoreNode {
   /** The duties of a new leader. */
   #prepared: Promise<void> = Promise.resolve();
   #leaseMs = 0n;
+  /** The answer to `state`, until the next operation. It reads the sidecar and the registry, which is slow. */
+  #lastState: Promise<Answer<'state'>> | undefined;
 
   constructor(
     { id, raft }: NodeContext, kek: Kek, operations: Required<OperationHandlers>, replica: Replica<KeyValues>,
-    applied: string,
+    applied: string, outdated: ReadonlySet<string>,
   ) {
     [this.#id, this.#raft, this.#kek, this.#operations, this.#replica] = [id, raft, kek, operations, replica];
+    this.#outdated = outdated;
     this.applied = Number(applied);
   }
 
   #inTurn<T>(job: () => T | Promise<T>): Promise<T> {
+    this.#lastState = undefined;
     const done = this.#queue.then(job);
     this.#queue = done.catch(ignore);
     return done;
@@ -95,10 +117,22 @@ class ReferenceNode implements StoreNode {
     return this.#inTurn(() => handler(args, this.#id));
   }
 
+  #state(): Promise<Answer<'state'>> {
+    this.#lastState ??= this.#ask('state', {});
+    return this.#lastState;
+  }
+
   #until(holds: () => Promise<boolean>): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#conditions.add(() => holds()
-        .then((over) => over && (resolve(), true), (error: unknown) => (reject(error), true)));
+      this.#conditions.add(async () => {
+        try {
+          if (!await holds()) return false;
+          resolve();
+        } catch (error) {
+          reject(error);
+        }
+        return true;
+      });
     });
   }
 
@@ -158,11 +192,21 @@ class ReferenceNode implements StoreNode {
       throw error;
     }
     await this.#until(async () => {
-      const { state, refused } = (await this.#ask('state', {})).tickets?.find((one) => one.ticket === ticket) ?? {};
+      const { state, refused } = (await this.#state()).tickets?.find((one) => one.ticket === ticket) ?? {};
       if (state === 'admitted') return false;
       if (state === 'done' && refused === undefined) return true;
       throw new Error(refused?.join(', ') ?? `the proposal is ${state}`);
     });
+  }
+
+  /** For an entry that no client would repeat: Raft may drop a proposal, and the leader keeps its term. */
+  async #proposeUntilAppended(source: Caller, payload?: Uint8Array): Promise<void> {
+    try {
+      await this.#propose(source, payload);
+    } catch (error) {
+      if ((error as Error).message !== 'proposal dropped') throw error;
+      await this.#proposeUntilAppended(source, payload);
+    }
   }
 
   /** Duties 1 to 3, once the leader has applied its log. */
@@ -173,13 +217,13 @@ class ReferenceNode implements StoreNode {
         [STORAGE_KEY, FIRST_RAFT_KEY].map((keyId) => ({ keyId, node: deriveNodeId(id), epoch: 0 })));
       const [storage, raft] =
         [{ keyId: STORAGE_KEY, wrapped: this.#newKey() }, { keyId: FIRST_RAFT_KEY, wrapped: this.#newKey() }];
-      await this.#propose('bootstrap', bootstrap({ storage, raft, rows }));
+      await this.#proposeUntilAppended('bootstrap', bootstrap({ storage, raft, rows }));
     }
-    if ((await this.#ask('state', {})).sidecar?.storage !== true) {
-      await this.#propose('storage-cutover',
+    if ((await this.#state()).sidecar?.storage !== true) {
+      await this.#proposeUntilAppended('storage-cutover',
         this.#keyEntry(SUB_TAGS.storageCutover, 'storage', STORAGE_KEY, new Uint8Array()));
     }
-    if (this.#replica.recorded > 0n) await this.#propose('registration');
+    if (this.#replica.recorded > 0n) await this.#proposeUntilAppended('registration');
   }
 
   #newKey(): Uint8Array {
@@ -192,8 +236,11 @@ class ReferenceNode implements StoreNode {
   }
 
   async enableEncryption(signal: AbortSignal): Promise<void> {
+    // Duty 5. Such a node would apply the cutover entry, and skip all that follows it (finding H15).
+    const [outdated] = this.#outdated;
+    if (outdated !== undefined) throw new Error(`${outdated} cannot unwrap yet`);
     // The store claims encrypted files from the cutover on, so the storage cutover comes first.
-    if ((await this.#ask('state', {})).sidecar?.storage !== true) {
+    if ((await this.#state()).sidecar?.storage !== true) {
       await this.#prepared;
       throw new Error('the storage cutover was not done yet');
     }
@@ -231,9 +278,9 @@ class ReferenceNode implements StoreNode {
   }
 
   async rotateKey(signal: AbortSignal): Promise<void> {
-    const keyId = Math.max(...(await this.#ask('state', {})).keys?.map(({ id }) => id) ?? [], FIRST_RAFT_KEY) + 1;
+    const keyId = Math.max(...(await this.#state()).keys?.map(({ id }) => id) ?? [], FIRST_RAFT_KEY) + 1;
     await this.#propose('rotation', this.#keyEntry(SUB_TAGS.rotation, 'raft', keyId, this.#newKey()), signal);
-    if (this.#replica.recorded > 0n) await this.#propose('registration').catch(ignore);
+    if (this.#replica.recorded > 0n) await this.#proposeUntilAppended('registration').catch(ignore);
   }
 
   async tick(ms: number): Promise<void> {

@@ -3,98 +3,137 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { helloArgs, PROTOCOL, type Request } from '../../protocol/messages.js';
-import { safetyOperations, type Activity, type SafetyHello } from '../../protocol/safety.js';
+import { MAX_SAFETY_LINE, safetyOperations, type Activity, type SafetyHello } from '../../protocol/safety.js';
 import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safety.js';
-import { checked, outcomeOf, serveLines, stdio, type Outcome } from '../serve.js';
-import type { Entry, NodeAdapter } from './node-adapter.js';
-import { RaftLog, RaftNode } from './raft-node.js';
+import { checked, serveLines, stdio, type Outcome } from '../serve.js';
+import { ContractError, messageOf, traceOf, typeOf } from './errors.js';
+import type { AdapterOfAnyKind, Entry } from './node-adapter.js';
+import { RaftLog } from './raft-log.js';
+import { RaftNode, type AnyNode, type Network } from './raft-node.js';
 
 type Handlers = {
   readonly [Op in SafetyOperation]: (args: SafetyArgs<Op>, id: string) => Promise<SafetyOk<Op> | void> | void;
 };
-
-const REQUIRED = ['apply', 'onLeadership', 'write', 'read', 'enableEncryption'] as const;
+type WireEntry = SafetyArgs<'snapshot.install'>;
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error)) || 'error';
-const entryOf = ({ index, term, data }: SafetyArgs<'snapshot.install'>): Entry =>
+const entryOf = ({ index, term, data }: WireEntry): Entry =>
   ({ index: Number(index), term: Number(term), data: Buffer.from(data, 'hex') });
+const wireEntryOf = ({ index, term, data }: Entry): WireEntry =>
+  ({ index: `${index}`, term: `${term}`, data: hex(data) });
+const snapshotReply = (snapshot: Entry | null): SafetyOk<'compact'> =>
+  snapshot === null ? {} : { snapshot: { index: `${snapshot.index}`, data: hex(snapshot.data) } };
 
 export class Kit {
-  readonly #adapter: NodeAdapter;
+  readonly #network: Network;
   readonly #logs = new Map<string, RaftLog>();
   readonly #nodes = new Map<string, RaftNode>();
   readonly #calls = new Map<string, { readonly node: RaftNode; readonly abort: AbortController }>();
   readonly #answers: Activity['answers'] = [];
+  /** The reasons of unhandled rejections since the last reply. */
+  readonly #rejections: unknown[] = [];
 
-  constructor(adapter: NodeAdapter) {
-    this.#adapter = adapter;
+  constructor(adapter: AdapterOfAnyKind) {
+    this.#network = { adapter, isolated: new Set(), hints: new Set() };
   }
+
+  /** A listener for `unhandledRejection`. One would end the store's process, so the next reply is a halt. */
+  readonly onUnhandledRejection = (reason: unknown): void => {
+    this.#rejections.push(reason);
+  };
 
   readonly respond = async (asked: Request): Promise<Outcome> => {
     const { op, node = '' } = asked;
     try {
       if (op === 'hello') return { ok: await this.#hello(checked(helloArgs, asked)) };
-      if (op === 'reset' || op === 'bye') return { ok: await this.#reset() };
+      if (op === 'reset' || op === 'bye') {
+        await this.#reset();
+        return this.#haltByRejection() ?? { ok: {} };
+      }
       if (!Object.hasOwn(safetyOperations, op)) return { unsupported: { what: op } };
       const args = checked(safetyOperations[op as SafetyOperation].args, asked);
       const handler = this.#handlers[op as SafetyOperation] as (args: unknown, id: string) => Promise<object | void>;
       try {
-        return { ok: { ...await handler(args, node), ...await this.#activity() } };
+        const ok = { ...await handler(args, node), ...await this.#activity() };
+        return this.#haltByRejection() ?? { ok };
       } catch (error) {
-        return { halted: { reasons: [messageOf(error)] } };
+        if (error instanceof ContractError) throw error;
+        return { halted: { reasons: [messageOf(error)], ...traceOf(error) } };
       }
     } catch (error) {
-      return outcomeOf(error);
+      return { fault: { message: messageOf(error), ...traceOf((error as Error).cause) } };
     }
   };
 
+  #haltByRejection(): Outcome | null {
+    if (this.#rejections.length === 0) return null;
+    const [reason] = this.#rejections.splice(0);
+    const message = `unhandled rejection (is an await missing?): ${messageOf(reason)}`;
+    return { halted: { reasons: [message], ...traceOf(reason) } };
+  }
+
   /** Opens a node once, to see which optional methods it has. */
   async #hello({ dataRoot, kek }: { readonly dataRoot: string; readonly kek: string }): Promise<SafetyHello> {
-    await this.#handlers.open({ directory: mkdtempSync(join(dataRoot, 'hello-')), kek }, 'n1');
-    const { store } = this.#node('n1');
-    const missing = REQUIRED.find((name) => typeof (store as Partial<typeof store> | undefined)?.[name] !== 'function');
-    if (missing !== undefined) throw new Error(`open: expected a node with the method ${missing}, got none`);
-    await this.#reset();
-    if ((store.snapshot === undefined) !== (store.restore === undefined)) {
-      throw new Error('open: expected a node with both snapshot and restore, or with neither');
+    const { adapter } = this.#network;
+    try {
+      await this.#handlers.open({ directory: mkdtempSync(join(dataRoot, 'hello-')), kek }, 'n1');
+    } catch (cause) {
+      throw cause instanceof ContractError ? cause : new ContractError(`open: ${messageOf(cause)}`, { cause });
     }
-    const { name, proposalsOutliveTerm, encryptsState = false } = this.#adapter;
+    const { store } = this.#node('n1');
+    await this.#reset();
+    checkMethods(adapter, store);
+    const { name, proposalsOutliveTerm, encryptsState = false, earlierGenerations } = adapter;
+    const { encryption, encryptsBelowRaft, lateLeadership, dropsProposals, forwardsWrites, readIndex } = adapter;
     return {
       protocol: PROTOCOL.max,
       implementation: { name, language: 'TypeScript' },
       safety: {
-        proposalsOutliveTerm, encryptsState,
-        snapshots: store.snapshot !== undefined,
+        proposalsOutliveTerm, encryptsState, encryption, encryptsBelowRaft, lateLeadership, dropsProposals,
+        forwardsWrites, readIndex,
+        syncs: adapter.syncs,
+        ownSnapshot: adapter.ownSnapshot,
+        earlierGenerations: earlierGenerations?.map((one) => ({ name: one.name, encrypts: one.encrypts })),
+        snapshots: store.restore !== undefined,
         rotation: store.rotateKey !== undefined,
         timers: store.tick !== undefined,
+        ownLog: store.onAppend !== undefined,
+        batches: store.applyBatch !== undefined,
+        lateSnapshots: store.beginSnapshot !== undefined,
+        partitions: true,
+        loadsLog: true,
       },
     };
   }
 
-  async #reset(): Promise<Record<string, never>> {
+  async #reset(): Promise<void> {
     // A node that has halted may throw again.
     await Promise.allSettled([...this.#nodes.keys()].map((id) => this.#close(id)));
     this.#logs.clear();
+    this.#network.isolated.clear();
     this.#answers.length = 0;
-    return {};
   }
 
   readonly #handlers: Handlers = {
-    'open': async ({ directory, kek }, id) => {
+    'open': async ({ directory, kek, generation = Infinity }, id) => {
+      const { adapter } = this.#network;
       const log = this.#logs.get(id) ?? new RaftLog();
-      const node = new RaftNode(this.#adapter, log);
+      const node = new RaftNode(id, this.#network, log);
       this.#logs.set(id, log);
       this.#nodes.set(id, node);
-      await node.open({ id, directory, masterKey: Buffer.from(kek, 'hex') });
+      const context = { directory, masterKey: Buffer.from(kek, 'hex') };
+      await node.open(adapter.earlierGenerations?.[generation] ?? adapter, context);
       return { applied: `${node.applied}` };
     },
     'close': (_, id) => this.#close(id),
     'role': ({ is, term, leader = '' }, id) => is === 'leader' ? this.#node(id).lead(Number(term))
       : this.#node(id).follow(Number(term), this.#nodes.get(leader)),
-    'propose': (args, id) => this.#begin(args.call, id, ({ store }, signal) =>
-      args.source === 'rotation' ? store.rotateKey?.(signal) : store.write(args.key, args.value, signal)),
-    'cutover.begin': ({ call }, id) => this.#begin(call, id, ({ store }, signal) => store.enableEncryption(signal)),
+    'propose': (args, id) => this.#begin(args.call, id, (store, signal) => {
+      if (args.source === 'client-write') return store.write(args.key, args.value, signal);
+      return store.rotateKey === undefined ? lacks('rotateKey') : store.rotateKey(signal);
+    }),
+    'cutover.begin': ({ call }, id) => this.#begin(call, id, (store, signal) =>
+      store.enableEncryption === undefined ? lacks('enableEncryption') : store.enableEncryption(signal)),
     'cancel': ({ call }) => this.#calls.get(call)?.abort.abort(),
     'admit': async ({ ticket }, id) => {
       const entry = await this.#node(id).admit(ticket);
@@ -102,17 +141,28 @@ export class Kit {
     },
     'append': ({ entries }, id) => this.#node(id).append(entries.map(entryOf)),
     'apply': ({ to }, id) => this.#node(id).apply(Number(to)),
-    'read': async ({ keys }, id) => {
-      const values: (string | null)[] = [];
-      for (const key of keys) values.push(await this.#node(id).store.read(key) ?? null);
-      return { values };
-    },
+    'read': async ({ keys }, id) => ({ values: await readAll(this.#node(id).store, keys) }),
     'tick': async ({ ms }, id) => { await this.#node(id).store.tick?.(ms); },
-    'compact': async (_, id) => {
-      const snapshot = await this.#node(id).compact();
-      return snapshot === null ? {} : { snapshot: { index: `${snapshot.index}`, data: hex(snapshot.data) } };
-    },
+    'compact': async (_, id) => snapshotReply(await this.#node(id).compact()),
     'snapshot.install': async (snapshot, id) => ({ installed: await this.#node(id).install(entryOf(snapshot)) }),
+    'partition': ({ isolated }, id) => {
+      if (isolated) this.#network.isolated.add(id);
+      else this.#network.isolated.delete(id);
+    },
+    'delay': (_, id) => this.#node(id).delay(),
+    'deliver': async (_, id) => snapshotReply(await this.#node(id).deliver()),
+    'drop': ({ ticket }, id) => this.#node(id).drop(ticket),
+    'commit': ({ index }, id) => { this.#node(id).commit = Number(index); },
+    'log.load': ({ snapshot, entries }, id) => {
+      const log = new RaftLog();
+      if (snapshot !== undefined) log.install(entryOf(snapshot));
+      for (const entry of entries) log.put(entryOf(entry));
+      this.#logs.set(id, log);
+    },
+    'log.read': async (_, id) => {
+      const entries = await this.#node(id).store.readLog?.();
+      return entries === undefined ? {} : { entries: entries.map(wireEntryOf) };
+    },
   };
 
   #node(id: string): RaftNode {
@@ -128,17 +178,17 @@ export class Kit {
     for (const [name, call] of this.#calls) if (call.node === node && this.#calls.delete(name)) call.abort.abort();
     await node.close();
     await nextTurn();
-    await node.store.idle?.();
+    await (node.store as AnyNode | undefined)?.idle?.();
   }
 
-  #begin(call: string, id: string, run: (node: RaftNode, signal: AbortSignal) => unknown): void {
+  #begin(call: string, id: string, run: (store: AnyNode, signal: AbortSignal) => unknown): void {
     const begun = { node: this.#node(id), abort: new AbortController() };
     this.#calls.set(call, begun);
     const end = (answer: { readonly error?: string }): void => {
       if (this.#calls.get(call) === begun && this.#calls.delete(call)) this.#answers.push({ call, ...answer });
     };
-    new Promise((resolve) => { resolve(run(begun.node, begun.abort.signal)); })
-      .then(() => end({}), (error: unknown) => end({ error: messageOf(error) }));
+    new Promise((resolve) => { resolve(run(begun.node.store, begun.abort.signal)); })
+      .then(() => end({}), (error: unknown) => end({ error: messageOf(error), ...traceOf(error) }));
   }
 
   /** Waits until all nodes are idle. One that becomes idle may have woken another, so it asks until nothing changes. */
@@ -152,15 +202,51 @@ export class Kit {
       await nextTurn();
       [before, now] = [now, JSON.stringify([pending(), this.#answers.length])];
     }
-    return { pending: pending(), answers: this.#answers.splice(0) };
+    const hints = [...this.#network.hints];
+    this.#network.hints.clear();
+    return { pending: pending(), answers: this.#answers.splice(0), ...hints.length > 0 && { hints } };
   }
+}
+
+const lacks = (method: string): Promise<never> => Promise.reject(new Error(`this generation has no ${method}`));
+
+/** @throws ContractError */
+function checkMethods({ encryption = 'by-call' }: AdapterOfAnyKind, store: AnyNode): void {
+  const missing = (['apply', 'onLeadership', 'write', 'read'] as const)
+    .find((name) => typeof store[name] !== 'function');
+  if (missing !== undefined) throw new ContractError(`open: expected a node with the method ${missing}, got none`);
+  if (encryption === 'by-call' && typeof store.enableEncryption !== 'function') {
+    throw new ContractError('open: expected a node with the method enableEncryption, got none; '
+      + 'if no call enables it, set adapter.encryption to "always" or "by-configuration"');
+  }
+  if (((store.snapshot ?? store.beginSnapshot) === undefined) !== (store.restore === undefined)) {
+    throw new ContractError('open: expected a node with both snapshot and restore, or with neither');
+  }
+}
+
+/** @throws ContractError */
+async function readAll(store: AnyNode, keys: readonly string[]): Promise<(string | null)[]> {
+  const values: (string | null)[] = [];
+  for (const key of keys) {
+    // Every apply is followed by a read of all keys, so a needless await would dominate long scenarios.
+    const result = store.read(key);
+    const value: unknown = (typeof result === 'object' ? await result : result) ?? null;
+    if (value !== null && typeof value !== 'string') {
+      throw new ContractError(`read: expected a string, null or undefined, got ${typeOf(value)}`);
+    }
+    values.push(value);
+  }
+  return values;
 }
 
 /**
  * Serves a store on stdin and stdout, so that `cutcheck run`, `explore` and `replay` can drive it. From then on,
  * `console.log` prints to stderr.
  */
-export async function serveAdapter(adapter: NodeAdapter): Promise<void> {
+export async function serveAdapter(adapter: AdapterOfAnyKind): Promise<void> {
   globalThis.console = new console.Console(process.stderr);
-  await serveLines(new Kit(adapter).respond, stdio());
+  const kit = new Kit(adapter);
+  // A store with a listener of its own survives them.
+  if (process.listenerCount('unhandledRejection') === 0) process.on('unhandledRejection', kit.onUnhandledRejection);
+  await serveLines(kit.respond, stdio(), MAX_SAFETY_LINE);
 }

@@ -1,74 +1,79 @@
 /** The Raft library of one node, from one start to its crash. The suite decides all that consensus would. */
-import type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from './node-adapter.js';
+import { bytesOf, ContractError, typeOf } from './errors.js';
+import type { AdapterOfAnyKind, Entry, Generation, NodeContext, Raft, Snapshot } from './node-adapter.js';
+import type { RaftLog } from './raft-log.js';
 
-/** What the library keeps across a crash. */
-export class RaftLog {
-  snapshot: Entry | null = null;
-  /** By index. Compaction leaves the entries in place: they still say whose entry had an index. */
-  readonly #entries: Entry[] = [];
+export type AnyNode = Awaited<ReturnType<Generation['open']>>;
 
-  get last(): number {
-    return Math.max(this.#entries.length - 1, 0);
-  }
-
-  at(index: number): Entry | undefined {
-    return this.#entries[index];
-  }
-
-  /** Replaces the log from this entry's index on. */
-  put(entry: Entry): Entry {
-    this.#entries.length = entry.index;
-    this.#entries.push(entry);
-    return entry;
-  }
-
-  install(snapshot: Entry): void {
-    this.#entries.length = 0;
-    this.snapshot = this.put(snapshot);
-  }
+/** What the nodes of a kit share. */
+export interface Network {
+  readonly adapter: AdapterOfAnyKind;
+  /** The ids of the nodes that are partitioned from the others. */
+  readonly isolated: Set<string>;
+  /** Likely mistakes of the adapter, for the next reply. */
+  readonly hints: Set<string>;
 }
 
 type Proposal = Parameters<Raft['append']>[0];
 interface Waiting<T> { readonly resolve: (value: T) => void; readonly reject: (error: unknown) => void }
+/** What a library does on a thread of its own. It may end with a new snapshot. */
+type Work = () => Promise<Entry | null> | null;
 
 const notLeader = (): Promise<never> => Promise.reject(new Error('not the leader'));
 /** The store gets copies, so that it may decrypt in place. */
 const copyOf = (entry: Entry): Entry => ({ ...entry, data: Buffer.from(entry.data) });
 
 export class RaftNode {
-  store!: StoreNode;
+  store!: AnyNode;
   applied = 0;
+  /** Known only to a leader, and only under `readIndex`. */
+  commit = 0;
   /** The proposals that wait for `admit`, by ticket. */
   readonly pending = new Map<string, Waiting<Entry> & { readonly proposal: Proposal }>();
-  readonly #adapter: NodeAdapter;
+  readonly #id: string;
+  readonly #network: Network;
   readonly #log: RaftLog;
   #waiters: (Waiting<void> & { readonly index: number })[] = [];
+  /** The work that waits for `deliver`. Null: work is done at once. */
+  #delayed: Work[] | null = null;
   #tickets = 0;
   #term = 0;
+  #noOpIndex = 0;
   #leads = false;
   #leader: RaftNode | undefined;
 
-  constructor(adapter: NodeAdapter, log: RaftLog) {
-    this.#adapter = adapter;
+  constructor(id: string, network: Network, log: RaftLog) {
+    this.#id = id;
+    this.#network = network;
     this.#log = log;
   }
 
   readonly #raft: Raft = {
     propose: async (proposal) => await this.#raft.applied(await this.#raft.append(proposal)),
     append: (proposal) => !this.#leads ? notLeader() : new Promise((resolve, reject) => {
-      const kept = typeof proposal === 'function' ? proposal : Buffer.from(proposal);
-      this.pending.set(`p${this.#tickets += 1}`, { proposal: kept, resolve, reject });
+      const kept = typeof proposal === 'function' ? proposal : this.#bytes(proposal, 'propose');
+      this.#tickets += 1;
+      this.pending.set(`p${this.#tickets}`, { proposal: kept, resolve, reject });
     }),
     applied: ({ index, term }) => this.#log.at(index)?.term === term ? this.#awaitApplied(index)
       : Promise.reject(new Error('another leader has replaced the entry')),
-    barrier: () => this.#awaitApplied(this.#log.last),
+    barrier: () => this.#awaitApplied(
+      this.#network.adapter.readIndex === true ? Math.max(this.commit, this.#noOpIndex) : this.#log.last),
     callLeader: async (request) => {
       const leader = this.#leads ? this : this.#leader;
       if (leader === undefined || !leader.#leads) throw new Error('no leader is known');
+      const { isolated } = this.#network;
+      if (leader !== this && (isolated.has(this.#id) || isolated.has(leader.#id))) {
+        throw new Error('the leader is unreachable');
+      }
       if (leader.store.onCall === undefined) throw new Error('the leader has no onCall');
       return await leader.store.onCall(request);
     },
   };
+
+  #bytes(value: unknown, where: string): Uint8Array {
+    return bytesOf(value, where, this.#network.hints);
+  }
 
   #awaitApplied(index: number): Promise<void> {
     if (!this.#leads) return notLeader();
@@ -77,13 +82,16 @@ export class RaftNode {
   }
 
   /** Starts the store. If its state is older than the snapshot, it restores that. */
-  async open(context: Omit<NodeContext, 'raft'>): Promise<void> {
-    this.store = await this.#adapter.open({ ...context, raft: this.#raft });
+  async open(generation: Pick<Generation, 'open'>, context: Omit<NodeContext, 'id' | 'raft'>): Promise<void> {
+    const store: unknown = await generation.open({ ...context, id: this.#id, raft: this.#raft });
+    if (typeof store !== 'object' || store === null) {
+      throw new ContractError(`open: expected a node with the method apply, got ${typeOf(store)}`);
+    }
+    this.store = store as AnyNode;
     this.applied = this.store.applied ?? 0;
     const { snapshot } = this.#log;
     if (snapshot === null || snapshot.index <= this.applied) return;
-    if (await this.store.restore?.(copyOf(snapshot)) === 'later') throw new Error('it defers its own snapshot');
-    this.applied = snapshot.index;
+    if (!await this.#restore(snapshot)) throw new Error('it defers its own snapshot');
   }
 
   /** The crash. The library of the old store refuses everything from now on. */
@@ -91,7 +99,26 @@ export class RaftNode {
     this.#leader = undefined;
     this.#stepDown(true);
     // A start that threw has left no store.
-    await (this.store as StoreNode | undefined)?.close?.();
+    await (this.store as AnyNode | undefined)?.close?.();
+  }
+
+  delay(): void {
+    this.#delayed ??= [];
+  }
+
+  /** Does the delayed work in its order. @returns the snapshot that it has persisted, if any */
+  async deliver(): Promise<Entry | null> {
+    const delayed = this.#delayed ?? [];
+    this.#delayed = null;
+    let snapshot: Entry | null = null;
+    for (const work of delayed) snapshot = await work() ?? snapshot;
+    return snapshot;
+  }
+
+  #unlessDelayed(work: Work): ReturnType<Work> {
+    if (this.#delayed === null) return work();
+    this.#delayed.push(work);
+    return null;
   }
 
   /** A node that still leads loses its term first, and its store gets no time to react in between. */
@@ -99,15 +126,16 @@ export class RaftNode {
     this.follow(term, undefined);
     this.#leads = true;
     const noOp = this.#log.put({ index: this.#log.last + 1, term, data: new Uint8Array() });
-    this.#notify();
+    this.#noOpIndex = noOp.index;
+    this.#notify(true, term);
     await this.store.onAppend?.([copyOf(noOp)]);
   }
 
   follow(term: number, leader: RaftNode | undefined): void {
     [this.#term, this.#leader] = [term, leader];
     if (!this.#leads) return;
-    this.#stepDown(!this.#adapter.proposalsOutliveTerm);
-    this.#notify();
+    this.#stepDown(!this.#network.adapter.proposalsOutliveTerm);
+    this.#notify(false, term);
   }
 
   #stepDown(dropsProposals: boolean): void {
@@ -117,9 +145,14 @@ export class RaftNode {
     for (const { reject } of lost) reject(new Error('leadership lost'));
   }
 
-  /** An async callback may wait for a barrier, which rejects when the term ends. That is no halt. */
-  #notify(): void {
-    Promise.resolve(this.store.onLeadership(this.#leads, this.#term)).catch(() => {});
+  #notify(leads: boolean, term: number): void {
+    const notify = (): null => {
+      // An async callback may wait for a barrier, which rejects when the term ends. That is no halt.
+      Promise.resolve(this.store.onLeadership(leads, term)).catch(() => {});
+      return null;
+    };
+    if (this.#network.adapter.lateLeadership === true) void this.#unlessDelayed(notify);
+    else notify();
   }
 
   /** Appends a pending proposal. Null: the node does not lead, or the store refused to encode it. */
@@ -136,10 +169,15 @@ export class RaftNode {
       reject(error);
       return null;
     }
-    const entry = { index, term: this.#term, data: Buffer.from(data) };
+    const entry = { index, term: this.#term, data: this.#bytes(data, 'propose') };
     await this.append([entry]);
     resolve(copyOf(entry));
     return entry;
+  }
+
+  drop(ticket: string): void {
+    this.pending.get(ticket)?.reject(new Error('proposal dropped'));
+    this.pending.delete(ticket);
   }
 
   async append(entries: readonly Entry[]): Promise<void> {
@@ -148,28 +186,51 @@ export class RaftNode {
   }
 
   async apply(to: number): Promise<void> {
+    const { store } = this;
     while (this.applied < to) {
-      const { index, data } = this.#log.at(this.applied + 1) as Entry;
-      if (data.length > 0 || this.store.onAppend !== undefined) await this.store.apply(index, Buffer.from(data));
-      this.applied = index;
-      for (const waiter of this.#waiters) if (waiter.index <= index) waiter.resolve();
-      this.#waiters = this.#waiters.filter((waiter) => waiter.index > index);
+      const last = store.applyBatch === undefined ? this.applied + 1 : to;
+      const batch = this.#log.range(this.applied + 1, last)
+        .filter(({ data }) => data.length > 0 || store.onAppend !== undefined).map(copyOf);
+      const [first] = batch;
+      if (first !== undefined && store.applyBatch !== undefined) await store.applyBatch(batch);
+      else if (first !== undefined) await store.apply(first.index, first.data);
+      this.applied = last;
+      for (const waiter of this.#waiters) if (waiter.index <= last) waiter.resolve();
+      this.#waiters = this.#waiters.filter((waiter) => waiter.index > last);
     }
   }
 
-  /** Takes a snapshot. Null: the store has none that is newer than the last. */
+  /** Takes a snapshot. Null: the store has none that is newer than the last, or will persist it later. */
   async compact(): Promise<Entry | null> {
-    const taken = await this.store.snapshot?.() ?? null;
+    const { store, applied } = this;
+    if (store.beginSnapshot === undefined) return this.#keep(await store.snapshot?.(), applied, 'snapshot');
+    const persist = await store.beginSnapshot() ?? null;
+    if (persist === null) return null;
+    if (typeof persist !== 'function') {
+      throw new ContractError(`beginSnapshot: expected a function or null, got ${typeOf(persist)}`);
+    }
+    return await this.#unlessDelayed(async () => this.#keep(await persist(), applied, 'beginSnapshot'));
+  }
+
+  #keep(taken: Snapshot | null = null, applied: number, where: string): Entry | null {
     if (taken === null) return null;
-    const { index, data } = taken instanceof Uint8Array ? { index: this.applied, data: taken } : taken;
-    if (index <= (this.#log.snapshot?.index ?? 0)) return null;
-    return this.#log.snapshot = { index, term: this.#log.at(index)?.term ?? 0, data: Buffer.from(data) };
+    if (typeof taken !== 'object') {
+      throw new ContractError(`${where}: expected a Uint8Array, { index, data } or null, got ${typeOf(taken)}`);
+    }
+    const { index, data } = taken instanceof Uint8Array ? { index: applied, data: taken } : taken;
+    return this.#log.compact(index, this.#bytes(data, where));
   }
 
   /** False: the store has deferred it. */
   async install(snapshot: Entry): Promise<boolean> {
-    if (await this.store.restore?.(copyOf(snapshot)) === 'later') return false;
+    if (!await this.#restore(snapshot)) return false;
     this.#log.install(snapshot);
+    return true;
+  }
+
+  /** An earlier generation without snapshots defers them all. */
+  async #restore(snapshot: Entry): Promise<boolean> {
+    if (this.store.restore === undefined || await this.store.restore(copyOf(snapshot)) === 'later') return false;
     this.applied = snapshot.index;
     return true;
   }

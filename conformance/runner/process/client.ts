@@ -41,11 +41,15 @@ export interface ClientOptions {
   /** How the command is started: as a process of its own, unless it says otherwise. */
   readonly start?: StartAdapter;
   readonly slow?: number;
+  /** The longest line in either direction, if the profile has another limit than `MAX_LINE`. */
+  readonly maxLine?: number;
   /** Number of the process within the run, for the events. */
   readonly number?: number;
   /** Directory of the report, for the log of stderr; null or absent: it is not kept. */
   readonly out?: string | null;
   readonly onEvent?: (event: RunEvent) => void;
+  /** Gets all that the process writes to stderr. */
+  readonly onStderr?: (chunk: Buffer) => void;
   /** Ends the process group. */
   readonly signal?: AbortSignal;
   /** A second reply to the request of this case. True: the case answers for it; otherwise the process broke down. */
@@ -66,10 +70,10 @@ export class Client {
   readonly number: number;
   readonly limits: Limits;
   /** The longest line that the adapter takes; the handshake may lower it. */
-  maxLine = MAX_LINE;
+  maxLine: number;
   readonly deaths = new DeathWatch();
   readonly #options: ClientOptions;
-  readonly #splitter = new LineSplitter();
+  readonly #splitter: LineSplitter;
   readonly #answered = new Map<number, Asked | undefined>();
   readonly #stderr: StderrLog;
   #process!: RunningAdapter;
@@ -88,6 +92,8 @@ export class Client {
   private constructor(options: ClientOptions) {
     this.#options = options;
     this.number = options.number ?? 1;
+    this.maxLine = options.maxLine ?? MAX_LINE;
+    this.#splitter = new LineSplitter(this.maxLine);
     this.limits = limitsFor(options.slow ?? 1);
     this.#stderr = new StderrLog(options.out ?? null, this.number);
   }
@@ -210,7 +216,7 @@ export class Client {
   #read(chunk: Buffer): void {
     for (const bytes of this.#splitter.push(chunk)) {
       if (this.#broken !== null) return;
-      this.#take(readLine(bytes));
+      this.#take(readLine(bytes, this.#options.maxLine));
     }
   }
 
@@ -239,6 +245,7 @@ export class Client {
 
   #readStderr(chunk: Buffer): void {
     this.#stderr.push(chunk);
+    this.#options.onStderr?.(chunk);
     this.#stderrOfRequest += chunk.length;
     if (this.#stderrOfRequest > STDERR_LIMIT) this.#break('stderr-flood', `wrote more than ${STDERR_LIMIT} bytes to stderr during one request`);
   }

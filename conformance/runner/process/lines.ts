@@ -23,6 +23,11 @@ export type Line =
 export class LineSplitter {
   #held: Buffer[] = [];
   #length = 0;
+  readonly #limit: number;
+
+  constructor(limit = MAX_LINE) {
+    this.#limit = limit;
+  }
 
   /** The whole lines that this chunk completes, without their line breaks; null when one is too long. */
   *push(chunk: Buffer): Generator<Buffer | null> {
@@ -30,13 +35,13 @@ export class LineSplitter {
     for (let end = chunk.indexOf(0x0a); end >= 0; end = chunk.indexOf(0x0a, from)) {
       const length = this.#length + end - from + 1;
       this.#held.push(chunk.subarray(from, end));
-      const line = length > MAX_LINE ? null : this.#held.length === 1 ? this.#held[0] : Buffer.concat(this.#held);
+      const line = length > this.#limit ? null : this.#held.length === 1 ? this.#held[0] : Buffer.concat(this.#held);
       [this.#held, this.#length, from] = [[], 0, end + 1];
       yield line ?? null;
     }
     this.#held.push(chunk.subarray(from));
     this.#length += chunk.length - from;
-    if (this.#length > MAX_LINE) {
+    if (this.#length > this.#limit) {
       [this.#held, this.#length] = [[], 0];
       yield null;
     }
@@ -51,8 +56,8 @@ export class LineSplitter {
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Reads one line. */
-export function readLine(line: Buffer | null): Line {
-  if (line === null) return problem('line-too-long', `a line of more than ${MAX_LINE} bytes`);
+export function readLine(line: Buffer | null, limit = MAX_LINE): Line {
+  if (line === null) return problem('line-too-long', `a line of more than ${limit} bytes`);
   let text: string;
   try {
     text = utf8.decode(line);

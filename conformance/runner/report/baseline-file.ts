@@ -74,6 +74,20 @@ export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMa
   return [cases.length === 0 ? known : { ...known, cases }];
 });
 
+const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
+
+/** The version of the suite that has recorded the list, if it says so. */
+export const versionOf = ({ lines }: BaselineFile): string | undefined =>
+  lines.map(({ text }) => STAMP.exec(text)?.[1]).find((version) => version !== undefined);
+
+/** The list with this version in its stamp. */
+export function stamped(file: BaselineFile, version: string): BaselineFile {
+  const stamp = { text: `# Recorded with cutcheck ${version}`, known: null, remark: '' };
+  const old = file.lines.findIndex(({ text }) => STAMP.test(text));
+  if (old >= 0) return { ...file, lines: file.lines.with(old, stamp) };
+  return { ...file, lines: file.lines.toSpliced(file.lines[0]?.text === HEAD ? 1 : 0, 0, stamp) };
+}
+
 /** The failures of a run, as its report has them. */
 type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
 

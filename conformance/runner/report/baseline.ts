@@ -85,32 +85,49 @@ export function comparedWith(tallied: Tally): Compared | undefined {
 
   const isWhole = end.stopped === null && checks.every(({ check }) => check.run !== 'deselected');
 
-  const differing: Differing[] = [];
-  let [same, untested] = [0, 0];
-  for (const [check, each] of required) {
-    if (!isFailing(each)) continue;
+  const differences = (check: string, each: TalliedCheck): Differing[] => {
+    if (isKnown(each)) return [];
     const [before, now] = [known.get(check), howItFails(each, hello?.reasons ?? {})];
+    if (before === undefined) return [{ check, is: 'new', now }];
     const unknown = unknownCases(each, before);
-    if (isKnown(each)) same += 1;
-    else if (before !== undefined && unknown !== null) {
-      const kinds = (['new', 'changed'] as const).filter((is) => unknown[is].length > 0);
-      differing.push(...kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] })));
-    } else differing.push(before === undefined ? { check, is: 'new', now } : { check, is: 'changed', known: before.fails, now });
-  }
-  for (const one of known.values()) {
+    if (unknown === null) return [{ check, is: 'changed', known: before.fails, now }];
+    const kinds = (['new', 'changed'] as const).filter((is) => unknown[is].length > 0);
+    return kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] }));
+  };
+  const failing = [...required].filter(([, each]) => isFailing(each));
+  return compareWith(baseline, new Map(failing.map(([check, each]) => [check, differences(check, each)])), (one) => {
     const each = required.get(one.check);
     const cases = each === undefined || each.verdict === 'deselected' ? [] : passingCases(each, one, tallied);
     // A run has the check of deaths only if it fails. Only a whole run shows that none is left.
     const passed = each?.verdict === 'passed' || (one.check === DEATHS_CHECK && each === undefined && isWhole);
     const tested = one.cases === undefined || each === undefined ? looked(one) : cases.length === one.cases.length;
-    if (one.gone === true) differing.push({ check: one.check, is: 'gone', known: one.fails });
-    else if (passed && tested) differing.push({ check: one.check, is: 'passes', known: one.fails });
+    return (passed && tested) || cases;
+  });
+}
+
+/**
+ * The comparison of all profiles. A known failure that the run has not tested never counts as repaired.
+ *
+ * @param failing the checks that fail, each with how it differs from the list
+ * @param passing true if the run has tested a listed check and it passes; otherwise those of its cases that do
+ */
+export function compareWith(
+  { file, known }: { readonly file: string; readonly known: readonly KnownFailure[] },
+  failing: ReadonlyMap<string, readonly Differing[]>, passing: (listed: KnownFailure) => true | string[],
+): Compared {
+  const differing = [...failing.values()].flat();
+  let untested = 0;
+  for (const one of new Map(known.map((each) => [each.check, each])).values()) {
+    const { check, fails } = one;
+    const cases = passing(one);
+    if (one.gone === true) differing.push({ check, is: 'gone', known: fails });
+    else if (cases === true) differing.push({ check, is: 'passes', known: fails });
     else {
-      if (cases.length > 0) differing.push({ check: one.check, is: 'passes', known: one.fails, cases });
-      if (each === undefined || !isFailing(each)) untested += 1;
+      if (cases.length > 0) differing.push({ check, is: 'passes', known: fails, cases });
+      if (!failing.has(check)) untested += 1;
     }
   }
-  return { file: baseline.file, differing, same, untested };
+  return { file, differing, same: [...failing.values()].filter(({ length }) => length === 0).length, untested };
 }
 
 /** Does a check fail as the list says? Such a failure is no news. */
@@ -151,9 +168,10 @@ const SAYS: Readonly<Record<Differing['is'], string>> = {
 };
 
 /** A line for the check, or one for each of its cases that differ. */
-function linesOf({ check, is, known, now, cases }: Differing): string[] {
+function linesOf({ check, is, known, now, cases, since }: Differing): string[] {
   const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
-  const how = is === 'new' ? ` (${now})` : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
+  const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
+  const how = is === 'new' ? ` (${now}${isNewCase})` : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
   return cases?.map((id) => `${start} in ${printable(id, 200)}`) ?? [`${start}${how}`];
 }
 

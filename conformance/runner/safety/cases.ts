@@ -1,10 +1,13 @@
 /** The cases of the profile `safety`, by id: fixed scenarios, those of the user, and random schedules. */
 import type { SafetyDeclaration } from '../../protocol/safety.js';
+import { has, NEEDS, newestGeneration, type Feature } from '../../suite/safety/features.js';
 import { readSafetyScenarios } from '../../suite/safety/files.js';
-import { canTake, NEEDS } from '../../suite/safety/scenario.js';
+import type { FixedScenario } from '../../suite/safety/notation.js';
 import { safetyScenarios } from '../../suite/safety/scenarios.js';
+import { CONTROL_CASE } from './control.js';
 import type { Script } from './play.js';
-import { drawSchedule, endingOf } from './schedule.js';
+import { atProposal } from './proposals.js';
+import { drawSchedule, endingOf, generationOf } from './schedule.js';
 
 /** The seeds of a run are 1 to this. `cutcheck explore` goes on from there. */
 export const SCHEDULES = 100;
@@ -16,19 +19,48 @@ export const seedOf = (id: string): number | null =>
 
 export function schedules(from: number, count: number): Map<string, Script> {
   return new Map(Array.from({ length: count }, (_, at): [string, Script] => {
-    const [seed, ends] = [from + at, endingOf(from + at)];
-    const steps: Script['steps'] = (cluster) => drawSchedule(seed, cluster);
-    return [`${RANDOM}${seed}`, { title: `Random schedule ${seed}`, steps, ...ends && { ends } }];
+    const seed = from + at;
+    return [`${RANDOM}${seed}`, {
+      title: `Random schedule ${seed}`, steps: [], ends: endingOf(seed),
+      generation: (declared) => generationOf(seed, declared), draw: (cluster) => drawSchedule(seed, cluster),
+    }];
   }));
 }
 
-/** @param directory with scenarios of the user @throws InputError */
+function scriptOf(scenario: FixedScenario): Script {
+  const { steps, proposal } = scenario;
+  return proposal === undefined ? scenario : { ...scenario, draw: (cluster) => atProposal(steps, proposal, cluster) };
+}
+
+/** All cases, for stores of any kind. @param directory with scenarios of the user @throws InputError */
 export const safetyCases = (directory?: string): ReadonlyMap<string, Script> => new Map<string, Script>([
-  ...safetyScenarios(), ...directory === undefined ? [] : readSafetyScenarios(directory), ...schedules(1, SCHEDULES),
+  ...[...safetyScenarios()].map(([id, scenario]) => [id, scriptOf(scenario)] as const),
+  ['safety/cutover/late', CONTROL_CASE],
+  ...directory === undefined ? [] : readSafetyScenarios(directory), ...schedules(1, SCHEDULES),
 ]);
 
-/** The optional part of a store that a scenario needs, and this store lacks. A schedule does without. */
-export function lackedBy(declared: SafetyDeclaration, { steps }: Script): string | undefined {
-  const step = typeof steps === 'function' ? undefined : [...steps].find(({ op }) => !canTake(declared, op));
-  return step && NEEDS[step.op];
+export interface Lack {
+  /** Completes "the scenario needs …". */
+  readonly what: string;
+  /** The case is for stores of another kind or library. A run mentions it only if the user names it. */
+  readonly isForOthers: boolean;
+}
+
+/** Every store could have these, so their cases are listed as unsupported. */
+const COMMON: readonly Feature[] = ['snapshots', 'rotation', 'timers'];
+
+/** What a case needs, and this store lacks. A schedule does without. @param proposals of its cutover call */
+export function lackedBy(declared: SafetyDeclaration, script: Script, proposals = Infinity): Lack | undefined {
+  const { steps, ends, onlyWith = [], proposal = 0, generation, draw } = script;
+  const ofEnding = ends === undefined || draw !== undefined ? [] : NEEDS[ends] ?? [];
+  const lacked = [onlyWith, ofEnding, steps.flatMap(({ op }) => NEEDS[op] ?? [])].flat()
+    .filter((feature) => !has(declared, feature));
+  const [special] = [
+    ...typeof generation === 'number' && generation >= newestGeneration(declared)
+      ? [`${generation + 1} or more earlier generations`] : [],
+    ...lacked.filter((feature) => !COMMON.includes(feature)),
+    ...proposal > proposals ? [`a cutover call with ${proposal} or more proposals`] : [],
+  ];
+  const what = special ?? lacked[0];
+  return what === undefined ? undefined : { what, isForOthers: special !== undefined && script.reaches !== undefined };
 }

@@ -9,60 +9,63 @@ import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safet
 import { NODE_IDS, type NodeId } from '../../suite/safety/scenario.js';
 import { NotDriven } from '../process/sessions.js';
 import { MASTER_KEY, parsed, type Connection } from './connection.js';
+import { Coverage } from './coverage.js';
+import { Generations } from './generations.js';
 import { History, type Call, type WriteOptions } from './history.js';
 import { Violation } from './properties.js';
-import { Search } from './search.js';
+import { isUpToDate, leads, matchedBy, type Entry, type Node } from './raft.js';
+import { Search, type SearchOptions } from './search.js';
 
-/** Equal entries of two logs are the same object. */
-export interface Entry { readonly term: number; readonly data: Buffer }
+export type Sentence = Promise<string | null>;
 
-export interface Node {
-  readonly id: NodeId;
-  readonly directory: string;
-  /** Entry `i` is at `i - 1`. The suite keeps compacted entries too, to match logs. */
-  log: Entry[];
-  snapshot: { readonly index: number; readonly data: string } | null;
-  term: number;
-  /** The leader of that term, if the node knows it. */
-  leader: Node | null;
-  commit: number;
-  applied: number;
-  /** It stores entries, and applies none. */
-  paused: boolean;
+export interface ClusterOptions extends Pick<SearchOptions, 'declared' | 'root' | 'observe'> {
+  /** The generation in which all nodes start. */
+  readonly generation: number;
 }
 
-type Sentence = Promise<string | null>;
+/** What the suite knows about a request. */
+interface Occasion {
+  /** The call or timer to which new proposals belong. */
+  readonly origin?: string;
+  /** The index of the entry at which a halt would be. */
+  readonly index?: number;
+}
 
-export const leads = (node: Node): boolean => node.leader === node;
-const lastTerm = ({ log }: Node): number => log.at(-1)?.term ?? 0;
-/** Raft's election restriction: is this log at least as up to date as the voter's? */
-export const isUpToDate = (node: Node, voter: Node): boolean =>
-  lastTerm(node) === lastTerm(voter) ? node.log.length >= voter.log.length : lastTerm(node) > lastTerm(voter);
+const TIMER = 'a timer';
+const NOUNS = { write: 'a write', cutover: 'a cutover', rotate: 'a rotation' } as const;
+/** The entries of one request have about so many bytes, unless one is longer. Older adapters take lines of 1 MiB. */
+const APPEND_BYTES = 400_000;
+
 const range = (from: number, to: number): string => from === to ? `entry ${to}` : `entries ${from} to ${to}`;
 
 export class Cluster {
   readonly nodes: readonly [Node, Node, Node];
   readonly declared: SafetyDeclaration;
+  readonly connection: Connection;
   readonly history = new History();
+  readonly coverage = new Coverage();
   readonly search: Search;
-  /** Answers to calls and overwritten entries, in words, that no sentence has told yet. */
+  readonly generations: Generations;
+  /** Answers to calls, overwritten entries and installs, in words, that no sentence has told yet. */
   readonly events: string[] = [];
+  /** Likely mistakes of the adapter, as its kit has seen them. */
+  readonly hints = new Set<string>();
   /** The node that is partitioned from the other two. */
   isolated: Node | null = null;
   /** The highest term of any node. */
   term = 0;
-  readonly #connection: Connection;
-  #pending: Activity['pending'] = [];
+  #pending: (Activity['pending'][number] & Pick<Entry, 'origin'>)[] = [];
 
-  constructor(connection: Connection, declared: SafetyDeclaration, directory: string, isControl: boolean) {
-    this.#connection = connection;
-    this.declared = declared;
-    this.search = new Search(this.history, isControl);
+  constructor(connection: Connection, { generation, ...options }: ClusterOptions) {
+    this.connection = connection;
+    this.declared = options.declared;
+    this.search = new Search(this.history, { ...options, searched: this.coverage.counts.bytes_searched });
     const node = (id: NodeId): Node => ({
-      id, directory: join(directory, id), log: [], snapshot: null, term: 0, leader: null, commit: 0, applied: 0,
-      paused: false,
+      id, directory: join(options.root, id), log: [], snapshot: null, term: 0, leader: null, commit: 0, applied: 0,
+      paused: false, delayed: null, generation,
     });
     this.nodes = [node('n1'), node('n2'), node('n3')];
+    this.generations = new Generations(this.declared, this.nodes, this.history);
   }
 
   node(id: NodeId): Node {
@@ -82,22 +85,39 @@ export class Cluster {
   }
 
   /** Sends a request. @param when completes "n1 halts …" @throws Violation of safety/no-halt */
-  async ask<Op extends SafetyOperation>(node: Node, op: Op, args: SafetyArgs<Op>, when: string): Promise<SafetyOk<Op>> {
-    const response = await this.#connection.request(op, args, node.id);
+  async ask<Op extends SafetyOperation>(
+    node: Node, op: Op, args: SafetyArgs<Op>, when: string, { origin, index }: Occasion = {},
+  ): Promise<SafetyOk<Op>> {
+    const response = await this.connection.request(op, args, node.id);
     if ('stopped' in response) {
-      const { stopped, hung } = response;
-      throw Object.assign(new Violation('no-halt', `${node.id} ${hung ? 'hangs' : 'halts'} ${when}`, stopped),
-        { hung });
+      const { stopped: detail, hung, trace: stack } = response;
+      const entry = index === undefined ? undefined : { node: node.id, index };
+      throw new Violation('no-halt', `${node.id} ${hung ? 'hangs' : 'halts'} ${when}`, { detail, hung, stack, entry });
     }
-    const { pending, answers } = parsed(activity, response.ok, op);
-    this.#pending = pending;
-    this.events.push(...answers.flatMap((answer) => this.history.answer(answer) ?? []));
+    this.#record(parsed(activity, response.ok, op), origin);
     if (op !== 'read') this.searchFiles(node, op === 'close');
     return parsed(safetyOperations[op].ok, response.ok, op) as SafetyOk<Op>;
   }
 
+  #record({ pending, answers, hints = [] }: Activity, origin: string | undefined): void {
+    this.#pending = pending.map(({ node, ticket }) => {
+      const known = this.#pending.find((one) => one.node === node && one.ticket === ticket);
+      const proposer = this.nodes.find(({ id }) => id === node);
+      if (known === undefined && proposer !== undefined) this.coverage.note(proposer, 'proposes');
+      return known ?? { node, ticket, origin };
+    });
+    for (const call of answers.flatMap((answer) => this.history.answer(answer) ?? [])) {
+      const what = this.history.describe(call);
+      this.events.push(call.state === 'failed' ? `${what} fails: ${call.error}` : `${what} is acknowledged`);
+      if (call.state === 'failed') continue;
+      this.coverage.note(call.node, `acknowledges ${NOUNS[call.kind]}`);
+      if (call.isForwarded) this.coverage.note(call.node, 'acknowledges a forwarded write');
+    }
+    for (const hint of hints) this.hints.add(hint);
+  }
+
   searchFiles(node: Node, withLarge: boolean): void {
-    if (this.declared.encryptsState) this.search.lookInFiles(node.id, node.directory, withLarge);
+    this.search.lookInFiles(node.id, node.directory, withLarge);
   }
 
   /** The values of all writes so far, in the applied state of a replica. */
@@ -109,13 +129,14 @@ export class Cluster {
     throw new NotDriven(`the reply to "read": expected ${keys.length} values, one for each key, got ${values.length}.`);
   }
 
-  async #compare(node: Node): Promise<void> {
+  async compare(node: Node): Promise<void> {
     this.history.compare(node.id, node.applied, await this.read(node));
   }
 
   async open(node: Node, kek = MASTER_KEY): Promise<void> {
     mkdirSync(node.directory, { recursive: true });
-    const applied = Number((await this.ask(node, 'open', { directory: node.directory, kek }, 'at its start')).applied);
+    const args = { directory: node.directory, kek, ...this.generations.argumentOf(node) };
+    const applied = Number((await this.ask(node, 'open', args, 'at its start')).applied);
     const least = node.snapshot?.index ?? 0;
     if (applied < least || applied > node.commit) {
       throw new NotDriven(`the reply to "open": expected an applied index from the snapshot at ${least} to the commit `
@@ -128,18 +149,42 @@ export class Cluster {
     await this.ask(node, 'close', {}, 'when it is closed');
     for (const call of this.history.calls) if (call.node === node && call.state === 'running') call.state = 'cancelled';
     node.leader = null;
+    node.delayed = null;
   }
 
   async restart(node: Node): Sentence {
     await this.close(node);
     await this.open(node);
-    await this.#compare(node);
+    this.coverage.note(node, 'restarts');
+    await this.compare(node);
     return `${node.id} crashes and restarts`;
+  }
+
+  /** A restart into the next generation. */
+  async upgrade(node: Node): Sentence {
+    if (!this.generations.mayUpgrade(node)) return null;
+    this.generations.advance(node);
+    await this.restart(node);
+    this.coverage.note(node, 'is upgraded');
+    return `${node.id} restarts in ${this.generations.nameOf(node)}`;
+  }
+
+  /** Partitions a node from the others, or heals the partition with null. */
+  async isolate(node: Node | null): Promise<void> {
+    const changed = node ?? this.isolated;
+    this.isolated = node;
+    if (changed === null || this.declared.partitions !== true) return;
+    await this.ask(changed, 'partition', { isolated: node !== null }, 'at a partition');
+  }
+
+  #noteLeadershipChange(node: Node): void {
+    if (this.declared.lateLeadership === true) node.delayed?.add('leadership');
   }
 
   /** A node learns of a term, or of its leader. If it led, it steps down. */
   async #follow(node: Node, term: number, leader: Node | null): Promise<void> {
     if (node.term === term && node.leader === leader) return;
+    if (leads(node)) this.#noteLeadershipChange(node);
     Object.assign(node, { term, leader });
     const args = { is: 'follower', term: `${term}`, ...leader && { leader: leader.id } } as const;
     await this.ask(node, 'role', args, 'when it becomes a follower');
@@ -150,24 +195,39 @@ export class Cluster {
     const voter = (wanted === undefined ? this.othersOf(node) : [wanted])
       .find((other) => this.#reaches(node, other) && isUpToDate(node, other));
     if (voter === undefined) return null;
-    const term = this.term += 1;
+    this.term += 1;
+    const { term } = this;
     await this.#follow(voter, term, null);
+    this.coverage.note(node, 'is elected');
+    if (node.log.slice(node.applied).some(({ data }) => data.length > 0)) {
+      this.coverage.note(node, 'is elected with unapplied entries');
+    }
+    this.#noteLeadershipChange(node);
     Object.assign(node, { term, leader: node });
     node.log.push({ term, data: Buffer.alloc(0) });
     await this.ask(node, 'role', { is: 'leader', term: `${term}` }, 'when it becomes the leader');
+    await this.#tellCommit(node);
     return `${node.id} is elected for term ${term}, with the vote of ${voter.id}`;
   }
 
-  /** Begins a call at a node that believes it leads. */
+  /** Begins a call at a node that believes it leads, or a write at a follower that forwards it. */
   async call(node: Node, kind: Call['kind'], options: WriteOptions): Promise<Call> {
+    const { history, coverage } = this;
+    coverage.note(node, `begins ${NOUNS[kind]}`);
     if (kind === 'write') {
-      const { call, key, value } = this.history.beginWrite(node, options);
-      await this.ask(node, 'propose', { call: call.name, source: 'client-write', key, value }, 'at a write');
+      const isForwarded = !leads(node);
+      if (options.overwrite === true) coverage.note(node, 'begins an overwrite');
+      if (isForwarded) coverage.note(node, 'begins a forwarded write');
+      else if (node.term < this.term) coverage.note(node, 'begins a stale write');
+      const { call, key, value } = history.beginWrite(node, { ...options, isForwarded });
+      const args = { call: call.name, source: 'client-write', key, value } as const;
+      await this.ask(node, 'propose', args, 'at a write', { origin: history.describe(call) });
       return call;
     }
-    const call = this.history.begin(kind, node);
-    if (kind === 'cutover') await this.ask(node, 'cutover.begin', { call: call.name }, 'at the cutover call');
-    else await this.ask(node, 'propose', { call: call.name, source: 'rotation' }, 'at the rotation call');
+    const call = history.begin(kind, node);
+    const occasion = { origin: history.describe(call) };
+    if (kind === 'cutover') await this.ask(node, 'cutover.begin', { call: call.name }, 'at the cutover call', occasion);
+    else await this.ask(node, 'propose', { call: call.name, source: 'rotation' }, 'at the rotation call', occasion);
     return call;
   }
 
@@ -176,19 +236,24 @@ export class Cluster {
     const call = this.history.calls.findLast((one) => one.node === node && one.state === 'running');
     if (call === undefined) return null;
     call.state = 'cancelled';
+    this.coverage.note(node, 'times out a call');
     await this.ask(node, 'cancel', { call: call.name }, 'when a call times out');
     return `${this.history.describe(call)} times out at ${node.id}`;
   }
 
   /** Raft takes one of the pending proposals, in any order. @param nth 1 for the oldest */
   async admit(node: Node, nth: number): Sentence {
-    const ticket = this.pendingAt(node)[nth - 1];
-    if (ticket === undefined) return null;
+    const proposal = this.#pending.filter((one) => one.node === node.id)[nth - 1];
+    if (proposal === undefined) return null;
+    const { ticket, origin } = proposal;
     const { data } = await this.ask(node, 'admit', { ticket }, 'at an append');
     if (data === undefined) return `${node.id} drops a pending proposal`;
     if (!leads(node)) throw new NotDriven('the reply to "admit": expected no data from a follower, got an entry.');
-    const entry = { term: node.term, data: Buffer.from(data, 'hex') };
+    const entry = { term: node.term, data: Buffer.from(data, 'hex'), origin };
     const index = node.log.push(entry);
+    this.coverage.note(node, 'appends');
+    if (nth > 1) this.coverage.note(node, 'appends out of order');
+    if (origin === TIMER) this.coverage.note(node, "appends a timer's entry");
     this.search.lookInEntry(node.id, index, entry.data);
     return `${node.id} appends entry ${index}${nth === 1 ? '' : ', ahead of an older pending proposal'}`;
   }
@@ -202,8 +267,7 @@ export class Cluster {
     }
     const knew = to.leader === leader && to.term === leader.term;
     await this.#follow(to, leader.term, leader);
-    let matched = 0;
-    while (matched < leader.log.length && to.log[matched] === leader.log[matched]) matched += 1;
+    const matched = matchedBy(leader, to);
     if (matched < (leader.snapshot?.index ?? 0)) return await this.#install(leader, to);
 
     const entries = leader.log.slice(matched, matched + most);
@@ -212,6 +276,7 @@ export class Cluster {
     to.commit = Math.max(to.commit, commit);
     if (entries.length === 0) return `${leader.id} sends a heartbeat to ${to.id}`;
     if (to.log.length > matched) {
+      this.coverage.note(to, 'rolls back');
       this.events.push(`${to.id} loses its uncommitted ${range(matched + 1, to.log.length)}`);
     }
     await this.append(to, matched, entries);
@@ -220,62 +285,109 @@ export class Cluster {
 
   /** Replaces the log of a follower after an index. */
   async append(node: Node, after: number, entries: readonly Entry[]): Promise<void> {
-    node.log = [...node.log.slice(0, after), ...entries];
-    const sent = entries
-      .map(({ term, data }, at) => ({ index: `${after + at + 1}`, term: `${term}`, data: data.toString('hex') }));
-    await this.ask(node, 'append', { entries: sent }, 'when it stores entries');
+    node.log.length = after;
+    this.coverage.note(node, 'stores entries');
+    let batch: SafetyArgs<'append'>['entries'] = [];
+    let bytes = 0;
+    for (const [at, entry] of entries.entries()) {
+      batch.push({ index: `${node.log.push(entry)}`, term: `${entry.term}`, data: entry.data.toString('hex') });
+      bytes += entry.data.length + 32;
+      if (bytes + (entries[at + 1]?.data.length ?? Infinity) <= APPEND_BYTES) continue;
+      await this.ask(node, 'append', { entries: batch }, 'when it stores entries');
+      [batch, bytes] = [[], 0];
+    }
   }
 
   /** Null if the store defers the snapshot. The next message offers it again. */
   async #install(leader: Node, to: Node): Sentence {
+    // A store may need its old state to persist a snapshot of it.
+    if (to.delayed?.has('snapshot') === true) this.events.push(await this.deliver(to) as string);
     const { index, data } = leader.snapshot as NonNullable<Node['snapshot']>;
     const args = { index: `${index}`, term: `${leader.log[index - 1]?.term}`, data };
     if (!(await this.ask(to, 'snapshot.install', args, `at the snapshot of ${leader.id}`)).installed) return null;
     Object.assign(to, { log: leader.log.slice(0, index), snapshot: leader.snapshot, commit: index, applied: index });
-    await this.#compare(to);
-    return `${to.id} installs the snapshot of ${leader.id} at index ${index}`;
+    this.coverage.note(to, 'installs a snapshot');
+    this.events.push(`${to.id} installs the snapshot of ${leader.id} at index ${index}`);
+    await this.compare(to);
+    return `${leader.id} sends its snapshot to ${to.id}`;
   }
 
   /** A leader commits the last entry of its own term that a follower in that term has. */
-  commit(leader: Node): string | null {
+  async commit(leader: Node): Sentence {
     const followers = this.othersOf(leader).filter(({ term }) => term === leader.term);
-    const index = 1 + leader.log
-      .findLastIndex((entry, at) => entry.term === leader.term && followers.some(({ log }) => log[at] === entry));
-    if (!leads(leader) || index <= leader.commit) return null;
+    const index = Math.max(0, ...followers.map((follower) => matchedBy(leader, follower)));
+    if (!leads(leader) || index <= leader.commit || leader.log[index - 1]?.term !== leader.term) return null;
     leader.commit = index;
+    this.coverage.note(leader, 'commits');
+    await this.#tellCommit(leader);
     return `${leader.id} commits up to index ${index}`;
+  }
+
+  async #tellCommit(leader: Node): Promise<void> {
+    if (this.declared.readIndex !== true || leader.commit === 0) return;
+    await this.ask(leader, 'commit', { index: `${leader.commit}` }, 'at a commit');
   }
 
   async apply(node: Node, most = Infinity): Sentence {
     const [from, to] = [node.applied + 1, Math.min(node.commit, node.applied + most)];
     if (node.paused || to < from) return null;
-    // One at a time, so that a halt names its entry, and a temporary file is seen.
-    for (let index = from; index <= to; index += 1) {
-      await this.ask(node, 'apply', { to: `${index}` }, `at entry ${index}`);
+    // Without batches one at a time, so that a halt names its entry, and a temporary file is seen.
+    const isBatch = this.declared.batches === true && from < to;
+    for (let index = isBatch ? to : from; index <= to; index += 1) {
+      const when = `at ${range(node.applied + 1, index)}`;
+      await this.ask(node, 'apply', { to: `${index}` }, when, isBatch ? {} : { index });
       node.applied = index;
     }
-    await this.#compare(node);
+    if (isBatch) this.coverage.note(node, 'applies a batch');
+    this.generations.noteApply();
+    await this.compare(node);
     return `${node.id} applies ${range(from, to)}`;
   }
 
   async compact(node: Node): Sentence {
-    const before = node.snapshot?.index ?? 0;
-    if (node.applied <= before) return null;
-    const { snapshot } = await this.ask(node, 'compact', {}, 'at a compaction');
+    if (node.applied <= (node.snapshot?.index ?? 0) || node.delayed?.has('snapshot') === true) return null;
+    const reply = await this.ask(node, 'compact', {}, 'at a compaction');
+    if (node.delayed !== null && this.declared.lateSnapshots === true && reply.snapshot === undefined) {
+      node.delayed.add('snapshot');
+      return `${node.id} begins a snapshot at index ${node.applied}`;
+    }
+    const index = this.#keepSnapshot(node, reply);
+    return index === null ? null : `${node.id} takes a snapshot at index ${index}, and compacts its log`;
+  }
+
+  /** @returns its index; null if the store has none that is newer than the last */
+  #keepSnapshot(node: Node, { snapshot }: SafetyOk<'compact'>): number | null {
     const index = Number(snapshot?.index ?? 0);
-    if (snapshot === undefined || index <= before) return null;
+    if (snapshot === undefined || index <= (node.snapshot?.index ?? 0)) return null;
     if (index > node.applied) {
       throw new NotDriven(`the reply to "compact": expected an index up to the applied ${node.applied}, got ${index}.`);
     }
     node.snapshot = { index, data: snapshot.data };
-    if (this.declared.encryptsState) {
-      this.search.look('snapshots', Buffer.from(snapshot.data, 'hex'), `the snapshot of ${node.id}`);
+    this.coverage.note(node, 'takes a snapshot');
+    this.search.lookInSnapshot(node.id, Buffer.from(snapshot.data, 'hex'));
+    return index;
+  }
+
+  /** The library of a node does the work that it has delayed, and then works at once again. */
+  async deliver(node: Node): Sentence {
+    const { delayed } = node;
+    if (delayed === null) return null;
+    node.delayed = null;
+    if (delayed.has('leadership')) {
+      this.coverage.note(node, 'learns of its leadership late');
+      this.events.push(`${node.id} hears only now that its leadership has changed`);
     }
-    return `${node.id} takes a snapshot at index ${index}, and compacts its log`;
+    const index = this.#keepSnapshot(node, await this.ask(node, 'deliver', {}, 'at the delayed work of its library'));
+    if (index !== null) {
+      this.coverage.note(node, 'persists a snapshot late');
+      this.events.push(`${node.id} persists its snapshot for index ${index}, and compacts its log`);
+    }
+    return `the library of ${node.id} does its delayed work`;
   }
 
   async tick(node: Node, ms: number): Sentence {
-    await this.ask(node, 'tick', { ms }, 'at a timer');
+    this.coverage.note(node, 'runs its timers');
+    await this.ask(node, 'tick', { ms }, 'at a timer', { origin: TIMER });
     return `${ms / 1000} s pass at ${node.id}`;
   }
 }

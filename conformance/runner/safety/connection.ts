@@ -4,18 +4,19 @@ import { UsageError } from '../../../spec/common/errors.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import { printable } from '../../../spec/common/text.js';
 import { Kit } from '../../adapters/safety/kit.js';
-import type { NodeAdapter } from '../../adapters/safety/node-adapter.js';
+import type { AdapterOfAnyKind } from '../../adapters/safety/node-adapter.js';
 import { problems, type Outcome } from '../../adapters/serve.js';
 import { PROTOCOL } from '../../protocol/messages.js';
-import { safetyHello, type SafetyHello } from '../../protocol/safety.js';
+import { MAX_SAFETY_LINE, safetyHello, type SafetyHello } from '../../protocol/safety.js';
 import { pagePath } from '../../shared/manual.js';
-import { Interrupted } from '../../shared/processes.js';
+import { Interrupted, onUnhandledRejection } from '../../shared/processes.js';
 import { NODE_IDS } from '../../suite/safety/scenario.js';
 import { Client, type Breakdown, type ClientOptions } from '../process/client.js';
 import { kekOf } from '../process/handshake.js';
 import { limitsFor } from '../process/limits.js';
 import { SpawnError } from '../process/process.js';
 import { NotDriven } from '../process/sessions.js';
+import { checkDeclaration } from './declaration.js';
 
 /** The master key of every run. It is fixed like the schedules, and is no secret. */
 export const MASTER_KEY = kekOf('safety');
@@ -23,7 +24,17 @@ export const MASTER_KEY = kekOf('safety');
 /** The answer to a request. `stopped`: the node halted or refused, or its process ended or hung. */
 export type Response =
   | { readonly ok: Readonly<Record<string, unknown>> }
-  | { readonly stopped: string; readonly hung: boolean };
+  | { readonly stopped: string; readonly hung: boolean; readonly trace?: string | undefined };
+
+/** The adapter has said that it is broken. */
+export class AdapterFault extends NotDriven {
+  readonly trace: string | undefined;
+
+  constructor({ message, trace }: { readonly message: string; readonly trace?: string | undefined }, op: string) {
+    super(`the adapter failed${op === 'hello' ? '' : ` at "${op}"`}: ${printable(message, 300)}`);
+    this.trace = trace;
+  }
+}
 
 type Args = Readonly<Record<string, unknown>>;
 
@@ -33,8 +44,8 @@ interface Transport {
   close(): Promise<Breakdown | null>;
 }
 
-export interface ConnectionOptions extends Pick<ClientOptions, 'out' | 'onEvent' | 'signal'> {
-  readonly target: NodeAdapter | readonly string[];
+export interface ConnectionOptions extends Pick<ClientOptions, 'out' | 'onEvent' | 'onStderr' | 'signal'> {
+  readonly target: AdapterOfAnyKind | readonly string[];
   readonly dataRoot: string;
   readonly slow: number;
   /** Numbers the processes of a run. */
@@ -42,14 +53,17 @@ export interface ConnectionOptions extends Pick<ClientOptions, 'out' | 'onEvent'
 }
 
 async function childProcess(command: readonly string[], options: ConnectionOptions): Promise<Transport> {
-  const client = await Client.start({ ...options, command, number: options.nextNumber() }).catch((error: unknown) => {
-    throw error instanceof SpawnError ? new NotDriven(`${error.message}.`) : error;
-  });
+  const client = await Client.start({ ...options, command, number: options.nextNumber(), maxLine: MAX_SAFETY_LINE })
+    .catch((error: unknown) => {
+      throw error instanceof SpawnError ? new NotDriven(`${error.message}.`) : error;
+    });
   return {
     async request(op, args, node) {
       const answer = await client.request(op, args, undefined, undefined, node);
       if (answer.kind === 'reply') return answer.reply;
-      return answer.kind === 'breakdown' ? answer.breakdown : { fault: { message: answer.detail } };
+      if (answer.kind === 'breakdown') return answer.breakdown;
+      throw new NotDriven(answer.kind === 'not-sent' ? `the request "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`
+        : `the adapter answered "${op}" with ${answer.detail}; ${HELP}.`);
     },
     close: () => client.close(),
   };
@@ -58,8 +72,9 @@ async function childProcess(command: readonly string[], options: ConnectionOptio
 const BEAT_MS = 100;
 
 /** The time limit counts beats of a timer. A debugger that pauses the store pauses the timer too. */
-function inProcess(adapter: NodeAdapter, { slow, signal }: ConnectionOptions): Transport {
+function inProcess(adapter: AdapterOfAnyKind, { slow, signal }: ConnectionOptions): Transport {
   const kit = new Kit(adapter);
+  const stopListening = onUnhandledRejection(kit.onUnhandledRejection);
   const { hardMs } = limitsFor(slow);
   const request: Transport['request'] = (op, args, node) => new Promise((resolve) => {
     let beats = 0;
@@ -74,12 +89,14 @@ function inProcess(adapter: NodeAdapter, { slow, signal }: ConnectionOptions): T
       resolve(outcome);
     });
   });
-  return { request, close: () => request('bye', {}).then(() => null) };
+  return { request, close: () => request('bye', {}).then(() => null).finally(stopListening) };
 }
 
 const wordsOf = ({ detail, lastWords }: Breakdown): string =>
   `the adapter ${detail}${lastWords === undefined ? '' : `; last on stderr: ${lastWords}`}`;
 const HELP = `see ${pagePath('docs/safety-protocol.md')}`;
+const LINE_LIMIT =
+  `A line may have ${MAX_SAFETY_LINE >> 20} MiB, so an entry or a snapshot must stay below half of that`;
 
 /** One adapter at a time. After it has ended, the next scenario starts another. */
 export class Connection {
@@ -88,6 +105,10 @@ export class Connection {
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
+  }
+
+  get isOpen(): boolean {
+    return this.#open !== null;
   }
 
   /** Starts the adapter unless it runs. @throws UsageError if it lacks the profile; NotDriven; Interrupted */
@@ -117,20 +138,25 @@ export class Connection {
     if ('ok' in reply) return reply;
     if ('halted' in reply || 'refused' in reply) {
       const { reasons, detail = reasons.join(', ') } = 'halted' in reply ? reply.halted : reply.refused;
-      return { stopped: printable(detail, 300), hung: false };
+      const trace = 'halted' in reply ? reply.halted.trace : undefined;
+      return { stopped: printable(detail, 300), hung: false, trace };
     }
+    if ('fault' in reply) throw new AdapterFault(reply.fault, op);
     if (!('kind' in reply)) {
       throw new NotDriven(`the adapter answered "${op}" with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
     }
     await this.close();
+    if (reply.kind === 'line-too-long') {
+      throw new NotDriven(`the reply to "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`);
+    }
     if (reply.kind !== 'exited' && reply.kind !== 'timed-out') throw new NotDriven(`${wordsOf(reply)}; ${HELP}.`);
     return { stopped: wordsOf(reply), hung: reply.kind === 'timed-out' };
   }
 
   /** Closes all nodes after a scenario. @returns how the adapter broke down at that, if it did */
-  async reset(): Promise<string | null> {
+  async reset(): Promise<Extract<Response, { stopped: string }> | null> {
     const response = this.#open === null ? null : await this.request('reset', {});
-    return response !== null && 'stopped' in response ? response.stopped : null;
+    return response !== null && 'stopped' in response ? response : null;
   }
 
   /** @returns how the adapter broke down at the end, if it did */
@@ -152,6 +178,7 @@ export function parsed<Schema extends z.ZodType>(schema: Schema, fields: unknown
 
 function helloOf(reply: Outcome | Breakdown): SafetyHello {
   if ('kind' in reply) throw new NotDriven(`${wordsOf(reply)}, before it answered hello; ${HELP}.`);
+  if ('fault' in reply) throw new AdapterFault(reply.fault, 'hello');
   if (!('ok' in reply)) {
     throw new NotDriven(`the adapter answered hello with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
   }
@@ -163,5 +190,6 @@ function helloOf(reply: Outcome | Breakdown): SafetyHello {
   if (hello.protocol > PROTOCOL.max) {
     throw new NotDriven(`the adapter speaks protocol ${hello.protocol}, and this suite speaks up to ${PROTOCOL.max}.`);
   }
+  checkDeclaration(hello.safety);
   return hello;
 }

@@ -2,16 +2,20 @@
 import { createHash } from 'node:crypto';
 import type { Activity } from '../../protocol/safety.js';
 import { printable } from '../../../spec/common/text.js';
+import type { NodeId } from '../../suite/safety/scenario.js';
 import { Violation } from './properties.js';
 
 /** A call of a client or of the operator. */
 export interface Call {
   readonly name: string;
   /** The node that serves it. Its term changes while the call runs. */
-  readonly node: { readonly id: string; readonly term: number };
+  readonly node: { readonly id: NodeId; readonly term: number };
   readonly kind: 'write' | 'cutover' | 'rotate';
+  /** A write that began at a follower. */
+  readonly isForwarded: boolean;
   state: 'running' | 'cancelled' | 'acknowledged' | 'failed';
   error?: string;
+  trace?: string | undefined;
 }
 
 export interface Write {
@@ -20,75 +24,85 @@ export interface Write {
   readonly value: string;
   /** True if it must not be readable anywhere (safety/no-plaintext). */
   readonly secret: boolean;
+  /** Its value is one repeated character. */
+  readonly constant: boolean;
   /** The writes of its key that were acknowledged before it began. All others are concurrent, or came later. */
   readonly supersedes: readonly Write[];
 }
 
 export interface WriteOptions {
-  /** Of the value. */
-  readonly length?: number | undefined;
+  readonly long?: boolean | undefined;
+  /** A long value of one character: known plaintext for the key search, and the most compressible there is. */
+  readonly constant?: boolean | undefined;
+  readonly isForwarded?: boolean | undefined;
   /** Write the first key again. Otherwise the key is new. */
   readonly overwrite?: boolean | undefined;
 }
 
 /** Long enough that a search cannot find it by chance. */
 const VALUE_LENGTH = 32;
+/** Such a value dwarfs any header, so the middle of its entry is ciphertext. */
+export const LONG_VALUE = 4_096;
+export const CONSTANT = 'U';
 
 export const isAcknowledged = ({ call }: Write): boolean => call.state === 'acknowledged';
 
 export class History {
   readonly calls: Call[] = [];
   readonly writes: Write[] = [];
-  /** The term in which the cutover was first acknowledged; null before that. */
+  /** The term in which the cutover was first acknowledged; null before that. 0 if no call has switched it on. */
   cutoverTerm: number | null = null;
-  /** By applied index: the values of the first replica that was read there. */
-  readonly #states = new Map<number, { readonly node: string; readonly values: ReadonlyMap<string, string | null> }>([
-    [0, { node: 'a new node', values: new Map() }],
+  /** By applied index: the values of the first replica that was read there, for the writes that had begun. */
+  readonly #states = new Map<number, { readonly node: string; readonly values: readonly (string | null)[] }>([
+    [0, { node: 'a new node', values: [] }],
   ]);
+  readonly #byKey = new Map<string, Write[]>();
 
-  begin(kind: Call['kind'], node: Call['node']): Call {
-    const call: Call = { name: `c${this.calls.length + 1}`, node, kind, state: 'running' };
+  begin(kind: Call['kind'], node: Call['node'], isForwarded = false): Call {
+    const call: Call = { name: `c${this.calls.length + 1}`, node, kind, isForwarded, state: 'running' };
     this.calls.push(call);
     return call;
   }
 
-  /** Every write has a value of its own, which follows from its number and does not compress. */
-  beginWrite(node: Call['node'], { length = VALUE_LENGTH, overwrite = false }: WriteOptions): Write {
+  /** Unless it is constant, a value is unique, follows from the number of its write, and does not compress. */
+  beginWrite(node: Call['node'], { long, overwrite = false, constant = false, isForwarded }: WriteOptions): Write {
+    const length = long === true ? LONG_VALUE : VALUE_LENGTH;
     const newKey = `k${String(this.writes.length + 1).padStart(2, '0')}`;
     const key = overwrite ? this.writes[0]?.key ?? newKey : newKey;
-    const value = createHash('shake128', { outputLength: length }).update(newKey).digest('base64')
-      .replace(/[+/]/g, 'x').slice(0, length);
+    const value = constant ? CONSTANT.repeat(LONG_VALUE)
+      : createHash('shake128', { outputLength: length }).update(newKey).digest('base64')
+        .replace(/[+/]/g, 'x').slice(0, length);
     const supersedes = this.#writesOf(key).filter(isAcknowledged);
     // A leader of an earlier term cannot know of the cutover.
     const secret = this.cutoverTerm !== null && node.term >= this.cutoverTerm;
-    const write = { call: this.begin('write', node), key, value, secret, supersedes };
+    const write = { call: this.begin('write', node, isForwarded), key, value, secret, constant, supersedes };
     this.writes.push(write);
+    this.#byKey.set(key, [...this.#writesOf(key), write]);
     return write;
   }
 
-  /** Records an answer, and returns it in words; null for a call that the suite did not make or that has ended. */
-  answer({ call: name, error }: Activity['answers'][number]): string | null {
-    const call = this.calls.find((one) => one.name === name);
+  /** Records an answer, and returns its call; null for one that the suite did not make, or that has ended. */
+  answer({ call: name, error, trace }: Activity['answers'][number]): Call | null {
+    const call = this.calls.findLast((one) => one.name === name);
     if (call === undefined || call.state === 'acknowledged' || call.state === 'failed') return null;
-    const what = this.describe(call);
     if (error !== undefined) {
-      [call.state, call.error] = ['failed', printable(error, 120)];
-      return `${what} fails: ${call.error}`;
+      [call.state, call.error, call.trace] = ['failed', printable(error, 120), trace];
+      return call;
     }
     call.state = 'acknowledged';
     if (call.kind === 'cutover') this.cutoverTerm = Math.min(this.cutoverTerm ?? Infinity, call.node.term);
-    return `${what} is acknowledged`;
+    return call;
   }
 
   describe(call: Call): string {
-    const write = this.writes.find((one) => one.call === call);
+    const write = this.writes.findLast((one) => one.call === call);
     if (write === undefined) return call.kind === 'cutover' ? 'the cutover' : 'the rotation';
     const nth = this.#writesOf(write.key).indexOf(write) + 1;
     return nth === 1 ? `the write of ${write.key}` : `write ${nth} of ${write.key}`;
   }
 
-  #writesOf(key: string): Write[] {
-    return this.writes.filter((write) => write.key === key);
+  #writesOf(key: string): readonly Write[] {
+    return this.#byKey.get(key) ?? [];
   }
 
   #valueText(key: string, value: string | null): string {
@@ -100,11 +114,17 @@ export class History {
 
   /** safety/no-divergence. @param values of all writes so far, in their order @throws Violation */
   compare(node: string, applied: number, values: readonly (string | null)[]): void {
-    const own = new Map(this.writes.map(({ key }, at) => [key, values[at] ?? null]));
-    const first = this.#states.get(applied) ?? { node, values: own };
-    this.#states.set(applied, first);
-    for (const [key, here] of own) {
-      const there = first.values.get(key) ?? null;
+    const { writes } = this;
+    const first = this.#states.get(applied);
+    if (first === undefined) {
+      // The write's own string stands for an equal one, so that a long scenario keeps each value once.
+      const shared = writes.map(({ value }, at) => values[at] === value ? value : values[at] ?? null);
+      this.#states.set(applied, { node, values: shared });
+      return;
+    }
+    for (const [at, { key }] of writes.entries()) {
+      // Only the first key is ever overwritten.
+      const [here, there] = [values[at] ?? null, first.values[key === writes[0]?.key ? 0 : at] ?? null];
       if (here === there) continue;
       throw new Violation('no-divergence', `at applied index ${applied}, ${node} has ${this.#valueText(key, here)} `
         + `for ${key}, where ${first.node} had ${this.#valueText(key, there)}`);

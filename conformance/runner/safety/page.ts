@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { pageHead, text } from '../../shared/html.js';
 import { newJunit } from '../../shared/junit-builder.js';
-import type { Frame, NodeView } from './play.js';
+import type { Frame, NodeView } from './frames.js';
 import { nameOf } from './properties.js';
-import { failureLines, propertyRow, type SafetyFailure, type SafetyReport } from './report.js';
+import { countRows, failureLines, propertyRow, stackLines, type SafetyFailure, type SafetyReport } from './report.js';
 
 /** Without the script, a counterexample shows its last step. */
 const SCRIPT = `for (const player of document.querySelectorAll('.player')) {
@@ -24,6 +24,7 @@ const SCRIPT = `for (const player of document.querySelectorAll('.player')) {
 
 const STYLE = `main { max-width: 70rem } table { border-collapse: collapse } th { text-align: left }
 th, td { padding: .3rem 1rem .3rem 0; vertical-align: top; border-bottom: 1px solid var(--line); overflow-wrap: normal }
+details th, details td { overflow-wrap: anywhere; font-size: .9rem }
 .held { color: var(--good) } .violated { color: var(--bad); font-weight: 600 }
 .player { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 24rem), 1fr)); gap: 1rem 2rem }
 .player ol { margin: 0; padding-left: 1.8rem }
@@ -34,33 +35,45 @@ ol button { border: 0; text-align: left; vertical-align: top; padding: 0 .4rem .
 .frame h3 { font-size: 1rem; margin: .7rem 0 .2rem } .log { display: flex; flex-wrap: wrap; gap: .3rem }
 .log span { padding: .1rem .4rem; font-size: .8rem; border: 2px dashed var(--soft); border-radius: 6px }
 .log .committed { border-style: solid } .log .applied { border: 2px solid var(--ink); background: var(--line) }
-.log b { display: block; font-weight: 600 }`;
+.log b { display: block; font-weight: 600 } .log i { display: block }
+.log .violating { border: 2px solid var(--bad); outline: 2px solid var(--bad); color: var(--bad) }
+pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .8rem } summary { cursor: pointer; padding: .5rem 0 }`;
 
 /** A long log is shown from this many entries before its end. */
 const SHOWN_ENTRIES = 16;
 
-function nodeHtml({ id, role, commit, applied, compacted, log }: NodeView): string {
-  const from = Math.max(compacted, log.length - SHOWN_ENTRIES);
-  const entries = log.slice(from).map(({ term, bytes, reads }, at) => {
+function nodeHtml({ id, role, commit, applied, compacted, log }: NodeView, violating: SafetyFailure['entry']): string {
+  const marked = violating?.node === id ? violating.index : Infinity;
+  const from = Math.min(Math.max(compacted, log.length - SHOWN_ENTRIES), marked - 1);
+  const entries = log.slice(from, from + SHOWN_ENTRIES).map(({ term, bytes, reads, origin }, at) => {
     const index = from + at + 1;
     const state = index <= applied ? 'applied' : index <= commit ? 'committed' : 'uncommitted';
     const content = bytes === 0 ? 'no-op' : reads.length > 0 ? `${reads.join(', ')} in plaintext` : `${bytes} bytes`;
-    return `<span class="${state}" title="${state}"><b>${index} · term ${term}</b>${text(content)}</span>`;
+    const [mark, words] = index === marked ? [' violating', ' · violation'] : ['', ''];
+    return `<span class="${state}${mark}" title="${state}"><b>${index} · term ${term}${words}</b>`
+      + `${origin === undefined ? '' : `<i>from ${text(origin)}</i>`}${text(content)}</span>`;
   });
   const before = from === 0 ? ''
     : `<span class="applied"><b>1 to ${from}</b>${from > compacted ? '…' : 'snapshot'}</span>`;
-  return `<h3>${id} <span class="facts">${role} · commit ${commit} · applied ${applied}</span></h3>`
+  return `<h3>${id} <span class="facts">${text(role)} · commit ${commit} · applied ${applied}</span></h3>`
     + `<div class="log">${before}${entries.join('')}</div>`;
 }
+
+const stackHtml = (stack: string | undefined): string =>
+  stack === undefined ? '' : `<pre>${stackLines(stack).map((line) => text(line.slice(4))).join('\n')}</pre>`;
 
 const failureHtml = (failure: SafetyFailure, frames: readonly Frame[]): string => [
   `<section><h2>Violated: ${nameOf(failure.property)}</h2>`,
   `<dl><dt>${text(failure.case)}</dt><dd><b>Expected</b> ${text(failure.expected)}</dd>`,
-  `<dd class="got"><b>Got</b> ${text(failure.got)}</dd></dl><div class="player"><ol>`,
+  `<dd class="got"><b>Got</b> ${text(failure.got)}</dd></dl>`,
+  `${stackHtml(failure.stack)}<div class="player"><ol>`,
   ...frames.map(({ sentence }) => `<li><button>${text(sentence)}</button></li>`),
   '</ol><div><button data-by="-1">Back</button> <button data-by="1">Next</button>',
-  ...frames.map(({ nodes }, at) =>
-    `<div class="frame"${at === frames.length - 1 ? '' : ' hidden'}>${nodes.map(nodeHtml).join('')}</div>`),
+  ...frames.map(({ nodes }, at) => {
+    const isLast = at === frames.length - 1;
+    const logs = nodes.map((node) => nodeHtml(node, isLast ? failure.entry : undefined));
+    return `<div class="frame"${isLast ? '' : ' hidden'}>${logs.join('')}</div>`;
+  }),
   '<p class="facts">Dashed entries are uncommitted, and filled ones are applied.</p></div></div>',
   failure.again === undefined ? '' : `<p class="facts">Again: <code>${text(failure.again)}</code></p>`,
   '</section>',
@@ -68,6 +81,24 @@ const failureHtml = (failure: SafetyFailure, frames: readonly Frame[]): string =
 
 const list = (title: string, lines: readonly string[]): string => lines.length === 0 ? ''
   : `<section><h2>${title}</h2><ul>${lines.map((line) => `<li>${text(line)}</li>`).join('')}</ul></section>`;
+
+const row = ([name, value]: [string, string]): string =>
+  `<tr><th scope="row">${text(name)}</th><td>${text(value)}</td></tr>`;
+const table = (rows: readonly [string, string][]): string => `<table>${rows.map(row).join('')}</table>`;
+
+/** What a reader needs to repeat the run, or to trust it. */
+function runHtml({ started, suite, implementation, counts, cases, summary }: SafetyReport): string {
+  const store = [implementation?.name, implementation?.version, implementation?.language].filter((word) => word);
+  const rows = cases.map(({ id, title, verdict, needs, untested, missing }): [string, string] => {
+    const remark = needs !== undefined ? `, needs ${needs}` : untested !== undefined ? `, not tested: ${untested}`
+      : missing !== undefined ? `, but it never happened that ${missing}` : '';
+    return [id, `${title}: ${verdict}${remark}`];
+  });
+  return `<section><h2>This run</h2>${table([
+    ['date', `${started.slice(0, 16).replace('T', ' ')} UTC`], ['cutcheck', suite.version], ['store', store.join(', ')],
+    ...counts === undefined ? [] : countRows(counts),
+  ])}<details><summary>${summary.total} cases: ${summary.passed} passed</summary>${table(rows)}</details></section>`;
+}
 
 /** @param frames of the counterexamples, by the id of their case */
 export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, readonly Frame[]>): string {
@@ -79,12 +110,13 @@ export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, rea
   return [
     ...pageHead(verdict, STYLE, `'sha256-${createHash('sha256').update(SCRIPT).digest('base64')}'`),
     `<body><main><h1 class="${verdict}">${text(headline)}</h1>`,
-    problem === null ? '' : `<p class="problem">${text(problem)}</p>`,
+    problem === null ? '' : `<p class="problem">${text(problem)}</p>${stackHtml(report.stack)}`,
     ...failures.filter((one) => frames.has(one.case)).map((one) => failureHtml(one, frames.get(one.case) ?? [])),
     `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
     list('More failures', failures.filter((one) => !frames.has(one.case)).map((one) => `${one.case}: ${one.got}`)),
     list('Not tested', report.not_tested),
     list('Notes', report.notes),
+    runHtml(report),
     `</main><script>${SCRIPT}</script></body></html>`, '',
   ].join('\n');
 }
@@ -93,13 +125,13 @@ export function safetyJunit({ cases, failures, problem, baseline }: SafetyReport
   const root = newJunit();
   const suite = root.testSuite().name('safety');
   if (problem !== null) suite.testCase().className('adapter').name('can be driven').failure(problem, 'not-driven');
-  for (const { id, verdict, ms } of cases) {
+  for (const { id, verdict, ms, reached } of cases) {
     const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
     const failure = failures.find((one) => one.case === id);
     const isKnown = baseline?.differing.every(({ check }) => check !== failure?.check) === true;
     if (failure !== undefined && !isKnown) {
       testCase.failure(failure.got, failure.property).stacktrace(failureLines(failure).join('\n'));
-    } else if (verdict !== 'passed') testCase.skipped();
+    } else if (verdict !== 'passed' || reached === false) testCase.skipped();
   }
   return root.build();
 }

@@ -1,59 +1,60 @@
-/** Plays one scenario or schedule on an adapter, and shrinks one that fails. */
-import { shrink } from '../../shared/faults/shrink.js';
+/** Plays one scenario or schedule on an adapter. */
+import { printable } from '../../../spec/common/text.js';
+import type { SafetyDeclaration } from '../../protocol/safety.js';
+import { canTake, hasCutoverCall, newestGeneration } from '../../suite/safety/features.js';
+import type { FixedScenario, NodeEvent } from '../../suite/safety/notation.js';
 import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
 import type { Directories } from '../scenarios/directories.js';
-import { Cluster, leads } from './cluster.js';
+import { Cluster } from './cluster.js';
 import type { Connection } from './connection.js';
-import { changeMasterKey, flipBit, recover } from './endings.js';
-import { isAcknowledged } from './history.js';
+import type { Counts } from './coverage.js';
+import { ENDINGS } from './endings.js';
+import { Camera, type Frame } from './frames.js';
+import { KeySearch } from './key-search.js';
 import { Violation } from './properties.js';
-import type { Search } from './search.js';
+import { RaftInvariants } from './raft.js';
+import { recover } from './recovery.js';
+import type { Sample } from './search.js';
 import { intentOf, take } from './steps.js';
 
-/** A node after a step, for the player of the report. `reads`: the keys whose values are readable in an entry. */
-export interface NodeView {
-  readonly id: string;
-  readonly role: string;
-  readonly commit: number;
-  readonly applied: number;
-  readonly compacted: number;
-  readonly log: readonly { readonly term: number; readonly bytes: number; readonly reads: readonly string[] }[];
-}
-
-/** One step as it went. */
-export interface Frame { readonly sentence: string; readonly nodes: readonly NodeView[] }
-
-export interface Script extends Omit<SafetyScenario, 'steps'> {
-  readonly steps: Iterable<Step> | ((cluster: Cluster) => Iterable<Step>);
+export interface Script extends Omit<Partial<FixedScenario>, 'steps' | 'generation'> {
+  readonly title: string;
+  readonly generation?: number | undefined | ((declared: SafetyDeclaration) => number);
+  readonly steps: readonly Step[];
+  /** Chooses each step by the state after the one before, in place of `steps`. */
+  readonly draw?: (cluster: Cluster) => Iterable<Step>;
 }
 
 export interface PlayOptions {
   /** Stop after the steps, without the recovery. */
   readonly stepsOnly?: boolean;
-  /** Note where the values of all writes are readable. */
-  readonly control?: boolean;
+  /** Gets all that the store writes. */
+  readonly observe?: (sample: Sample, cluster: Cluster) => void;
+  /** Runs after the steps. */
+  readonly afterSteps?: (cluster: Cluster) => Promise<void>;
   /** Gets each step that was taken. */
   readonly onFrame?: (frame: Frame) => void | Promise<void>;
 }
 
 export interface Played {
   readonly violation: Violation | null;
-  /** The steps of the script that were taken. */
-  readonly steps: readonly Step[];
-  /** Those of the recovery. */
+  /** The message of the violation, with what else may explain it. */
+  readonly got: string;
+  /** The script with the steps that were taken. It plays the same. */
+  readonly scenario: SafetyScenario;
+  /** The steps of the recovery. */
   readonly recovery: readonly Step[];
-  readonly search: Search;
-  /** The keys of the acknowledged writes. */
-  readonly acknowledged: readonly string[];
+  readonly sentences: readonly string[];
+  /** The first event of the script's state that has not happened; null if it has reached that state. */
+  readonly missing: NodeEvent | null;
+  /** What its ending could not test, and why. */
+  readonly untested: string | null;
+  readonly counts: Counts;
+  readonly largeFiles: ReadonlySet<string>;
+  readonly foreignLinks: ReadonlySet<string>;
 }
 
-const ENDINGS = {
-  'bit-flip': 'a client writes a long value, and a follower gets its entry with one bit flipped',
-  'wrong-key': 'a follower stores the entry of a write, restarts with another master key, and applies it',
-} as const;
 const RECOVERY = 'the faults end: the cutover is completed, each node leads and takes a write, and all restart';
-/** The most schedules that shrinking tries. */
-const MOST_TRIES = 300;
 
 export class Player {
   readonly #connection: Connection;
@@ -65,86 +66,131 @@ export class Player {
   }
 
   /** @throws NotDriven, Interrupted */
-  async play(script: Script, { stepsOnly = false, control = false, onFrame }: PlayOptions = {}): Promise<Played> {
+  async play(script: Script, options: PlayOptions = {}): Promise<Played> {
     const { safety } = await this.#connection.hello();
-    const directory = this.#directories.next();
-    const cluster = new Cluster(this.#connection, safety, directory, control);
-    const [steps, recovery]: [Step[], Step[]] = [[], []];
-    const tell = async (sentence: string): Promise<void> => await onFrame?.(frameOf(cluster, sentence));
-    /** Tells what is done, also if a violation cuts it short. */
-    const told = async <T>(sentence: string, work: () => Promise<T>): Promise<T> => {
-      try {
-        return await work();
-      } finally {
-        cluster.events.length = 0;
-        await tell(sentence);
-      }
-    };
+    const root = this.#directories.next();
+    const play = new Play(this.#connection, safety, root, script, options);
     let violation: Violation | null = null;
     try {
-      for (const node of cluster.nodes) await cluster.open(node);
-      for (const step of typeof script.steps === 'function' ? script.steps(cluster) : script.steps) {
-        steps.push(step);
-        const sentence = await take(cluster, step).catch(async (error: unknown) => {
-          if (error instanceof Violation) await tell(intentOf(step));
-          throw error;
-        });
-        if (sentence === null) steps.pop();
-        else await tell(sentence);
-      }
-      if (stepsOnly) for (const node of cluster.nodes) cluster.searchFiles(node, true);
-      else {
-        const leader = await told(RECOVERY, () => recover(cluster, async (step) => {
-          recovery.push(step);
-          await take(cluster, step);
-        }));
-        if (script.ends === 'bit-flip') await told(ENDINGS[script.ends], () => flipBit(cluster, leader, script.offset));
-        if (script.ends === 'wrong-key') await told(ENDINGS[script.ends], () => changeMasterKey(cluster, leader));
-      }
+      await play.run();
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
       violation = error;
     }
     const reset = await this.#connection.reset();
-    if (reset !== null) violation ??= new Violation('no-halt', 'a node halts when all are closed', reset);
-    this.#directories.done(directory, violation !== null);
-    const acknowledged = cluster.history.writes.filter(isAcknowledged).map(({ key }) => key);
-    return { violation, steps, recovery, search: cluster.search, acknowledged };
-  }
-
-  /** The fewest steps that fail in the same way. If the recovery only led there, its steps are shrunk too. */
-  async shrink(script: Script, { violation, steps, recovery }: Played): Promise<SafetyScenario> {
-    const { ends, ...rest } = script;
-    const fails = async (fewer: Script, stepsOnly: boolean): Promise<boolean> =>
-      (await this.play(fewer, { stepsOnly })).violation?.kind === violation?.kind;
-    if (violation?.hung !== false) return { ...script, steps };
-    const all = [...steps, ...recovery];
-    const stepsOnly = await fails({ ...rest, steps: all }, true);
-    const base = stepsOnly || ends === undefined || await fails({ ...rest, steps }, false) ? rest : script;
-    const fewest =
-      await shrink(stepsOnly ? all : steps, (fewer) => fails({ ...base, steps: fewer }, stepsOnly), MOST_TRIES);
-    return { ...base, steps: fewest };
+    if (reset !== null) {
+      const { stopped: detail, trace: stack, hung } = reset;
+      violation ??= new Violation('no-halt', 'a node halts when all are closed', { detail, stack, hung });
+    }
+    this.#directories.done(root, violation !== null);
+    return play.result(violation);
   }
 }
 
-function frameOf(cluster: Cluster, sentence: string): Frame {
-  const capital =
-    (words: string): string => `${/^n\d/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)}.`;
-  return {
-    sentence: [sentence, ...cluster.events.splice(0)].map(capital).join(' '),
-    nodes: cluster.nodes.map((node): NodeView => ({
-      id: node.id,
-      role: [
-        `${leads(node) ? 'leader' : 'follower'} in term ${node.term}`,
-        ...cluster.isolated === node ? ['partitioned'] : [], ...node.paused ? ['stalled'] : [],
-      ].join(', '),
-      commit: node.commit,
-      applied: node.applied,
-      compacted: node.snapshot?.index ?? 0,
-      log: node.log.map(({ term, data }) => ({
-        term, bytes: data.length,
-        reads: cluster.history.writes.filter((write) => cluster.search.has(data, write)).map(({ key }) => key),
-      })),
-    })),
-  };
+/** One script on one cluster. */
+class Play {
+  readonly #cluster: Cluster;
+  readonly #script: Script;
+  readonly #options: PlayOptions;
+  readonly #generation: number;
+  readonly #invariants = new RaftInvariants();
+  readonly #keys = new KeySearch();
+  readonly #steps: Step[] = [];
+  readonly #recovery: Step[] = [];
+  readonly #sentences: string[] = [];
+  #camera: Camera | undefined;
+  #missing: NodeEvent | null = null;
+  #untested: string | null = null;
+
+  constructor(connection: Connection, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
+    const { generation = newestGeneration(declared), ends } = script;
+    const { observe } = options;
+    this.#script = script;
+    this.#options = options;
+    this.#generation = typeof generation === 'function' ? generation(declared) : generation;
+    this.#cluster = new Cluster(connection, {
+      declared, root, generation: this.#generation,
+      observe: ends === 'key-search' ? this.#keys.observe : observe && ((sample) => observe(sample, this.#cluster)),
+    });
+  }
+
+  get #startsEarlier(): boolean {
+    return this.#generation < newestGeneration(this.#cluster.declared);
+  }
+
+  /** @throws Violation */
+  async run(): Promise<void> {
+    const cluster = this.#cluster;
+    const { draw, steps, reaches = [], ends, offset } = this.#script;
+    if (this.#startsEarlier) await this.#tell(`all nodes start in ${cluster.generations.nameOf(cluster.nodes[0])}`);
+    for (const node of cluster.nodes) await cluster.open(node);
+    for (const step of draw?.(cluster) ?? steps) await this.#takeAndTell(step);
+    const isPossible = (event: NodeEvent): boolean => hasCutoverCall(cluster.declared) || !event.endsWith('a cutover');
+    this.#missing = cluster.coverage.missing(reaches.filter(isPossible));
+    await this.#options.afterSteps?.(cluster);
+    if (this.#options.stepsOnly === true) {
+      for (const node of cluster.nodes) cluster.searchFiles(node, true);
+      return;
+    }
+
+    const leader = await this.#asOneStep(RECOVERY, () => recover(cluster, (step) => this.#take(step, this.#recovery)));
+    if (ends === undefined || !canTake(cluster.declared, ends)) return;
+    const { sentence, run } = ENDINGS[ends];
+    this.#untested = await this.#asOneStep(sentence, () => run({ cluster, leader, offset, keys: this.#keys })) ?? null;
+  }
+
+  /** @param taken gets the step, unless it is skipped */
+  async #take(step: Step, taken: Step[]): Promise<string | null> {
+    taken.push(step);
+    const sentence = await take(this.#cluster, step);
+    if (sentence === null) taken.pop();
+    this.#invariants.check(this.#cluster.nodes);
+    return sentence;
+  }
+
+  async #takeAndTell(step: Step): Promise<void> {
+    const sentence = await this.#take(step, this.#steps).catch(async (error: unknown) => {
+      if (error instanceof Violation) await this.#tell(intentOf(this.#cluster, step));
+      throw error;
+    });
+    if (sentence !== null) await this.#tell(sentence);
+  }
+
+  /** Tells what is done, also if a violation cuts it short. */
+  async #asOneStep<T>(sentence: string, work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } finally {
+      this.#cluster.events.length = 0;
+      await this.#tell(sentence);
+    }
+  }
+
+  async #tell(step: string): Promise<void> {
+    const sentence = [step, ...this.#cluster.events.splice(0)].map(asSentence).join(' ');
+    this.#sentences.push(sentence);
+    if (this.#options.onFrame === undefined) return;
+    this.#camera ??= new Camera(this.#cluster);
+    await this.#options.onFrame(this.#camera.frame(sentence));
+  }
+
+  result(violation: Violation | null): Played {
+    const { title, ends, offset } = this.#script;
+    const { coverage, search, hints, nodes, generations } = this.#cluster;
+    const running = nodes.map((node) => `${node.id} runs ${generations.nameOf(node)}`).join(', ');
+    const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))];
+    return {
+      violation,
+      got: [violation?.message ?? '', ...remarks.map((remark) => `(${remark})`)].join(' '),
+      scenario: {
+        title, ...this.#startsEarlier && { generation: this.#generation }, steps: this.#steps,
+        ...ends && canTake(this.#cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },
+      },
+      recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
+      counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks,
+    };
+  }
 }
+
+const asSentence = (words: string): string =>
+  `${/^n\d/.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)}.`;

@@ -17,18 +17,46 @@ export const clauseOf = (property: Property): ClauseId => `safety/${property}`;
 /** As a sentence has it: "no lost write". */
 export const nameOf = (property: Property): string => property.replaceAll('-', ' ');
 
+/** A message without what differs from one occurrence to the next: UUIDs, hex, base64 and numbers. */
+export const withoutIds = (text: string): string => text
+  .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|0x[\da-f]+|\b[\da-f]{6,}\b|\b(?=[a-f]*\d)[\da-f]+\b/gi, '#')
+  .replace(/[A-Za-z\d+]{16,}=*/g, (word) => /\d/.test(word) ? '#' : word)
+  .replace(/\d+(\.\d+)*/g, '#');
+
+export interface EntryAt { readonly node: string; readonly index: number }
+
+interface Circumstances {
+  /** What the store said. */
+  readonly detail?: string | undefined;
+  /** Where in its code. */
+  readonly stack?: string | undefined;
+  readonly entry?: EntryAt | undefined;
+  /** True if the adapter hung. Each further try would take as long. */
+  readonly hung?: boolean | undefined;
+}
+
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly property: Property;
-  /** What shrinking must keep, or one failure would turn into another. */
+  /** The suite's part of the message, without ids and numbers. A deterministic store repeats it. */
+  readonly symptom: string;
+  /** The same with the store's part. Failures are grouped by it, and shrinking keeps it. */
   readonly kind: string;
-  /** True if the adapter hung. Each further try would take as long. */
-  hung = false;
+  readonly storeStack: string | undefined;
+  readonly entry: EntryAt | undefined;
+  readonly hung: boolean;
 
-  /** @param what one sentence, without what the store said @param detail what the store said */
-  constructor(property: Property, what: string, detail = '') {
+  /** @param what one sentence, without what the store said */
+  constructor(property: Property, what: string, { detail = '', stack, entry, hung = false }: Circumstances = {}) {
     super(detail === '' ? what : `${what}: ${detail}`);
     this.property = property;
-    this.kind = `${property}: ${what.replace(/\d+/g, '#')}`;
+    // Shrinking may turn a batch into one entry, and the second write of a key into its only one.
+    const general = what.replace(/entries \d+ to /, 'entry ').replace(/the value of write \d+/g, 'the written value')
+      .replace(/write \d+ of/, 'write of');
+    this.symptom = `${property}: ${withoutIds(general)}`;
+    this.kind = `${this.symptom}: ${withoutIds(detail)}`;
+    this.storeStack = stack;
+    this.entry = entry;
+    this.hung = hung;
   }
 }

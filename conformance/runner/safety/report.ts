@@ -1,12 +1,16 @@
 /** report.json of the profile `safety`: a statement for the users of a store. */
 import { z } from 'zod';
-import { count, visible } from '../../../spec/common/text.js';
-import { safetyDeclaration, safetyHello, type SafetyDeclaration } from '../../protocol/safety.js';
+import { count, printable, visible } from '../../../spec/common/text.js';
+import { safetyDeclaration, safetyHello, type SafetyHello } from '../../protocol/safety.js';
 import { fitLine } from '../../shared/fit-line.js';
+import { pagePath } from '../../shared/manual.js';
+import type { Ending } from '../../suite/safety/scenario.js';
 import { report, verdict } from '../report/schema.js';
 import { isSchedule } from './cases.js';
+import { counts, type Counts } from './coverage.js';
+import { blindness, gapsOf, type Evidence } from './gaps.js';
 import { nameOf, PROPERTIES, PROPERTY_IDS, type Property } from './properties.js';
-import type { Place } from './search.js';
+import { judgedPlaces } from './search.js';
 
 const n = z.int().min(0);
 const property = z.enum(PROPERTY_IDS);
@@ -22,21 +26,32 @@ export const safetyReport = z.object({
   verdict,
   headline: z.string(),
   problem: z.string().nullable().describe('Why the adapter could not be driven.'),
+  stack: z.string().optional().describe('Where in the adapter that problem was thrown.'),
+  stderr: z.array(z.string()).optional().describe("The files that have the adapter's stderr."),
   summary: z.object({ total: n, passed: n, failed: n, unsupported: n, deselected: n }).describe('Of the cases.'),
   properties: z.array(z.object({
     property, verdict: z.enum(['held', 'violated', 'not-tested']),
     scenarios: n.describe('The scenarios in which it held, or was violated.'), schedules: n,
   })),
+  counts: counts.optional().describe('What happened in the cases, without control runs and shrinking.'),
   not_tested: z.array(z.string()),
   notes: z.array(z.string()),
   cases: z.array(z.object({
     id: z.string(), title: z.string(), ms: z.number().min(0),
     verdict: z.enum(['passed', 'failed', 'unsupported', 'deselected']),
+    needs: z.string().optional().describe('Of an unsupported case: what the store lacks.'),
+    untested: z.string().optional().describe('Of an unsupported case that was played: what it could not test.'),
+    reached: z.boolean().optional().describe('Of a fixed scenario that passed: did it reach the state that it is for?'),
+    missing: z.string().optional().describe('If not: the first event of that state that did not happen.'),
   })),
   failures: z.array(z.object({
     check: z.string().describe('The case and the property, as a list of known failures has it.'),
     case: z.string(), property, clause: z.string(), expected: z.string(), got: z.string(),
-    steps: z.array(z.string()).describe('The shrunk counterexample. Empty if an earlier failure is of the same kind.'),
+    steps: z.array(z.string()).describe('The shrunk counterexample. Only one failure of each message has it.'),
+    same_as: z.string().optional().describe('The case that stands for all failures with this message.'),
+    repeats: z.boolean().optional().describe('False: a second play of the same steps did not fail in the same way.'),
+    stack: z.string().optional().describe("Of the store's exception or panic."),
+    entry: z.object({ node: z.string(), index: n }).optional().describe('The entry that violates the property.'),
     scenario: z.string().optional().describe('The file with the counterexample.'),
     again: z.string().optional().describe('The command that plays it again, for a POSIX shell.'),
   })),
@@ -48,70 +63,102 @@ export type SafetyReport = z.infer<typeof safetyReport>;
 export type SafetyFailure = SafetyReport['failures'][number];
 
 export type CaseResult = SafetyReport['cases'][number] & {
-  readonly violated?: Property;
-  readonly flipsBit: boolean;
+  readonly violated?: Property | undefined;
+  /** The ending that it has played. */
+  readonly ending?: Ending | undefined;
 };
 
-/** What the run has learnt, before it is put into words. */
-export interface Outcome {
-  readonly implementation: SafetyReport['implementation'];
-  readonly problem: string | null;
-  readonly results: readonly CaseResult[];
-  /** The places in which the positive control did not find a plaintext write. */
-  readonly blind: readonly Place[];
+/** What a run has learnt, before it is put into words. */
+interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested'> {
+  readonly hello: SafetyHello | null;
+  readonly control: Evidence['control'] | null;
+  readonly results: ReadonlyMap<string, CaseResult>;
+  readonly counts: Counts;
 }
 
-export function statementOf({ implementation, problem, results, blind }: Outcome):
-Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'not_tested' | 'notes'> {
+const split = (cases: readonly CaseResult[]): { scenarios: number; schedules: number } => {
+  const schedules = cases.filter(({ id }) => isSchedule(id)).length;
+  return { scenarios: cases.length - schedules, schedules };
+};
+
+export function statementOf(outcome: Outcome, problem: string | null, failures: readonly SafetyFailure[]):
+Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'not_tested' | 'notes' | 'cases'> {
+  const { hello, control } = outcome;
+  const results = [...outcome.results.values()];
   const having = (is: CaseResult['verdict']): CaseResult[] => results.filter((one) => one.verdict === is);
-  const split = (cases: readonly CaseResult[]): { scenarios: number; schedules: number } => {
-    const schedules = cases.filter(({ id }) => isSchedule(id)).length;
-    return { scenarios: cases.length - schedules, schedules };
-  };
   const [passed, failed] = [having('passed'), having('failed')];
-  const properties = PROPERTY_IDS.map((id): SafetyReport['properties'][number] => {
-    const violated = failed.filter((one) => one.violated === id);
-    if (violated.length > 0) return { property: id, verdict: 'violated', ...split(violated) };
-    const isBlind = id === 'no-plaintext' && blind.includes('entries');
-    const held = isBlind ? [] : passed.filter(({ flipsBit }) => flipsBit || id !== 'integrity');
-    return { property: id, verdict: held.length > 0 ? 'held' : 'not-tested', ...split(held) };
-  });
-  const verdict = failed.length > 0 ? 'nonconformant' : problem !== null ? 'not-driven'
-    : passed.length > 0 ? 'conformant' : 'nothing-ran';
   const summary = {
     total: results.length, passed: passed.length, failed: failed.length,
     unsupported: having('unsupported').length, deselected: having('deselected').length,
   };
+  const evidence: Evidence | null = hello && control && {
+    ...outcome, declared: hello.safety, control, deselected: summary.deselected,
+    counts: passed.length + failed.length > 0 ? outcome.counts : null,
+    searchedKeys: passed.some(({ ending }) => ending === 'key-search'),
+    unreached: passed.filter(({ reached }) => reached === false).length,
+  };
 
-  const names = (is: 'violated' | 'not-tested'): string =>
-    properties.filter((one) => one.verdict === is).map((one) => nameOf(one.property)).join(', ');
-  const untested = names('not-tested') === '' ? '' : `; ${names('not-tested')}: not tested`;
-  const says = verdict === 'nonconformant' ? `; violated: ${names('violated')}`
-    : verdict === 'conformant' ? `, ${casesText(split(passed))}${untested}` : '';
-  const part = verdict === 'conformant' && summary.deselected > 0 ? 'in part, ' : '';
-  const headline =
-    fitLine(`${verdict}: ${part}`, visible(implementation?.name ?? 'the adapter'), `, profile safety${says}`);
-  const declared = implementation?.safety;
+  // The first place is the log: in entries, or below Raft in files.
+  const isBlind = evidence === null || blindness(evidence, judgedPlaces(evidence.declared)[0] ?? 'entries') !== null;
+  const properties = PROPERTY_IDS.map((id): SafetyReport['properties'][number] => {
+    const violated = failed.filter((one) => one.violated === id);
+    if (violated.length > 0) return { property: id, verdict: 'violated', ...split(violated) };
+    const held = id === 'no-plaintext' && isBlind ? []
+      : passed.filter(({ ending }) => ending === 'bit-flip' || id !== 'integrity');
+    return { property: id, verdict: held.length > 0 ? 'held' : 'not-tested', ...split(held) };
+  });
+  const verdict = failed.length > 0 ? 'nonconformant' : problem !== null ? 'not-driven'
+    : passed.length > 0 ? 'conformant' : 'nothing-ran';
+
+  const names = (is: 'violated' | 'not-tested'): string[] =>
+    properties.filter((one) => one.verdict === is).map((one) => nameOf(one.property));
+  const isWhole = summary.deselected === 0;
+  const lacksInstalls = isWhole && hello?.safety.snapshots === true && outcome.counts.snapshots_installed === 0;
+  const untested = [...names('not-tested'), ...lacksInstalls ? ['snapshots'] : []].join(', ');
+  const flaky = failures.filter(({ repeats }) => repeats === false).length;
+  const violated = `; violated: ${names('violated').join(', ')}${flaky > 0 ? '; not deterministic' : ''}`;
+  const held = `, ${casesText(split(passed))}${untested === '' ? '' : `; ${untested}: not tested`}`;
+  const says = verdict === 'nonconformant' ? violated : verdict === 'conformant' ? held : '';
+  const name = visible(hello?.implementation.name ?? 'the adapter');
+  const part = verdict === 'conformant' && !isWhole ? 'in part, ' : '';
   return {
-    verdict, headline, summary, properties,
-    not_tested: declared === undefined ? [] : gapsOf(declared, blind, summary.deselected),
-    notes: declared === undefined ? [] : [declared.proposalsOutliveTerm ? OUTLIVING : FENCED],
+    verdict, summary, properties,
+    headline: fitLine(`${verdict}: ${part}`, name, `, profile safety${says}`),
+    counts: outcome.counts,
+    not_tested: evidence === null ? [] : gapsOf(evidence),
+    notes: hello === null ? [] : [hello.safety.proposalsOutliveTerm ? OUTLIVING : FENCED, ...flakyNote(flaky)],
+    cases: results.map(({ violated: _violated, ending: _ending, ...listed }) => listed),
   };
 }
 
 const OUTLIVING = 'Proposals can outlive their term: a write begun at a deposed leader may still commit in plaintext.';
 const FENCED = 'Assumed, as the adapter declares: a pending proposal is dropped when its node loses the term.';
 
-function gapsOf(declared: SafetyDeclaration, blind: readonly Place[], deselected: number): string[] {
+const flakyNote = (failures: number): string[] => failures === 0 ? [] : [
+  `The store is not deterministic under the suite: ${count(failures, 'failure')} did not repeat. `
+  + `${pagePath('docs/debugging.md')} has the usual causes.`,
+];
+
+const sizeText = (bytes: number): string =>
+  bytes < 1e3 ? `${bytes} B` : bytes < 1e6 ? `${Math.round(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+
+/** What the run has reached, as rows of a name and a text. */
+export function countRows(all: Counts): [string, string][] {
+  const { bytes_searched: { entries, snapshots, files } } = all;
+  const optional = ([
+    [all.upgrades, 'upgrade'], [all.batches, 'batch', 'batches'], [all.late_snapshots, 'late snapshot'],
+    [all.late_notifications, 'late notification'], [all.dropped_proposals, 'drop'], [all.forwarded_writes, 'forward'],
+  ] satisfies Parameters<typeof count>[]).filter(([times]) => times > 0)
+    .map(([times, one, many]) => count(times, one, many));
   return [
-    ...blind.map((place) => `plaintext in ${place}: a write from before the cutover was not found either `
-      + '(compressed, or always encrypted?)'),
-    ...declared.encryptsState ? [] : ['plaintext in snapshots and files: the store does not claim to encrypt them'],
-    ...declared.snapshots ? [] : ['compaction and snapshot installs: the store has no snapshots'],
-    ...declared.rotation ? [] : ['key rotation: the store has none'],
-    ...declared.timers ? [] : ['timers: the store has no tick'],
-    ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
-    'membership changes, forwarded writes, crashes inside a call, loss of unsynced writes: the profile has none',
+    ['calls', `${count(all.writes, 'write')}, ${count(all.cutovers, 'cutover')} and `
+      + `${count(all.rotations, 'rotation')} acknowledged`],
+    ['Raft', `${count(all.elections, 'election')}, ${count(all.restarts, 'restart')}, `
+      + `${count(all.snapshots_taken, 'snapshot')} taken, ${all.snapshots_installed} installed, `
+      + `${count(all.timer_entries, 'entry', 'entries')} from timers`],
+    ...optional.length > 0 ? [['opted in', optional.join(', ')] satisfies [string, string]] : [],
+    ['searched', `${sizeText(entries)} of entries, ${sizeText(snapshots)} of snapshots, ${sizeText(files)} of files`],
+    ['longest wait', `${all.longest_wait_ms / 1000} s of simulated time without faults`],
   ];
 }
 
@@ -127,7 +174,15 @@ export const propertyRow = (one: SafetyReport['properties'][number]): [string, s
 ];
 
 /** A failure as its numbered steps, and the violated property. */
-export const failureLines = ({ property, steps, got }: SafetyFailure): string[] => [
+export const failureLines = ({ property, steps, got, stack, repeats }: SafetyFailure): string[] => [
   ...steps.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`),
   `  Violated "${nameOf(property)}": ${got}`,
+  ...stackLines(stack),
+  ...repeats === false ? ['  It did not repeat: the store is not deterministic under the suite.'] : [],
 ];
+
+const MOST_STACK_LINES = 30;
+
+/** Text from the store, indented, in which a terminal obeys nothing. */
+export const stackLines = (stack: string | undefined): string[] => (stack?.trimEnd().split(/\r?\n/) ?? [])
+  .slice(0, MOST_STACK_LINES).map((line) => `    ${printable(line.replaceAll('\t', '    '))}`);

@@ -1,119 +1,109 @@
 /** safety/no-plaintext: searches entries, snapshots and files for the values of writes. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
 import { printable } from '../../../spec/common/text.js';
-import { formsOf } from '../invariants/plaintext.js';
-import type { History, Write } from './history.js';
-import { Violation } from './properties.js';
+import type { SafetyDeclaration } from '../../protocol/safety.js';
+import type { Counts, Place } from './coverage.js';
+import type { History } from './history.js';
+import { KeyStreams } from './key-streams.js';
+import { chunksOf, filesBelow } from './node-files.js';
+import { Violation, withoutIds, type EntryAt } from './properties.js';
+import { ValueIndex } from './value-index.js';
 
-export type Place = 'entries' | 'snapshots' | 'files';
+/** Bytes that a store has written. */
+export interface Sample {
+  readonly place: Place;
+  /** For a file, its name without ids and numbers. Otherwise the place. */
+  readonly source: string;
+  /** In words: "entry 4 of n2". */
+  readonly where: string;
+  readonly bytes: Buffer;
+}
 
-/** A larger file, such as a preallocated log, is searched only at a restart and at the end. */
-const LARGE_FILE = 1 << 20;
-/** So many bytes of key stream are compared, at each of the first few bytes of a value. */
-const [WINDOW, SHIFTS] = [16, 4];
+export interface SearchOptions {
+  readonly declared: SafetyDeclaration;
+  /** The directory of the scenario. */
+  readonly root: string;
+  /** It adds to these. */
+  readonly searched: Counts['bytes_searched'];
+  /** Gets all that the store writes, also before the cutover and in places that are not judged. */
+  readonly observe?: ((sample: Sample) => void) | undefined;
+}
+
+/** The places that a store claims to encrypt. */
+export function judgedPlaces({ encryptsState, encryptsBelowRaft }: SafetyDeclaration): Place[] {
+  if (encryptsBelowRaft === true) return ['files'];
+  return encryptsState ? ['entries', 'snapshots', 'files'] : ['entries'];
+}
+
+/** Could a long value be in these bytes, even compressed? Otherwise they are metadata, or preallocated. */
+export function hasRoomForValues(bytes: Buffer): boolean {
+  const least = 2_048;
+  let used = 0;
+  for (let at = 0; at < bytes.length && used < least; at += 1) if (bytes[at] !== 0) used += 1;
+  return used === least;
+}
 
 export class Search {
-  /** For the positive control: the keys whose values were readable, by place. A place without bytes is absent. */
-  readonly readable = new Map<Place, Set<string>>();
+  /** The sources of the searched files that had room for values. Each needs a positive control. */
+  readonly largeFiles = new Set<string>();
+  /** The symbolic links that leave the directory of the scenario. */
+  readonly foreignLinks = new Set<string>();
   readonly #history: History;
-  readonly #isControl: boolean;
-  readonly #forms = new Map<Write, readonly Buffer[]>();
-  /** Candidates for key stream, by their first six bytes. */
-  readonly #streams = new Map<number, Candidate>();
+  readonly #options: SearchOptions;
+  readonly #judged: readonly Place[];
+  readonly #secrets = new ValueIndex();
+  readonly #keyStreams = new KeyStreams();
+  /** So many writes have been offered to the index. */
+  #indexed = 0;
 
-  constructor(history: History, isControl: boolean) {
+  constructor(history: History, options: SearchOptions) {
     this.#history = history;
-    this.#isControl = isControl;
+    this.#options = options;
+    this.#judged = judgedPlaces(options.declared);
   }
 
-  /** Is the value in these bytes: as text, in hex, in base64, or as a JSON array of bytes? */
-  has(bytes: Buffer, write: Write): boolean {
-    const { value } = write;
-    const forms = this.#forms.get(write) ?? [...formsOf(value), Buffer.from(Buffer.from(value).join(','))];
-    this.#forms.set(write, forms);
-    return forms.some((form) => bytes.includes(form));
+  #isJudgedNow(place: Place): boolean {
+    const { writes } = this.#history;
+    // A constant value could be a store's padding.
+    for (const write of writes.slice(this.#indexed)) if (write.secret && !write.constant) this.#secrets.add(write);
+    this.#indexed = writes.length;
+    return this.#judged.includes(place) && !this.#secrets.isEmpty;
   }
 
   /** @throws Violation */
-  look(place: Place, bytes: Buffer, where: string): void {
-    const readable = this.readable.get(place) ?? new Set();
-    if (bytes.length > 0) this.readable.set(place, readable);
-    for (const write of this.#history.writes) {
-      if (!(write.secret || this.#isControl) || !this.has(bytes, write)) continue;
-      if (write.secret) throw new Violation('no-plaintext', `${where} has the value of ${write.key} in plaintext`);
-      readable.add(write.key);
-    }
+  #look(sample: Sample, entry?: EntryAt): void {
+    const { place, source, where, bytes } = sample;
+    this.#options.observe?.(sample);
+    if (!this.#isJudgedNow(place)) return;
+    this.#options.searched[place] += bytes.length;
+    if (place === 'files' && !this.largeFiles.has(source) && hasRoomForValues(bytes)) this.largeFiles.add(source);
+    const [match] = this.#secrets.find(bytes, 1);
+    if (match === undefined) return;
+    const what = `${match.isWhole ? '' : 'part of '}the value of ${match.write.key}`;
+    throw new Violation('no-plaintext', `${where} has ${what} in plaintext`, { entry });
   }
 
-  /** Searches the directory of a node. Its store may remove files meanwhile. @throws Violation */
+  /** Searches a new entry, also for a reused key stream. @throws Violation */
+  lookInEntry(node: string, index: number, bytes: Buffer): void {
+    const where = `entry ${index} of ${node}`;
+    this.#look({ place: 'entries', source: 'entries', where, bytes }, { node, index });
+    if (!this.#isJudgedNow('entries')) return;
+    const open = this.#history.writes.filter(({ secret, constant, call }) => secret && !constant
+      && (call.state === 'running' || call.state === 'cancelled') && (call.node.id === node || call.isForwarded));
+    this.#keyStreams.add(where, bytes, open);
+  }
+
+  /** @throws Violation */
+  lookInSnapshot(node: string, bytes: Buffer): void {
+    this.#look({ place: 'snapshots', source: 'snapshots', where: `the snapshot of ${node}`, bytes });
+  }
+
+  /** Searches the directory of a node. @param withLarge also the files above 1 MiB @throws Violation */
   lookInFiles(node: string, directory: string, withLarge: boolean): void {
-    if (!this.#isControl && !this.#history.writes.some(({ secret }) => secret)) return;
-    const found = unlessGone(() => readdirSync(directory, { recursive: true, withFileTypes: true })) ?? [];
-    for (const path of found.filter((one) => one.isFile()).map(({ parentPath, name }) => join(parentPath, name))) {
-      const bytes = unlessGone(() => withLarge || statSync(path).size <= LARGE_FILE ? readFileSync(path) : null);
-      if (bytes !== null) this.look('files', bytes, `the file ${printable(relative(directory, path))} of ${node}`);
+    if (this.#options.observe === undefined && !this.#isJudgedNow('files')) return;
+    for (const { name, path } of filesBelow(directory, this.#options.root)) {
+      const [source, where] = [printable(withoutIds(name), 60), `the file ${printable(name)} of ${node}`];
+      if (path === null) this.foreignLinks.add(source);
+      else for (const bytes of chunksOf(path, withLarge)) this.#look({ place: 'files', source, where, bytes });
     }
-  }
-
-  /**
-   * Searches a new entry, also for a reused key stream. Ciphertext XOR value is the key stream. The suite knows neither
-   * which write an entry has nor where, so it tries each open write at each offset. Two writes must never agree.
-   *
-   * @throws Violation
-   */
-  lookInEntry(node: string, index: number, data: Buffer): void {
-    const entry = `entry ${index} of ${node}`;
-    this.look('entries', data, entry);
-    const open = this.#history.writes
-      .filter(({ secret, call }) => secret && call.node.id === node && /running|cancelled/.test(call.state));
-    for (const bytes of open.length === 0 ? [] : decodings(data)) {
-      for (const write of open) for (const value of plaintextsOf(write)) this.#noteStreams(bytes, value, write, entry);
-    }
-  }
-
-  #noteStreams(bytes: Buffer, value: Buffer, write: Write, entry: string): void {
-    // Equal headers of two entries leave the values at equal offsets, or a few bytes apart.
-    const end = Math.min(bytes.length - WINDOW, 512);
-    for (let shift = 0; shift < SHIFTS; shift += 1) {
-      const [high, low] = [value.readUIntBE(shift, 3), value.readUIntBE(shift + 3, 3)];
-      for (let at = 0; at <= end; at += 1) {
-        const head = (bytes.readUIntBE(at, 3) ^ high) * 0x1000000 + (bytes.readUIntBE(at + 3, 3) ^ low);
-        const [own, other] = [{ bytes, at, value, shift, write, entry }, this.#streams.get(head)];
-        if (other === undefined) this.#streams.set(head, own);
-        else if (other.write !== write && streamOf(own).equals(streamOf(other))) {
-          throw new Violation('no-plaintext', `${other.entry} and ${entry} reuse a key stream: their XOR `
-            + `is the XOR of the values of ${other.write.key} and ${write.key}`);
-        }
-      }
-    }
-  }
-}
-
-interface Candidate {
-  readonly bytes: Buffer;
-  readonly at: number;
-  readonly value: Buffer;
-  readonly shift: number;
-  readonly write: Write;
-  readonly entry: string;
-}
-
-const streamOf = ({ bytes, at, value, shift }: Candidate): Buffer =>
-  Buffer.from(Array.from({ length: WINDOW }, (_, nth) => bytes.readUInt8(at + nth) ^ value.readUInt8(shift + nth)));
-
-/** A value as a cipher gets it: as text, or in base64, which is how Go writes bytes in JSON. */
-const plaintextsOf = ({ value }: Write): Buffer[] => [Buffer.from(value), Buffer.from(btoa(value))];
-
-/** An entry, and what its long runs of hex or base64 stand for. */
-const decodings = (data: Buffer): Buffer[] => [data, ...(data.toString('latin1').match(/[\w+/-]{40,}/g) ?? [])
-  .map((run) => Buffer.from(run, /^[\da-f]+$/i.test(run) ? 'hex' : 'base64'))];
-
-function unlessGone<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
   }
 }

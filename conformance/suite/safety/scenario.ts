@@ -1,30 +1,40 @@
 /** A scenario of the profile `safety`: steps of Raft and of clients, without expectations. */
 import { z } from 'zod';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
 
 export const SAFETY_SCENARIO = 'urn:cutcheck:schema:safety-scenario:1';
 export const NODE_IDS = ['n1', 'n2', 'n3'] as const;
 export type NodeId = (typeof NODE_IDS)[number];
 const MOST_STEPS = 10_000;
+export const MOST_EARLIER_GENERATIONS = 4;
 
 const on = z.enum(NODE_IDS);
-const retry = z.boolean().optional().describe('Run Raft, and repeat the call, until it is acknowledged.');
+const nth = z.int().min(1).optional().describe('1, the default: the oldest.');
+const overwrite = z.boolean().optional().describe('Write the first key again.');
+const client = {
+  retry: z.boolean().optional().describe('Run Raft, and repeat the call up to five times, until it is acknowledged.'),
+  patient: z.boolean().optional().describe('With `retry`: if no fault is in force, go on for a minute.'),
+  required: z.boolean().optional().describe('With `retry`: as `patient`, and a failure then violates progress.'),
+};
 
 /** A step that Raft does not allow at its moment is skipped. So every subsequence of a scenario is a scenario. */
 const step = z.discriminatedUnion('op', [
   z.strictObject({ on, op: z.literal('elect'), voter: on.optional().describe('Default: any that would vote for it.') }),
   z.strictObject({
-    on, op: z.literal('write'), retry, overwrite: z.boolean().optional().describe('Write the first key again.'),
+    on, op: z.literal('write'), ...client, overwrite, long: z.boolean().optional().describe('Write 4 KiB.'),
   }),
-  z.strictObject({ on, op: z.enum(['cutover', 'rotate']), retry }),
-  z.strictObject({ on, op: z.literal('admit'), nth: z.int().min(1).optional()
-    .describe('1, the default: the oldest.') }),
+  z.strictObject({ on, op: z.literal('forward'), overwrite }),
+  z.strictObject({ on, op: z.enum(['cutover', 'rotate']), ...client }),
+  z.strictObject({ on, op: z.enum(['admit', 'drop']), nth }),
   z.strictObject({
     on, op: z.literal('replicate'), to: on, entries: z.int().min(1).optional().describe('At most this many.'),
   }),
   z.strictObject({ on, op: z.literal('tick'), ms: z.int().min(1).max(3_600_000) }),
   z.strictObject({
-    on, op: z.enum(['cancel', 'commit', 'apply', 'sync', 'compact', 'restart', 'partition', 'heal', 'pause', 'resume']),
+    on,
+    op: z.enum([
+      'cancel', 'commit', 'apply', 'sync', 'compact', 'restart', 'partition', 'heal', 'pause', 'resume', 'delay',
+      'deliver', 'upgrade',
+    ]),
   }),
 ]);
 export type Step = z.infer<typeof step>;
@@ -32,20 +42,13 @@ export type Step = z.infer<typeof step>;
 export const safetyScenario = z.strictObject({
   $schema: z.literal(SAFETY_SCENARIO),
   title: z.string().max(500),
+  generation: z.int().min(0).max(MOST_EARLIER_GENERATIONS - 1).optional()
+    .describe('The earlier generation in which all nodes start: 0 is the oldest. Default: the newest.'),
   steps: z.array(step).max(MOST_STEPS),
   /** What is done after the faults have ended and the cluster has recovered. It may stop a node, so it comes last. */
-  ends: z.enum(['bit-flip', 'wrong-key']).optional(),
+  ends: z.enum(['bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search']).optional(),
   offset: z.int().min(0).optional().describe('The byte of the entry that `bit-flip` changes. Default: the middle.'),
 });
 export type SafetyScenario = Omit<z.infer<typeof safetyScenario>, '$schema' | 'steps'>
   & { readonly steps: readonly Step[] };
-
-/** The optional parts of a store, by the step that needs each. */
-export const NEEDS: Readonly<Partial<Record<Step['op'], 'snapshots' | 'rotation' | 'timers'>>> = {
-  compact: 'snapshots', rotate: 'rotation', tick: 'timers',
-};
-
-export const canTake = (declared: SafetyDeclaration, op: Step['op']): boolean => {
-  const needed = NEEDS[op];
-  return needed === undefined || declared[needed];
-};
+export type Ending = NonNullable<SafetyScenario['ends']>;

@@ -1,0 +1,149 @@
+/** Groups the failures of a run by their message. One of each group is saved when it is found, and shrunk later. */
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { shellWords } from '../../../spec/common/text.js';
+import { safetyScenarioText } from '../../suite/safety/files.js';
+import { writable } from '../report/log.js';
+import type { Frame } from './frames.js';
+import type { Played, Player, Script } from './play.js';
+import { clauseOf, PROPERTIES, type Violation } from './properties.js';
+import type { SafetyFailure } from './report.js';
+import { shrinkFailure } from './shrink.js';
+
+/** So many groups get a counterexample in one run. */
+export const MOST_GROUPS = 20;
+/** The folder of a report that has the counterexamples. Those of earlier runs stay: users replay them. */
+const SAVED = 'safety';
+
+export interface Failure {
+  readonly id: string;
+  readonly check: string;
+  /** The position of its case in the run. */
+  readonly order: number;
+  readonly script: Script;
+  readonly played: Played;
+  readonly violation: Violation;
+  /** Listed in the baseline, and so no news. */
+  readonly isKnown: boolean;
+  /** How much of it a second play has repeated. Null: it was not played again, since it hung. */
+  repeats: 'kind' | 'symptom' | 'nothing' | null;
+}
+
+interface Counterexample { played: Played; frames: readonly Frame[]; readonly file: string | undefined }
+
+export interface CounterexampleOptions {
+  readonly out?: string | undefined;
+  readonly slow?: number | undefined;
+  /** What follows the file in the command that replays a failure. Absent: there is no such command. */
+  readonly replayWith?: readonly string[] | undefined;
+  /** Gets the first failure of each group, once it is saved. */
+  readonly onFailure?: ((failure: SafetyFailure) => void) | undefined;
+}
+
+export class Counterexamples {
+  readonly #options: CounterexampleOptions;
+  readonly #failures: Failure[] = [];
+  readonly #saved = new Map<Failure, Counterexample>();
+  readonly #kinds = new Set<string>();
+
+  constructor(options: CounterexampleOptions) {
+    this.#options = options;
+  }
+
+  /** In the order of their cases, whichever process was first. */
+  get failures(): readonly Failure[] {
+    return this.#failures.sort((one, other) => one.order - other.order);
+  }
+
+  /** @throws InputError if it cannot be saved */
+  add(failure: Failure): void {
+    this.#failures.push(failure);
+    const { kind } = failure.violation;
+    if (failure.isKnown || this.#kinds.has(kind) || this.#kinds.size === MOST_GROUPS) return;
+    this.#kinds.add(kind);
+    this.#save(failure, failure.played);
+    this.#options.onFailure?.(this.#describe(failure, failure));
+  }
+
+  /** By kind, the failure that stands for its group: the first that repeats, or else the first. */
+  #representatives(): Map<string, Failure> {
+    const first = new Map<string, Failure>();
+    for (const failure of this.failures.filter(({ isKnown }) => !isKnown)) {
+      const before = first.get(failure.violation.kind);
+      const isBetter = before === undefined || (before.repeats === 'nothing' && failure.repeats !== 'nothing');
+      if (isBetter) first.set(failure.violation.kind, failure);
+    }
+    return first;
+  }
+
+  /** @throws NotDriven, Interrupted, InputError */
+  async shrink(player: Player): Promise<void> {
+    const chosen = [...this.#representatives().values()].slice(0, MOST_GROUPS);
+    for (const failure of chosen) this.#save(failure, failure.played);
+    for (const failure of chosen) {
+      const { repeats, played, violation } = failure;
+      if (repeats === null || repeats === 'nothing') continue;
+      // A message with random text that looks like no id never repeats exactly.
+      const isSame = (other: Violation): boolean => other[repeats] === violation[repeats];
+      const { slow = 1 } = this.#options;
+      await shrinkFailure(player, played, { slow, isSame, onSmaller: (smaller) => this.#save(failure, smaller) });
+
+      const counterexample = this.#saved.get(failure) as Counterexample;
+      const frames: Frame[] = [];
+      const again = await player.play(counterexample.played.scenario, { onFrame: (frame) => { frames.push(frame); } });
+      if (again.violation !== null && isSame(again.violation)) Object.assign(counterexample, { played: again, frames });
+      else failure.repeats = 'nothing';
+    }
+  }
+
+  #save(failure: Failure, played: Played): void {
+    const { out } = this.#options;
+    const file = this.#saved.get(failure)?.file ?? (out === undefined ? undefined : this.#fileFor(out, failure));
+    this.#saved.set(failure, { played, file, frames: played.sentences.map((sentence) => ({ sentence, nodes: [] })) });
+    if (out === undefined || file === undefined) return;
+    writable(out, () => {
+      mkdirSync(join(out, SAVED), { recursive: true });
+      writeFileSync(`${file}.part`, safetyScenarioText(played.scenario));
+      renameSync(`${file}.part`, file);
+    });
+  }
+
+  #fileFor(out: string, { id }: Failure): string {
+    const name = id.replace(/^safety\//, '').replace(/[^\w-]+/g, '-');
+    const taken = new Set([...this.#saved.values()].map(({ file }) => file?.toLowerCase()));
+    for (let nth = 1; ; nth += 1) {
+      const file = join(out, SAVED, `${name}${nth === 1 ? '' : `-${nth}`}.json`);
+      if (!taken.has(file.toLowerCase())) return file;
+    }
+  }
+
+  /** @returns the failures for the report, and the frames of the counterexamples by case */
+  describe(): [SafetyFailure[], ReadonlyMap<string, readonly Frame[]>] {
+    const representatives = this.#representatives();
+    const frames = [...representatives.values()].flatMap((failure) => {
+      const counterexample = this.#saved.get(failure);
+      return counterexample === undefined ? [] : [[failure.id, counterexample.frames] as const];
+    });
+    const failures = this.failures.map((failure) =>
+      this.#describe(failure, failure.isKnown ? undefined : representatives.get(failure.violation.kind)));
+    return [failures, new Map(frames)];
+  }
+
+  #describe(failure: Failure, representative: Failure | undefined): SafetyFailure {
+    const { id, check, repeats, violation: { property } } = failure;
+    const counterexample = failure === representative ? this.#saved.get(failure) : undefined;
+    const { got, violation } = counterexample?.played ?? failure.played;
+    const { replayWith } = this.#options;
+    const file = counterexample?.file;
+    return {
+      check, case: id, property, clause: clauseOf(property), expected: PROPERTIES[property], got,
+      steps: counterexample?.frames.map(({ sentence }) => sentence) ?? [],
+      ...violation?.storeStack !== undefined && { stack: violation.storeStack },
+      ...violation?.entry && { entry: violation.entry },
+      ...representative && representative !== failure && { same_as: representative.id },
+      ...repeats === 'nothing' && { repeats: false },
+      ...file !== undefined && { scenario: file },
+      ...replayWith && { again: shellWords(['cutcheck', 'replay', file ?? id, ...replayWith]) },
+    };
+  }
+}

@@ -1,0 +1,142 @@
+/** Plays the control runs and the cases of a run, on as many adapter processes as there are jobs. */
+import type { SafetyHello } from '../../protocol/safety.js';
+import type { Progress } from '../progress.js';
+import type { Directories } from '../scenarios/directories.js';
+import { lackedBy } from './cases.js';
+import type { Connection } from './connection.js';
+import { runControls, type Control } from './control.js';
+import type { Counterexamples, Failure } from './counterexamples.js';
+import { addCounts, noCounts } from './coverage.js';
+import type { Baseline, CheckNames } from './known-failures.js';
+import { Player, type Played, type Script } from './play.js';
+import type { CaseResult } from './report.js';
+
+export interface JudgeOptions {
+  readonly cases: ReadonlyMap<string, Script>;
+  /** Default: all. */
+  readonly selected?: ReadonlySet<string>;
+  /** The user has named the selected cases. So the report also lists those that are for other stores. */
+  readonly namesCases?: boolean;
+  readonly baseline?: Baseline | undefined;
+  /** The failures go into the baseline, so none ends the run. */
+  readonly records?: boolean;
+  readonly jobs?: number | undefined;
+  readonly failFast?: boolean | undefined;
+  /** Keeps the result of the control runs for the next run on the same adapter. */
+  readonly memo?: { control?: Control };
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+interface Tools {
+  readonly connect: () => Connection;
+  readonly directories: Directories;
+  readonly counterexamples: Counterexamples;
+  readonly checks: CheckNames;
+}
+
+interface Case { readonly id: string; readonly script: Script; readonly order: number }
+
+const BELOW_RAFT = 'its files do not show the value: if the store encrypts below Raft, declare encryptsBelowRaft';
+
+export class Judge {
+  hello: SafetyHello | null = null;
+  control: Control | null = null;
+  /** Of the cases that the report lists, in their order. */
+  readonly results = new Map<string, CaseResult>();
+  readonly counts = noCounts();
+  readonly largeFiles = new Set<string>();
+  readonly foreignLinks = new Set<string>();
+  /** What endings could not test. */
+  readonly untested = new Set<string>();
+  readonly #options: JudgeOptions;
+  readonly #tools: Tools;
+  readonly #known: ReadonlySet<string>;
+
+  constructor(options: JudgeOptions, tools: Tools) {
+    this.#options = options;
+    this.#tools = tools;
+    this.#known = new Set(options.baseline?.known.map(({ check }) => check));
+  }
+
+  /** @returns how an adapter broke down at its end, if one did @throws NotDriven, Interrupted */
+  async all(): Promise<string | null> {
+    const { jobs = 2, failFast = false, records = false, memo = {}, onProgress } = this.#options;
+    const { connect, directories, counterexamples } = this.#tools;
+    const first = connect();
+    const player = new Player(first, directories);
+    this.hello = await first.hello();
+    memo.control ??= await runControls(player, this.hello.safety);
+    this.control = memo.control;
+
+    const queue = this.#plan(this.hello, this.control);
+    const total = queue.length;
+    onProgress?.({ done: 0, total, current: '' });
+    const work = async (connection: Connection): Promise<void> => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+        onProgress?.({ done: total - queue.length, total, current: next.id });
+        const failure = await this.#judge(new Player(connection, directories), next);
+        // Each further hang would take as long. Only a run that fails anyway may leave out the rest.
+        const isNews = failure !== null && !failure.isKnown;
+        if (isNews && (failFast || (failure.violation.hung && !records))) queue.length = 0;
+      }
+    };
+    const more = failFast ? 0 : Math.max(0, Math.min(jobs, total) - 1);
+    const connections = [first, ...Array.from({ length: more }, connect)];
+    const ends = await Promise.allSettled(connections.map((one) => work(one).finally(() => { queue.length = 0; })));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+
+    await counterexamples.shrink(player);
+    const breakdowns = await Promise.all(connections.map((connection) => connection.close()));
+    return breakdowns.map((one) => one && `${one}, at "bye".`).find((one) => one !== null) ?? null;
+  }
+
+  /** Lists the cases of this store in `results`. @returns those to play */
+  #plan({ safety }: SafetyHello, { proposals }: Control): Case[] {
+    const { cases, selected, namesCases = false } = this.#options;
+    return [...cases].flatMap(([id, script], order): Case[] => {
+      const isSelected = selected?.has(id) !== false;
+      const lack = lackedBy(safety, script, proposals);
+      if (lack?.isForOthers === true && !(namesCases && isSelected)) return [];
+      const verdict = lack === undefined ? 'deselected' : 'unsupported';
+      this.results.set(id, { id, title: script.title, ms: 0, verdict, ...lack && { needs: lack.what } });
+      return lack === undefined && isSelected ? [{ id, script, order }] : [];
+    });
+  }
+
+  async #judge(player: Player, { id, script, order }: Case): Promise<Failure | null> {
+    const begun = performance.now();
+    const played = await player.play(script);
+    this.#count(id, script, played, Math.round(performance.now() - begun));
+    const { violation } = played;
+    if (violation === null) return null;
+
+    const check = this.#tools.checks.of(id, violation.property);
+    const isKnown = this.#known.has(check);
+    const failure: Failure = { id, check, order, script, played, violation, isKnown, repeats: null };
+    this.#tools.counterexamples.add(failure);
+    if (violation.hung) return failure;
+    const again = (await player.play(played.scenario)).violation;
+    failure.repeats = (['kind', 'symptom'] as const).find((part) => again?.[part] === violation[part]) ?? 'nothing';
+    return failure;
+  }
+
+  #count(id: string, { title, reaches }: Script, played: Played, ms: number): void {
+    const { violation, missing, untested, scenario } = played;
+    addCounts(this.counts, played.counts);
+    for (const source of played.largeFiles) this.largeFiles.add(source);
+    for (const source of played.foreignLinks) this.foreignLinks.add(source);
+    if (untested !== null) this.untested.add(untested);
+    const hasPassed = violation === null && untested === null;
+    this.results.set(id, {
+      id, title, ms, ending: scenario.ends, violated: violation?.property,
+      verdict: violation !== null ? 'failed' : hasPassed ? 'passed' : 'unsupported',
+      ...untested !== null && { untested },
+      ...hasPassed && reaches !== undefined && { reached: missing === null, ...missing !== null && { missing } },
+    });
+  }
+
+  /** What may explain a plaintext entry, if anything does. */
+  get hintForEntries(): string | null {
+    return this.control?.suggestsBelowRaft === true ? BELOW_RAFT : null;
+  }
+}

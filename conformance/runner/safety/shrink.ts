@@ -1,0 +1,45 @@
+/** Shrinks a failing scenario to the fewest steps that fail with the same message. */
+import { shrink } from '../../shared/faults/shrink.js';
+import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
+import type { Played, Player } from './play.js';
+import type { Violation } from './properties.js';
+
+/** The budget of one failure. The time is multiplied by `--slow`. */
+const [MOST_TRIES, MOST_MS] = [300, 30_000];
+
+export interface ShrinkOptions {
+  readonly slow: number;
+  /** Does a violation count as the same failure? */
+  readonly isSame: (violation: Violation) => boolean;
+  /** Gets each smaller scenario at once, so that a signal loses nothing. */
+  readonly onSmaller: (played: Played) => void;
+}
+
+/** If the recovery only led to the failure, its steps are shrunk too. @throws NotDriven, Interrupted */
+export async function shrinkFailure(
+  player: Player, { scenario, recovery }: Played, { slow, isSame, onSmaller }: ShrinkOptions,
+): Promise<void> {
+  const deadline = performance.now() + MOST_MS * Math.max(slow, 1);
+  let smallest = scenario;
+  const fails = async (candidate: SafetyScenario, stepsOnly: boolean): Promise<boolean> => {
+    if (performance.now() > deadline) return false;
+    const played = await player.play(candidate, { stepsOnly });
+    if (played.violation === null || !isSame(played.violation)) return false;
+    smallest = played.scenario;
+    onSmaller(played);
+    return true;
+  };
+
+  const { ends, offset: _, ...withoutEnding } = scenario;
+  const stepsOnly = await fails({ ...withoutEnding, steps: [...scenario.steps, ...recovery] }, true);
+  if (!stepsOnly && ends !== undefined) await fails(withoutEnding, false);
+  const failsWith = (steps: readonly Step[]): Promise<boolean> => fails({ ...smallest, steps }, stepsOnly);
+  await shrink(smallest.steps, failsWith, MOST_TRIES);
+
+  // Options that play no part would mislead the reader of the file.
+  for (const field of ['required', 'patient', 'long']) {
+    if (!smallest.steps.some((step) => field in step)) continue;
+    await failsWith(smallest.steps.map((step) =>
+      Object.fromEntries(Object.entries(step).filter(([name]) => name !== field)) as Step));
+  }
+}
