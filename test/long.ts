@@ -1,9 +1,10 @@
 /**
- * The test files that `npm test` leaves out, and what each shows. `npm run test:all` runs them too, the longest first, as they stand here: so no processor waits for the
- * other one in the end. A new file needs no entry here.
+ * The test files that `npm test` leaves out, and what each shows. `npm run test:all` runs them too, first those in COUNTED, each group in this order.
+ * Keep the longest first, so that no processor is idle in the end. A new file belongs here above ten CPU seconds.
  */
 export const LONG: Readonly<Record<string, string>> = {
   'commands-end': 'every command ends where what it waits for never comes',
+  'older-disk': 'simulated groups in which a member gets an older disk back',
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
   'operate': 'members of a group come, go and come back while clients write',
@@ -31,6 +32,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'sharded-store': 'a store with several Raft groups is rehearsed, and each group is judged by itself',
   'walk-node': 'the reference does what the models of a replica and of a leader do',
   'simulate': 'groups that are simulated from a seed',
+  'questions': 'the questions to the models, as their page shows them',
   'tlc-modes': 'the many ways to run TLC',
   'suspends': 'scenarios suspend the invariants that they break',
   'book-pages': 'the pages of the book in a browser: phone, dark colours, no barrier, search',
@@ -54,6 +56,9 @@ export const LONG: Readonly<Record<string, string>> = {
   'leader-run': 'how scenarios of level L2 are run',
   'wrong-directory': 'a member with the directory of another cluster stops, and the others go on',
   'group-moves': 'members that have joined, moved and left find each other again',
+  'catch-up': 'random histories reach the states in which catching up goes wrong',
+  'adapter-deaths': 'an adapter that crashes fails the run, whatever is selected',
+  'design-parts': 'a run names the part of the design that a store lacks',
   'side-by-side': 'several adapter processes at once',
   'trace-rules': 'what a node does without a rule is not explained by the models',
   'crash-run': 'scenarios whose node dies on the way',
@@ -75,6 +80,7 @@ export const LONG: Readonly<Record<string, string>> = {
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
+  'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */
