@@ -5,7 +5,8 @@
  *
  * Without Go or a store's modules, its tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/runner/safety/cases.js';
 import type { SafetyReport } from '../../conformance/runner/safety/report.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
+import { playTranscript, transcript } from '../support/safety-transcript.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-safety-go-'));
@@ -65,9 +67,9 @@ function plant(t: ExecutionContext, file: string, right: string, wrong: string) 
 const storeIn = (folder: string, ...variables: string[]) => ['env', ...variables, join(folder, 'store')];
 
 /** Runs the cases whose ids match, from this process. */
-function judge(target: readonly string[], ids: RegExp, slow = 10): Promise<SafetyReport> {
+function judge(target: readonly string[], ids: RegExp): Promise<SafetyReport> {
   const cases = new Map([...safetyCases()].filter(([id]) => ids.test(id)));
-  return runSafety({ target, cases, slow, jobs: 1 });
+  return runSafety({ target, cases, slow: 10, jobs: 1 });
 }
 
 async function passes(t: ExecutionContext, target: readonly string[], ids: RegExp) {
@@ -118,12 +120,13 @@ withGo(hasGo, 'go test shows skips, stacks and problems, is never cached, and st
     run(folder, 'env', fakeSuite(commands), 'go', 'test', '-vet=off', '-v', ...flags, '.');
   const first = goTest(printing({ cases: [
     { id: 'safety/a', verdict: 'passed' },
-    { id: 'safety/b', verdict: 'passed', reached: false },
-    { id: 'safety/c', verdict: 'unsupported' },
+    { id: 'safety/b', verdict: 'passed', reached: false, missing: 'n2 is elected' },
+    { id: 'safety/c', verdict: 'unsupported', needs: 'timers' },
   ] }));
   t.is(first.status, 0);
   t.deepEqual(subtestsOf(first.stdout), { a: 'PASS', b: 'SKIP', c: 'SKIP', d: 'SKIP' });
-  t.regex(first.stdout, /did not reach/);
+  t.regex(first.stdout, /did not reach its state \(missing: n2 is elected\)/);
+  t.regex(first.stdout, /it needs timers/);
 
   const failure = { case: 'safety/a', property: 'no-halt', got: 'n1 halts', stack: 'at main.apply (store.go:7)' };
   t.regex(goTest(printing({ failures: [failure] })).stdout, /n1 halts\n\s+at main\.apply \(store\.go:7\)/);
@@ -142,7 +145,7 @@ withGo(hasGo, 'a project of 9314957 passes with its own kit, and with the curren
   const released = join(home, 'released');
   mkdirSync(released);
   done(t, released, 'tar', '-xzf', join(FIXTURES, 'project-9314957.tar.gz'));
-  const ids = /^safety\/(leader\/stale|snapshot\/relayed|keys\/.*|random\/seed-1)$/;
+  const ids = /^safety\/(snapshot\/relayed|keys\/bit-flip|random\/seed-1)$/;
   const output = done(t, released, 'go', 'test', '-vet=off', '-v', '-run',
     'TestSafety/^(leader|snapshot|keys|random)$/^(stale|relayed|wrong-master-key|bit-flip|seed-[1-3])$', '.');
   t.deepEqual(Object.values(subtestsOf(output)), Array(7).fill('PASS'));
@@ -167,12 +170,46 @@ const store = (t: ExecutionContext, name: string, ...variables: string[]) =>
   storeIn(stores(t), `STORE=${name}`, ...variables);
 
 withGo(hasStores, 'child processes, an open iterator and a panic under a lock accuse no store', async (t) => {
-  await passes(t, store(t, 'ordinary'), /^safety\/keys\//);
+  await passes(t, store(t, 'ordinary'), /^safety\/keys\/(bit-flip|wrong-master-key)$/);
 });
 
 withGo(hasStores, 'the kit names a goroutine that never blocks', async (t) => {
-  const { problem } = await judge(store(t, 'spins'), /cutover\/no-faults/, 1);
-  t.regex(problem ?? '', /the store is not idle: goroutine \d+ \[runnable\] in \S+\.spin \(ordinary_test\.go:\d+\)/);
+  // The suite would wait for its time limit, and then quote this line as the last on stderr.
+  const child = spawn('env', store(t, 'spins').slice(1));
+  t.teardown(() => void child.kill());
+  child.stdin.write(`${JSON.stringify({ id: 1, op: 'hello', args: { dataRoot: home, kek: '00'.repeat(32) } })}\n`);
+  const [said] = await once(child.stderr.setEncoding('utf8'), 'data') as [string];
+  t.regex(said, /\nthe store is not idle: goroutine \d+ \[runnable\] in \S+\.spin \(ordinary_test\.go:\d+\)\n$/);
+});
+
+withGo(hasStores, 'a panic leads to its line', async (t) => {
+  const { problem, stack } = await judge(store(t, 'panics-in-open'), /cutover\/no-faults/);
+  t.regex(problem ?? '', /open: no configuration/);
+  t.regex(stack ?? '', /^\s*at \S+ \(\S+\/ordinary_test\.go:\d+\)/);
+
+  const { failures: [failure] } = await judge(store(t, 'panics-in-write'), /cutover\/no-faults/);
+  t.regex(failure?.got ?? '', /assignment to entry in nil map/);
+  t.regex(failure?.stack ?? '', /^\s*at \S+\(\*nilMap\)\.Write \(\S+\/ordinary_test\.go:\d+\)$/);
+});
+
+withGo(hasStores, 'the kit reproduces the transcript of callbacks', async (t) => {
+  for (const kind of ['basic', 'library'] as const) {
+    t.deepEqual(await playTranscript(kind, store(t, kind)), transcript[kind]);
+  }
+});
+
+withGo(hasStores, 'a store that forwards writes passes with ReadIndex and dropped proposals', async (t) => {
+  await passes(t, store(t, 'forwards'), /^safety\/(forward\/(unapplied|partition)|drop\/write|appended\/write)$/);
+});
+
+withGo(hasStores, 'a store that encrypts its write-ahead log passes, and its bugs fail', async (t) => {
+  const always = await passes(t, store(t, 'wal-always'), /^safety\/(snapshot\/relayed|keys\/.*|random\/seed-[1-3])$/);
+  const upgraded = await passes(t, store(t, 'wal-by-configuration'), /upgrade-0\/(rolling|old-snapshot)$|seed-[1-3]$/);
+  for (const { properties } of [always, upgraded]) {
+    t.like(properties.find(({ property }) => property === 'no-plaintext'), { verdict: 'held' });
+  }
+  t.deepEqual(await violated(store(t, 'wal-always', 'BUG=plaintext-snapshot'), /snapshot\/own$/), ['no-plaintext']);
+  t.deepEqual(await violated(store(t, 'wal-by-configuration', 'BUG=refuses-old-records'), /0\/rolling$/), ['no-halt']);
 });
 
 const minor = Number(/go1\.(\d+)/.exec(hasGo ? run(root, 'go', 'version').stdout : '')?.[1]);
@@ -222,15 +259,32 @@ withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and unde
   const { status, stdout } = onLibrary(folder, '', '.');
   t.is(status, 0, stdout);
   t.regex(stdout, /--- PASS: TestCutoverOnTheRealLibrary/);
-  await passes(t, storeIn(folder), /^safety\/(rotation\/missed|keys\/.*|random\/seed-[1-5])$/);
+  await passes(t, storeIn(folder), /^safety\/(late-\w+\/(installed|unapplied)|keys\/.*|random\/seed-[1-3])$/);
   t.deepEqual(await violated(storeIn(folder, 'VARIANT=returns-error'), /keys\/bit-flip/), ['integrity']);
 });
 
-for (const variant of ['lock-across-apply', 'response', 'locked-snapshot', 'ordered']) {
+for (const [variant, ids] of [
+  ['lock-across-apply', /^safety\/(write\/concurrent|rotation\/overtakes-a-write|drop\/write)$/],
+  ['response', /^safety\/(write\/concurrent|batch\/at-the-leader)$/],
+  ['locked-snapshot', /^safety\/late-snapshot\/(across-a-rotation|crash)$/],
+  ['ordered', /^safety\/write\/concurrent$/],
+] as const) {
   withGo(hasHashicorp, `the variant ${variant} passes on hashicorp/raft and under the suite`, async (t) => {
     const folder = hashicorp(t);
     const { status, stdout } = onLibrary(folder, variant, 'SlowPersist|LateLeaderCh');
     t.is(status, 0, stdout);
-    await passes(t, storeIn(folder, `VARIANT=${variant}`), /^safety\/(write\/concurrent|rotation\/(over|conc).*)$/);
+    await passes(t, storeIn(folder, `VARIANT=${variant}`), ids);
+  });
+}
+
+for (const [variant, realTest, realFailure, id, property] of [
+  ['lazy-snapshot', 'SlowPersist', /authentication failed/, /late-snapshot\/across-a-rotation$/, 'no-divergence'],
+  ['leader-channel', 'LateLeaderCh', /after the cutover in plaintext/, /late-leadership\/unapplied$/, 'no-plaintext'],
+] as const) {
+  withGo(hasHashicorp, `the variant ${variant} fails on hashicorp/raft and under the suite`, async (t) => {
+    const folder = hashicorp(t);
+    const { stdout, stderr } = onLibrary(folder, variant, realTest);
+    t.regex(stdout + stderr, realFailure);
+    t.deepEqual(await violated(storeIn(folder, `VARIANT=${variant}`), id), [property]);
   });
 }

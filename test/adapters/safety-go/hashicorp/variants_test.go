@@ -17,6 +17,11 @@ func TestSlowPersist(t *testing.T) {
 	c.put("a", "1")
 	c.awaitValues(follower)
 
+	// With a compacted log, a follower cannot catch up from a leader that has no snapshot and resends older entries.
+	config := follower.raft.ReloadableConfig()
+	config.TrailingLogs = 100
+	c.must(follower.raft.ReloadConfig(config))
+
 	entered, resume := make(chan bool, 1), make(chan bool)
 	beforePersist = func() {
 		entered <- true

@@ -46,7 +46,7 @@ func openOrdinary(s *store) cutcheck.Node {
 }
 
 func (o *ordinary) EnableEncryption(ctx context.Context) error {
-	if err := exec.Command("sleep", "0.2").Run(); err != nil {
+	if err := exec.Command("sleep", "0.05").Run(); err != nil {
 		return err
 	}
 	return o.store.EnableEncryption(ctx)

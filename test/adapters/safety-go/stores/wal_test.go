@@ -18,9 +18,9 @@ import (
 // write-ahead log. $BUG plants a bug.
 
 func init() {
-	encrypting := cutcheck.NodeAdapter{Name: "wal", ProposalsOutliveTerm: true, EncryptsState: true, Open: openWAL(true)}
-	stores["wal-always"] = encrypting.With(cutcheck.Options{Encryption: cutcheck.Always, EncryptsBelowRaft: true})
-	stores["wal-by-configuration"] = encrypting.With(cutcheck.Options{
+	on := cutcheck.NodeAdapter{Name: "wal", ProposalsOutliveTerm: true, EncryptsState: true, Open: openWAL(true)}
+	stores["wal-always"] = on.With(cutcheck.Options{Encryption: cutcheck.Always, EncryptsBelowRaft: true})
+	stores["wal-by-configuration"] = on.With(cutcheck.Options{
 		Encryption:         cutcheck.ByConfiguration,
 		EncryptsBelowRaft:  true,
 		EarlierGenerations: []cutcheck.Generation{{Name: "off", Open: openWAL(false)}},

@@ -65,16 +65,16 @@ func (n *Node) OnLeadership(leads bool, _ uint64) {
 }
 
 // BeginSnapshot calls FSM.Snapshot. Persist comes later, after other entries have been applied.
-func (n *Node) BeginSnapshot() (func() ([]byte, error), error) {
+func (n *Node) BeginSnapshot(applied uint64) (func() (uint64, []byte, error), error) {
 	taken, err := n.fsm.Snapshot()
 	if err != nil {
 		return nil, skipSnapshot(err)
 	}
 	s := &snapshot{taken: taken}
 	n.snapshot = s
-	return func() ([]byte, error) {
+	return func() (uint64, []byte, error) {
 		s.persist()
-		return s.sink.Bytes(), s.err
+		return applied, s.sink.Bytes(), s.err
 	}, nil
 }
 

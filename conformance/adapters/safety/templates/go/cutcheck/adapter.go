@@ -50,10 +50,11 @@ type (
 		Snapshot() (index uint64, data []byte, err error)
 		Restore(snapshot Entry) error
 	}
-	// LateSnapshotter takes the place of Snapshotter. BeginSnapshot captures the applied state, or returns ErrLater.
-	// Later entries may be applied before persist encodes that state, and after a crash persist is never called.
+	// LateSnapshotter takes the place of Snapshotter. Later entries may be applied between BeginSnapshot and persist,
+	// which returns the state at that applied index or at a later one. Both may return ErrLater. After a crash,
+	// persist is never called.
 	LateSnapshotter interface {
-		BeginSnapshot() (persist func() ([]byte, error), err error)
+		BeginSnapshot(applied uint64) (persist func() (index uint64, data []byte, err error), err error)
 		Restore(snapshot Entry) error
 	}
 	// BatchApplier gets several committed entries in one call. Apply is then never called.

@@ -184,12 +184,8 @@ func deferred(err error) bool {
 func (r *Raft) compact() {
 	switch store := r.store.(type) {
 	case LateSnapshotter:
-		index := r.applied
-		if persist, err := store.BeginSnapshot(); !deferred(err) {
-			r.later(func() {
-				data, err := persist()
-				r.keepSnapshot(index, data, err)
-			})
+		if persist, err := store.BeginSnapshot(r.applied); !deferred(err) {
+			r.later(func() { r.keepSnapshot(persist()) })
 		}
 	case Snapshotter:
 		r.keepSnapshot(store.Snapshot())

@@ -21,11 +21,12 @@ type report struct {
 	NotTested                []string `json:"not_tested"`
 	Notes                    []string
 	Cases                    []struct {
-		ID, Verdict string
-		Reached     *bool
+		ID, Verdict, Needs, Untested, Missing string
+		Reached                               *bool
 	}
 	Failures []struct {
 		Case, Property, Got, Scenario, Stack string
+		SameAs                               string `json:"same_as"`
 		Steps                                []string
 	}
 }
@@ -94,6 +95,9 @@ func (r *report) judge(t *testing.T, id string) {
 				fmt.Fprintf(&steps, "%3d. %s\n", i+1, step)
 			}
 			details := strings.TrimSpace(failure.Stack + "\n" + failure.Scenario)
+			if len(failure.Steps) == 0 && failure.SameAs != "" {
+				details = strings.TrimSpace(details + "\nThe steps are with " + failure.SameAs)
+			}
 			t.Fatalf("\n%sViolated %q: %s\n%s", &steps, failure.Property, failure.Got, details)
 		}
 	}
@@ -101,14 +105,21 @@ func (r *report) judge(t *testing.T, id string) {
 		switch {
 		case one.ID != id:
 		case one.Reached != nil && !*one.Reached:
-			t.Skip("not tested: the case did not reach the state that it is about")
+			t.Skipf("not tested: the scenario did not reach its state (missing: %s)", one.Missing)
 		case one.Verdict == "passed":
 			return
+		case one.Untested != "":
+			t.Skip("not tested:", one.Untested)
 		case one.Verdict == "unsupported":
-			t.Skip("does not apply: the store lacks an optional interface or a declaration")
+			t.Skip("it needs", one.Needs)
+		default:
+			t.Skip("not run: the suite has stopped early")
 		}
 	}
-	t.Skip("not run: the suite has stopped early")
+	if len(r.Cases) == 0 || r.Problem != "" {
+		t.Skip("not run: the suite has stopped early")
+	}
+	t.Skip("it is for stores of another kind, or on another library")
 }
 
 // suite runs a subcommand of cutcheck, and decodes what it prints. The exit code adds nothing to a report.
