@@ -68,7 +68,7 @@ const storeIn = (folder: string, ...variables: string[]) => ['env', ...variables
 
 /** Runs the cases whose ids match, from this process. */
 function judge(target: readonly string[], ids: RegExp): Promise<SafetyReport> {
-  const cases = new Map([...safetyCases()].filter(([id]) => ids.test(id)));
+  const cases = new Map([...safetyCases(join(FIXTURES, 'scenarios'))].filter(([id]) => ids.test(id)));
   return runSafety({ target, cases, slow: 10, jobs: 1 });
 }
 
@@ -264,10 +264,10 @@ withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and unde
 });
 
 for (const [variant, ids] of [
-  ['lock-across-apply', /^safety\/(write\/concurrent|rotation\/overtakes-a-write|drop\/write)$/],
+  ['lock-across-apply', /pending-under-a-lock$|drop\/write$/],
   ['response', /^safety\/(write\/concurrent|batch\/at-the-leader)$/],
   ['locked-snapshot', /^safety\/late-snapshot\/(across-a-rotation|crash)$/],
-  ['ordered', /^safety\/write\/concurrent$/],
+  ['ordered', /pending-under-a-lock$/],
 ] as const) {
   withGo(hasHashicorp, `the variant ${variant} passes on hashicorp/raft and under the suite`, async (t) => {
     const folder = hashicorp(t);
