@@ -41,6 +41,16 @@ test('the frozen paths export the values of the release, and functions take as m
   }
 });
 
+test('every value that 9314957 exports is there, and functions take as many arguments', async (t) => {
+  const { modules } = JSON.parse(read('test/released/surface-9314957.json')) as { modules: typeof released };
+  for (const [path, names] of Object.entries(modules)) {
+    const kinds = Object.entries(await import(`cutcheck${path.slice(1)}`))
+      .map(([name, value]) => [name, typeof value === 'function' ? `function/${value.length}` : typeof value]);
+    const today = Object.fromEntries(kinds);
+    t.deepEqual(Object.fromEntries(Object.keys(names).map((name) => [name, today[name]])), names, path);
+  }
+});
+
 test('the entry points name each export, and the guide has them all', (t) => {
   const guide = read('docs/api.md');
   for (const file of ['conformance/index.ts', 'src/index.ts']) t.notRegex(read(file), /^export (type )?\*/m);
