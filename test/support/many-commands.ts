@@ -16,7 +16,8 @@ export const manyCommands = (lines: readonly (readonly string[])[], cwd: string)
   });
 });
 
-async function ran(args: readonly string[], nth: number): Promise<Ran> {
+/** Runs one command line in this process, and takes over its output. @param nth differs in each call */
+export async function ran(args: readonly string[], nth: number): Promise<Ran> {
   const said = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) {
     process[name].write = (text: string | Uint8Array, ...more: readonly unknown[]): boolean => {

@@ -9,6 +9,7 @@ import { makeKekFile } from '../../../src/server/kek-file.js';
 import { addressText, type Address } from '../../../src/server/listen.js';
 import type { Phase } from '../../../src/6E-2/quiescence-barrier.js';
 import { COMMAND, startProcess, type NodeProcess } from '../kills/process.js';
+import { runAdmin } from './admin-processes.js';
 
 /** The result of a command. */
 export interface Ran { readonly code: number; readonly stdout: string; readonly stderr: string }
@@ -105,8 +106,10 @@ export class LocalGroup {
   /** `cutcheck admin`, as an operator calls it. @param at the members that it is told of */
   async admin(at: readonly string[], args: readonly string[], { timeoutMs = 10_000, version = COMMAND } = {}): Promise<Ran> {
     const endpoint = at.map((name) => addressText(this.addressOf(name))).join();
+    const all = [...args, '--endpoint', endpoint, '--timeout', `${timeoutMs}`];
+    if (version === COMMAND) return await runAdmin(all);
     return await new Promise((resolve) => {
-      execFile(process.execPath, [version, 'admin', ...args, '--endpoint', endpoint, '--timeout', `${timeoutMs}`], { maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
+      execFile(process.execPath, [version, 'admin', ...all], { maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
         resolve({ code: error === null ? 0 : Number(error.code ?? -1), stdout, stderr });
       });
     });
