@@ -27,6 +27,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'upgrade': 'a group whose members become new ones, one after the other',
+  'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',
   'explore-stores': 'random histories accuse no honest store',
   'player-page': 'the player in a browser: mouse, keyboard, phone, light and dark',
   'sharded-store': 'a store with several Raft groups is rehearsed, and each group is judged by itself',

@@ -6,7 +6,7 @@
  */
 import { concat, u64be, view } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
-import type { RaftIndex } from '../base/ids.js';
+import { greater, type RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { CoreEntry, CoreStart, HardState } from '../ports/raft-core.js';
 import type { StoreChange } from '../ports/store.js';
@@ -42,6 +42,23 @@ export function keptCommit(replica: Replica): RaftIndex {
   const found = rowAt(replica, COMMIT, 'commit');
   const commit = found === null ? 0n : view(found).getBigUint64(0);
   return commit > replica.applied && commit <= replica.last ? commit as RaftIndex : replica.applied;
+}
+
+/**
+ * The commit index that a member starts with. The stored one may be missing or old, and a rebuilt state has applied
+ * nothing. But a leader appends a membership change only after it has applied the one before, so all changes in a log
+ * are committed except perhaps the last. The core does not campaign before it has applied them. Without that, the
+ * first member of a grown group would take itself for the only voter.
+ *
+ * The last change must not count, even if it leaves this member alone: the others may not have applied the one before,
+ * and may have elected a leader without it.
+ *
+ * @clause base/leader-role
+ * @param changes the membership entries of the log
+ * @throws Refusal `log-unreadable`
+ */
+export function commitAtStart(replica: Replica, changes: CoreStart['changes']): bigint {
+  return greater<bigint>(keptCommit(replica), changes.at(-2)?.index ?? 0n);
 }
 
 /** @clause base/leader-role @throws Refusal `log-unreadable` */

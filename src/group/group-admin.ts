@@ -7,6 +7,7 @@
 import type { AdminAnswer, AdminNext } from '../6E-1/admin-answers.js';
 import type { AdminMessage, AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
 import type { AdminService } from '../6E-1/admin-service.js';
+import { equal } from '../base/bytes.js';
 import { refusalIn, refuse } from '../base/errors.js';
 import { deriveNodeId } from '../base/ids.js';
 import type { Admin } from '../node/admin-node.js';
@@ -57,16 +58,32 @@ export class GroupAdmin {
     }, change, raftId);
   }
 
-  /** Takes over the keys of a leader, before its snapshot is installed. @throws Refusal */
-  async fetchKeys(from = this.#parts.loop.core.standing.leader): Promise<void> {
+  /**
+   * Takes over the keys of a leader, before its snapshot is installed.
+   *
+   * @param gone aborted when the snapshot is no longer wanted
+   * @throws Refusal; what `gone` was aborted with
+   */
+  async fetchKeys(from = this.#parts.loop.core.standing.leader, gone = new AbortController().signal): Promise<void> {
     const { peers, raftId, admin, loop, membership } = this.#parts;
     if (peers === undefined) return;
     const leader = membership.nameOf(from) ?? `${from}`;
-    const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, new AbortController().signal);
+    // GetSidecarState never waits. A new leader of an earlier version answers ResyncSidecar only after its no-op is
+    // committed, and its quorum may need this member.
+    const listed = await peers.forward(leader, 'GetSidecarState', {}, gone);
+    if (listed.is === 'response' && await this.#hasKeys(listed.response.wrappedDeksById)) return;
+    gone.throwIfAborted();
+    const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, gone);
     if (answer.is === 'response') return await loop.run(() => admin.resync(answer.response));
     refuse('snapshot-key-missing', {
       clause: 'repair/keys-first', field: `keys of ${leader}`, expected: 'all of them', got: `none: ${answer.message}`,
     });
+  }
+
+  /** Does the sidecar have each of these wrapped keys, under the same id? */
+  async #hasKeys(wrappedById: ReadonlyMap<number, Uint8Array>): Promise<boolean> {
+    const own = await this.#parts.loop.run(({ replica }) => replica.applier.sidecar?.read()?.keys);
+    return [...wrappedById].every(([id, wrapped]) => equal(wrapped, own?.get(`${id}`)?.wrapped ?? new Uint8Array()));
   }
 
   /** Time goes by: members that do not answer count as silent. */

@@ -41,6 +41,9 @@ export function readOwner(files: Files, directory: string, raftId: string): Owne
   });
 }
 
+/** Is the file there? @clause base/start @throws Refusal `log-unreadable` */
+export const hasOwner = (files: Files, directory: string): boolean => textOf(files, join(directory, FILE)) !== null;
+
 /** Replaces the file, durably. @clause base/start @throws Refusal `write-failed`, `unsupported-filesystem` */
 export function writeOwner(files: Files, directory: string, content: Owner): void {
   const path = join(directory, FILE);

@@ -27,9 +27,14 @@ const FOREIGN_TICKS = 25;
 /** The entry with the id is shorter, also if it is encrypted. Longer entries are not decrypted a second time. */
 const LONGEST_ENTRY = 96;
 
+interface ForeignLeader {
+  readonly name: string;
+  readonly group: string;
+}
+
 /** What it works with. */
 export interface GroupIdentityParts extends Pick<GroupPorts, 'files' | 'random'> {
-  readonly options: Pick<GroupOptions, 'directory' | 'raftId' | 'voters'>;
+  readonly options: Pick<GroupOptions, 'directory' | 'raftId' | 'voters' | 'peers'>;
   readonly node: OpenNode;
   readonly membership: Membership;
   readonly say: (level: LogLevel, line: string) => void;
@@ -53,8 +58,10 @@ export class GroupIdentity {
   /** The members that have told this leader that they have no id. */
   readonly #withoutId = new Set<bigint>();
   /** The leader of another group, if one was heard since the last tick. */
-  #foreignLeader: { readonly name: string; readonly group: string } | null = null;
+  #foreignLeader: ForeignLeader | null = null;
   #foreignTicks = 0;
+  /** True while the peers are asked for their group. */
+  #asking = false;
   /** The members whose refusal is logged. */
   readonly #refused = new Set<bigint>();
 
@@ -76,8 +83,9 @@ export class GroupIdentity {
     for await (const entries of replica.entries(replica.base + 1n as RaftIndex, replica.applied)) {
       for (const entry of entries) this.#read(entry);
     }
-    // A directory of an earlier version may be started under a wrong id. That id must not become its owner.
-    const isOwn = replica.last === 0n || membership.members.some((member) => member.raftId === raftId);
+    // A directory of an earlier version may be started under a wrong id, also that of a peer. It must not become the
+    // owner. So among several members, the owner is recorded only together with the group id.
+    const isOwn = replica.last === 0n || membership.members.every((member) => member.raftId === raftId);
     if (this.#owner === null && isOwn) this.#record(null);
   }
 
@@ -120,10 +128,8 @@ export class GroupIdentity {
   }
 
   tick(): void {
-    this.#orEnd(() => {
-      this.#create();
-      this.#checkDirectory();
-    });
+    this.#orEnd(() => this.#create());
+    this.#watchForeignLeader();
   }
 
   #read({ index, type, data }: LogEntry): void {
@@ -163,16 +169,38 @@ export class GroupIdentity {
     say('warning', `messages of ${name} are refused: it has a directory of group ${group}, and this is ${this.id}`);
   }
 
-  /** @throws Refusal `state-differs` if another group counts this member as its own, and its own group does not */
-  #checkDirectory(): void {
-    const { membership: { members }, options: { raftId, voters = [] }, leader } = this.#parts;
+  /** Checks the directory if another group counts this member as its own, and its own group does not. */
+  #watchForeignLeader(): void {
     const foreign = this.#foreignLeader;
     this.#foreignLeader = null;
-    if (leader() !== 0n) this.#foreignTicks = 0;
-    if (foreign === null) return;
-    // The only voter leads without asking anybody. If it was started with peers, it must not serve any longer.
+    if (this.#isLed) this.#foreignTicks = 0;
+    if (this.#isLed || foreign === null || this.#asking) return;
+    this.#foreignTicks += 1;
+    // One that leads alone serves clients meanwhile, so it does not wait.
+    const isDue = this.#foreignTicks % FOREIGN_TICKS === (this.#parts.leader() === 0n ? 0 : 1);
+    if (!isDue) return;
+    this.#asking = true;
+    void this.#checkDirectory(foreign).catch(this.#parts.end).finally(() => { this.#asking = false; });
+  }
+
+  /** Does its own group have a leader? The only voter leads without asking anybody: with peers, that proves nothing. */
+  get #isLed(): boolean {
+    const { membership: { members }, options: { raftId, voters = [] }, leader } = this.#parts;
     const leadsAlone = leader() === deriveNodeId(raftId) && members.filter(({ learner }) => !learner).length === 1;
-    if (leadsAlone ? voters.length <= 1 : (this.#foreignTicks += 1) < FOREIGN_TICKS) return;
+    return leadsAlone ? voters.length <= 1 : leader() !== 0n;
+  }
+
+  /**
+   * Any cluster may call a stale address. The directory is wrong only if this member's own peers are in that cluster.
+   *
+   * @throws Refusal `state-differs` if one of them is
+   */
+  async #checkDirectory(foreign: ForeignLeader): Promise<void> {
+    const { raftId, voters = [], peers } = this.#parts.options;
+    const names = [...new Set([foreign.name, ...voters])].filter((name) => name !== raftId);
+    const groups = await Promise.all(names.map(async (name) => await peers?.groupId?.(name)));
+    const canAsk = peers?.groupId !== undefined;
+    if (this.#isLed || (canAsk && !groups.includes(foreign.group))) return;
     throw new Refusal('state-differs', {
       clause: 'base/leader-role', field: 'data directory', got: ownerText({ member: raftId, group: this.id }),
       expected: `one of group ${foreign.group}, which ${foreign.name} leads`,

@@ -22,7 +22,7 @@ import { decodeMembers } from '../ports/raft-core-members.js';
 import { bundledCore } from '../ports/raft-core-module.js';
 import type { AppliedDigest } from './applied-digests.js';
 import type { SnapshotPart } from './arriving-snapshot.js';
-import { coreStart, keptCommit, keptMembers, membersRow, type KeptMembers } from './core-start.js';
+import { commitAtStart, commitRow, coreStart, keptMembers, membersRow, type KeptMembers } from './core-start.js';
 import { GroupAdmin } from './group-admin.js';
 import { readOwner, type Owner } from './group-file.js';
 import { GroupIdentity } from './group-identity.js';
@@ -99,7 +99,7 @@ export class GroupNode {
     }, owner);
     const loop = this.#loop = new MemberLoop({
       ...parts, membership, network: identity.stamping(ports.network), random, others, say, log: this.#log,
-      fetchKeys: (leader) => this.#admin.fetchKeys(leader), applied: (entry) => identity.applied(entry),
+      fetchKeys: (leader, gone) => this.#admin.fetchKeys(leader, gone), applied: (entry) => identity.applied(entry),
     });
     this.#admin = new GroupAdmin({ admin, loop, membership, raftId, peers });
   }
@@ -121,8 +121,9 @@ export class GroupNode {
       if (known === null) await replica.append([], [membersRow(members)]);
       const size = new LogSize(replica.base, options.longestLog ?? null);
       const start = { id: deriveNodeId(raftId), electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, ...await coreStart(replica, members, (entries) => size.add(entries)) };
-      // The only voter commits its whole log anew. A committed, unapplied membership change would delay its election.
-      const commit = decodeMembers(members.members).voters.length === 1 ? replica.applied : keptCommit(replica);
+      const commit = commitAtStart(replica, start.changes);
+      // In a directory of an earlier version, only the state shows that the last change is committed.
+      if (start.changes.length > 0) await replica.append([], [commitRow(commit)]);
       let said = '';
       const core = (ports.startCore ?? bundledCore)({ ...start, hard: { ...start.hard, commit } }, { random: ports.random, tell: (text) => { said = text; } });
       const leader = await openLeader(design, replica, prefix, new CoreLogEnd(core));

@@ -69,4 +69,9 @@ export interface Peers {
   capability(member: string): Promise<AdminMessage<'CapabilityReport'> | null>;
   /** Makes a call at another node, marked as forwarded, and gives its answer. */
   forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>>;
+  /**
+   * The group id of the node at the address of a member; null if it has none or does not answer. Without this method, a
+   * member takes the leader of another group for proof that its own directory is wrong.
+   */
+  groupId?(member: string): Promise<string | null>;
 }

@@ -5,9 +5,10 @@
  * Uses repair/snapshot-adoption (spec/repair/snapshot-adoption.md). A member asks the leader for its keys before each install.
  */
 import { join } from '../base/bytes.js';
+import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { Network } from '../ports/network.js';
-import { senderOf } from '../ports/raft-core-message.js';
+import { leaderMessage, senderOf } from '../ports/raft-core-message.js';
 import type { CoreMessage, RaftCore } from '../ports/raft-core.js';
 import { ArrivingSnapshot, type SnapshotPart } from './arriving-snapshot.js';
 import type { LogLevel } from './group-log.js';
@@ -15,6 +16,7 @@ import type { Snapshot } from '../node/kept-state.js';
 import { readSnapshot } from '../node/snapshots.js';
 import type { OpenNode } from './node-queue.js';
 import { encodeInParts, type ValuePages } from '../node/value-rows.js';
+import type { ValuesAside } from '../node/values-aside.js';
 
 /** What it works with. */
 export interface SnapshotWays {
@@ -27,7 +29,7 @@ export interface SnapshotWays {
   readonly nameOf: (id: bigint) => string;
   readonly say: (level: LogLevel, line: string) => void;
   /** Takes the keys over that the leader has. @throws Refusal */
-  readonly fetchKeys: (leader?: bigint) => Promise<void>;
+  readonly fetchKeys: (leader?: bigint, gone?: AbortSignal) => Promise<void>;
 }
 
 interface Taken {
@@ -66,6 +68,8 @@ export class GroupSnapshots {
   /** Resolves when the files are written anew. */
   #compacting: Promise<unknown> = Promise.resolve();
   readonly #arriving = new ArrivingSnapshot();
+  /** Aborts the install of a snapshot that is whole, and that the core has not got yet. */
+  #pending: AbortController | null = null;
 
   constructor(ways: SnapshotWays) {
     this.#ways = ways;
@@ -138,8 +142,23 @@ export class GroupSnapshots {
   async receive(part: SnapshotPart, message: Uint8Array | null): Promise<boolean> {
     const { run, say } = this.#ways;
     if (part.offset === 0n) say('info', `${part.from} sends a snapshot`);
-    if (!await run(({ replica }) => this.#arriving.take(replica.aside, part))) return false;
-    return message === null || await this.#install(message);
+    if (message === null) return await run(({ replica }) => this.#takePart(replica.aside, part));
+    const install = new AbortController();
+    try {
+      // One operation, so that no part of another snapshot comes between the last part and the check.
+      const snapshot = await run(async ({ replica: { aside } }) => {
+        if (!await this.#takePart(aside, part)) return null;
+        this.#pending = install;
+        return await this.#arriving.whole(aside);
+      });
+      if (snapshot === null) return false;
+      await this.#install(snapshot, message, install.signal);
+      return true;
+    } catch (error) {
+      if (this.#pending === install) this.#dropPending();
+      say('warning', `the snapshot cannot be taken: ${error instanceof Error ? error.message : 'unknown'}`);
+      return false;
+    }
   }
 
   /** It is installed, or another one was. */
@@ -148,25 +167,33 @@ export class GroupSnapshots {
     this.#ways.say('info', `it has the state of a snapshot, up to entry ${index}`);
   }
 
-  async #install(message: Uint8Array): Promise<boolean> {
-    const { run, log, fetchKeys, say } = this.#ways;
-    try {
-      const snapshot = await run(({ replica }) => this.#arriving.whole(replica.aside));
-      // A snapshot names only the active keys. Its values may also need a key that was active for a while.
-      if (readSnapshot(snapshot).body.keys.active.storage !== 0) await fetchKeys(senderOf(message).id);
-      await run(async ({ replica }) => {
-        if (snapshot.index > replica.applied) replica.checkSnapshot(snapshot);
-        if (!log().tell((core) => { core.step(message); }, snapshot)) {
-          this.#arriving.over();
-          await replica.aside.clear();
-        }
-      });
-      return true;
-    } catch (error) {
-      this.#arriving.over();
-      say('warning', `the snapshot cannot be taken: ${error instanceof Error ? error.message : 'unknown'}`);
-      return false;
-    }
+  /** A new snapshot replaces one that waits for its keys: the sender of that one may never answer. */
+  async #takePart(aside: ValuesAside, part: SnapshotPart): Promise<boolean> {
+    if (part.offset === 0n && this.#pending !== null) this.#dropPending();
+    return await this.#arriving.take(aside, part);
+  }
+
+  #dropPending(): void {
+    this.#pending?.abort(new Error('another one has replaced it'));
+    this.#pending = null;
+    this.#arriving.over();
+  }
+
+  /** Gets the keys of a whole snapshot, and passes it to the core. @throws Refusal; what `replaced` was aborted with */
+  async #install(snapshot: Snapshot, message: Uint8Array, replaced: AbortSignal): Promise<void> {
+    const { run, log, fetchKeys } = this.#ways;
+    checkAnnounced(snapshot, message);
+    // A snapshot names only the active keys. Its values may also need a key that was active for a while.
+    if (readSnapshot(snapshot).body.keys.active.storage !== 0) await fetchKeys(senderOf(message).id, replaced);
+    await run(async ({ replica }) => {
+      replaced.throwIfAborted();
+      if (snapshot.index > replica.applied) replica.checkSnapshot(snapshot);
+      this.#pending = null;
+      if (!log().tell((core) => { core.step(message); }, snapshot)) {
+        this.#arriving.over();
+        await replica.aside.clear();
+      }
+    });
   }
 
   async #sendAll(to: bigint, message: Uint8Array, { snapshot, values }: Taken): Promise<boolean> {
@@ -188,4 +215,19 @@ export class GroupSnapshots {
       this.#ways.say('info', `${this.#ways.nameOf(to)} has got ${Math.round(sent / MB)} MB of the snapshot`);
     }
   }
+}
+
+/**
+ * A part names only its sender and its offset. So the delayed first part of an earlier snapshot can take the place of
+ * the right one, and the other parts still fit.
+ *
+ * @throws Refusal `snapshot-body` if the message is about another snapshot
+ */
+function checkAnnounced({ index }: Snapshot, message: Uint8Array): void {
+  const announced = leaderMessage(message)?.after.index ?? index;
+  if (announced === index) return;
+  refuse('snapshot-body', {
+    clause: 'repair/snapshot-adoption', field: 'last index',
+    expected: `${announced}, as in its message`, got: `${index}`,
+  });
 }

@@ -65,7 +65,7 @@ export interface MemberCoreParts extends Pick<GroupPorts, 'network' | 'random'> 
   /** Answers when all callers of this moment have come: they share a message and a sync. */
   readonly others: () => Promise<unknown>;
   /** Takes over the keys of the leader. @throws Refusal */
-  readonly fetchKeys: (leader?: bigint) => Promise<void>;
+  readonly fetchKeys: (leader?: bigint, gone?: AbortSignal) => Promise<void>;
 }
 
 /** The loop that does what the core asks for. */

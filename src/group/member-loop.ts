@@ -159,8 +159,10 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     // The commit index is written before a write is acknowledged, so a killed member still knows which entries must
     // stay (log-terms.ts). Raft is safe without it: it needs no fsync of its own, and the only member does not need it.
     const commit = committed === null || membership.members.length === 1 ? [] : [commitRow(committed)];
+    // A removed member may be stopped for good. One that forgot the removal could wait for its vote forever.
+    const commitsChange = membership.changing > replica.applied && membership.changing <= (committed ?? 0n);
     if (entries.length > 0 || voted) await replica.append(entries, voted ? [voteRow(voted), ...commit] : commit);
-    else if (commit.length > 0) await replica.append([], commit, false);
+    else if (commit.length > 0) await replica.append([], commit, commitsChange);
     this.#hard = voted ?? this.#hard;
     size.add(entries);
     membership.appended(entries);

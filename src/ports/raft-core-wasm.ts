@@ -22,6 +22,7 @@ const PROGRESS_LENGTH = 20; // id, index, flags
  *   default `ReadOnlyOption::Safe`, which asks a quorum each time.
  * - `batch_append` (8) must stay off. `try_batching` adds entries to a queued message without entries, whatever its
  *   previous index. The follower then acknowledges entries that it does not have. It also ignores `max_size_per_msg`.
+ *   The module batches by itself: `propose` only appends, and `ready` sends all new entries together.
  */
 const FLAGS = 0b0011;
 /** `max_size_per_msg`. The default, 0, sends one entry in each message, also to a member that is far behind. */

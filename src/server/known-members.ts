@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../spec/common/errors.js';
 import { listed } from '../../spec/common/text.js';
-import { systemCode } from '../base/errors.js';
+import { refuse, systemCode } from '../base/errors.js';
 import { writeDurably } from './data-directory.js';
 import { addressOf, addressText, isWildcard, type Address } from './listen.js';
 
@@ -63,6 +63,8 @@ export class KnownMembers {
   #text: string | null = null;
   /** The members and addresses that this start begins with. */
   readonly atStart: readonly KnownPeer[];
+  /** The ids in the file. They are the peers of the member that wrote it. */
+  readonly #storedIds: readonly string[];
   /** What is wrong with the file, in a sentence; null if nothing is. */
   readonly damage: string | null;
 
@@ -76,6 +78,21 @@ export class KnownMembers {
     const members = new Map((kept?.members ?? []).map(({ id, address: text, told }): [string, KnownPeer] => [id, { name: id, address: addressOf('address', text), told }]));
     for (const peer of given) if (!members.has(peer.name) || kept?.peers.includes(peerText(peer)) !== true) members.set(peer.name, { ...peer, told: null });
     this.atStart = [...members.values()];
+    this.#storedIds = kept?.members.map(({ id }) => id) ?? [];
+  }
+
+  /**
+   * Checks the id of a start in a directory without `group.json`.
+   *
+   * @throws Refusal `state-differs` if the directory knows this id as that of a peer
+   */
+  checkOwner(raftId: string): void {
+    if (!this.#storedIds.includes(raftId)) return;
+    refuse('state-differs', {
+      clause: 'base/start', field: 'data directory', expected: `that of ${raftId}`,
+      got: `that of a member whose peers in members.json are ${this.#storedIds.join(', ')}`,
+      remedy: `Start ${raftId} with its own directory, or this directory with the --id that it had before`,
+    });
   }
 
   /** Stores the addresses of the members, if they have changed. @throws the errors of the system */

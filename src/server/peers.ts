@@ -166,6 +166,16 @@ export class PeerNetwork implements Network, Peers {
     }
   }
 
+  async groupId(member: string): Promise<string | null> {
+    try {
+      const answer = await this.#links.get(member)?.client.call(groupService, 'Members', {});
+      return answer?.response.groupId || null;
+    } catch (error) {
+      if (error instanceof CallFailed) return null;
+      throw error;
+    }
+  }
+
   async forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>> {
     const link = this.#links.get(to);
     if (link === undefined) return noAnswer(`nobody knows where ${to} is`, 'not-appended');

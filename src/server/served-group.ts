@@ -8,6 +8,7 @@ import { Refusal, systemCode } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { Kek } from '../base/kek.js';
 import type { KeptMembers } from '../group/core-start.js';
+import { hasOwner } from '../group/group-file.js';
 import { GroupNode, type GroupPorts } from '../group/group-node.js';
 import type { Design } from '../node/design.js';
 import { replicaPaths } from '../node/replica-paths.js';
@@ -88,6 +89,7 @@ export async function openGroup(name: string, parts: MemberParts): Promise<Serve
   const log: MemberParts['log'] = (level, line) => { if (level !== 'info' || opened?.alone === false) parts.log(level, named(line)); };
   const known = new KnownMembers(directory, peers);
   if (known.damage !== null) parts.tell(known.damage);
+  if (!hasOwner(posixFiles, directory)) known.checkOwner(raftId);
   const network = new PeerNetwork(raftId, known.atStart, { tls, group: name }, { tell, log });
   let upkeep: Upkeep | null = null;
   const ports = { files: posixFiles, openStore, clock: systemClock, random: systemRandom, sync: true, tell, log, network, membersChange: () => upkeep?.storeMembers() };

@@ -1,5 +1,6 @@
 /** Released behaviour: programs written for a release compile and run, every command and flag is there, and stored data and files open (test/released/README.md). */
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -64,7 +65,8 @@ test('every command of the releases is there, with its flags', async (t) => {
   for (const [command, flags] of Object.entries(listed('commands.json') as typeof today)) {
     t.deepEqual(flags.filter((flag) => today[command]?.includes(flag) !== true), [], `cutcheck ${command}: these are gone`);
   }
-  for (const [command, flags] of Object.entries((listed('surface-67fc15a.json') as { flags: typeof today }).flags)) {
+  const surfaces = ['67fc15a', '9314957'].map((commit) => listed(`surface-${commit}.json`) as { flags: typeof today });
+  for (const [command, flags] of surfaces.flatMap((surface) => Object.entries(surface.flags))) {
     // The list was read from the help texts, and that of `admin` names an option of its subcommands.
     const offered = ['--help', ...today[command] ?? [], ...command === 'admin' ? today['admin put'] ?? [] : []];
     t.deepEqual(flags.filter((flag) => !offered.includes(flag)), [], `cutcheck ${command}: these are gone`);
@@ -139,6 +141,24 @@ for (const commit of LATER) {
     }
   });
 }
+
+test('a start under the id of a peer does not take over a directory of 67fc15a', async (t) => {
+  const [data, kek] = [join(home, 'wrong-id/67fc15a/group/n2'), kekOf('67fc15a/group/n2')];
+  mkdirSync(join(home, 'wrong-id'));
+  const archive = join(packageRoot(), 'test/released/stored-67fc15a.tar.gz');
+  execFileSync('tar', ['-xzf', archive, '-C', join(home, 'wrong-id')]);
+  // No member calls the addresses that the directory has.
+  const [first = 0, third = 0] = await freePorts(2);
+  const peers = Object.entries({ n1: first, n3: third })
+    .map(([name, port]) => ({ name, address: { host: '127.0.0.1', port } }));
+  const start = (raftId: string) => startNode({
+    ...quiet, data, kek, raftId, listen: { host: '127.0.0.1', port: 0 },
+    peers: peers.filter(({ name }) => name !== raftId),
+  }).then((node) => node.close());
+  const message = /^state-differs: data directory: expected that of n1, got that of a member whose peers .* n1/;
+  await t.throwsAsync(start('n1'), { message });
+  await t.notThrowsAsync(start('n2'));
+});
 
 const jsonBelow = (folder: string): string[] =>
   readdirSync(join(home, folder), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.json')).map((name) => join(folder, name));

@@ -23,9 +23,13 @@ export class TestGroup {
   readonly #group: SimulatedGroup;
   #refused: unknown = null;
 
-  private constructor(names: readonly string[], options: Partial<GroupOptions>, ops: (name: string) => Design) {
+  private constructor(
+    names: readonly string[], options: Partial<GroupOptions>, ops: (name: string) => Design,
+    open?: typeof GroupNode.open,
+  ) {
     this.#group = new SimulatedGroup({
       world: this.#world, seed: 1, design: sound, kek, options: { longestLog: 2_000, ...options }, quiet: true, tell: () => {},
+      ...open && { open },
       watch: {
         watched: (_ops, name) => ops(name), cores: () => bundledCore, gone: () => {}, halted: () => {}, settled: () => true,
         refusedStart: (_name, error) => {
@@ -36,9 +40,26 @@ export class TestGroup {
     }, names);
   }
 
-  static async start(names: readonly string[] = ['n1', 'n2', 'n3'], options: Partial<GroupOptions> = {}, ops: (name: string) => Design = () => sound): Promise<TestGroup> {
-    const group = new TestGroup(names, options, ops);
+  static async start(
+    names: readonly string[] = ['n1', 'n2', 'n3'], options: Partial<GroupOptions> = {},
+    ops: (name: string) => Design = () => sound, open?: typeof GroupNode.open,
+  ): Promise<TestGroup> {
+    const group = new TestGroup(names, options, ops, open);
     for (const name of names) await group.open(name);
+    return group;
+  }
+
+  /** Three voters that began as the single node n1, which leads. */
+  static async grown(): Promise<TestGroup> {
+    const group = await TestGroup.start(['n1']);
+    await group.leader();
+    for (const name of ['n2', 'n3']) {
+      await group.join(name, 'n1');
+      for (const change of ['add', 'promote'] as const) {
+        await group.change('n1', change, name);
+        await group.wait(300);
+      }
+    }
     return group;
   }
 
@@ -86,9 +107,9 @@ export class TestGroup {
     if (member !== undefined) member.loses = lost;
   }
 
-  /** The process dies; what its stores have stays. */
-  kill(name: string): void {
-    this.#group.kill(name, 'process');
+  /** The process dies, and what its stores have stays; or the power fails. */
+  kill(name: string, how: 'process' | 'power' = 'process'): void {
+    this.#group.kill(name, how);
   }
 
   /** It stops cleanly, and all that it has applied is on its disks. */
@@ -102,6 +123,18 @@ export class TestGroup {
     const machine = this.#group.members.get(name)?.machine;
     if (machine === undefined) throw new Error(`there is no member ${name}`);
     return machine.image();
+  }
+
+  /** A member that is down loses its state store, and rebuilds it at its next start. */
+  async loseState(name: string, keepsCommit: boolean): Promise<void> {
+    const isLost = await this.#group.members.get(name)?.machine.loseState(keepsCommit);
+    if (isLost !== true) throw new Error(`${name} has no whole log`);
+  }
+
+  /** The member freezes for a time inside the next call of a peer. */
+  freezeInCall(name: string, ms: number): void {
+    const member = this.#group.members.get(name);
+    if (member !== undefined) member.freezesFor = ms;
   }
 
   /** Puts older disks in their place. */

@@ -109,3 +109,14 @@ test('three cores elect a leader, apply the same, and take a new member', (t) =>
   group.settle();
   t.is(group.leader, group.cores.get(next));
 });
+
+test('a leader takes no proposal from a peer, and none while it transfers its leadership', (t) => {
+  const group = new Cores([1n, 2n, 3n]);
+  group.until(() => group.leader !== undefined);
+  const leader = group.leader ?? t.fail();
+  // MsgPropose, with one entry of one byte.
+  t.false(leader.step(Uint8Array.of(0x08, 2, 0x3a, 3, 0x22, 1, 7)));
+  t.is(leader.status.last, 1n);
+  leader.transfer(leader.status.leader === 1n ? 2n : 1n);
+  t.is(leader.propose(Buffer.from('a')), null);
+});

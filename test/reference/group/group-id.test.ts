@@ -1,6 +1,8 @@
 /** The group id: how members get it, and what it keeps out. */
 import test from 'ava';
-import { splitMessage } from '../../../src/group/group-id-formats.js';
+import { concat } from '../../../src/base/bytes.js';
+import { messagePrefix, splitMessage } from '../../../src/group/group-id-formats.js';
+import { senderOf } from '../../../src/ports/raft-core-message.js';
 import type { DiskImage } from '../../tools/simulate/machine.js';
 import { otherCluster } from '../../tools/simulate/other-cluster.js';
 import { proposer, TestGroup, text } from '../../support/groups.js';
@@ -64,6 +66,47 @@ test('a member with the directory of a single node stops too, although it leads'
   await group.leader();
   group.restore('n3', (await otherCluster(['n3'], 2)).get('n3') as DiskImage);
   t.is((await group.during((await group.open('n3')).halted)).field, 'data directory');
+});
+
+for (const names of [NAMES, ['n1']]) {
+  test(`heartbeats of another cluster do not stop a member of ${names.length} whose directory is right`, async (t) => {
+    const [group, foreign] = [await TestGroup.start(names), await TestGroup.start(['n2', 'n1', 'n4'])];
+    await idsOf(group);
+    await group.close();
+    await idsOf(foreign);
+    // The other cluster has the address of this n1 for its own n1, and its messages carry its own id.
+    const heard: Uint8Array[] = [];
+    foreign.kill('n1');
+    await foreign.leader();
+    const prefix = messagePrefix('ab'.repeat(16));
+    foreign.loses('n1', (message) => heard.push(concat(prefix, splitMessage(message).message)) > 0);
+    await foreign.wait(500);
+    t.true(heard.some((message) => senderOf(splitMessage(message).message).role === 'leader'));
+    // Its peers are down, or were removed and are still in its command.
+    const node = await group.open('n1', { voters: NAMES });
+    let why: string | null = null;
+    void node.halted.then(({ message }) => { why = message; });
+    for (let tick = 0; tick < 80; tick += 1) {
+      for (const message of heard) node.receive(message);
+      await group.wait(100);
+    }
+    t.is(why, null);
+    for (const name of names.slice(1)) await group.open(name);
+    await group.put(await group.leader(), 'k', 'v');
+    t.is(await group.read('n1', 'k'), 'v');
+  });
+}
+
+test('a directory without an owner does not get one from a start under the id of a peer', async (t) => {
+  const group = await TestGroup.start();
+  await idsOf(group);
+  await group.during(group.node('n2').compact());
+  await group.close();
+  group.restore('n1', withoutFile(group.disks('n2')));
+  await group.open('n1');
+  await group.stop('n1');
+  group.restore('n2', group.disks('n1'));
+  await t.notThrowsAsync(group.open('n2'));
 });
 
 test('a start under another id is refused, and so is a damaged file; one from an editor is read', async (t) => {

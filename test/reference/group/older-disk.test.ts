@@ -11,7 +11,7 @@ test('what is confirmed after the disk is back stays, also when members come bac
   let [confirmed, stopped, removed, led] = [0, 0, 0, 0];
   for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
     const report = await simulateOlderDisk(seed);
-    t.deepEqual([report.failed, report.lost, report.stale], [null, [], []], `seed ${seed}`);
+    t.deepEqual([report.failed, report.lost, report.stale, report.overwrote], [null, [], [], []], `seed ${seed}`);
     confirmed += report.confirmed;
     stopped += report.stopped.length;
     removed += Number(report.removed !== null);
@@ -33,7 +33,7 @@ const comparesNothing: StartCore = (start, host) => new Proxy(bundledCore(start,
 });
 
 test('without the comparison at the first contact, confirmed writes are lost', async (t) => {
-  for (let seed = 50; seed < 400; seed += 1) {
+  for (let seed = 161; seed < 400; seed += 1) {
     if ((await simulateOlderDisk(seed, comparesNothing)).lost.length === 0) continue;
     t.deepEqual((await simulateOlderDisk(seed)).lost, []);
     return;

@@ -9,13 +9,25 @@ import type { HoldEvent } from '../../../src/6E-2/quiescence-barrier.js';
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shrink } from '../../../conformance/shared/faults/shrink.js';
-import { simulateAll } from '../../tools/simulate/batch.js';
 import { readPlan, writePlan } from '../../tools/simulate/plan-file.js';
 import { planRun, type RunPlan } from '../../tools/simulate/plan.js';
-import { simulate } from '../../tools/simulate/run.js';
+import { simulate, type RunReport } from '../../tools/simulate/run.js';
+import { OPERATION_STEPS } from '../../tools/simulate/steps.js';
 
 /** Always the same groups, so that a failure is repeatable. `npm run simulate` searches further. */
 const [FROM, SEEDS] = [1, 100];
+
+// A run makes hundreds of refusals, and their stacks take time.
+Error.stackTraceLimit = 2;
+
+const reports = new Map<number, Promise<RunReport>>();
+
+/** The run of a seed under the repaired design. Each is made once. */
+function repaired(seed: number): Promise<RunReport> {
+  const report = reports.get(seed) ?? simulate(planRun(seed, 'repaired'));
+  reports.set(seed, report);
+  return report;
+}
 
 test('the same seed gives the same run, and another one another', async (t) => {
   const transcript = async (seed: number): Promise<readonly string[]> => {
@@ -30,15 +42,17 @@ test('the same seed gives the same run, and another one another', async (t) => {
 });
 
 test('the repaired design holds through a cutover and 30 faults', async (t) => {
-  let [groups, acknowledged] = [0, 0];
-  await simulateAll({ composition: 'repaired', from: FROM, seeds: SEEDS }, (report) => {
-    groups += 1;
+  let acknowledged = 0;
+  for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
+    const report = await repaired(seed);
     acknowledged += report.acknowledged;
-    t.is(report.finding, null, `seed ${report.seed}`);
-    t.true(report.cutOver, `seed ${report.seed}`);
-  });
-  t.is(groups, SEEDS);
+    t.is(report.finding, null, `seed ${seed}`);
+    t.true(report.cutOver, `seed ${seed}`);
+  }
   t.true(acknowledged > SEEDS);
+  const plans = Array.from({ length: SEEDS }, (_, nth) => planRun(FROM + nth, 'repaired'));
+  const kinds = new Set(plans.flatMap(({ steps }) => steps.map(({ does }) => does)));
+  t.deepEqual(OPERATION_STEPS.filter((kind) => !kinds.has(kind)), []);
 });
 
 test('a forwarded call that the network duplicates runs once', async (t) => {
@@ -72,10 +86,11 @@ test('a fault that hits the messages of one group leaves the other as it is', as
 
 test('three groups on the same members hold through their cutovers and the same faults', async (t) => {
   let cutOver = 0;
-  await simulateAll({ composition: 'repaired', groups: 3, from: FROM, seeds: SEEDS / 5 }, (report) => {
-    t.is(report.finding, null, `seed ${report.seed}`);
+  for (let seed = FROM; seed < FROM + SEEDS / 5; seed += 1) {
+    const report = await simulate(planRun(seed, 'repaired', 3));
+    t.is(report.finding, null, `seed ${seed}`);
     cutOver += Number(report.cutOver);
-  });
+  }
   t.is(cutOver, SEEDS / 5);
   const { steps } = planRun(1, 'repaired', 3);
   t.true(steps.some(({ to }) => / in [abc]$/.test(to)));
@@ -85,14 +100,14 @@ test('three groups on the same members hold through their cutovers and the same 
 /** A seed that shows each hole. */
 const SHOWN: readonly (readonly [hole: string, Composition, seed: number])[] = [
   ['H7', 'proposal', 4], ['H5', 'proposal', 11], ['H2', 'proposal', 30], ['H3', 'proposal', 440], ['H24', 'proposal', 52],
-  ['H12', 'upstream', 2], ['H2', 'upstream', 3], ['H3', 'upstream', 33], ['H5', 'upstream', 6], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
+  ['H12', 'upstream', 11], ['H2', 'upstream', 28], ['H3', 'upstream', 24], ['H5', 'upstream', 6], ['H7', 'upstream', 41], ['H24', 'upstream', 52],
 ];
 
 for (const [hole, composition, seed] of SHOWN) {
   test(`${hole} shows in ${composition}, and not in the repaired design`, async (t) => {
     const plan = planRun(seed, composition);
     t.is((await simulate(plan)).finding?.hole, hole);
-    t.is((await simulate({ ...plan, composition: 'repaired' })).finding, null);
+    t.is((await repaired(seed)).finding, null);
   });
 }
 

@@ -2,11 +2,12 @@
 import type { ClientCall } from '../../../conformance/shared/faults/history.js';
 import type { Draws } from '../../../conformance/shared/faults/draws.js';
 import { isRefusal, type SimulatedGroup } from './group.js';
+import { KEYS } from './keys.js';
 import type { World } from './world.js';
 
-export const KEYS = ['a', 'b', 'c'];
 const PAUSE_MS = [50, 600] as const;
 const PATIENCE_MS = 2_000;
+const CLIENT_HAS_GONE = new Error('the client has gone');
 /** In a burst, so many writes come within the first time, and reads at every member within the second. */
 const [BURST, WRITES_MS, READS_MS] = [3, 30, 400];
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
@@ -82,14 +83,17 @@ export class Clients {
     if (!member || !node) return [{ refused: true, told: 'nobody is there' }, this.#world.moment()];
     const gone = new AbortController();
     const answer = await new Promise<Answer<Value>>((answered) => {
-      this.#group.deliver(member, () => {
+      this.#group.network.deliver(member, () => {
         if (process.life.over) return;
         ask(node, gone.signal).then((value) => answered({ refused: false, told: 'done', value }), (error: unknown) => {
           answered({ refused: isRefusal(error), told: isRefusal(error) ? error.reason : `unknown, ${error instanceof Error ? error.name : 'error'}` });
         });
       });
       process.life.whenOver(() => answered({ refused: false, told: 'unknown, the node died' }));
-      this.#world.after(PATIENCE_MS, () => gone.abort(new Error('the client has gone')), process.life);
+      this.#world.after(PATIENCE_MS, () => {
+        gone.abort(CLIENT_HAS_GONE);
+        if (process.frozen !== null) answered({ refused: false, told: 'unknown, the node is frozen' });
+      }, process.life);
     });
     return [answer, this.#world.moment()];
   }

@@ -1,5 +1,7 @@
 /** The machine of a simulated member: disks in memory that take time to sync, and what is left on them when the process or the power fails. */
 import { Draws } from '../../../conformance/shared/faults/draws.js';
+import { ReplicaLog } from '../../../src/base/replica-log.js';
+import { commitRow } from '../../../src/group/core-start.js';
 import { FaultyDisk, type PowerLoss } from '../../../src/ports/files-faulty.js';
 import { MemoryStores } from '../../../src/ports/store-memory.js';
 import type { OpenStore, Store } from '../../../src/ports/store.js';
@@ -69,6 +71,22 @@ export class SimulatedMachine {
     for (const path of this.#files.paths()) this.#files.drop(path);
     for (const [path, bytes] of stores) this.#stores.restore(path, bytes);
     for (const [path, bytes] of files) this.#files.put(path, bytes);
+  }
+
+  /**
+   * Removes the state store, as a start does with a damaged one. The machine is off.
+   *
+   * @param keepsCommit false: the log has no commit index either, like one of an earlier version
+   * @returns false if the log was compacted: such a member refuses to start, so nothing is removed
+   */
+  async loseState(keepsCommit: boolean): Promise<boolean> {
+    const paths = replicaPaths(DIRECTORY);
+    const store = await this.#stores.open(paths.log);
+    const isWhole = (await ReplicaLog.open(store)).first === 1n;
+    if (isWhole) this.#stores.remove(paths.fsm);
+    if (isWhole && !keepsCommit) await store.batch([{ key: commitRow(0n).key, value: null }], { sync: true });
+    await store.close();
+    return isWhole;
   }
 
   /** Writes into the sidecar that it has all keys up to an index, as an operator does by hand where a node does not start without (spec/findings/h13a-healthy-nodes-refused.md). */

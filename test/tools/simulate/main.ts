@@ -98,9 +98,13 @@ async function searchOlderDisks(seeds: number): Promise<void> {
     confirmed += report.confirmed;
     stopped += report.stopped.length;
     unled += Number(!report.led);
-    if (report.failed === null && report.lost.length === 0 && report.stale.length === 0) continue;
+    const symptoms = Object.entries({
+      'lost writes': report.lost, 'stale reads': report.stale, 'applied entries overwritten by': report.overwrote,
+      'failed': report.failed === null ? [] : [report.failed],
+    }).flatMap(([what, found]) => found.length === 0 ? [] : [`${what}: ${found.join(', ')}`]);
+    if (symptoms.length === 0) continue;
     wrong += 1;
-    console.log(`seed ${seed}: ${report.failed ?? `lost writes: ${report.lost.join(', ') || 'none'}; stale reads: ${report.stale.join(', ') || 'none'}`}\nnpm run simulate -- 1 --older-disks --from ${seed}`);
+    console.log(`seed ${seed}: ${symptoms.join('; ')}\nnpm run simulate -- 1 --older-disks --from ${seed}`);
   }
   console.log(`${seeds} groups with an older disk: ${confirmed} writes confirmed after it was back, ${stopped} members stopped, ${unled} groups without a leader in the end, ${wrong} groups failed`);
   if (wrong > 0) process.exitCode = 1;

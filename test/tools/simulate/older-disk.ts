@@ -23,7 +23,7 @@ const [FAULT_MS, DOWN_MS] = [[300, 1_500], [50, 1_000]] as const;
 const [BEFORE_MS, BETWEEN_MS, WITHOUT_MS, AFTER_MS] = [[500, 2_000], [1_000, 4_000], [1_000, 4_000], [4_000, 8_000]] as const;
 /** A disk is changed in no less time: what the member has answered has arrived by then. */
 const CHANGE_MS = 1_000;
-const PATIENCE_MS = 20_000;
+const [JOIN_MS, PATIENCE_MS] = [200, 20_000];
 /** In so many of 100 groups, the member that has everything is away while the others go on with the older disk. */
 const AWAY = 70;
 /** In so many of 100 groups, a member is removed while no other member reaches it. It goes on as if it belonged to the group. */
@@ -32,6 +32,9 @@ const REMOVED = 60;
 /** In so many of 100 groups, no entries reach the member that comes back, for a while. Heartbeats and answers to reads do. */
 const NO_ENTRIES = 30;
 
+/** So many of 100 groups grow from one node, and in so many the member that has everything is killed, not stopped. */
+const [GROWN, KILLED] = [50, 60];
+
 export interface OlderDiskReport {
   /** So many writes were confirmed after the disk was back. */
   readonly confirmed: number;
@@ -39,6 +42,8 @@ export interface OlderDiskReport {
   readonly lost: readonly string[];
   /** Reads that did not return a write which was confirmed before them. */
   readonly stale: readonly string[];
+  /** Members that replaced an entry which they had applied, and did not stop. */
+  readonly overwrote: readonly string[];
   /** Members that stopped because they differ from their leader. */
   readonly stopped: readonly string[];
   /** A member that failed in another way; null: none did. */
@@ -55,10 +60,15 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   const say = (line: string): void => tell(`${(world.now / 1000).toFixed(3).padStart(8)} s  ${line}`);
   const stopped = new Set<string>();
   let failed: string | null = null;
+  const history = new Draws(seed, 'history');
+  const [isGrown, isKilled] = [history.percent(GROWN), history.percent(KILLED)];
+  const applied = new AppliedEntries(startCore);
   const group: SimulatedGroup = new SimulatedGroup({
     world, seed, design: designOf(), kek: new Kek(nodeAead, 'simulated', new Uint8Array(KEY_LENGTH).fill(7)), tell: say,
+    // As in the server, no lease flushes the state. So a killed member has stored far less of it than it has applied.
+    ...isGrown && { options: { longestLog: 2_000 }, quiet: true },
     watch: {
-      watched: (design) => design, cores: () => startCore, gone: () => {}, settled: () => true,
+      watched: (design) => design, cores: (name) => applied.cores(name), gone: () => {}, settled: () => true,
       halted: (name, refusal) => {
         say(`${name} halts: ${refusal.message}`);
         if (refusal.reason !== 'state-differs') failed ??= `${name}: ${refusal.message}`;
@@ -70,7 +80,7 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
         return null;
       },
     },
-  }, VOTERS);
+  }, isGrown ? ['n1'] : VOTERS);
   const until = (holds: () => boolean, most = PATIENCE_MS): Promise<boolean> => world.until(() => failed !== null || holds(), most, () => {});
   const goOn = async (range: readonly [number, number]): Promise<void> => {
     const end = world.now + draws.between(...range);
@@ -120,8 +130,13 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
     world.after(draws.between(...FAULT_MS), fault);
   };
 
-  for (const name of VOTERS) group.start(name);
+  for (const name of group.members.keys()) group.start(name);
   await until(() => group.leader !== null);
+  for (const name of isGrown ? ['n2', 'n3'] : []) {
+    let isVoter = false;
+    void join(group, world, name).then(() => { isVoter = true; }, (error: unknown) => { failed = String(error); });
+    await until(() => isVoter);
+  }
   write();
   read();
   await goOn(BEFORE_MS);
@@ -138,10 +153,12 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   const isAway = draws.percent(AWAY);
   for (const name of isAway ? [older, whole] : [older]) {
     away.add(name);
-    await stop(name);
+    if (name === whole && isKilled) group.kill(name, 'process');
+    else await stop(name);
   }
   await goOn([CHANGE_MS, CHANGE_MS]);
   if (image !== undefined) await restoreWithVote(group, older, image);
+  applied.forget(older);
   say(`${older} has an older disk`);
   isBack = true;
   for (const name of [older, lags]) {
@@ -190,7 +207,55 @@ export async function simulateOlderDisk(seed: number, startCore: StartCore = bun
   look();
   await until(() => lost !== null);
   for (const name of VOTERS) group.kill(name, 'process');
-  return { confirmed: confirmed.length, lost: lost ?? [], stale, stopped: [...stopped], removed, failed, led: lost !== null };
+  return {
+    confirmed: confirmed.length, lost: lost ?? [], stale, overwrote: [...applied.overwrote], stopped: [...stopped],
+    removed, failed, led: lost !== null,
+  };
+}
+
+/** Makes an empty node a voter of a group without faults. */
+async function join(group: SimulatedGroup, world: World, name: string): Promise<void> {
+  const [{ leader }, { signal }] = [group, new AbortController()];
+  if (leader === null) throw new Error(`nobody leads when ${name} joins`);
+  group.start(name, { joins: () => Promise.resolve(leader.members.kept) });
+  for (const change of ['add', 'promote'] as const) {
+    await world.sleep(JOIN_MS);
+    await leader.changeMember(change, name, signal);
+  }
+}
+
+/** How far each member has applied its log, over all its starts. It must stop before it replaces such an entry. */
+class AppliedEntries {
+  readonly overwrote = new Set<string>();
+  readonly #applied = new Map<string, bigint>();
+  readonly #startCore: StartCore;
+
+  constructor(startCore: StartCore) {
+    this.#startCore = startCore;
+  }
+
+  cores(name: string): StartCore {
+    return (start, host) => {
+      const core = this.#startCore(start, host);
+      const [work, applied] = [core.work.bind(core), core.applied.bind(core)];
+      const highest = (): bigint => this.#applied.get(name) ?? 0n;
+      core.applied = (index) => {
+        if (index > highest()) this.#applied.set(name, index);
+        applied(index);
+      };
+      core.work = () => {
+        const found = work();
+        if (found?.entries.some(({ index }) => index <= highest())) this.overwrote.add(name);
+        return found;
+      };
+      return core;
+    };
+  }
+
+  /** The member has got an older disk. */
+  forget(name: string): void {
+    this.#applied.delete(name);
+  }
 }
 
 /** Puts older disks back under a member that is down. It still knows for whom it has voted: otherwise it could vote twice. */

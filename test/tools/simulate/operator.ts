@@ -14,6 +14,8 @@ import type { World } from './world.js';
 import type { Design } from '../../../src/node/design.js';
 
 const JOIN_MS = 50;
+/** The patience of each call while a group grows. */
+const GROW_MS = 2_000;
 /** An operator calls again after this time, so many times at the most, and waits for no call longer than this. */
 const [ASK_MS, ASKS, MOST_PATIENCE_MS] = [100, 50, 10_000];
 
@@ -35,6 +37,7 @@ export class Operator {
   #calls = { open: 0, begun: 0 };
   /** Cutover entries of calls that were answered "not appended". */
   readonly #denied = new Set<Written>();
+  #growing = false;
 
   constructor(parts: OperatorParts) {
     this.#parts = parts;
@@ -130,10 +133,33 @@ export class Operator {
     return `${added}; as a voter: ${await this.change('promote', name, patienceMs)}`;
   }
 
+  /** Is `grow` under way? */
+  get growing(): boolean {
+    return this.#growing;
+  }
+
+  /** Adds voters one after the other, and repeats each call until it succeeds. */
+  async grow(names: readonly string[]): Promise<string> {
+    const { group, world } = this.#parts;
+    const repeat = async (call: () => Promise<string>): Promise<void> => {
+      while (!(await call()).startsWith('done')) await world.sleep(ASK_MS);
+    };
+    this.#growing = true;
+    for (const name of names) {
+      while (group.leader === null) await world.sleep(ASK_MS);
+      const { kept } = group.leader.members;
+      if (!group.members.has(name)) group.start(name, { joins: () => Promise.resolve(kept) });
+      await world.sleep(JOIN_MS);
+      for (const change of ['add', 'promote'] as const) await repeat(() => this.change(change, name, GROW_MS));
+    }
+    this.#growing = false;
+    return 'OK';
+  }
+
   /** A member goes. Its machine goes when the others know it: until then they may need its vote. */
   async removeMember(name: string, patienceMs: number): Promise<string> {
     const { group, world } = this.#parts;
-    if (!group.members.has(name)) return 'not now';
+    if (!group.members.has(name) || this.#growing) return 'not now';
     const told = await this.change('remove', name, patienceMs);
     // At 0 there was nothing to change: it may come in yet.
     if (!told.startsWith('done') || told === 'done at 0') return told;

@@ -4,8 +4,8 @@ import { designOf } from '../../../src/node/design.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
-import { KEYS } from './clients.js';
 import { SimulatedGroup } from './group.js';
+import { KEYS } from './keys.js';
 import type { DiskImage } from './machine.js';
 import { World } from './world.js';
 

@@ -2,8 +2,11 @@
 import { Draws } from '../../../conformance/shared/faults/draws.js';
 import { drawTimetable, type StepKind, type TimedStep } from '../../../conformance/shared/faults/timetable.js';
 import type { Composition } from '../../../spec/rules.js';
+import { drawOperation } from './operations.js';
 import { withServerFaults } from './server-faults.js';
-import { inGroup, SERVER_STEPS, type CallStep, type FaultStep, type SimulatedStep } from './steps.js';
+import {
+  CUTOVER_ENTRY, inGroup, OPERATION_STEPS, SERVER_STEPS, type CallStep, type FaultStep, type SimulatedStep,
+} from './steps.js';
 
 export const VOTERS = ['n1', 'n2', 'n3'];
 /** There may be so many groups, and no more. */
@@ -12,7 +15,6 @@ export const GROUPS = ['a', 'b', 'c', 'd'];
 export const [BEFORE_MS, AFTER_MS] = [6_000, 10_000];
 /** So many come before it, and after it. */
 const [FAULT_STEPS, CALL_STEPS] = [[5, 25], [1, 6]] as const;
-export const CUTOVER_ENTRY = 'cutover entry';
 
 /** The machine that operators care for: its disk is copied and restored, and it gets the leadership back most often. */
 const MAIN = 'n1';
@@ -40,7 +42,9 @@ const CALLS: Readonly<Record<CallStep, StepKind>> = {
   'remove member': { weight: 1, to: ['n4'], lasts: [1_000, 3_000] },
 };
 
-export const KINDS = [...Object.keys(FAULTS), ...Object.keys(CALLS), ...SERVER_STEPS] as readonly SimulatedStep[];
+export const KINDS = [
+  ...Object.keys(FAULTS), ...Object.keys(CALLS), ...SERVER_STEPS, ...OPERATION_STEPS,
+] as readonly SimulatedStep[];
 
 export type Timetable = readonly TimedStep<SimulatedStep>[];
 
@@ -50,6 +54,8 @@ export interface RunPlan {
   readonly composition: Composition;
   /** So many groups share the members; left out: one. */
   readonly groups?: number;
+  /** It begins as one node; left out: with three voters. */
+  readonly grows?: true;
   readonly steps: Timetable;
 }
 
@@ -108,7 +114,8 @@ function planOne(seed: number, composition: Composition): RunPlan {
     ...draws.percent(LATE_ENTRY) ? [{ at: 0, does: draws.pick(['delay messages', 'lose large messages'] as const), to: 'all', lasts: draws.between(300, 6_000), after: CUTOVER_ENTRY } as const] : [],
     ...before ?? [], ...(after ?? []).map((step) => ({ ...step, at: step.at + 1, after: CUTOVER_ENTRY })),
   ];
-  return { seed, composition, steps: withServerFaults(seed, VOTERS, steps).toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at) };
+  const operation = drawOperation(seed, steps) ?? { steps: withServerFaults(seed, VOTERS, steps) };
+  return { seed, composition, ...operation, steps: operation.steps.toSorted((left, right) => Number(left.after !== undefined) - Number(right.after !== undefined) || left.at - right.at) };
 }
 
 /** The same kinds, of which some do not happen. */

@@ -29,6 +29,10 @@ const LONGEST_WAIT_MS = 30_000;
 const [AGAIN_MS, TRIES] = [300, 10];
 /** The other cluster is in the first term, as this one is at first, or in a higher one than this one. */
 const FOREIGN_TERMS = [1, 12];
+/** Most groups that grow never compact, so they can rebuild their state. */
+const GROWN_LOGS = [12, 2_000, 2_000, 2_000];
+/** So many of 100 get their second member before their keys. */
+const GROWS_EARLY = 40;
 
 export interface RunReport {
   readonly finding: Finding | null;
@@ -44,7 +48,7 @@ interface Scene extends StepParts {
 }
 
 /** @param tell takes each line of the transcript */
-export async function simulate({ seed, composition, groups = 1, steps }: RunPlan, tell: (line: string) => void = () => {}): Promise<RunReport> {
+export async function simulate({ seed, composition, groups = 1, grows, steps }: RunPlan, tell: (line: string) => void = () => {}): Promise<RunReport> {
   const world = new World();
   const swaps = steps.some(({ does }) => does === 'swap directory');
   const foreign = swaps ? await otherCluster(VOTERS, new Draws(seed, 'other cluster').pick(FOREIGN_TERMS)) : new Map();
@@ -64,7 +68,9 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
     const own = seed + scenes.length * 2 ** 32;
     const says = groups === 1 ? say : (line: string): void => say(`${name}: ${line}`);
     const watch = new Watch(composition === 'repaired');
-    const group = new SimulatedGroup({ world, seed: own, design, kek, watch, tell: says }, VOTERS);
+    const options = grows ? { longestLog: new Draws(own, 'growth').pick(GROWN_LOGS) } : {};
+    const voters = grows ? ['n1'] : VOTERS;
+    const group = new SimulatedGroup({ world, seed: own, design, kek, watch, tell: says, options }, voters);
     const clients = new Clients(world, group, new Draws(own, 'clients'), says);
     const operator = new Operator({ world, group, design, kek, draws: new Draws(own, 'operator'), watch });
     scenes.push({ name, world, group, operator, tell: says, clients, foreign, watch });
@@ -95,10 +101,12 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
   };
 
   // 1. Groups with keys.
-  for (const { group } of scenes) for (const name of VOTERS) group.start(name);
+  for (const { group } of scenes) for (const name of group.members.keys()) group.start(name);
   for (const scene of scenes) {
     const { group, watch, operator, clients } = scene;
     if (!await until(() => group.leader !== null)) watch.found('I11', 'nobody is elected');
+    const growsEarly = grows && new Draws(seed, 'early growth').percent(GROWS_EARLY);
+    if (growsEarly) await answer('grow', scene.tell, operator.grow(['n2']));
     await insists('bootstrap', scene, 'the group takes no keys', () => operator.bootstrap(leads(scene)));
     for (let client = 1; client <= CLIENTS; client += 1) clients.begin(`client ${client}`);
     watchGate(world, group, watch);
@@ -114,6 +122,7 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
     // What comes at once comes before the entry is sent.
     else then.push(step.at === 0 ? does : () => world.after(step.at, does));
   }
+  const resume = (): void => { for (const { group } of scenes) group.resume(); };
   const calm = (): void => {
     for (const { group } of scenes) {
       group.heal();
@@ -123,6 +132,7 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
   if (!await until(() => appended < Infinity, BEFORE_MS)) {
     say('the first faults end');
     calm();
+    resume();
     await cutOver();
   }
   await until(() => world.now >= appended + AFTER_MS, AFTER_MS);
@@ -130,10 +140,17 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
   // 3. All faults end: writes succeed again, and the cutover comes to its end.
   over = true;
   calm();
+  // Two of three voters need no third one, so a frozen member stays frozen until they have acknowledged a write.
+  const changesMembers = steps.some(({ does }) => does === 'add member' || does === 'remove member');
+  if (grows || changesMembers || scenes.some(({ group }) => group.frozen > 1)) resume();
   say('all faults end');
   for (const { clients, watch } of scenes) {
     const before = clients.acknowledged;
     if (!await until(() => clients.acknowledged > before, RECOVERY_MS)) watch.found('I11', 'no write succeeds');
+  }
+  resume();
+  for (const { operator, watch } of scenes) {
+    if (!await until(() => !operator.growing)) watch.found('I11', 'the group does not grow');
   }
   await cutOver();
   for (const { clients } of scenes) clients.stopped = true;
@@ -163,6 +180,8 @@ export async function simulate({ seed, composition, groups = 1, steps }: RunPlan
 
 /** A call holds the gate for a bounded time (repair/bounded-hold), and not beyond its end. */
 function watchGate(world: World, group: SimulatedGroup, watch: Watch, holds = new WeakMap<GroupNode, { readonly call: string | null; readonly since: number }>()): void {
+  // The clock of a frozen member stands still.
+  for (const { process } of group.members.values()) if (process?.frozen && process.node) holds.delete(process.node);
   for (const node of group.nodes) {
     const [hold, known] = [watch.hold(node.name), holds.get(node)];
     const [call, since] = [hold?.call ?? null, known?.since ?? world.now];

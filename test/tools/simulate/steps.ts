@@ -14,7 +14,14 @@ export const SERVER_STEPS = [
   'batch events', 'lose responses', 'delay responses', 'write and read', 'fill disk', 'compact', 'swap directory',
   'pause',
 ] as const;
-export type SimulatedStep = FaultStep | CallStep | typeof SERVER_STEPS[number];
+/** The steps that only operations.ts draws. */
+export const OPERATION_STEPS = [
+  'grow', 'rebuild state', 'rebuild without commit index', 'delay snapshot part', 'freeze in call',
+] as const;
+export type SimulatedStep = FaultStep | CallStep | typeof SERVER_STEPS[number] | typeof OPERATION_STEPS[number];
+
+/** The event from which the time of a later step counts. */
+export const CUTOVER_ENTRY = 'cutover entry';
 
 /** One group, as the steps reach it. */
 export interface StepParts {
@@ -45,7 +52,8 @@ export function carryOut(step: TimedStep<SimulatedStep>, scenes: readonly StepPa
 }
 
 function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { world, group, operator, clients, foreign, tell }: StepParts): void {
-  if (group.retired.has(name)) return;
+  const member = group.members.get(name);
+  if (group.retired.has(name) || (member === undefined && does !== 'add member')) return;
   const line = `${does} ${name}`;
   const answers = (call: Promise<string>): void => { void call.then((told) => tell(`${line}: ${told}`)); };
   tell(line);
@@ -54,6 +62,21 @@ function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { w
     case 'cut power':
       group.kill(name, does === 'kill' ? 'process' : 'power');
       return world.after(lasts, () => group.start(name));
+    case 'rebuild state':
+    case 'rebuild without commit index':
+      group.kill(name, 'process');
+      void member?.machine.loseState(does === 'rebuild state').then((isLost) => {
+        if (!isLost) tell(`${line}: not now`);
+      });
+      return world.after(lasts, () => group.start(name));
+    case 'delay snapshot part':
+      if (member !== undefined) member.delaysPart = true;
+      return;
+    case 'freeze in call':
+      if (member !== undefined) member.freezesFor = lasts;
+      return;
+    case 'grow':
+      return answers(operator.grow(['n2', 'n3']));
     case 'isolate':
       return group.trouble(name, 'cut', lasts);
     case 'delay messages':

@@ -7,17 +7,19 @@ import { Refusal } from '../../../src/base/errors.js';
 import { deriveNodeId } from '../../../src/base/ids.js';
 import { decodeProposal } from '../../../src/base/proposal-envelope.js';
 import type { Design } from '../../../src/node/design.js';
+import { KeyValues } from '../../../src/node/key-values.js';
 import type { Leader } from '../../../src/node/leader.js';
 import type { Replica } from '../../../src/node/replica.js';
 import { acknowledgedIndex } from '../../../src/ports/raft-core-message.js';
 import { bundledCore } from '../../../src/ports/raft-core-module.js';
 import type { CoreEntry, RaftCore, StartCore } from '../../../src/ports/raft-core.js';
+import { KEYS } from './keys.js';
 import { holeOf, type Written } from './holes.js';
 import { showing } from '../../support/shown-parts.js';
 
 /** What the watch can find broken: invariants by their numbers, what clients see, and a program that fails. */
 export type Broken = 'I1' | 'I2' | 'I5' | 'I6' | 'I8' | 'I11' | 'I12' | 'I13' | 'I14' | 'H6' | 'log' | 'history' | 'error'
-  | 'match index' | 'membership' | 'halt';
+  | 'match index' | 'membership' | 'halt' | 'two leaders' | 'values';
 
 export interface Finding {
   readonly broken: Broken;
@@ -55,6 +57,10 @@ export class Watch {
   readonly #logs = new Map<string, Map<bigint, string>>();
   readonly #committed = new Map<bigint, string>();
   readonly #chains = new Map<bigint, { readonly chain: string; readonly name: string }>();
+  /** The values of the clients' keys at each applied index, as the first member there had them. */
+  readonly #values = new Map<bigint, { readonly values: string; readonly name: string }>();
+  /** The leader of each term. */
+  readonly #leaders = new Map<bigint, string>();
   readonly #looked = new Map<string, bigint>();
   /** Why the first member did not start that lacked nothing. It is helped up, and the run goes on: what else there is says more. */
   #down: Finding | null = null;
@@ -191,6 +197,7 @@ export class Watch {
     if (applied !== this.#looked.get(name)) {
       this.#looked.set(name, applied);
       if (applied % COMPARED === 0n) this.#compareChain(name, replica);
+      if (this.#strict) this.#compareValues(name, replica);
     }
     if (!this.#strict) return;
     if (due !== 0n && !sealing.on) this.found('I8', `${name} has applied the cutover entry and does not wrap`);
@@ -208,7 +215,25 @@ export class Watch {
     else if (known.chain !== chain) this.found('I13', `${name} and ${known.name} have applied the same up to ${applied}, and have different states`, this.#member(name).crossed || this.#member(known.name).crossed ? 'H3' : null);
   }
 
+  /** A snapshot brings its digest along, so equal digests do not show that it brought its values. */
+  #compareValues(name: string, { applied, requests, halted }: Replica): void {
+    if (!(requests instanceof KeyValues) || halted !== null) return;
+    const valueOf = (key: string): string => Buffer.from(requests.get(Buffer.from(key)) ?? []).toString();
+    const values = KEYS.map((key) => `${key}=${valueOf(key)}`).join(' ');
+    const known = this.#values.get(applied) ?? { values, name };
+    this.#values.set(applied, known);
+    if (known.values === values) return;
+    this.found('values', `at the applied index ${applied}, ${name} has ${values}, and ${known.name} ${known.values}`);
+  }
+
   // The log
+
+  /** Every leader appends a no-op, so none escapes this check. */
+  #checkLeader(name: string, term: bigint): void {
+    const known = this.#leaders.get(term) ?? name;
+    this.#leaders.set(term, known);
+    if (known !== name) this.found('two leaders', `${known} and ${name} both lead term ${term}`);
+  }
 
   /** A leader never counts a follower of its term for more entries than it has. A replaced disk ends the term here. */
   #checkMatchIndexes(leader: string, core: RaftCore): void {
@@ -222,6 +247,7 @@ export class Watch {
 
   #appended(name: string, core: RaftCore, entries: readonly CoreEntry[]): void {
     const { role, term } = core.status;
+    if (role === 'leader') this.#checkLeader(name, term);
     const log = this.#logs.get(name) ?? new Map<bigint, string>();
     this.#logs.set(name, log);
     for (const entry of entries) {
