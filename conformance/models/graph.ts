@@ -3,7 +3,7 @@
  * question is asked once.
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { parseDot, type StateGraph } from './tlc/dot.js';
 import { cacheFolder, findJar } from './tlc/jar.js';
 import { runConfiguration } from './check.js';
@@ -13,16 +13,22 @@ import { inputHash } from './record.js';
 /** More would be a model that should be asked within smaller bounds. */
 const MOST_STATES = 10_000;
 
-/** @throws Error when TLC gives no whole graph, or one that is too large to be walked */
-export async function stateGraph(configuration: Omit<Configuration, 'asks' | 'graph'>): Promise<StateGraph> {
+export type Graphed = Omit<Configuration, 'asks' | 'graph'>;
+
+/** What TLC is asked for a graph, and the file of the cache that has it or will have it. */
+export async function graphQuestion(configuration: Graphed): Promise<{ asked: Configuration; kept: string }> {
   const asked: Configuration = { ...configuration, asks: { invariants: [] }, graph: true };
   const digest = `${inputHash(asked)}-${(await findJar()).sha256.slice(0, 16)}`;
-  const folder = join(cacheFolder(), 'graphs');
-  const kept = join(folder, `${digest}.dot`);
+  return { asked, kept: join(cacheFolder(), 'graphs', `${digest}.dot`) };
+}
+
+/** @throws Error when TLC gives no whole graph, or one that is too large to be walked */
+export async function stateGraph(configuration: Graphed): Promise<StateGraph> {
+  const { asked, kept } = await graphQuestion(configuration);
   if (!existsSync(kept)) {
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(dirname(kept), { recursive: true });
     // TLC adds the ending itself. It takes its name when it is whole.
-    const written = join(folder, `${digest}-${process.pid}`);
+    const written = kept.replace(/\.dot$/, `-${process.pid}`);
     const result = await runConfiguration(asked, { flags: ['-dump', 'dot,actionlabels', written] });
     if (result.verdict !== 'holds') {
       rmSync(`${written}.dot`, { force: true });

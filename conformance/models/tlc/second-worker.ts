@@ -1,10 +1,9 @@
 /** The thread in which the second checker runs: one module, one answer. */
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { check_spec_with_options, initSync } from 'tla-checker';
 import { z } from 'zod';
 
-const { module, options } = z.object({ module: z.string(), options: z.string() }).parse(workerData);
-initSync({ module: readFileSync(createRequire(import.meta.url).resolve('tla-checker/tla_checker_bg.wasm')) });
+const question = z.object({ checker: z.instanceof(WebAssembly.Module), module: z.string(), options: z.string() });
+const { checker, module, options } = question.parse(workerData);
+initSync({ module: checker });
 parentPort?.postMessage(check_spec_with_options(module, options));

@@ -4,6 +4,8 @@
  * It is an independent program, and a young one. What it would get wrong without a word is refused (`subset.ts`) or written so that it cannot
  * (`explicit.ts`). If it gives any warning, the run counts as broken.
  */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { z } from 'zod';
 import { looksForDeadlocks, readConfig } from './config.js';
@@ -59,9 +61,15 @@ export async function runSecond({ module, config, maxStates = 1_000_000, deadlin
   return result('broken', { problem: `${told.error_type ?? 'an error'}: ${told.error_message ?? 'without a reason'}`.replace(/\s+/g, ' ') });
 }
 
+/** Compiled once, so that each run gets the code that earlier runs have optimized. */
+let checker: WebAssembly.Module | undefined;
+
 /** In a thread of its own: it does not give way, and can only be ended from outside. */
 async function ask(module: string, options: object, deadlineMs: number | undefined): Promise<string> {
-  const worker = new Worker(new URL('./second-worker.js', import.meta.url), { workerData: { module, options: JSON.stringify(options) } });
+  const path = createRequire(import.meta.url).resolve('tla-checker/tla_checker_bg.wasm');
+  checker ??= new WebAssembly.Module(readFileSync(path));
+  const workerData = { checker, module, options: JSON.stringify(options) };
+  const worker = new Worker(new URL('./second-worker.js', import.meta.url), { workerData });
   let deadline: NodeJS.Timeout | undefined;
   try {
     return await new Promise<string>((resolve, reject) => {
