@@ -12,6 +12,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',
   'killed-node': 'a node that is killed under load, or asked by hostile callers',
   'several-groups': 'three groups are cut over while clients write and a leader dies',
+  'crash-states': 'the profile safety with crashes at system calls, and power loss',
   'safety-commands': 'the profile safety on the command line: the TypeScript example, and the reference',
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',
@@ -80,7 +81,7 @@ export const LONG: Readonly<Record<string, string>> = {
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
-  'check-command', 'crash-run', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
+  'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
 ];
 

@@ -4,6 +4,7 @@ import type { RunEvent } from '../runner/report/events.js';
 import { count } from '../../spec/common/text.js';
 import type { CrashProgress } from '../runner/crashes/clock.js';
 import type { Progress } from '../runner/progress.js';
+import type { CrashStateProgress } from '../runner/safety/crash/check.js';
 import { tell } from '../shared/exit.js';
 
 const AFTER_MS = 1_000;
@@ -12,6 +13,20 @@ const AFTER_MS = 1_000;
 export function crashProgress({ done, of, crashes, leftMs }: CrashProgress): void {
   const left = leftMs === null ? 'an estimate follows when the first scenario is done' : `about ${timeWords(leftMs)} left`;
   tell(`${count(crashes, 'crash', 'crashes')}, ${done} of ${count(of, 'scenario run')} done, ${left}.`);
+}
+
+const CRASH_STATES_EVERY_MS = 10_000;
+
+/** The same for the crash states of the profile `safety`. @param onBegin ends the bar of the cases */
+export function crashStateProgress(onBegin: () => void): (progress: CrashStateProgress) => void {
+  let told: number | undefined;
+  return ({ phase, done, total }) => {
+    onBegin();
+    told ??= performance.now();
+    if (performance.now() - told < CRASH_STATES_EVERY_MS) return;
+    told = performance.now();
+    tell(`${done} of ${total} ${phase}.`);
+  };
 }
 
 const timeWords = (ms: number): string => ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : ms < 5_400_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;

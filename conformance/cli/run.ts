@@ -17,7 +17,7 @@ import { directoryOf } from './directory.js';
 import { EXIT_CODES, tell } from '../shared/exit.js';
 import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
-import { crashProgress, progressBar } from './progress.js';
+import { crashProgress, crashStateProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
 import { printSafety, watchFailures } from './safety.js';
 
@@ -86,11 +86,11 @@ export function register(program: Command): void {
     .option('--fail-fast', 'stop after the first group or scenario that fails')
     .option('--baseline <file>', 'list of known failures: exit with 0 if exactly these checks fail, in the same way')
     .option('--record', 'write the failures of this run to the baseline, keeping its comments')
+    .option('--crash <points>', 'also crash nodes inside calls: all or none; under the profile safety this needs strace, and for Stage 6E it may be one point that the adapter declares', crashOf, 'none')
+    .option('--crash-time <time>', 'stop crashing nodes after this time, such as 90s, 5m or 1h; for Stage 6E the seed decides which scenarios come first', timeOf)
     .helpOption('-h, --help')
     .optionsGroup('Options for the profiles proposal and repaired (Stage 6E):')
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
-    .option('--crash <points>', 'also crash the node in scenarios that allow it: at all points, at none, or at one point that the adapter declares', crashOf, 'none')
-    .option('--crash-time <time>', 'stop crashing the node after this time, such as 90s, 5m or 1h; the seed decides which scenarios come first', timeOf)
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log before it acknowledges an append (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)
     .option('--figures', 'also print how the checks are spread over chapters, capabilities and formats');
@@ -114,7 +114,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
-      record, cache: true, onCrashProgress: crashProgress, watch: watchFailures(flags.json === true),
+      record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop), watch: watchFailures(flags.json === true),
       ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
       ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {

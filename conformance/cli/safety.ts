@@ -8,9 +8,10 @@ import { referenceFlags, safetyReferenceCommand, type ReferenceFlags } from '../
 import { comparedLines } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
 import { lackedBy, safetyCases, schedules, seedOf } from '../runner/safety/cases.js';
-import { AdapterFault, Connection } from '../runner/safety/connection.js';
+import { AdapterFault, Connection, type Connect } from '../runner/safety/connection.js';
 import { MOST_GROUPS } from '../runner/safety/counterexamples.js';
-import { Player, type Script } from '../runner/safety/play.js';
+import { CrashPlayer, requireLogLoad, requireTracing } from '../runner/safety/crash/player.js';
+import type { Script } from '../runner/safety/play.js';
 import { nameOf } from '../runner/safety/properties.js';
 import { countRows, failureLines, propertyRow, stackLines, type SafetyReport } from '../runner/safety/report.js';
 import { runSafety, type SafetyRun } from '../runner/safety/run.js';
@@ -31,7 +32,8 @@ function counterexampleLines({ failures, baseline }: SafetyReport): string[] {
     ...groups.slice(0, MOST_GROUPS).flatMap((failure) => {
       const others = failures.filter(({ same_as: like }) => like === failure.case).length;
       return [
-        `${red('FAIL')} ${failure.case}`, ...failureLines(failure), `  again: ${failure.again}`,
+        `${red('FAIL')} ${failure.case}`, ...failureLines(failure),
+        ...failure.again === undefined ? [] : [`  again: ${failure.again}`],
         ...others > 0 ? [`  ${count(others, 'more case fails', 'more cases fail')} with this message.`] : [], '',
       ];
     }),
@@ -53,7 +55,7 @@ export function printSafety(report: SafetyReport, out: string): void {
     bold((verdict === 'conformant' ? green : red)(report.headline)),
     ...report.implementation === null ? [] : [
       ...report.properties.map(propertyRow).map(row),
-      ...counts === undefined ? [] : ['Reached:', ...countRows(counts).map(row)],
+      ...counts === undefined ? [] : ['Reached:', ...countRows(counts, report.crash_states).map(row)],
       'Not tested:', ...report.not_tested.map((gap) => `  ${gap}`), ...report.notes,
     ],
     ...baseline === undefined ? [] : comparedLines(baseline),
@@ -117,6 +119,8 @@ function scriptOf(what: string): Script {
 
 interface ReplayFlags extends ReferenceFlags { readonly slow?: number; readonly json?: boolean }
 
+const CRASH_FIELD = 'the field crash of the scenario';
+
 class Quit extends Error {}
 
 /** Prints the adapter's stderr between the steps, in whole lines. */
@@ -147,24 +151,31 @@ export async function replaySafety(
   pace: () => Promise<boolean>,
 ): Promise<number> {
   const script = scriptOf(what);
+  const crashes = script.crash !== undefined;
+  if (crashes) requireTracing(CRASH_FIELD);
   const directories = Directories.below(null);
   const stderr = new StderrEcho();
-  const connection = new Connection({
-    target: command ?? safetyReferenceCommand(flags), slow: flags.slow ?? 1, signal, dataRoot: directories.root,
-    nextNumber: () => 1, onStderr: stderr.push,
+  const { slow = 1 } = flags;
+  const target = command ?? safetyReferenceCommand(flags, crashes);
+  const connect: Connect = (changed) => new Connection({
+    target, slow, signal, dataRoot: directories.root, nextNumber: () => 1, onStderr: stderr.push, ...changed,
   });
+  const connection = connect();
+  const player = new CrashPlayer(connection, { command: target, connect, directories, slow });
   const endWatch = removeAtExit(directories.root);
   const show = (event: object, ...lines: string[]): void =>
     flags.json === true ? printJsonLine(event) : printLines(lines);
   try {
-    const lacked = lackedBy((await connection.hello()).safety, script);
+    const { safety } = await connection.hello();
+    if (crashes) requireLogLoad(CRASH_FIELD, safety);
+    const lacked = lackedBy(safety, script);
     if (lacked !== undefined) {
       tell(`the scenario needs ${lacked.what}, which the adapter does not declare`);
       return exitCodeOf('nothing-ran');
     }
     show({ type: 'replay', title: script.title }, script.title);
     let step = 0;
-    const { violation, got, missing, untested } = await new Player(connection, directories).play(script, {
+    const { violation, got, missing, untested } = await player.play(script, {
       onFrame: async (frame) => {
         step += 1;
         show({ type: 'step', step, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);
@@ -180,13 +191,13 @@ export async function replaySafety(
     show({ type: 'replayed', failed: false, ...missing && { missing }, ...untested && { untested } }, 'nothing failed',
       ...missing === null ? [] : [`The scenario did not reach its state: it never happened that ${missing}.`],
       ...untested === null ? [] : [`Not tested: ${untested}`]);
-    return 0;
+    return crashes && untested !== null ? exitCodeOf('nothing-ran') : 0;
   } catch (error) {
     if (error instanceof Quit) return 0;
     if (error instanceof AdapterFault) stackLines(error.trace).forEach(tellText);
     throw error;
   } finally {
-    await connection.close();
+    await Promise.all([connection.close(), player.recorder.close()]);
     stderr.end();
     await directories.end();
     await endWatch();

@@ -19,6 +19,7 @@ import { knownIn, readBaseline, stamped, versionOf, writeBaseline, type Baseline
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
+import { CRASH_CASES, type CrashOptions } from './safety/crash/check.js';
 import { safetyCases } from './safety/cases.js';
 import { CheckNames } from './safety/known-failures.js';
 import type { SafetyReport } from './safety/report.js';
@@ -77,6 +78,7 @@ export async function runSuite(options: OptionsOfAnyKind = {}): Promise<Report |
 export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced' | 'crashMs' | 'onCrashProgress'> {
   /** Under the profile `safety`: for printing failures before the run ends. */
   readonly watch?: Pick<SafetyRun, 'onFailure' | 'onInterrupt'>;
+  readonly onCrashStates?: CrashOptions['onProgress'];
   readonly onEvent?: (event: RunEvent) => void;
   /** Write the failures into the list of known failures, if the run has a verdict. */
   readonly record?: boolean;
@@ -113,22 +115,27 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
     if (profile !== 'safety') throw new UsageError(`profile: expected "safety" for a NodeAdapter, got "${profile}"`);
   }
   const [foreign] = Object.entries({
-    vectors: options.vectors, crash: crash === 'none' ? undefined : crash, 'crash-time': more.crashMs,
-    strace: more.traced, seed: options.seed,
+    vectors: options.vectors, strace: more.traced, seed: options.seed,
   }).filter(([, value]) => value !== undefined).map(([name]) => name);
   if (foreign !== undefined) {
     const hint = foreign === 'seed' ? '; its seeds are fixed, and "cutcheck explore" takes others' : '; leave it out';
     throw new UsageError(`--${foreign} is no option of the profile safety${hint}`);
   }
+  if (crash !== 'none' && crash !== 'all') {
+    throw new UsageError(`--crash: expected "all" or "none" under the profile safety, got "${crash}"`);
+  }
+  if (crash === 'none' && more.crashMs !== undefined) throw new UsageError('--crash-time: expected --crash all too');
+  const crashStates = crash === 'all' ? { ms: more.crashMs, onProgress: more.onCrashStates } : undefined;
   const cases = safetyCases(options.scenarios);
   const ids = [...cases.keys()];
-  const checks = new CheckNames(ids);
-  const baseline = baselineOf(options, record, ids.flatMap((id) => checks.ofCase(id)));
+  const allIds = [...ids, ...CRASH_CASES.keys()];
+  const checks = new CheckNames(allIds);
+  const baseline = baselineOf(options, record, allIds.flatMap((id) => checks.ofCase(id)));
   const { run: only = [], skip = [] } = options;
   const report = await runSafety({
     ...options, ...more.watch, cases, selected: selectIds(ids, only, skip), namesCases: only.length > 0,
-    records: record,
-    target: adapter ?? command ?? safetyReferenceCommand(more),
+    records: record, crashStates,
+    target: adapter ?? command ?? safetyReferenceCommand(more, crash === 'all'),
     replayWith: command === undefined ? referenceFlags(more) : undefined,
     baseline: baseline === null ? undefined
       : { file: baseline.path, known: knownIn(baseline), version: versionOf(baseline) },

@@ -77,7 +77,7 @@ test.serial('the profile and the adapter must fit', async (t) => {
   for (const [args, message] of [
     [['run', '--profile', 'safety', ...reference], /expected an adapter with the field "safety"/],
     [['run', '--profile', 'repaired', ...GOOD], /declares only the profile safety/],
-    [['run', '--profile', 'safety', '--crash', 'all', ...GOOD], /--crash is no option of the profile safety/],
+    [['run', '--profile', 'safety', '--crash', 'apply', ...GOOD], /--crash: expected "all" or "none"/],
     [['init', 'rust', 'other'], /add --profile safety/],
   ] as const) {
     const { code, text } = await cutcheck(...args);

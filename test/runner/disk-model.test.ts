@@ -7,10 +7,11 @@ import test from 'ava';
 import fc from 'fast-check';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { underStrace } from '../../conformance/runner/process/strace.js';
-import { SURVIVORS, type Disk, type Survivors } from '../../conformance/runner/safety/crash/disk.js';
+import type { Disk } from '../../conformance/runner/safety/crash/disk.js';
 import { FileSystem, NotModelled } from '../../conformance/runner/safety/crash/file-system.js';
 import { Content, digestAt, firstDifference, writeImage } from '../../conformance/runner/safety/crash/image.js';
 import { isUnlinked, STRACE_FLAGS, TraceParser } from '../../conformance/runner/safety/crash/trace.js';
+import { CRASH_KINDS, type CrashKind } from '../../conformance/suite/safety/scenario.js';
 import { runs } from '../long.js';
 import { withStrace } from '../support/strace.js';
 
@@ -50,8 +51,8 @@ function modelOf(program: string): { disk: Disk; directory: string; words: strin
   return { disk: files.disks.get('n1') as Disk, directory, words };
 }
 
-const left = (disk: Disk, survivors: Survivors): Record<string, string | null> => Object.fromEntries(
-  [...disk.image(survivors)].map(([path, content]) => [path, content?.slice(0, content.size).toString() ?? null]));
+const left = (disk: Disk, kind: CrashKind): Record<string, string | null> => Object.fromEntries(
+  [...disk.image(kind)].map(([path, content]) => [path, content?.slice(0, content.size).toString() ?? null]));
 
 withStrace('after seeded random system calls, the model equals the real directory', (t) => {
   const root = newDirectory();
@@ -65,20 +66,20 @@ withStrace('after seeded random system calls, the model equals the real director
     if (change?.isSync !== true || isUnlinked(call.args[0])) continue;
     // A power loss keeps what was just synced.
     const disk = files.disks.get(change.disk) as Disk;
-    const digests = SURVIVORS.map((survivors) => digestAt(disk.image(survivors), change.path));
+    const digests = CRASH_KINDS.map((kind) => digestAt(disk.image(kind), change.path));
     t.is(new Set(digests).size, 1, `seed ${change.disk}, ${change.words}`);
     filesSynced += 1;
   }
   t.true(filesSynced > 0);
   for (const [seed, disk] of files.disks) {
     t.is(firstDifference(join(root, seed), disk.image()), undefined, `seed ${seed}`);
-    for (const survivors of SURVIVORS) {
+    for (const kind of CRASH_KINDS) {
       const copy = newDirectory();
-      writeImage(copy, disk.image(survivors));
-      t.is(firstDifference(copy, disk.image(survivors)), undefined, `seed ${seed}`);
+      writeImage(copy, disk.image(kind));
+      t.is(firstDifference(copy, disk.image(kind)), undefined, `seed ${seed}`);
     }
     disk.syncAll();
-    t.is(firstDifference(join(root, seed), disk.image('synced')), undefined, `seed ${seed}`);
+    t.is(firstDifference(join(root, seed), disk.image('power-loss')), undefined, `seed ${seed}`);
   }
 
   // strace may be read at any byte.
@@ -100,16 +101,17 @@ put('page', 'aaaa', True); put('page', 'bbbbbb', flags=0)
 put('direct', 'x', flags=os.O_DSYNC)
 fd = put('wal', '', flags=0); os.posix_fallocate(fd, 0, 4); os.fsync(fd); os.write(fd, b'zz')`);
   const same = { direct: 'x', page: 'aaaa', wal: '\0\0\0\0' };
-  t.deepEqual(left(disk, 'everything'), { direct: 'x', log: 'abcdef', page: 'bbbbbb', state: 'new!', wal: 'zz\0\0' });
-  t.deepEqual(left(disk, 'synced'), { ...same, log: 'ab', state: 'old' });
-  t.deepEqual(left(disk, 'names'), { ...same, log: 'ab', state: '' });
+  t.deepEqual(left(disk, 'process-crash'),
+    { direct: 'x', log: 'abcdef', page: 'bbbbbb', state: 'new!', wal: 'zz\0\0' });
+  t.deepEqual(left(disk, 'power-loss'), { ...same, log: 'ab', state: 'old' });
+  t.deepEqual(left(disk, 'names-kept'), { ...same, log: 'ab', state: '' });
   t.deepEqual(left(disk, 'torn-append'), { ...same, log: 'abcd', state: 'ne' });
   t.deepEqual(words.slice(0, 3), ['the creation of log', 'the write to log', 'fsync(log)']);
   t.true(words.includes('rename(tmp, state)'));
 }, hasPython);
 
 withStrace('an fsync saves the path to its file, and a rename is atomic', (t) => {
-  const synced = (program: string): unknown => left(modelOf(program).disk, 'synced');
+  const synced = (program: string): unknown => left(modelOf(program).disk, 'power-loss');
   t.deepEqual(synced("os.makedirs('a/b'); put('a/b/f', 'x', True); put('g', 'y')"),
     { 'a': null, 'a/b': null, 'a/b/f': 'x' });
   t.deepEqual(synced("put('f', 'x'); sync()"), { f: '' });
@@ -131,7 +133,7 @@ if os.fork() == 0:
     os.close(fd); put('child', 'b'); os._exit(0)
 os.wait(); os.write(fd, b'c'); os.fsync(fd)`);
   t.is(firstDifference(directory, disk.image()), undefined);
-  t.deepEqual(left(disk, 'synced'), { parent: 'ac' });
+  t.deepEqual(left(disk, 'power-loss'), { parent: 'ac' });
 }, hasPython);
 
 withStrace('what the model cannot follow is named, and io_uring is refused', (t) => {

@@ -13,7 +13,7 @@ import { serve } from '../serve.js';
 import { aeadByName, compositionByName, profileByName, referenceAdapter } from './adapter.js';
 import { elastickvAdapter } from './elastickv.js';
 
-const { values } = parseArgs({ options: { aead: { type: 'string' }, composition: { type: 'string' }, profile: { type: 'string' }, virtual: { type: 'boolean' }, safety: { type: 'boolean' } } });
+const { values } = parseArgs({ options: { aead: { type: 'string' }, composition: { type: 'string' }, profile: { type: 'string' }, virtual: { type: 'boolean' }, safety: { type: 'boolean' }, syncs: { type: 'boolean' } } });
 const aead = await aeadByName(values.aead);
 const composition = compositionByName(values.composition);
 const pinned = profileByName(values.profile);
@@ -23,5 +23,5 @@ const claim = composition === null ? undefined : claims[composition];
 const claimed = claim === undefined ? {} : { profile: claim };
 const compose = (profile: Profile): Design => designOf(compositions[composition ?? pinned.profile ?? profile]);
 const options = { ...claimed, ...pinned, virtual: values.virtual === true };
-if (values.safety === true) await serveAdapter((await import('./safety.js')).safetyReference(aead, composition ?? 'repaired'));
+if (values.safety === true) await serveAdapter((await import('./safety.js')).safetyReference(aead, composition ?? 'repaired', values.syncs));
 else await serve(composition === 'upstream' ? elastickvAdapter(aead, compositions.upstream, options) : referenceAdapter(aead, compose, options));

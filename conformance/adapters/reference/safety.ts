@@ -40,7 +40,8 @@ const ignore = (): void => {};
 const withoutWrap: Rules =
   { ...compositions.repaired, mustUnwrap: never, formAtAcceptance: () => 'plain', formIsDue: always };
 
-export function safetyReference(aead: Aead, composition: Composition): NodeAdapter {
+/** @param syncs turns its fsyncs on. Only crash states can tell, and they cost time */
+export function safetyReference(aead: Aead, composition: Composition, syncs = false): NodeAdapter {
   /** The nodes that run the earlier release. The capability check of a real cluster asks them. */
   const outdated = new Set<string>();
   const opener = (rules: Rules) => async (context: NodeContext): Promise<StoreNode> => {
@@ -58,7 +59,7 @@ export function safetyReference(aead: Aead, composition: Composition): NodeAdapt
       kek: hex(context.masterKey), dataRoot: dirname(context.directory),
     });
     const operations = adapter.operations as Required<OperationHandlers>;
-    await operations.open({ disk: 'dir', directory: context.directory, sync: false }, context.id);
+    await operations.open({ disk: 'dir', directory: context.directory, sync: syncs }, context.id);
     const { applied } = await operations.state({}, context.id);
     return new ReferenceNode(context, new Kek(aead, 'master', context.masterKey), operations,
       replica as Replica<KeyValues>, applied, outdated);
@@ -68,6 +69,7 @@ export function safetyReference(aead: Aead, composition: Composition): NodeAdapt
     proposalsOutliveTerm: true,
     encryptsState: true,
     dropsProposals: true,
+    syncs,
     open: opener(compositions[composition]),
     ...composition === 'repaired' && { earlierGenerations: [{ name: 'before 6E-2', open: opener(withoutWrap) }] },
   };
@@ -281,6 +283,16 @@ class ReferenceNode implements StoreNode {
     const keyId = Math.max(...(await this.#state()).keys?.map(({ id }) => id) ?? [], FIRST_RAFT_KEY) + 1;
     await this.#propose('rotation', this.#keyEntry(SUB_TAGS.rotation, 'raft', keyId, this.#newKey()), signal);
     if (this.#replica.recorded > 0n) await this.#proposeUntilAppended('registration').catch(ignore);
+  }
+
+  readLog(): Promise<Entry[]> {
+    return this.#inTurn(async () => {
+      const entries: Entry[] = [];
+      for await (const page of this.#replica.unapplied()) {
+        for (const { index, term, data } of page) entries.push({ index: Number(index), term: Number(term), data });
+      }
+      return entries;
+    });
   }
 
   async tick(ms: number): Promise<void> {

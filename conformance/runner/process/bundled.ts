@@ -11,10 +11,10 @@ const MAIN = [process.execPath, fileURLToPath(new URL('../../adapters/reference/
 export const referenceCommand = ({ aead = 'node', composition }: ReferenceFlags, profile: Profile): readonly string[] =>
   [...MAIN, '--aead', aead, '--profile', profile, ...composition === undefined ? [] : ['--composition', composition]];
 
-/** The reference under the profile `safety`. */
+/** The reference under the profile `safety`. @param syncs turns its fsyncs on, which only crash states need */
 export const safetyReferenceCommand =
-  ({ aead = 'node', composition = 'repaired' }: ReferenceFlags): readonly string[] =>
-  [...MAIN, '--aead', aead, '--composition', composition, '--safety'];
+  ({ aead = 'node', composition = 'repaired' }: ReferenceFlags, syncs = false): readonly string[] =>
+  [...MAIN, '--aead', aead, '--composition', composition, '--safety', ...syncs ? ['--syncs'] : []];
 
 /** The same as flags of a command. */
 export const referenceFlags = ({ aead, composition }: ReferenceFlags): string[] =>

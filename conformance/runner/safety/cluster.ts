@@ -8,7 +8,7 @@ import { activity, safetyOperations, type Activity, type SafetyDeclaration } fro
 import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safety.js';
 import { NODE_IDS, type NodeId } from '../../suite/safety/scenario.js';
 import { NotDriven } from '../process/sessions.js';
-import { MASTER_KEY, parsed, type Connection } from './connection.js';
+import { MASTER_KEY, parsed, type Channel } from './connection.js';
 import { Coverage } from './coverage.js';
 import { Generations } from './generations.js';
 import { History, type Call, type WriteOptions } from './history.js';
@@ -41,7 +41,7 @@ const range = (from: number, to: number): string => from === to ? `entry ${to}` 
 export class Cluster {
   readonly nodes: readonly [Node, Node, Node];
   readonly declared: SafetyDeclaration;
-  readonly connection: Connection;
+  readonly connection: Channel;
   readonly history = new History();
   readonly coverage = new Coverage();
   readonly search: Search;
@@ -56,7 +56,7 @@ export class Cluster {
   term = 0;
   #pending: (Activity['pending'][number] & Pick<Entry, 'origin'>)[] = [];
 
-  constructor(connection: Connection, { generation, ...options }: ClusterOptions) {
+  constructor(connection: Channel, { generation, ...options }: ClusterOptions) {
     this.connection = connection;
     this.declared = options.declared;
     this.search = new Search(this.history, { ...options, searched: this.coverage.counts.bytes_searched });

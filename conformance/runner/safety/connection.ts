@@ -98,6 +98,11 @@ const HELP = `see ${pagePath('docs/safety-protocol.md')}`;
 const LINE_LIMIT =
   `A line may have ${MAX_SAFETY_LINE >> 20} MiB, so an entry or a snapshot must stay below half of that`;
 
+/** What a cluster needs of an adapter. */
+export type Channel = Pick<Connection, 'request' | 'isOpen'>;
+/** Makes a further connection of a run, which closes it. */
+export type Connect = (changed?: Partial<Pick<ConnectionOptions, 'target' | 'slow'>>) => Connection;
+
 /** One adapter at a time. After it has ended, the next scenario starts another. */
 export class Connection {
   readonly #options: ConnectionOptions;

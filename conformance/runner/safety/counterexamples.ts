@@ -1,9 +1,10 @@
 /** Groups the failures of a run by their message. One of each group is saved when it is found, and shrunk later. */
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWords } from '../../../spec/common/text.js';
 import { safetyScenarioText } from '../../suite/safety/files.js';
 import { writable } from '../report/log.js';
+import { writeImage } from './crash/image.js';
 import type { Frame } from './frames.js';
 import type { Played, Player, Script } from './play.js';
 import { clauseOf, PROPERTIES, type Violation } from './properties.js';
@@ -39,6 +40,9 @@ export interface CounterexampleOptions {
   /** Gets the first failure of each group, once it is saved. */
   readonly onFailure?: ((failure: SafetyFailure) => void) | undefined;
 }
+
+/** Where the directories of the nodes are saved, as a crash has left them. */
+const crashedBeside = (file: string): string => file.replace(/\.json$/, '.crashed');
 
 export class Counterexamples {
   readonly #options: CounterexampleOptions;
@@ -77,7 +81,7 @@ export class Counterexamples {
   }
 
   /** @throws NotDriven, Interrupted, InputError */
-  async shrink(player: Player): Promise<void> {
+  async shrink(player: Pick<Player, 'play'>): Promise<void> {
     const chosen = [...this.#representatives().values()].slice(0, MOST_GROUPS);
     for (const failure of chosen) this.#save(failure, failure.played);
     for (const failure of chosen) {
@@ -105,6 +109,9 @@ export class Counterexamples {
       mkdirSync(join(out, SAVED), { recursive: true });
       writeFileSync(`${file}.part`, safetyScenarioText(played.scenario));
       renameSync(`${file}.part`, file);
+      if (played.crashed === undefined) return;
+      rmSync(crashedBeside(file), { recursive: true, force: true });
+      for (const [id, image] of Object.entries(played.crashed)) writeImage(join(crashedBeside(file), id), image);
     });
   }
 
@@ -117,12 +124,12 @@ export class Counterexamples {
     }
   }
 
-  /** @returns the failures for the report, and the frames of the counterexamples by case */
+  /** @returns the failures for the report, and the frames of the counterexamples by check */
   describe(): [SafetyFailure[], ReadonlyMap<string, readonly Frame[]>] {
     const representatives = this.#representatives();
     const frames = [...representatives.values()].flatMap((failure) => {
       const counterexample = this.#saved.get(failure);
-      return counterexample === undefined ? [] : [[failure.id, counterexample.frames] as const];
+      return counterexample === undefined ? [] : [[failure.check, counterexample.frames] as const];
     });
     const failures = this.failures.map((failure) =>
       this.#describe(failure, failure.isKnown ? undefined : representatives.get(failure.violation.kind)));
@@ -135,6 +142,8 @@ export class Counterexamples {
     const { got, violation } = counterexample?.played ?? failure.played;
     const { replayWith } = this.#options;
     const file = counterexample?.file;
+    // The case of a crash state is an operation, which cannot be replayed.
+    const replayed = file ?? (failure.played.crashed === undefined ? id : undefined);
     return {
       check, case: id, property, clause: clauseOf(property), expected: PROPERTIES[property], got,
       steps: counterexample?.frames.map(({ sentence }) => sentence) ?? [],
@@ -143,7 +152,8 @@ export class Counterexamples {
       ...representative && representative !== failure && { same_as: representative.id },
       ...repeats === 'nothing' && { repeats: false },
       ...file !== undefined && { scenario: file },
-      ...replayWith && { again: shellWords(['cutcheck', 'replay', file ?? id, ...replayWith]) },
+      ...file !== undefined && counterexample?.played.crashed && { crashed: crashedBeside(file) },
+      ...replayWith && replayed !== undefined && { again: shellWords(['cutcheck', 'replay', replayed, ...replayWith]) },
     };
   }
 }

@@ -5,6 +5,7 @@ import { hasCutoverCall, newestGeneration } from '../../suite/safety/features.js
 import { MOST_PROPOSALS } from '../../suite/safety/stages.js';
 import type { Control } from './control.js';
 import type { Counts, EventCount, Place } from './coverage.js';
+import type { CrashCheck } from './crash/check.js';
 import { judgedPlaces } from './search.js';
 
 /** What the cases of a run have shown, beyond their verdicts. */
@@ -16,6 +17,8 @@ export interface Evidence {
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
   readonly untested: ReadonlySet<string>;
+  /** Null: no crash state was looked for. */
+  readonly crashCheck: CrashCheck | null;
   readonly searchedKeys: boolean;
   readonly unreached: number;
   readonly deselected: number;
@@ -23,7 +26,6 @@ export interface Evidence {
 
 /** No store is tested for these. */
 const BEYOND_THE_PROFILE = [
-  'crashes inside a call, loss of unsynced writes: the profile has none',
   'membership changes and entries, members with an empty disk, backups, older copies of a disk: the profile has none',
   'failed first starts, a second process on a directory, long histories, several groups: the profile has none',
   'client reads, other admin calls, swapped entries, the strength of the cipher and its keys: the profile has none',
@@ -57,6 +59,8 @@ export function gapsOf(evidence: Evidence): string[] {
     ...unreached === 0 ? []
       : [`the state of ${count(unreached, 'scenario')}: the store never got there; see the report`],
     ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
+    ...evidence.crashCheck?.gaps(declared)
+      ?? ['crashes inside a call, loss of unsynced writes: --crash all tests them'],
     ...BEYOND_THE_PROFILE,
   ];
 }

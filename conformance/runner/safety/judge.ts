@@ -3,12 +3,15 @@ import type { SafetyHello } from '../../protocol/safety.js';
 import type { Progress } from '../progress.js';
 import type { Directories } from '../scenarios/directories.js';
 import { lackedBy } from './cases.js';
-import type { Connection } from './connection.js';
+import type { Connect, Connection } from './connection.js';
 import { runControls, type Control } from './control.js';
 import type { Counterexamples, Failure } from './counterexamples.js';
 import { addCounts, noCounts } from './coverage.js';
+import { CRASH_CASES, CrashCheck, type CrashOptions } from './crash/check.js';
+import { CrashPlayer, requireLogLoad } from './crash/player.js';
 import type { Baseline, CheckNames } from './known-failures.js';
 import { Player, type Played, type Script } from './play.js';
+import type { Violation } from './properties.js';
 import type { CaseResult } from './report.js';
 
 export interface JudgeOptions {
@@ -22,13 +25,18 @@ export interface JudgeOptions {
   readonly records?: boolean;
   readonly jobs?: number | undefined;
   readonly failFast?: boolean | undefined;
+  /** Also check crash states. */
+  readonly crashStates?: CrashOptions | undefined;
   /** Keeps the result of the control runs for the next run on the same adapter. */
   readonly memo?: { control?: Control };
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
 interface Tools {
-  readonly connect: () => Connection;
+  readonly connect: Connect;
+  /** Null for an adapter in this process. */
+  readonly command: readonly string[] | null;
+  readonly slow: number;
   readonly directories: Directories;
   readonly counterexamples: Counterexamples;
   readonly checks: CheckNames;
@@ -36,11 +44,14 @@ interface Tools {
 
 interface Case { readonly id: string; readonly script: Script; readonly order: number }
 
+type AnyPlayer = Pick<Player, 'play'>;
+
 const BELOW_RAFT = 'its files do not show the value: if the store encrypts below Raft, declare encryptsBelowRaft';
 
 export class Judge {
   hello: SafetyHello | null = null;
   control: Control | null = null;
+  crashCheck: CrashCheck | null = null;
   /** Of the cases that the report lists, in their order. */
   readonly results = new Map<string, CaseResult>();
   readonly counts = noCounts();
@@ -60,34 +71,68 @@ export class Judge {
 
   /** @returns how an adapter broke down at its end, if one did @throws NotDriven, Interrupted */
   async all(): Promise<string | null> {
-    const { jobs = 2, failFast = false, records = false, memo = {}, onProgress } = this.#options;
+    const { jobs = 2, failFast = false, memo = {}, crashStates, onProgress } = this.#options;
     const { connect, directories, counterexamples } = this.#tools;
     const first = connect();
     const player = new Player(first, directories);
     this.hello = await first.hello();
+    if (crashStates !== undefined) requireLogLoad('--crash all', this.hello.safety);
     memo.control ??= await runControls(player, this.hello.safety);
     this.control = memo.control;
 
-    const queue = this.#plan(this.hello, this.control);
+    const planned = this.#plan(this.hello, this.control);
+    const queue = [...planned];
     const total = queue.length;
     onProgress?.({ done: 0, total, current: '' });
-    const work = async (connection: Connection): Promise<void> => {
+    const work = async (worker: AnyPlayer): Promise<void> => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         onProgress?.({ done: total - queue.length, total, current: next.id });
-        const failure = await this.#judge(new Player(connection, directories), next);
-        // Each further hang would take as long. Only a run that fails anyway may leave out the rest.
-        const isNews = failure !== null && !failure.isKnown;
-        if (isNews && (failFast || (failure.violation.hung && !records))) queue.length = 0;
+        const failure = await this.#judge(worker, next);
+        if (failure !== null && this.#endsTheRun(failure)) queue.length = 0;
       }
     };
     const more = failFast ? 0 : Math.max(0, Math.min(jobs, total) - 1);
-    const connections = [first, ...Array.from({ length: more }, connect)];
-    const ends = await Promise.allSettled(connections.map((one) => work(one).finally(() => { queue.length = 0; })));
+    const connections = [first, ...Array.from({ length: more }, () => connect())];
+    const players = connections.map((connection) => this.#playerOn(connection));
+    const ends = await Promise.allSettled(players.map((one) => work(one).finally(() => { queue.length = 0; })));
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
 
-    await counterexamples.shrink(player);
+    if (crashStates !== undefined && !counterexamples.failures.some((failure) => this.#endsTheRun(failure))) {
+      await this.#checkCrashStates(crashStates, planned, players.filter((one) => one instanceof CrashPlayer));
+    }
+    await counterexamples.shrink(players[0] ?? player);
+    for (const one of players) if (one instanceof CrashPlayer) await one.recorder.close();
     const breakdowns = await Promise.all(connections.map((connection) => connection.close()));
     return breakdowns.map((one) => one && `${one}, at "bye".`).find((one) => one !== null) ?? null;
+  }
+
+  /** Each further hang would take as long. Only a run that fails anyway may leave out the rest. */
+  #endsTheRun({ isKnown, violation }: Failure): boolean {
+    const { failFast = false, records = false } = this.#options;
+    return !isKnown && (failFast || (violation.hung && !records));
+  }
+
+  #playerOn(connection: Connection): AnyPlayer {
+    const { command, ...tools } = this.#tools;
+    return this.#options.crashStates === undefined || command === null ? new Player(connection, tools.directories)
+      : new CrashPlayer(connection, { ...tools, command });
+  }
+
+  async #checkCrashStates(options: CrashOptions, cases: readonly Case[], players: CrashPlayer[]): Promise<void> {
+    const { results } = this;
+    this.crashCheck = new CrashCheck(options, {
+      onChecked: (id, ms) => {
+        const result = results.get(id) ?? { id, title: CRASH_CASES.get(id) ?? '', ms: 0, verdict: 'passed' };
+        results.set(id, { ...result, ms: result.ms + Math.round(ms) });
+      },
+      onViolation: async (id, played, violation, player) => {
+        results.set(id, { ...results.get(id) as CaseResult, verdict: 'failed' });
+        const order = this.#options.cases.size + [...CRASH_CASES.keys()].indexOf(id);
+        return this.#endsTheRun(await this.#fail(player, { id, script: played.scenario, order }, played, violation));
+      },
+    });
+    const passed = cases.filter(({ id }) => results.get(id)?.verdict === 'passed');
+    await this.crashCheck.run(passed.map(({ id, script }) => [id, script]), players);
   }
 
   /** Lists the cases of this store in `results`. @returns those to play */
@@ -95,7 +140,8 @@ export class Judge {
     const { cases, selected, namesCases = false } = this.#options;
     return [...cases].flatMap(([id, script], order): Case[] => {
       const isSelected = selected?.has(id) !== false;
-      const lack = lackedBy(safety, script, proposals);
+      const needsCrashes = script.crash !== undefined && this.#options.crashStates === undefined;
+      const lack = needsCrashes ? { what: '--crash all', isForOthers: false } : lackedBy(safety, script, proposals);
       if (lack?.isForOthers === true && !(namesCases && isSelected)) return [];
       const verdict = lack === undefined ? 'deselected' : 'unsupported';
       this.results.set(id, { id, title: script.title, ms: 0, verdict, ...lack && { needs: lack.what } });
@@ -103,13 +149,15 @@ export class Judge {
     });
   }
 
-  async #judge(player: Player, { id, script, order }: Case): Promise<Failure | null> {
+  async #judge(player: AnyPlayer, one: Case): Promise<Failure | null> {
+    const { id, script } = one;
     const begun = performance.now();
     const played = await player.play(script);
     this.#count(id, script, played, Math.round(performance.now() - begun));
-    const { violation } = played;
-    if (violation === null) return null;
+    return played.violation && await this.#fail(player, one, played, played.violation);
+  }
 
+  async #fail(player: AnyPlayer, { id, script, order }: Case, played: Played, violation: Violation): Promise<Failure> {
     const check = this.#tools.checks.of(id, violation.property);
     const isKnown = this.#known.has(check);
     const failure: Failure = { id, check, order, script, played, violation, isKnown, repeats: null };
@@ -128,7 +176,7 @@ export class Judge {
     if (untested !== null) this.untested.add(untested);
     const hasPassed = violation === null && untested === null;
     this.results.set(id, {
-      id, title, ms, ending: scenario.ends, violated: violation?.property,
+      id, title, ms, ending: scenario.ends,
       verdict: violation !== null ? 'failed' : hasPassed ? 'passed' : 'unsupported',
       ...untested !== null && { untested },
       ...hasPassed && reaches !== undefined && { reached: missing === null, ...missing !== null && { missing } },

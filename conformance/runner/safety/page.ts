@@ -75,6 +75,8 @@ const failureHtml = (failure: SafetyFailure, frames: readonly Frame[]): string =
     return `<div class="frame"${isLast ? '' : ' hidden'}>${logs.join('')}</div>`;
   }),
   '<p class="facts">Dashed entries are uncommitted, and filled ones are applied.</p></div></div>',
+  failure.crashed === undefined ? ''
+    : `<p class="facts">Crashed directories: <code>${text(failure.crashed)}</code></p>`,
   failure.again === undefined ? '' : `<p class="facts">Again: <code>${text(failure.again)}</code></p>`,
   '</section>',
 ].join('\n');
@@ -87,7 +89,8 @@ const row = ([name, value]: [string, string]): string =>
 const table = (rows: readonly [string, string][]): string => `<table>${rows.map(row).join('')}</table>`;
 
 /** What a reader needs to repeat the run, or to trust it. */
-function runHtml({ started, suite, implementation, counts, cases, summary }: SafetyReport): string {
+function runHtml(report: SafetyReport): string {
+  const { started, suite, implementation, counts, crash_states: crashes, cases, summary } = report;
   const store = [implementation?.name, implementation?.version, implementation?.language].filter((word) => word);
   const rows = cases.map(({ id, title, verdict, needs, untested, missing }): [string, string] => {
     const remark = needs !== undefined ? `, needs ${needs}` : untested !== undefined ? `, not tested: ${untested}`
@@ -96,11 +99,11 @@ function runHtml({ started, suite, implementation, counts, cases, summary }: Saf
   });
   return `<section><h2>This run</h2>${table([
     ['date', `${started.slice(0, 16).replace('T', ' ')} UTC`], ['cutcheck', suite.version], ['store', store.join(', ')],
-    ...counts === undefined ? [] : countRows(counts),
+    ...counts === undefined ? [] : countRows(counts, crashes),
   ])}<details><summary>${summary.total} cases: ${summary.passed} passed</summary>${table(rows)}</details></section>`;
 }
 
-/** @param frames of the counterexamples, by the id of their case */
+/** @param frames of the counterexamples, by their check */
 export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, readonly Frame[]>): string {
   const { verdict, headline, problem, failures, properties } = report;
   const rows = properties.map((one) => {
@@ -111,9 +114,9 @@ export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, rea
     ...pageHead(verdict, STYLE, `'sha256-${createHash('sha256').update(SCRIPT).digest('base64')}'`),
     `<body><main><h1 class="${verdict}">${text(headline)}</h1>`,
     problem === null ? '' : `<p class="problem">${text(problem)}</p>${stackHtml(report.stack)}`,
-    ...failures.filter((one) => frames.has(one.case)).map((one) => failureHtml(one, frames.get(one.case) ?? [])),
+    ...failures.filter((one) => frames.has(one.check)).map((one) => failureHtml(one, frames.get(one.check) ?? [])),
     `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
-    list('More failures', failures.filter((one) => !frames.has(one.case)).map((one) => `${one.case}: ${one.got}`)),
+    list('More failures', failures.filter((one) => !frames.has(one.check)).map((one) => `${one.case}: ${one.got}`)),
     list('Not tested', report.not_tested),
     list('Notes', report.notes),
     runHtml(report),
@@ -127,9 +130,9 @@ export function safetyJunit({ cases, failures, problem, baseline }: SafetyReport
   if (problem !== null) suite.testCase().className('adapter').name('can be driven').failure(problem, 'not-driven');
   for (const { id, verdict, ms, reached } of cases) {
     const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
-    const failure = failures.find((one) => one.case === id);
-    const isKnown = baseline?.differing.every(({ check }) => check !== failure?.check) === true;
-    if (failure !== undefined && !isKnown) {
+    const failure = failures
+      .find((one) => one.case === id && baseline?.differing.every(({ check }) => check !== one.check) !== true);
+    if (failure !== undefined) {
       testCase.failure(failure.got, failure.property).stacktrace(failureLines(failure).join('\n'));
     } else if (verdict !== 'passed' || reached === false) testCase.skipped();
   }

@@ -6,8 +6,9 @@ import type { FixedScenario, NodeEvent } from '../../suite/safety/notation.js';
 import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
 import type { Directories } from '../scenarios/directories.js';
 import { Cluster } from './cluster.js';
-import type { Connection } from './connection.js';
+import type { Channel, Connection } from './connection.js';
 import type { Counts } from './coverage.js';
+import type { Images } from './crash/image.js';
 import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
 import { KeySearch } from './key-search.js';
@@ -52,6 +53,8 @@ export interface Played {
   readonly counts: Counts;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
+  /** The directories as a crash inside an operation has left them. */
+  readonly crashed?: Images;
 }
 
 const RECOVERY = 'the faults end: the cutover is completed, each node leads and takes a write, and all restart';
@@ -88,8 +91,8 @@ export class Player {
 }
 
 /** One script on one cluster. */
-class Play {
-  readonly #cluster: Cluster;
+export class Play {
+  readonly cluster: Cluster;
   readonly #script: Script;
   readonly #options: PlayOptions;
   readonly #generation: number;
@@ -102,27 +105,32 @@ class Play {
   #missing: NodeEvent | null = null;
   #untested: string | null = null;
 
-  constructor(connection: Connection, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
+  constructor(connection: Channel, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
     const { generation = newestGeneration(declared), ends } = script;
     const { observe } = options;
     this.#script = script;
     this.#options = options;
     this.#generation = typeof generation === 'function' ? generation(declared) : generation;
-    this.#cluster = new Cluster(connection, {
+    this.cluster = new Cluster(connection, {
       declared, root, generation: this.#generation,
-      observe: ends === 'key-search' ? this.#keys.observe : observe && ((sample) => observe(sample, this.#cluster)),
+      observe: ends === 'key-search' ? this.#keys.observe : observe && ((sample) => observe(sample, this.cluster)),
     });
   }
 
+  /** Those of the script and of the recovery, with the one that is being taken. */
+  get stepsBegun(): Step[] {
+    return [...this.#steps, ...this.#recovery];
+  }
+
   get #startsEarlier(): boolean {
-    return this.#generation < newestGeneration(this.#cluster.declared);
+    return this.#generation < newestGeneration(this.cluster.declared);
   }
 
   /** @throws Violation */
   async run(): Promise<void> {
-    const cluster = this.#cluster;
+    const cluster = this.cluster;
     const { draw, steps, reaches = [], ends, offset } = this.#script;
-    if (this.#startsEarlier) await this.#tell(`all nodes start in ${cluster.generations.nameOf(cluster.nodes[0])}`);
+    if (this.#startsEarlier) await this.tell(`all nodes start in ${cluster.generations.nameOf(cluster.nodes[0])}`);
     for (const node of cluster.nodes) await cluster.open(node);
     for (const step of draw?.(cluster) ?? steps) await this.#takeAndTell(step);
     const isPossible = (event: NodeEvent): boolean => hasCutoverCall(cluster.declared) || !event.endsWith('a cutover');
@@ -142,18 +150,18 @@ class Play {
   /** @param taken gets the step, unless it is skipped */
   async #take(step: Step, taken: Step[]): Promise<string | null> {
     taken.push(step);
-    const sentence = await take(this.#cluster, step);
+    const sentence = await take(this.cluster, step);
     if (sentence === null) taken.pop();
-    this.#invariants.check(this.#cluster.nodes);
+    this.#invariants.check(this.cluster.nodes);
     return sentence;
   }
 
   async #takeAndTell(step: Step): Promise<void> {
     const sentence = await this.#take(step, this.#steps).catch(async (error: unknown) => {
-      if (error instanceof Violation) await this.#tell(intentOf(this.#cluster, step));
+      if (error instanceof Violation) await this.tell(intentOf(this.cluster, step));
       throw error;
     });
-    if (sentence !== null) await this.#tell(sentence);
+    if (sentence !== null) await this.tell(sentence);
   }
 
   /** Tells what is done, also if a violation cuts it short. */
@@ -161,22 +169,22 @@ class Play {
     try {
       return await work();
     } finally {
-      this.#cluster.events.length = 0;
-      await this.#tell(sentence);
+      this.cluster.events.length = 0;
+      await this.tell(sentence);
     }
   }
 
-  async #tell(step: string): Promise<void> {
-    const sentence = [step, ...this.#cluster.events.splice(0)].map(asSentence).join(' ');
+  async tell(step: string): Promise<void> {
+    const sentence = [step, ...this.cluster.events.splice(0)].map(asSentence).join(' ');
     this.#sentences.push(sentence);
     if (this.#options.onFrame === undefined) return;
-    this.#camera ??= new Camera(this.#cluster);
+    this.#camera ??= new Camera(this.cluster);
     await this.#options.onFrame(this.#camera.frame(sentence));
   }
 
   result(violation: Violation | null): Played {
     const { title, ends, offset } = this.#script;
-    const { coverage, search, hints, nodes, generations } = this.#cluster;
+    const { coverage, search, hints, nodes, generations } = this.cluster;
     const running = nodes.map((node) => `${node.id} runs ${generations.nameOf(node)}`).join(', ');
     const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))];
     return {
@@ -184,7 +192,7 @@ class Play {
       got: [violation?.message ?? '', ...remarks.map((remark) => `(${remark})`)].join(' '),
       scenario: {
         title, ...this.#startsEarlier && { generation: this.#generation }, steps: this.#steps,
-        ...ends && canTake(this.#cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },
+        ...ends && canTake(this.cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },
       },
       recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
       counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks,

@@ -8,8 +8,9 @@ import type { Ending } from '../../suite/safety/scenario.js';
 import { report, verdict } from '../report/schema.js';
 import { isSchedule } from './cases.js';
 import { counts, type Counts } from './coverage.js';
+import { CRASH_CASES, crashCounts, type CrashCounts } from './crash/check.js';
 import { blindness, gapsOf, type Evidence } from './gaps.js';
-import { nameOf, PROPERTIES, PROPERTY_IDS, type Property } from './properties.js';
+import { nameOf, PROPERTIES, PROPERTY_IDS } from './properties.js';
 import { judgedPlaces } from './search.js';
 
 const n = z.int().min(0);
@@ -34,6 +35,7 @@ export const safetyReport = z.object({
     scenarios: n.describe('The scenarios in which it held, or was violated.'), schedules: n,
   })),
   counts: counts.optional().describe('What happened in the cases, without control runs and shrinking.'),
+  crash_states: crashCounts.optional().describe('With `--crash all`.'),
   not_tested: z.array(z.string()),
   notes: z.array(z.string()),
   cases: z.array(z.object({
@@ -53,6 +55,7 @@ export const safetyReport = z.object({
     stack: z.string().optional().describe("Of the store's exception or panic."),
     entry: z.object({ node: z.string(), index: n }).optional().describe('The entry that violates the property.'),
     scenario: z.string().optional().describe('The file with the counterexample.'),
+    crashed: z.string().optional().describe('The folder with the directories of the nodes, as a crash has left them.'),
     again: z.string().optional().describe('The command that plays it again, for a POSIX shell.'),
   })),
   baseline: report.shape.baseline,
@@ -63,13 +66,12 @@ export type SafetyReport = z.infer<typeof safetyReport>;
 export type SafetyFailure = SafetyReport['failures'][number];
 
 export type CaseResult = SafetyReport['cases'][number] & {
-  readonly violated?: Property | undefined;
   /** The ending that it has played. */
   readonly ending?: Ending | undefined;
 };
 
 /** What a run has learnt, before it is put into words. */
-interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested'> {
+interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCheck'> {
   readonly hello: SafetyHello | null;
   readonly control: Evidence['control'] | null;
   readonly results: ReadonlyMap<string, CaseResult>;
@@ -82,13 +84,14 @@ const split = (cases: readonly CaseResult[]): { scenarios: number; schedules: nu
 };
 
 export function statementOf(outcome: Outcome, problem: string | null, failures: readonly SafetyFailure[]):
-Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'not_tested' | 'notes' | 'cases'> {
-  const { hello, control } = outcome;
+Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'crash_states' | 'not_tested'
+| 'notes' | 'cases'> {
+  const { hello, control, crashCheck } = outcome;
   const results = [...outcome.results.values()];
   const having = (is: CaseResult['verdict']): CaseResult[] => results.filter((one) => one.verdict === is);
-  const [passed, failed] = [having('passed'), having('failed')];
+  const [passed, failed] = [having('passed').filter(({ id }) => !CRASH_CASES.has(id)), having('failed')];
   const summary = {
-    total: results.length, passed: passed.length, failed: failed.length,
+    total: results.length, passed: having('passed').length, failed: failed.length,
     unsupported: having('unsupported').length, deselected: having('deselected').length,
   };
   const evidence: Evidence | null = hello && control && {
@@ -101,7 +104,7 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
   // The first place is the log: in entries, or below Raft in files.
   const isBlind = evidence === null || blindness(evidence, judgedPlaces(evidence.declared)[0] ?? 'entries') !== null;
   const properties = PROPERTY_IDS.map((id): SafetyReport['properties'][number] => {
-    const violated = failed.filter((one) => one.violated === id);
+    const violated = failed.filter((one) => failures.some((own) => own.case === one.id && own.property === id));
     if (violated.length > 0) return { property: id, verdict: 'violated', ...split(violated) };
     const held = id === 'no-plaintext' && isBlind ? []
       : passed.filter(({ ending }) => ending === 'bit-flip' || id !== 'integrity');
@@ -114,7 +117,8 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
     properties.filter((one) => one.verdict === is).map((one) => nameOf(one.property));
   const isWhole = summary.deselected === 0;
   const lacksInstalls = isWhole && hello?.safety.snapshots === true && outcome.counts.snapshots_installed === 0;
-  const untested = [...names('not-tested'), ...lacksInstalls ? ['snapshots'] : []].join(', ');
+  const untested = [...names('not-tested'), ...lacksInstalls ? ['snapshots'] : [],
+    ...crashCheck?.counts.checked === 0 ? ['crash states'] : []].join(', ');
   const flaky = failures.filter(({ repeats }) => repeats === false).length;
   const violated = `; violated: ${names('violated').join(', ')}${flaky > 0 ? '; not deterministic' : ''}`;
   const held = `, ${casesText(split(passed))}${untested === '' ? '' : `; ${untested}: not tested`}`;
@@ -124,10 +128,11 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
   return {
     verdict, summary, properties,
     headline: fitLine(`${verdict}: ${part}`, name, `, profile safety${says}`),
-    counts: outcome.counts,
+    counts: outcome.counts, ...crashCheck && { crash_states: crashCheck.counts },
     not_tested: evidence === null ? [] : gapsOf(evidence),
-    notes: hello === null ? [] : [hello.safety.proposalsOutliveTerm ? OUTLIVING : FENCED, ...flakyNote(flaky)],
-    cases: results.map(({ violated: _violated, ending: _ending, ...listed }) => listed),
+    notes: hello === null ? []
+      : [hello.safety.proposalsOutliveTerm ? OUTLIVING : FENCED, ...flakyNote(flaky), ...crashCheck?.notes ?? []],
+    cases: results.map(({ ending: _ending, ...listed }) => listed),
   };
 }
 
@@ -142,8 +147,12 @@ const flakyNote = (failures: number): string[] => failures === 0 ? [] : [
 const sizeText = (bytes: number): string =>
   bytes < 1e3 ? `${bytes} B` : bytes < 1e6 ? `${Math.round(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 
+const crashText = ({ checked, found, shapes, shapes_checked: shapesChecked, scenarios }: CrashCounts): string =>
+  `${checked} checked of ${found} found in ${count(scenarios, 'scenario')}; `
+  + `${shapesChecked} of ${count(shapes, 'shape')}`;
+
 /** What the run has reached, as rows of a name and a text. */
-export function countRows(all: Counts): [string, string][] {
+export function countRows(all: Counts, crashes?: CrashCounts): [string, string][] {
   const { bytes_searched: { entries, snapshots, files } } = all;
   const optional = ([
     [all.upgrades, 'upgrade'], [all.batches, 'batch', 'batches'], [all.late_snapshots, 'late snapshot'],
@@ -159,6 +168,7 @@ export function countRows(all: Counts): [string, string][] {
     ...optional.length > 0 ? [['opted in', optional.join(', ')] satisfies [string, string]] : [],
     ['searched', `${sizeText(entries)} of entries, ${sizeText(snapshots)} of snapshots, ${sizeText(files)} of files`],
     ['longest wait', `${all.longest_wait_ms / 1000} s of simulated time without faults`],
+    ...crashes === undefined ? [] : [['crash states', crashText(crashes)] satisfies [string, string]],
   ];
 }
 
@@ -174,10 +184,11 @@ export const propertyRow = (one: SafetyReport['properties'][number]): [string, s
 ];
 
 /** A failure as its numbered steps, and the violated property. */
-export const failureLines = ({ property, steps, got, stack, repeats }: SafetyFailure): string[] => [
+export const failureLines = ({ property, steps, got, stack, repeats, crashed }: SafetyFailure): string[] => [
   ...steps.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`),
   `  Violated "${nameOf(property)}": ${got}`,
   ...stackLines(stack),
+  ...crashed === undefined ? [] : [`  crashed directories: ${crashed}`],
   ...repeats === false ? ['  It did not repeat: the store is not deterministic under the suite.'] : [],
 ];
 

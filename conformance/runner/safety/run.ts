@@ -1,5 +1,6 @@
 /** A run of the profile `safety`: its processes and directories, and its reports. */
 import { join } from 'node:path';
+import { UsageError } from '../../../spec/common/errors.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import type { AdapterOfAnyKind } from '../../adapters/safety/node-adapter.js';
 import { Interrupted, removeAtExit } from '../../shared/processes.js';
@@ -7,8 +8,10 @@ import { NotDriven } from '../process/sessions.js';
 import { isTranscript } from '../report/events.js';
 import { RunLog } from '../report/log.js';
 import { Directories } from '../scenarios/directories.js';
-import { AdapterFault, Connection } from './connection.js';
+import { AdapterFault, Connection, type Connect } from './connection.js';
 import { Counterexamples, type CounterexampleOptions } from './counterexamples.js';
+import { CRASH_CASES } from './crash/check.js';
+import { requireTracing } from './crash/player.js';
 import { Judge, type JudgeOptions } from './judge.js';
 import { CheckNames, compareFailures } from './known-failures.js';
 import { safetyJunit, safetyPage } from './page.js';
@@ -27,6 +30,7 @@ export interface SafetyRun extends JudgeOptions, CounterexampleOptions {
 export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
   const { target, cases, out = null, signal, slow = 1, baseline } = run;
   const command = 'open' in target ? null : [...target];
+  if (run.crashStates !== undefined) requireCrashTools(command);
   const [started, begun] = [new Date().toISOString(), performance.now()];
   const directories = Directories.below(run.data ?? null, out);
   const endWatch = run.data === undefined ? removeAtExit(directories.root) : undefined;
@@ -36,21 +40,21 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     log = new RunLog(out);
     const { add, events } = log;
     const numbers = naturals();
-    const connect = (): Connection => {
+    const connect: Connect = (changed) => {
       const connection = new Connection({
-        target, slow, out, dataRoot: directories.root, ...signal && { signal },
+        target, slow, out, dataRoot: directories.root, ...signal && { signal }, ...changed,
         nextNumber: () => numbers.next().value,
         onEvent: (event) => { if (!isTranscript(event)) add(event); },
       });
       connections.push(connection);
       return connection;
     };
-    const checks = new CheckNames([...cases.keys()]);
+    const checks = new CheckNames([...cases.keys(), ...CRASH_CASES.keys()]);
     const replayWith = command === null ? undefined : run.replayWith ?? ['--', ...command];
     const counterexamples = new Counterexamples({ ...run, replayWith });
     // A store in this process may have global state.
     const jobs = command === null ? 1 : run.jobs;
-    const judge = new Judge({ ...run, jobs }, { connect, directories, counterexamples, checks });
+    const judge = new Judge({ ...run, jobs }, { connect, command, slow, directories, counterexamples, checks });
     const end = await judge.all().catch((error: unknown) => {
       if (error instanceof NotDriven || error instanceof Interrupted) return error;
       throw error;
@@ -62,6 +66,8 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     const [found, frames] = counterexamples.describe();
     const failures = found.map((failure) => withHint(failure, judge.hintForEntries));
     const tested = [...judge.results.values()].filter(({ verdict }) => verdict === 'passed' || verdict === 'failed')
+      // A known failure of a crash state may be among the shapes that the budget has left out.
+      .filter(({ id }) => !CRASH_CASES.has(id) || judge.crashCheck?.coversAllShapes === true)
       .flatMap(({ id }) => checks.ofCase(id));
     const stderr = events.flatMap((event) =>
       event.type === 'stop' && event.stderr ? join(out ?? '', event.stderr) : []);
@@ -91,6 +97,13 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     await directories.end();
     await endWatch?.();
   }
+}
+
+/** @throws UsageError */
+function requireCrashTools(command: readonly string[] | null): void {
+  if (command !== null) return requireTracing('--crash all');
+  throw new UsageError('crash: expected a command, since strace traces a process, got an adapter in this process; '
+    + 'call serveAdapter(adapter) in a file of its own, and pass the command that runs it');
 }
 
 const withHint = (failure: SafetyFailure, hint: string | null): SafetyFailure =>

@@ -82,6 +82,11 @@ export class Search {
     throw new Violation('no-plaintext', `${where} has ${what} in plaintext`, { entry });
   }
 
+  /** Would a file with these bytes violate the property now? */
+  isLeakInFile(bytes: Buffer): boolean {
+    return this.#isJudgedNow('files') && this.#secrets.find(bytes, 1).length > 0;
+  }
+
   /** Searches a new entry, also for a reused key stream. @throws Violation */
   lookInEntry(node: string, index: number, bytes: Buffer): void {
     const where = `entry ${index} of ${node}`;

@@ -17,7 +17,7 @@ export interface ShrinkOptions {
 
 /** If the recovery only led to the failure, its steps are shrunk too. @throws NotDriven, Interrupted */
 export async function shrinkFailure(
-  player: Player, { scenario, recovery }: Played, { slow, isSame, onSmaller }: ShrinkOptions,
+  player: Pick<Player, 'play'>, { scenario, recovery }: Played, { slow, isSame, onSmaller }: ShrinkOptions,
 ): Promise<void> {
   const deadline = performance.now() + MOST_MS * Math.max(slow, 1);
   let smallest = scenario;

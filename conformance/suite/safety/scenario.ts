@@ -39,12 +39,31 @@ const step = z.discriminatedUnion('op', [
 ]);
 export type Step = z.infer<typeof step>;
 
+/** What a crash can interrupt. `call` is any other request, such as the start of a write. */
+export const CRASH_OPERATIONS =
+  ['start', 'upgrade', 'append', 'apply', 'compaction', 'install', 'timer', 'call'] as const;
+export type CrashOperation = (typeof CRASH_OPERATIONS)[number];
+
+/** The four states of spec/safety/disk.md. All but the first are power losses. */
+export const CRASH_KINDS = ['process-crash', 'power-loss', 'names-kept', 'torn-append'] as const;
+export type CrashKind = (typeof CRASH_KINDS)[number];
+
+/** The named state is checked first, and then the others of its step. */
+const crashPoint = z.strictObject({
+  on,
+  kind: z.enum(CRASH_KINDS),
+  during: z.enum(CRASH_OPERATIONS).describe('The crash is in the last step that has this operation.'),
+  after: z.string().max(1000).optional().describe('The system call that the crash follows. Default: the reply.'),
+});
+export type CrashPoint = z.infer<typeof crashPoint>;
+
 export const safetyScenario = z.strictObject({
   $schema: z.literal(SAFETY_SCENARIO),
   title: z.string().max(500),
   generation: z.int().min(0).max(MOST_EARLIER_GENERATIONS - 1).optional()
     .describe('The earlier generation in which all nodes start: 0 is the oldest. Default: the newest.'),
   steps: z.array(step).max(MOST_STEPS),
+  crash: crashPoint.optional().describe('The scenario ends in a crash inside an operation. It needs `--crash all`.'),
   /** What is done after the faults have ended and the cluster has recovered. It may stop a node, so it comes last. */
   ends: z.enum(['bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search']).optional(),
   offset: z.int().min(0).optional().describe('The byte of the entry that `bit-flip` changes. Default: the middle.'),

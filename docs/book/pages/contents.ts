@@ -44,7 +44,7 @@ const PARTS: readonly Part[] = [
       'base/snapshot-container', 'base/replica', 'base/leader', '6E-1/admin-service',
     ),
   },
-  { id: 'safety', title: 'Any design', says: 'What a store must guarantee, whatever its design.', pages: spec('safety/properties') },
+  { id: 'safety', title: 'Any design', says: 'What a store must guarantee, whatever its design.', pages: spec('safety/properties', 'safety/disk') },
   { id: 'reviews', title: 'Reviews', says: 'What can go wrong in each milestone, and what tests it.', pages: spec('6E-1/review', '6E-2/review', '6E-3/review') },
   { id: 'spec', title: 'The spec as one document', says: 'All of its pages in one table, and how to read a clause.', pages: spec('README') },
 ];

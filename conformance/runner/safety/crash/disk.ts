@@ -1,4 +1,5 @@
 /** The model of the disk in spec/safety/disk.md: files and directories, each as it is now and as it is synced. */
+import type { CrashKind } from '../../../suite/safety/scenario.js';
 import { Content, type Image } from './image.js';
 
 export class File {
@@ -15,10 +16,6 @@ export type Inode = File | Directory;
 
 /** A name in a directory gets an inode, or is removed. */
 export interface NameChange { readonly directory: Directory; readonly name: string; readonly inode: Inode | null }
-
-/** What a crash leaves. The first is a process crash, the others are power losses. */
-export const SURVIVORS = ['everything', 'synced', 'names', 'torn-append'] as const;
-export type Survivors = (typeof SURVIVORS)[number];
 
 export class Disk {
   readonly root = new Directory();
@@ -61,17 +58,17 @@ export class Disk {
   }
 
   /** What a crash at this moment leaves. */
-  image(survivors: Survivors = 'everything'): Image {
+  image(kind: CrashKind = 'process-crash'): Image {
     const contents = new Map<File, Content>();
     const image = new Map<string, Content | null>();
     const add = (directory: Directory, prefix: string): void => {
-      const names = survivors === 'synced' ? directory.synced : directory.live;
+      const names = kind === 'power-loss' ? directory.synced : directory.live;
       for (const [name, inode] of [...names].sort(([one], [other]) => one < other ? -1 : 1)) {
         if (inode instanceof Directory) {
           image.set(prefix + name, null);
           add(inode, `${prefix}${name}/`);
         } else {
-          const content = contents.get(inode) ?? survivingContent(inode, survivors);
+          const content = contents.get(inode) ?? survivingContent(inode, kind);
           contents.set(inode, content);
           image.set(prefix + name, content);
         }
@@ -97,10 +94,10 @@ function applyTo(names: Map<string, Inode>, { name, inode }: NameChange): void {
   else names.set(name, inode);
 }
 
-function survivingContent({ live, synced }: File, survivors: Survivors): Content {
-  if (survivors === 'everything') return live;
+function survivingContent({ live, synced }: File, kind: CrashKind): Content {
+  if (kind === 'process-crash') return live;
   // A write into preallocated space is no append: real disks tear it only between sectors, and stores rely on that.
-  const isTorn = survivors === 'torn-append' && live.data.length > synced.size
+  const isTorn = kind === 'torn-append' && live.data.length > synced.size
     && live.data.subarray(0, synced.size).equals(synced.data);
   return isTorn ? live.resized((synced.size + live.data.length) >> 1) : synced;
 }

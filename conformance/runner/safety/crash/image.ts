@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, linkSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { printable } from '../../../../spec/common/text.js';
+import type { NodeId } from '../../../suite/safety/scenario.js';
 
 /** The bytes of a file. They never change, so images share them. Two paths with one object are hard links. */
 export class Content {
@@ -38,6 +39,9 @@ export class Content {
 
 /** By relative path, in order: the content of a file, or null for a directory. */
 export type Image = ReadonlyMap<string, Content | null>;
+
+/** The directories of all nodes. */
+export type Images = Readonly<Record<NodeId, Image>>;
 
 /** Equal for equal contents, and for two directories. Undefined if the image lacks the path. */
 export const digestAt = (image: Image, path: string): string | undefined =>

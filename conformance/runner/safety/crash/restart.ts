@@ -1,0 +1,170 @@
+/** Restarts a cluster from a crash state, and runs the usual recovery on it. */
+import { rmSync } from 'node:fs';
+import type { SafetyArgs, SafetyDeclaration } from '../../../protocol/safety.js';
+import { NotDriven } from '../../process/sessions.js';
+import { sync } from '../client.js';
+import type { Cluster } from '../cluster.js';
+import type { Channel, Connection } from '../connection.js';
+import { Play, type PlayOptions } from '../play.js';
+import { Violation } from '../properties.js';
+import { isUpToDate, type Node } from '../raft.js';
+import { recover } from '../recovery.js';
+import { take } from '../steps.js';
+import { writeImage } from './image.js';
+import { appends, type Request } from './operations.js';
+import type { CrashState, Recording } from './state.js';
+
+export interface Rewound {
+  readonly play: Play;
+  /** The request whose reply never came. Undefined: the scenario had ended. */
+  readonly unanswered: Request | undefined;
+}
+
+/**
+ * The suite as it was after so many replies. It plays against the recording, which needs no adapter.
+ *
+ * @param next gets the requests of the returned cluster
+ */
+export async function rewind(
+  { script, root, replies }: Recording, answered: number, declared: SafetyDeclaration, next: Channel,
+  options: PlayOptions = {},
+): Promise<Rewound> {
+  const left = replies.slice(0, answered).reverse();
+  let unanswered: Request | undefined;
+  let isOver = false;
+  const channel: Channel = {
+    isOpen: true,
+    async request(op, args, id) {
+      if (isOver) return await next.request(op, args, id);
+      if (left.length === 0) unanswered = { op, args, id } as Request;
+      return left.pop() ?? { stopped: 'it crashes', hung: false };
+    },
+  };
+  const play = new Play(channel, declared, root, script, options);
+  try {
+    await play.run();
+  } catch (error) {
+    if (unanswered === undefined || !(error instanceof Violation)) throw error;
+  } finally {
+    isOver = true;
+    rmSync(root, { recursive: true, force: true });
+  }
+  return { play, unanswered };
+}
+
+const repliesBefore = ({ request, after }: CrashState): number => request.number + (after === undefined ? 1 : 0);
+
+export interface Restarted {
+  readonly violation: Violation | null;
+  /** A node keeps its own log, and does not show it. */
+  readonly hidesLog: boolean;
+}
+
+/** @throws NotDriven, Interrupted */
+export async function restartFrom(state: CrashState, connection: Connection): Promise<Restarted> {
+  const isInstalling = state.request.operation === 'install' && state.after !== undefined;
+  if (!isInstalling) return await attempt(state, connection, false);
+  // A library may save a snapshot before the store restores it, or afterwards. One of the two orders must recover.
+  const saved = await attempt(state, connection, true);
+  if (saved.violation === null) return saved;
+  const unsaved = await attempt(state, connection, false).catch((error: unknown) => {
+    // The store has recovered the applied index of a snapshot that its library lacks.
+    if (error instanceof NotDriven) return saved;
+    throw error;
+  });
+  return unsaved.violation === null ? unsaved : saved;
+}
+
+async function attempt(state: CrashState, connection: Connection, hasSavedSnapshot: boolean): Promise<Restarted> {
+  const { recording } = state.request;
+  const { safety } = await connection.hello();
+  const { play: { cluster }, unanswered } = await rewind(recording, repliesBefore(state), safety, connection);
+  const asked = unanswered && cluster.node(unanswered.id);
+  if (asked) undo(unanswered, asked, hasSavedSnapshot);
+  crashAll(cluster);
+  let hidesLog = false;
+  try {
+    for (const node of cluster.nodes) {
+      writeImage(node.directory, node.id === state.victim ? state.image : state.live[node.id]);
+      cluster.searchFiles(node, true);
+    }
+    for (const node of cluster.nodes) {
+      // Without a snapshot of its own, a store can only drop its log in the call that gives Raft the snapshot.
+      const isCompacting = node === asked && ['compact', 'deliver'].includes(unanswered?.op ?? '')
+        && safety.ownSnapshot !== true;
+      if (!await start(cluster, node, isCompacting ? node.applied : 0)) hidesLog = true;
+    }
+    if (asked && appends(unanswered)) await overwriteTail(cluster, asked);
+    await recover(cluster, (step) => take(cluster, step));
+    return { violation: null, hidesLog };
+  } catch (error) {
+    if (error instanceof Violation) return { violation: error, hidesLog };
+    throw error;
+  } finally {
+    await connection.reset();
+    rmSync(recording.root, { recursive: true, force: true });
+  }
+}
+
+/** Raft knows nothing of a request that was not answered. */
+function undo(request: Request, node: Node, hasSavedSnapshot: boolean): void {
+  if (request.op === 'append') node.log.length = Number(request.args.entries[0]?.index) - 1;
+  if (request.op === 'role' && request.args.is === 'leader') node.log.pop();
+  node.commit = Math.min(node.commit, node.log.length);
+  if (request.op === 'snapshot.install' && hasSavedSnapshot) {
+    const { log, snapshot } = node.leader as Node;
+    const index = Number(request.args.index);
+    Object.assign(node, { log: log.slice(0, index), snapshot, commit: index });
+  }
+}
+
+function crashAll(cluster: Cluster): void {
+  for (const call of cluster.history.calls) if (call.state === 'running') call.state = 'cancelled';
+  for (const node of cluster.nodes) Object.assign(node, { leader: null, paused: false, delayed: null });
+  cluster.isolated = null;
+}
+
+type WireEntry = SafetyArgs<'log.load'>['entries'][number];
+
+/**
+ * Gives the kit the log that Raft has, and starts the node. What the store keeps itself must be in its own files.
+ *
+ * @param compacted the store's own log may lack the entries up to here
+ * @returns false if it keeps a log, and does not show it
+ */
+async function start(cluster: Cluster, node: Node, compacted: number): Promise<boolean> {
+  const { ownLog = false, ownSnapshot = false } = cluster.declared;
+  const { snapshot } = node;
+  const log = node.log
+    .map(({ term, data }, at) => ({ index: `${at + 1}`, term: `${term}`, data: data.toString('hex') }));
+  if (ownSnapshot) node.snapshot = null;
+  const given = node.snapshot
+    && { snapshot: { ...log[node.snapshot.index - 1] as WireEntry, data: node.snapshot.data } };
+  await cluster.ask(node, 'log.load', { ...given, entries: log.slice(node.snapshot?.index) }, 'when its log is loaded');
+  await cluster.open(node);
+  await cluster.compare(node);
+
+  // A store may lose its snapshot as long as its own log has the entries.
+  if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
+  else if (snapshot !== null && !ownLog) {
+    throw new Violation('no-lost-write', `${node.id} has lost its own snapshot at index ${snapshot.index}`);
+  }
+  if (!ownLog) return true;
+  const { entries } = await cluster.ask(node, 'log.read', {}, 'when its log is read');
+  if (entries === undefined) return false;
+  const own = new Map(entries.map((entry) => [entry.index, entry]));
+  const lost = log.slice(Math.max(node.applied, compacted))
+    .find(({ index, term, data }) => own.get(index)?.term !== term || own.get(index)?.data.toLowerCase() !== data);
+  if (lost === undefined) return true;
+  const what = Number(lost.index) <= (snapshot?.index ?? 0) ? `its own snapshot at index ${snapshot?.index}`
+    : `entry ${lost.index} from its own log, after it had acknowledged it`;
+  throw new Violation('no-lost-write', `${node.id} has lost ${what}`);
+}
+
+/** The store's own log may have the entries of an unanswered request, or not. A new leader overwrites them. */
+async function overwriteTail(cluster: Cluster, node: Node): Promise<void> {
+  const [one, other] = cluster.othersOf(node) as [Node, Node];
+  const [leader, voter] = isUpToDate(one, other) ? [one, other] : [other, one];
+  await cluster.elect(leader, voter);
+  await sync(cluster, leader);
+}

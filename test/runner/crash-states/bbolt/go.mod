@@ -1,0 +1,7 @@
+module example.com/store
+
+go 1.22
+
+require go.etcd.io/bbolt v1.3.11
+
+require golang.org/x/sys v0.4.0 // indirect
