@@ -4,12 +4,15 @@ mod adapter;
 mod cluster;
 mod driver;
 mod executor;
+mod generation;
+mod halt;
 mod messages;
-mod node;
 mod raft;
+mod replica;
 mod transport;
 
-pub use adapter::{Context, Error, NodeAdapter, Restore, Result, Snapshot};
+pub use adapter::{Context, Encryption, Error, NodeAdapter, Persist, Restore, Result, Snapshot};
 pub use driver::run_suite;
+pub use generation::Generation;
 pub use raft::{Entry, Raft, RaftError};
 pub use transport::serve;

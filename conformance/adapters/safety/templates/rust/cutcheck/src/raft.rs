@@ -1,8 +1,7 @@
 //! The Raft library as the store sees it.
 use std::collections::BTreeMap;
-use std::future::Future;
-use std::pin::Pin;
 use std::sync::{mpsc, Arc, Mutex, MutexGuard, PoisonError};
+use std::{future::Future, mem, pin::Pin};
 
 use futures_channel::oneshot;
 
@@ -23,15 +22,37 @@ pub enum RaftError {
     LeadershipLost,
     /// Another leader has overwritten the entry.
     Replaced,
-    /// `call_leader` found no leader, or the leader crashed.
+    /// `call_leader` found no leader, a partition lies between them, or the leader crashed.
     NoLeader,
-    /// The store's own error, from the encoder of `append_with` or from `on_call`.
+    /// The store's own error, from the encoder of `append_with` or from `on_call`. Also a dropped proposal.
     Store(Error),
+}
+
+/// It is no variant of `RaftError`, since stores match on that without a wildcard.
+#[derive(Debug)]
+pub(crate) struct ProposalDropped;
+
+impl std::fmt::Display for ProposalDropped {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
+        formatter.write_str("proposal dropped")
+    }
+}
+
+impl std::error::Error for ProposalDropped {}
+
+impl RaftError {
+    /// The leader has dropped the proposal, and still leads. The entry is in no log. Only with `DROPS_PROPOSALS`.
+    pub fn is_dropped(&self) -> bool {
+        matches!(self, RaftError::Store(error) if error.is::<ProposalDropped>())
+    }
 }
 
 impl std::fmt::Display for RaftError {
     fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
-        write!(formatter, "{self:?}")
+        match self {
+            RaftError::Store(error) => error.fmt(formatter),
+            _ => write!(formatter, "{self:?}"),
+        }
     }
 }
 
@@ -58,8 +79,21 @@ pub(crate) struct Log {
 }
 
 impl Log {
+    /// A log that has nothing but the snapshot.
+    pub fn after(snapshot: Option<Entry>) -> Self {
+        Log { entries: snapshot.iter().map(|last| (last.index, last.clone())).collect(), snapshot }
+    }
+
     pub fn last(&self) -> u64 {
         self.entries.last_key_value().map_or(0, |(index, _)| *index)
+    }
+
+    /// Replaces the log from the first entry's index on.
+    pub fn put(&mut self, entries: &[Entry]) {
+        for entry in entries {
+            self.entries.split_off(&entry.index);
+            self.entries.insert(entry.index, entry.clone());
+        }
     }
 }
 
@@ -68,6 +102,10 @@ impl Log {
 pub(crate) struct State {
     pub log: Log,
     pub leads: bool,
+    /// The leader of this term, if the node knows it.
+    pub leader: Option<String>,
+    /// With `READ_INDEX`, what a barrier waits for: the commit index, and at least the term's no-op.
+    pub read_index: Option<u64>,
     pub applied: u64,
     pub last_ticket: u64,
     pub pending: BTreeMap<u64, Proposal>,
@@ -115,9 +153,10 @@ impl Raft {
         .await
     }
 
-    /// Ends when this leader has applied every entry that its log has now.
+    /// Ends when this leader has applied every entry that its log has now. With `READ_INDEX`: every entry that is
+    /// committed now, and its no-op.
     pub async fn barrier(&self) -> Result<(), RaftError> {
-        self.on_leader(|state, reply| state.wait_for(state.log.last(), reply)).await
+        self.on_leader(|state, reply| state.wait_for(state.read_index.unwrap_or(state.log.last()), reply)).await
     }
 
     /// Calls `on_call` of the leader that this node knows.
@@ -142,12 +181,28 @@ impl Raft {
         answer.await.unwrap_or(Err(RaftError::LeadershipLost))
     }
 
+    /// Fails all who wait. False: the node did not lead.
+    pub(crate) fn step_down(&self, drops_proposals: bool) -> bool {
+        let mut state = self.state();
+        let lost = (mem::take(&mut state.waiters), drops_proposals.then(|| mem::take(&mut state.pending)));
+        let led = mem::take(&mut state.leads);
+        drop((state, lost));
+        led
+    }
+
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl State {
+    pub fn advance(&mut self, applied: u64) {
+        self.applied = applied;
+        for (awaited, reply) in mem::take(&mut self.waiters) {
+            self.wait_for(awaited, reply);
+        }
+    }
+
     pub fn wait_for(&mut self, index: u64, reply: Reply<()>) {
         if index <= self.applied {
             _ = reply.send(Ok(()));

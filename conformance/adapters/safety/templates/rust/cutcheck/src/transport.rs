@@ -1,30 +1,23 @@
-//! Requests from stdin, replies to stdout, and panics as halts.
+//! Requests from stdin, and replies to stdout.
+use std::fs::File;
 use std::io::{self, Write};
 use std::os::fd::AsFd;
-use std::panic::{self, AssertUnwindSafe};
-use std::{fs::File, sync::Mutex};
 
 use serde_json::{json, Value};
 
 use crate::cluster::Cluster;
+use crate::halt::{catch_halt, record_panics, Halt};
 use crate::messages::{hello, ok, Operation};
 use crate::{NodeAdapter, Result};
-
-/// The first panic on any thread that no reply has reported yet.
-static PANIC: Mutex<Option<String>> = Mutex::new(None);
 
 /// Serves a store until the suite ends. From this call on, all that the process prints goes to stderr.
 pub fn serve<S: NodeAdapter>() -> io::Result<()> {
     let mut replies = take_stdout()?;
-    let print_panic = panic::take_hook();
-    panic::set_hook(Box::new(move |info| {
-        PANIC.lock().unwrap().get_or_insert(info.to_string().replace('\n', " "));
-        print_panic(info);
-    }));
-    let mut cluster = Cluster::<S>::new();
+    record_panics();
+    let mut cluster = Cluster::new::<S>();
     for line in io::stdin().lines() {
         let request: Value = serde_json::from_str(&line?)?;
-        let mut reply = respond(&mut cluster, &request)
+        let mut reply = respond::<S>(&mut cluster, &request)
             .unwrap_or_else(|error| json!({ "fault": { "message": error.to_string() } }));
         reply["id"] = request["id"].clone();
         replies.write_all(format!("{reply}\n").as_bytes())?;
@@ -46,7 +39,7 @@ fn take_stdout() -> io::Result<File> {
 }
 
 /// An error is a request that does not match the protocol.
-fn respond<S: NodeAdapter>(cluster: &mut Cluster<S>, request: &Value) -> Result<Value> {
+fn respond<S: NodeAdapter>(cluster: &mut Cluster, request: &Value) -> Result<Value> {
     let (op, id) = (request["op"].as_str().unwrap_or_default(), request["node"].as_str().unwrap_or_default());
     if op == "hello" {
         return Ok(json!({ "ok": hello::<S>() }));
@@ -59,26 +52,16 @@ fn respond<S: NodeAdapter>(cluster: &mut Cluster<S>, request: &Value) -> Result<
                 Ok(())
             });
         }
-        *cluster = Cluster::new();
+        *cluster = Cluster::new::<S>();
         return Ok(json!({ "ok": {} }));
     }
     let Some(operation) = Operation::parse(op, &request["args"])? else {
         return Ok(json!({ "unsupported": { "what": op } }));
     };
-    if op != "open" && !cluster.nodes.contains_key(id) {
-        return Err(format!("node: expected one that is open, got {id:?}").into());
-    }
+    cluster.check(id, &operation)?;
     Ok(match catch_halt(|| Ok(ok(cluster.run(id, operation)?, cluster.settle()))) {
         Ok(fields) => json!({ "ok": fields }),
-        Err(reason) => json!({ "halted": { "reasons": [reason.to_string()] } }),
+        Err(Halt { reason, stack: None }) => json!({ "halted": { "reasons": [reason] } }),
+        Err(Halt { reason, stack }) => json!({ "halted": { "reasons": [reason], "trace": stack } }),
     })
-}
-
-fn catch_halt<T>(work: impl FnOnce() -> Result<T>) -> Result<T> {
-    let result = panic::catch_unwind(AssertUnwindSafe(work));
-    match PANIC.lock().unwrap().take() {
-        Some(message) => Err(message.into()),
-        // The store may have replaced the panic hook.
-        None => result.unwrap_or_else(|_| Err("panicked".into())),
-    }
 }
