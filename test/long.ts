@@ -26,6 +26,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'shown-runs': 'pages say what comes of their runs',
   'walk-keys': 'the reference does what the model of the keys of a node does',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
+  'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'upgrade': 'a group whose members become new ones, one after the other',
   'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',
