@@ -7,6 +7,9 @@ export const LONG: Readonly<Record<string, string>> = {
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
+  'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
+  'safety-rust': 'the Rust kit of the profile safety, under cargo test',
+  'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'operate': 'members of a group come, go and come back while clients write',
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',
@@ -15,6 +18,10 @@ export const LONG: Readonly<Record<string, string>> = {
   'crash-states': 'the profile safety with crashes at system calls, and power loss',
   'safety-commands': 'the profile safety on the command line: the TypeScript example, and the reference',
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
+  'safety-failures': 'under the profile safety no failure hides, and each leads to its line',
+  'safety-verdict': 'the verdict of the profile safety says what a run has tested',
+  'safety-kinds': 'stores without a cutover call or below Raft, and upgrades',
+  'safety-library': 'what real Raft libraries do, under the profile safety',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',
   'models': 'the models, checked by TLC',
   'tlc-habits': 'refinements, ALIAS, libraries, other runtimes, and distributed TLC',
@@ -26,8 +33,6 @@ export const LONG: Readonly<Record<string, string>> = {
   'shown-runs': 'pages say what comes of their runs',
   'walk-keys': 'the reference does what the model of the keys of a node does',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
-  'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
-  'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'upgrade': 'a group whose members become new ones, one after the other',
   'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',
   'explore-stores': 'random histories accuse no honest store',
@@ -50,7 +55,6 @@ export const LONG: Readonly<Record<string, string>> = {
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'kept-cases': 'failing cases that are kept, and sent again',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
-  'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'go-adapter': 'the adapter in Go conforms',
   'replay-scenarios': 'more scenarios that are replayed, and what cannot be',
   'other-designs': 'stores of other designs are judged fairly',
@@ -84,6 +88,7 @@ export const LONG: Readonly<Record<string, string>> = {
 export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
+  'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */

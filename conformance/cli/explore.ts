@@ -1,12 +1,12 @@
 /** `cutcheck explore`: plays long random histories on an adapter, and compares it with the reference. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import cliProgress from 'cli-progress';
 import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { explore, type Explored, type Kind } from '../runner/explore/explore.js';
 import { FOLDER } from '../runner/explore/drawn.js';
-import { counts, kindText, reachedText } from '../runner/explore/told.js';
+import { counts, kindText, placeOf, reachedText } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
@@ -80,10 +80,31 @@ export function register(program: Command): void {
 async function found(command: readonly string[] | null, flags: Flags): Promise<number> {
   const { profile, slow, seed, histories, out } = flags;
   const bar = progress(histories);
+  const again = (file: string): string => shellWords([
+    'cutcheck', 'replay', file, ...profile === 'repaired' ? [] : ['--profile', profile],
+    ...command === null ? referenceFlags(flags) : ['--', ...command],
+  ]);
+  const print = (kinds: Iterable<Kind>): void => {
+    for (const kind of kinds) {
+      const file = fileOf(out, kind);
+      printLines([...kindText(kind, histories, file, again(file)).split('\n'), '']);
+    }
+  };
+  const latest = new Map<string, Kind>();
+  const onKind = (kind: Kind): void => {
+    store(out, kind);
+    const { name } = kind;
+    if (!latest.has(name)) printLines([`Found in ${name}: ${summaryOf(kind)}`, `  saved as ${fileOf(out, kind)}`]);
+    latest.set(name, kind);
+  };
   let explored: Explored | null;
   try {
-    explored = await withSignals((signal) => explore({ command: command ?? referenceCommand(flags, profile), profile, slow, signal, from: seed, histories, onProgress: bar.show }));
+    explored = await withSignals((signal) => explore({
+      command: command ?? referenceCommand(flags, profile), profile, slow, signal, from: seed, histories,
+      onProgress: bar.show, onKind,
+    }));
   } catch (error) {
+    print(latest.values());
     if (!(error instanceof NotDriven)) throw error;
     tell(error.message);
     return NOT_DRIVEN;
@@ -95,27 +116,27 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
     return NOTHING_RAN;
   }
   const { kinds, hello: { implementation: { name, version } } } = explored;
-  const again = (file: string): string => shellWords(['cutcheck', 'replay', file, ...profile === 'repaired' ? [] : ['--profile', profile], ...command === null ? referenceFlags(flags) : ['--', ...command]]);
-  for (const kind of kinds) {
-    const file = store(out, kind);
-    printLines([...kindText(kind, histories, file, again(file)).split('\n'), '']);
-  }
+  print(kinds);
   const failures = kinds.filter(counts).length;
   printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'nothing found that speaks against it' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;
 }
 
+const summaryOf = ({ finding: { breaks, difference } }: Kind): string =>
+  breaks !== null ? `${breaks.invariant} at ${breaks.node}: ${printable(breaks.got)}`
+    : difference === null ? 'a failure' : placeOf(difference);
+
+const fileOf = (out: string, { name }: Kind): string => join(out, 'scenarios', FOLDER, `${name}.json`);
+
 /** @throws InputError where it cannot be written */
-function store(out: string, { name, scenario }: Kind): string {
-  const folder = join(out, 'scenarios', FOLDER);
-  const file = join(folder, `${name}.json`);
+function store(out: string, kind: Kind): void {
+  const file = fileOf(out, kind);
   try {
-    makeDirectory(folder);
-    writeFileSync(file, scenario);
+    makeDirectory(dirname(file));
+    writeFileSync(file, kind.scenario);
   } catch (error) {
     throw new InputError(`--out: expected a directory that can be written, and ${file} cannot be (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
   }
-  return file;
 }
 
 /** On a terminal only. */

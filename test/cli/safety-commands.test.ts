@@ -38,7 +38,7 @@ test.serial('the example passes without the option, and prints what the guide sh
   const { code, text } = await cutcheck('run', ...GOOD);
   t.is(code, 0, text);
   t.true(text.includes(shownInGuide('conformant: my-store')), text);
-  t.is(safetyReport.parse(JSON.parse(read('cutcheck-report/report.json'))).summary.passed, 183);
+  t.is(safetyReport.parse(JSON.parse(read('cutcheck-report/report.json'))).summary.passed, 184);
   t.regex((await cutcheck('explore', '--histories', '3', ...GOOD)).text, /3 schedules[^]*Seeds 101 to 103/);
 });
 
@@ -89,7 +89,7 @@ test.serial('the profile and the adapter must fit', async (t) => {
 test.serial('the reference passes, and the published design and elastickv do not', async (t) => {
   const some =
     ['run', '--profile', 'safety', '--run', 'safety/{appended,rotation,keys}/*', '--run', 'safety/random/seed-1'];
-  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 25 scenarios/m);
+  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 26 scenarios/m);
   for (const [composition, id] of [['proposal', 'cutover/no-faults'], ['upstream', 'snapshot/at-the-cutover']]) {
     const args = ['--profile', 'safety', '--composition', composition!];
     t.regex((await cutcheck('replay', `safety/${id}`, ...args)).text, /^Violated "no (halt|plaintext)"/m);

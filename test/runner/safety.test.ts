@@ -1,39 +1,83 @@
 /** The profile `safety` passes correct stores of any design, and fails faulty ones with the right property. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'ava';
 import { runSuite, type NodeAdapter, type Raft } from '../../conformance/index.js';
 import { Kit } from '../../conformance/adapters/safety/kit.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { withDigests } from '../support/safety-digests.js';
 import { BUGS, byIndex, byLock, byTag } from '../support/safety-designs.js';
 import { byKeyring, KEYRING_BUGS } from '../support/safety-keyring.js';
+import { runCases } from '../support/safety-run.js';
 import { withTrait } from '../support/safety-traits.js';
 
-const FIXED = { skip: ['safety/random/*'] };
 const FEW = { run: ['safety/{cutover,leader,restart,snapshot,keys}/*', 'safety/random/seed-{1,2,3}'] };
 
 for (const adapter of [byIndex(), byTag(), byLock()]) {
   test.serial(`a default run passes the design ${adapter.name}`, async (t) => {
     const { headline, failures, properties } = await runSuite({ adapter });
     t.deepEqual(failures, []);
-    t.is(headline, `conformant: ${adapter.name}, profile safety, 83 scenarios and 100 schedules`);
+    t.is(headline, `conformant: ${adapter.name}, profile safety, 84 scenarios and 100 schedules`);
     t.true(properties.every(({ verdict }) => verdict === 'held'));
   });
 }
 
+/** By the name of a store, a fixed scenario that finds its bug, and the property that it violates there. */
+const FOUND: Record<string, [string, string]> = {
+  'by index greater-or-equal': ['cutover/no-faults', 'no-halt'],
+  'by index switch-only-on-the-caller': ['cutover/no-faults', 'no-plaintext'],
+  'by index switch-not-restored': ['cutover/no-faults', 'no-plaintext'],
+  'by index new-leader-does-not-wait': ['appended/re-election', 'no-halt'],
+  'by index no-drain': ['cutover/overtakes-a-write', 'no-halt'],
+  'by index gate-opens-on-timeout': ['proposed/timeout', 'no-halt'],
+  'by index second-cutover-entry': ['proposed/second-call', 'no-halt'],
+  'by index snapshot-without-cutover': ['snapshot/across-the-cutover', 'no-plaintext'],
+  'by index snapshot-leaves-the-switch-off': ['snapshot/across-the-cutover', 'no-plaintext'],
+  'by index skips-undecryptable': ['keys/bit-flip', 'integrity'],
+  'by index plaintext-state-file': ['cutover/no-faults', 'no-plaintext'],
+  'by index plaintext-snapshot': ['snapshot/across-the-cutover', 'no-plaintext'],
+  'by tag new-leader-does-not-wait': ['leader/unapplied', 'no-plaintext'],
+  'by tag acknowledges-early': ['write/same-index', 'no-lost-write'],
+  'by tag snapshot-without-the-flag': ['snapshot/across-the-cutover', 'no-plaintext'],
+  'by lock lock-released-early': ['cutover/overtakes-a-write', 'no-halt'],
+  'by lock flag-survives-the-term': ['proposed/rollback', 'no-halt'],
+  'by lock waiter-survives-the-term': ['leader/unapplied', 'no-plaintext'],
+  'by keyring second-restart-forgets': ['restart/after-a-timer', 'no-plaintext'],
+  'by keyring data-key-not-wrapped': ['keys/wrong-master-key', 'no-plaintext'],
+  'by keyring nonce-is-the-index': ['write/same-index', 'no-plaintext'],
+  'by keyring nonce-without-the-node': ['appended/second-call', 'no-plaintext'],
+  'by keyring key-ids-collide': ['rotation/concurrent', 'no-halt'],
+  'by keyring second-cutover-replaces-the-key': ['appended/second-call', 'no-halt'],
+  'by keyring key-used-before-commit': ['rotation/rollback', 'no-halt'],
+  'by keyring timeout-is-logged': ['write/concurrent', 'no-plaintext'],
+  'by keyring long-value-in-plaintext': ['keys/bit-flip', 'no-plaintext'],
+  'by keyring batch-in-plaintext': ['write/concurrent', 'no-plaintext'],
+  'by keyring update-in-plaintext': ['write/overwrite', 'no-plaintext'],
+  'by keyring plaintext-value-wins': ['write/overwrite', 'no-lost-write'],
+  'by keyring third-key-evicts-the-first': ['rotation/old-keys', 'no-halt'],
+  'by keyring snapshot-with-the-active-key': ['rotation/missed', 'no-halt'],
+  'by keyring relayed-snapshot-forgets': ['snapshot/relayed', 'no-plaintext'],
+  'by keyring restore-keeps-old-values': ['snapshot/overwritten', 'no-divergence'],
+};
+
 test.serial('the fixed scenarios find each planted bug, and shrink it to a few steps', async (t) => {
   t.is(BUGS.length, 18);
-  for (const adapter of BUGS) {
-    const { verdict, failures: [failure] } = await runSuite({ adapter, failFast: true, ...FIXED });
-    t.is(verdict, 'nonconformant', adapter.name);
-    t.true(failure !== undefined && failure.steps.length > 0 && failure.steps.length <= 9, adapter.name);
+  for (const adapter of [...BUGS, ...KEYRING_BUGS]) {
+    const [id, property] = FOUND[adapter.name]!;
+    const { verdict, failures: [failure] } = await runCases(adapter, id);
+    t.deepEqual([verdict, failure?.property], ['nonconformant', property], adapter.name);
+    const most = BUGS.includes(adapter) ? 9 : 14;
+    t.true(failure !== undefined && failure.steps.length > 0 && failure.steps.length <= most, adapter.name);
   }
 });
 
-test.serial('a design with data keys passes, and the fixed scenarios find each bug planted in it', async (t) => {
-  const { failures, summary } = await runSuite({ adapter: byKeyring() });
+test.serial('a design with data keys passes, and the cases of 9314957 ask of it what they did there', async (t) => {
+  const { adapter, onProgress, digests } = withDigests(byKeyring());
+  const { failures, summary } = await runSuite({ adapter, onProgress });
   t.deepEqual([failures, summary.passed], [[], summary.total]);
-  for (const adapter of KEYRING_BUGS) {
-    const run = ['safety/{write,restart,snapshot,rotation,keys}/*', 'safety/appended/second-call'];
-    t.is((await runSuite({ adapter, failFast: true, run })).verdict, 'nonconformant', adapter.name);
-  }
+  const released = JSON.parse(readFileSync(join(packageRoot(), 'test/runner/safety-cases-9314957.json'), 'utf8'));
+  t.is(Object.keys(released).length, 175);
+  t.like(digests(), released);
 });
 
 test.serial('random schedules find a bug by themselves, and the same one each time', async (t) => {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { NodeAdapter, NodeContext, NodeWithoutCutover } from '../../conformance/index.js';
+import type { Entry, NodeAdapter, NodeContext, NodeWithoutCutover } from '../../conformance/index.js';
 import { open, seal } from './safety-designs.js';
 
 type Adapter = NodeAdapter<NodeWithoutCutover>;
@@ -99,6 +99,7 @@ export function belowRaft(bug = '', encryption: 'always' | 'by-configuration' = 
     const decode = (text: string) =>
       parse(text.startsWith('!') ? open(dataKey, Buffer.from(text.slice(1), 'base64')) : Buffer.from(text));
     let state = existsSync(file) ? decode(readFileSync(file, 'utf8')) : { applied: 0, values: {} };
+    let tail: readonly Entry[] = [];
     const isReopened = existsSync(wal);
     const save = (encrypts = isOn) => writeFileSync(file, encode(json(state), encrypts));
     return {
@@ -107,6 +108,7 @@ export function belowRaft(bug = '', encryption: 'always' | 'by-configuration' = 
       onLeadership() {},
       write: (key, value) => raft.propose(json({ key, value })),
       onAppend(entries) {
+        tail = entries;
         const encrypts = isOn && !(isReopened && bug === 'continues a reopened log in plaintext');
         appendFileSync(wal, entries.map(({ index, data }) => `${index} ${encode(data, encrypts)}\n`).join(''));
       },
@@ -115,7 +117,12 @@ export function belowRaft(bug = '', encryption: 'always' | 'by-configuration' = 
         state.applied = index;
         save();
       },
-      snapshot: () => json(state),
+      snapshot() {
+        if (bug === 'rewrites the tail of its log in plaintext') {
+          writeFileSync(wal, Buffer.concat(tail.filter(({ index }) => index > state.applied).map(({ data }) => data)));
+        }
+        return json(state);
+      },
       restore({ index, data }) {
         state = { ...parse(data), applied: index };
         save(isOn && bug !== 'saves a received snapshot as it is');

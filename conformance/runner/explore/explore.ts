@@ -34,6 +34,8 @@ export interface ExploreOptions {
   /** The seed of the first history; the next one has the next. */
   readonly from: number;
   readonly histories: number;
+  /** Gets a kind of finding when it is found, and again each time that more is known about it. */
+  readonly onKind?: (kind: Kind) => void;
   /** Told after each history, and after each kind that was reduced. */
   readonly onProgress?: (done: { readonly histories: number; readonly kinds: number; readonly reduced: number }) => void;
 }
@@ -62,14 +64,23 @@ export const explore = (options: ExploreOptions): Promise<Explored | null> => wi
   const { found, ...searched } = await search(players, options);
   const kinds: Kind[] = [];
   for (const { first, seeds } of found) {
-    const { due, finding } = await explained(await shorten(first, players.reference, players.tested), players.tested);
-    const as = finding.breaks === null ? await players.sameAs({ due, finding }) : null;
-    const name = `seed-${seeds[0] ?? 0}`;
-    kinds.push({ finding, seeds, steps: due.history.steps.length, as, name, scenario: written(name, titleOf(finding, seeds[0] ?? 0), due, finding) });
+    const onShorter = (shorter: Shown): void => options.onKind?.(kindOf(shorter, seeds, null));
+    const shortest = await shorten(first, players.reference, players.tested, options.slow, onShorter);
+    const shown = await explained(shortest, players.tested);
+    const kind = kindOf(shown, seeds, shown.finding.breaks === null ? await players.sameAs(shown) : null);
+    kinds.push(kind);
+    options.onKind?.(kind);
     options.onProgress?.({ histories: options.histories, kinds: found.length, reduced: kinds.length });
   }
   return { ...searched, kinds: kinds.sort((one, other) => rank(one) - rank(other)) };
 });
+
+function kindOf({ due, finding }: Shown, seeds: readonly number[], as: Composition | null): Kind {
+  const [seed = 0] = seeds;
+  const name = `seed-${seed}`;
+  const scenario = written(name, titleOf(finding, seed), due, finding);
+  return { finding, seeds, steps: due.history.steps.length, as, name, scenario };
+}
 
 const explained = async ({ due, finding }: Shown, tested: Player): Promise<Shown> =>
   ({ due, finding: { ...finding, breaks: finding.breaks && await tested.explained(due.history, finding.breaks) } });
@@ -115,7 +126,9 @@ async function withPlayers<Of>({ command, start, profile, slow, signal, onEvent 
   }
 }
 
-async function search({ reference, tested, hello }: Players, { from, histories, onProgress }: ExploreOptions): Promise<Glanced> {
+async function search(
+  { reference, tested, hello }: Players, { from, histories, onProgress, onKind }: ExploreOptions,
+): Promise<Glanced> {
   const able = new Able(hello);
   const reached = nothingReached();
   const found = new Map<string, { readonly first: Shown; readonly seeds: number[]; readonly findings: Finding[] }>();
@@ -127,6 +140,7 @@ async function search({ reference, tested, hello }: Players, { from, histories, 
       const shown = await explained({ due, finding }, tested);
       const { first, seeds, findings } = found.get(finding.kind) ?? { first: shown, seeds: [], findings: [] };
       found.set(finding.kind, { first, seeds: [...seeds, seed], findings: [...findings, shown.finding] });
+      if (seeds.length === 0) onKind?.(kindOf(shown, [seed], null));
     }
     onProgress?.({ histories: seed - from + 1, kinds: found.size, reduced: 0 });
   }

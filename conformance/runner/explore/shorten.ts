@@ -1,5 +1,5 @@
 /** Reduces a history to the few steps that show the same finding, and that Raft allows. */
-import { shrink } from '../../shared/faults/shrink.js';
+import { shrink, shrinkBudget } from '../../shared/faults/shrink.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { findingOf, type Finding } from './findings.js';
 import type { Player, Told } from './player.js';
@@ -11,16 +11,20 @@ const TRIES = 250;
 /** A history on the reference, and what is found in it. */
 export interface Shown { readonly due: Told; readonly finding: Finding }
 
-/** @throws NotDriven, Interrupted */
-export async function shorten(first: Shown, reference: Player, tested: Player): Promise<Shown> {
+/** @param onShorter gets each shorter history at once, so that a signal loses nothing @throws NotDriven, Interrupted */
+export async function shorten(
+  first: Shown, reference: Player, tested: Player, slow: number, onShorter: (shown: Shown) => void,
+): Promise<Shown> {
+  const isOverBudget = shrinkBudget(slow);
   let shortest = first;
   const shows = async (steps: readonly Step[]): Promise<boolean> => {
-    if (steps.length === 0) return false;
+    if (steps.length === 0 || isOverBudget()) return false;
     const due = await reference.play({ ...first.due.history, steps });
     if (due.played.stopped !== null || !isLegal(due) || due.wrong) return false;
     const finding = findingOf(due, await tested.play(due.history));
     if (finding?.kind !== first.finding.kind || !isSound(due, finding)) return false;
     shortest = { due, finding };
+    onShorter(shortest);
     return true;
   };
   const { steps } = first.due.history;

@@ -30,6 +30,9 @@ export interface Failure {
   repeats: 'kind' | 'symptom' | 'nothing' | null;
 }
 
+/** A message may quote random bytes, which look like no id. Then only the suite's part of it repeats. */
+const groupOf = ({ violation, repeats }: Failure): string => violation[repeats === 'symptom' ? 'symptom' : 'kind'];
+
 interface Counterexample { played: Played; frames: readonly Frame[]; readonly file: string | undefined }
 
 export interface CounterexampleOptions {
@@ -48,7 +51,8 @@ export class Counterexamples {
   readonly #options: CounterexampleOptions;
   readonly #failures: Failure[] = [];
   readonly #saved = new Map<Failure, Counterexample>();
-  readonly #kinds = new Set<string>();
+  readonly #symptoms = new Set<string>();
+  readonly #groups = new Set<string>();
 
   constructor(options: CounterexampleOptions) {
     this.#options = options;
@@ -59,23 +63,37 @@ export class Counterexamples {
     return this.#failures.sort((one, other) => one.order - other.order);
   }
 
-  /** @throws InputError if it cannot be saved */
-  add(failure: Failure): void {
+  /**
+   * Records a failure, and plays it again. Its group is known only then, but a new symptom is announced at once.
+   *
+   * @throws NotDriven, Interrupted, InputError
+   */
+  async add(failure: Failure, player: Pick<Player, 'play'>): Promise<void> {
+    const { violation, played } = failure;
     this.#failures.push(failure);
-    const { kind } = failure.violation;
-    if (failure.isKnown || this.#kinds.has(kind) || this.#kinds.size === MOST_GROUPS) return;
-    this.#kinds.add(kind);
+    this.#announceIfNew(failure, this.#symptoms, violation.symptom);
+    if (!violation.hung) {
+      const again = (await player.play(played.scenario)).violation;
+      failure.repeats = (['kind', 'symptom'] as const).find((part) => again?.[part] === violation[part]) ?? 'nothing';
+    }
+    this.#announceIfNew(failure, this.#groups, groupOf(failure));
+  }
+
+  #announceIfNew(failure: Failure, seen: Set<string>, key: string): void {
+    if (failure.isKnown || seen.has(key) || seen.size === MOST_GROUPS) return;
+    seen.add(key);
+    if (this.#saved.has(failure)) return;
     this.#save(failure, failure.played);
     this.#options.onFailure?.(this.#describe(failure, failure));
   }
 
-  /** By kind, the failure that stands for its group: the first that repeats, or else the first. */
+  /** By group, the failure that stands for its group: the first that repeats, or else the first. */
   #representatives(): Map<string, Failure> {
     const first = new Map<string, Failure>();
     for (const failure of this.failures.filter(({ isKnown }) => !isKnown)) {
-      const before = first.get(failure.violation.kind);
+      const before = first.get(groupOf(failure));
       const isBetter = before === undefined || (before.repeats === 'nothing' && failure.repeats !== 'nothing');
-      if (isBetter) first.set(failure.violation.kind, failure);
+      if (isBetter) first.set(groupOf(failure), failure);
     }
     return first;
   }
@@ -87,7 +105,6 @@ export class Counterexamples {
     for (const failure of chosen) {
       const { repeats, played, violation } = failure;
       if (repeats === null || repeats === 'nothing') continue;
-      // A message with random text that looks like no id never repeats exactly.
       const isSame = (other: Violation): boolean => other[repeats] === violation[repeats];
       const { slow = 1 } = this.#options;
       await shrinkFailure(player, played, { slow, isSame, onSmaller: (smaller) => this.#save(failure, smaller) });
@@ -132,7 +149,7 @@ export class Counterexamples {
       return counterexample === undefined ? [] : [[failure.check, counterexample.frames] as const];
     });
     const failures = this.failures.map((failure) =>
-      this.#describe(failure, failure.isKnown ? undefined : representatives.get(failure.violation.kind)));
+      this.#describe(failure, failure.isKnown ? undefined : representatives.get(groupOf(failure))));
     return [failures, new Map(frames)];
   }
 

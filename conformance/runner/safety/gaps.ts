@@ -45,7 +45,7 @@ export function gapsOf(evidence: Evidence): string[] {
   return [
     ...plaintextGaps(evidence),
     ...declared.encryptsBelowRaft === true ? [
-      'integrity: below Raft, a bit of an entry flips before it is encrypted',
+      'integrity: below Raft, the suite could damage only plaintext entries, and never edits files',
       'reused key streams, unwrapped data keys: below Raft, the suite cannot tell where a value is',
     ] : [searchedKeys
       ? 'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC'
@@ -89,7 +89,7 @@ function plaintextGaps(evidence: Evidence): string[] {
   if (!declared.encryptsState) {
     return [...gaps, 'plaintext in snapshots and files: the store does not claim to encrypt them'];
   }
-  if (declared.encryptsBelowRaft === true) gaps.push('plaintext in entries and snapshots: only files are encrypted');
+  if (declared.encryptsBelowRaft === true) gaps.push('plaintext in entries and snapshots: allowed below Raft');
 
   const of = (field: 'largeFiles' | 'foreignLinks'): string[] =>
     [...new Set([...control[field], ...evidence[field]])].sort();

@@ -161,10 +161,7 @@ export class Judge {
     const check = this.#tools.checks.of(id, violation.property);
     const isKnown = this.#known.has(check);
     const failure: Failure = { id, check, order, script, played, violation, isKnown, repeats: null };
-    this.#tools.counterexamples.add(failure);
-    if (violation.hung) return failure;
-    const again = (await player.play(played.scenario)).violation;
-    failure.repeats = (['kind', 'symptom'] as const).find((part) => again?.[part] === violation[part]) ?? 'nothing';
+    await this.#tools.counterexamples.add(failure, player);
     return failure;
   }
 

@@ -21,7 +21,7 @@ export const nameOf = (property: Property): string => property.replaceAll('-', '
 export const withoutIds = (text: string): string => text
   .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|0x[\da-f]+|\b[\da-f]{6,}\b|\b(?=[a-f]*\d)[\da-f]+\b/gi, '#')
   .replace(/[A-Za-z\d+]{16,}=*/g, (word) => /\d/.test(word) ? '#' : word)
-  .replace(/\d+(\.\d+)*/g, '#');
+  .replace(/[\d#]+(\.[\d#]+)*/g, '#');
 
 export interface EntryAt { readonly node: string; readonly index: number }
 

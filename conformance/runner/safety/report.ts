@@ -4,6 +4,7 @@ import { count, printable, visible } from '../../../spec/common/text.js';
 import { safetyDeclaration, safetyHello, type SafetyHello } from '../../protocol/safety.js';
 import { fitLine } from '../../shared/fit-line.js';
 import { pagePath } from '../../shared/manual.js';
+import { hasCutoverCall } from '../../suite/safety/features.js';
 import type { Ending } from '../../suite/safety/scenario.js';
 import { report, verdict } from '../report/schema.js';
 import { isSchedule } from './cases.js';
@@ -131,13 +132,17 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
     counts: outcome.counts, ...crashCheck && { crash_states: crashCheck.counts },
     not_tested: evidence === null ? [] : gapsOf(evidence),
     notes: hello === null ? []
-      : [hello.safety.proposalsOutliveTerm ? OUTLIVING : FENCED, ...flakyNote(flaky), ...crashCheck?.notes ?? []],
+      : [...proposalsNote(hello.safety), ...flakyNote(flaky), ...crashCheck?.notes ?? []],
     cases: results.map(({ ending: _ending, ...listed }) => listed),
   };
 }
 
 const OUTLIVING = 'Proposals can outlive their term: a write begun at a deposed leader may still commit in plaintext.';
 const FENCED = 'Assumed, as the adapter declares: a pending proposal is dropped when its node loses the term.';
+
+/** Without a cutover call, no proposal from before encryption was on survives. */
+const proposalsNote = (declared: SafetyHello['safety']): string[] =>
+  !declared.proposalsOutliveTerm ? [FENCED] : hasCutoverCall(declared) ? [OUTLIVING] : [];
 
 const flakyNote = (failures: number): string[] => failures === 0 ? [] : [
   `The store is not deterministic under the suite: ${count(failures, 'failure')} did not repeat. `
@@ -165,7 +170,7 @@ export function countRows(all: Counts, crashes?: CrashCounts): [string, string][
     ['Raft', `${count(all.elections, 'election')}, ${count(all.restarts, 'restart')}, `
       + `${count(all.snapshots_taken, 'snapshot')} taken, ${all.snapshots_installed} installed, `
       + `${count(all.timer_entries, 'entry', 'entries')} from timers`],
-    ...optional.length > 0 ? [['opted in', optional.join(', ')] satisfies [string, string]] : [],
+    ...optional.length > 0 ? [['further events', optional.join(', ')] satisfies [string, string]] : [],
     ['searched', `${sizeText(entries)} of entries, ${sizeText(snapshots)} of snapshots, ${sizeText(files)} of files`],
     ['longest wait', `${all.longest_wait_ms / 1000} s of simulated time without faults`],
     ...crashes === undefined ? [] : [['crash states', crashText(crashes)] satisfies [string, string]],

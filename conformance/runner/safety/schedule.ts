@@ -45,6 +45,8 @@ export function* drawSchedule(seed: number, cluster: Cluster): Generator<Step> {
       op === 'drop' ? cluster.pendingAt(node).length > 0 : op === 'deliver' && node.delayed !== null);
     const on = (likely ?? draws.pick(cluster.nodes)).id;
     yield op === 'forward' ? { on, op, ...draws.percent(20) && { overwrite: true } } : { on, op };
+    // A delay matters only if there is work to delay.
+    if (op === 'delay' && draws.percent(60)) yield { on, op: draws.pick(['compact', 'elect'] as const) };
   }
 }
 

@@ -1,11 +1,10 @@
 /** Shrinks a failing scenario to the fewest steps that fail with the same message. */
-import { shrink } from '../../shared/faults/shrink.js';
+import { shrink, shrinkBudget } from '../../shared/faults/shrink.js';
 import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
 import type { Played, Player } from './play.js';
 import type { Violation } from './properties.js';
 
-/** The budget of one failure. The time is multiplied by `--slow`. */
-const [MOST_TRIES, MOST_MS] = [300, 30_000];
+const MOST_TRIES = 300;
 
 export interface ShrinkOptions {
   readonly slow: number;
@@ -19,10 +18,10 @@ export interface ShrinkOptions {
 export async function shrinkFailure(
   player: Pick<Player, 'play'>, { scenario, recovery }: Played, { slow, isSame, onSmaller }: ShrinkOptions,
 ): Promise<void> {
-  const deadline = performance.now() + MOST_MS * Math.max(slow, 1);
+  const isOverBudget = shrinkBudget(slow);
   let smallest = scenario;
   const fails = async (candidate: SafetyScenario, stepsOnly: boolean): Promise<boolean> => {
-    if (performance.now() > deadline) return false;
+    if (isOverBudget()) return false;
     const played = await player.play(candidate, { stepsOnly });
     if (played.violation === null || !isSame(played.violation)) return false;
     smallest = played.scenario;

@@ -1,5 +1,14 @@
 /** Reduces a list of steps that fails to the few that matter, by delta debugging: larger parts are left out first, then smaller ones. */
 
+/** The time that the shrinking of one failure may take. `--slow` multiplies it. */
+const BUDGET_MS = 30_000;
+
+/** Starts that budget. @returns whether it is used up */
+export function shrinkBudget(slow: number): () => boolean {
+  const deadline = performance.now() + BUDGET_MS * slow;
+  return () => performance.now() > deadline;
+}
+
 /**
  * The shortest list that it comes upon.
  *

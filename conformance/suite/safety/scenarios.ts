@@ -12,6 +12,8 @@ const CATCH_UP = 'n1 compact, n3 heal, n1 sync';
 const TIMER_ROUND = 'n1 tick, n2 tick, n3 tick, n1 sync';
 /** A store may mark a key in one round of its timers, and remove it in a later one. */
 const TIMER_ROUNDS = Array.from({ length: 4 }, () => TIMER_ROUND).join(', ');
+/** The second pending proposal is applied, and the first stays. */
+const OVERTAKE = 'n1 admit 2, n1 replicate n2, n1 commit, n1 apply';
 const CUTOVER = 'n1 acknowledges a cutover';
 const ROTATION = 'n1 acknowledges a rotation';
 
@@ -121,6 +123,8 @@ const KEYS: readonly Row[] = [
       { ends: 'key-search' }],
     ['keys/unwrapped-at-an-install', 'They are searched after a snapshot install', `${MISSED}, n1 write!, ${CATCH_UP}`,
       [CUTOVER, 'n3 installs a snapshot'], { ends: 'key-search' }],
+    ['rotation/second-overtakes-a-write', 'A second rotation overtakes a write that waits since the first',
+      'n1 cutover!, n1 rotate!, n1 write, n1 rotate, n1 admit 2, n1 sync', [ROTATION, 'n1 appends out of order']],
     ['rotation/no-faults', 'A rotation without faults must succeed', 'n1 cutover!!, n1 rotate!!, n1 write!!',
       [ROTATION, 'n1 acknowledges a write']],
   ]),
@@ -196,6 +200,9 @@ const TIMERS: readonly Row[] = [
   ['retirement/values', 'Timers may retire a key that values and the log still need',
     `n1 cutover!, n1 write!, n1 rotate!, n1 write!, ${TIMER_ROUNDS}, n2 restart, n1 rotate!, ${TIMER_ROUNDS}`,
     [ROTATION, 'n1 runs its timers', 'n2 restarts']],
+  ['retirement/pending', 'They may retire the key of a write that is still pending',
+    `n1 cutover!, n1 write, n1 rotate, ${OVERTAKE}, ${`n1 tick, ${OVERTAKE}, `.repeat(4)}n1 sync`,
+    ['n1 appends out of order', ROTATION, 'n1 runs its timers']],
   ['retirement/own-snapshot', "They may retire the key of a node's snapshot",
     `n1 cutover!, n1 write!, n2 compact, n1 write!, n1 rotate!, ${TIMER_ROUNDS}, n2 restart`,
     ['n2 takes a snapshot', ROTATION, 'n1 runs its timers', 'n2 restarts']],
@@ -210,13 +217,16 @@ const TIMERS: readonly Row[] = [
     [ROTATION, 'n1 runs its timers', 'n3 installs a snapshot']],
 ];
 
-const LONG_VALUES: readonly Row[] = [
+const COMPACTIONS: readonly Row[] = [
+  ['snapshot/with-a-log-tail', 'Nodes compact while their logs have unapplied entries',
+    'n1 cutover!, n1 write!, n1 write, n1 admit, n1 replicate n2, n1 compact, n2 compact, n2 restart',
+    [CUTOVER, 'n2 stores entries', 'n1 takes a snapshot', 'n2 takes a snapshot', 'n2 restarts']],
   ['write/long', 'A long value goes through a snapshot and a restart',
     `${MISSED}, n1 write! long, ${CATCH_UP}, n3 restart`, [CUTOVER, 'n3 installs a snapshot', 'n3 restarts']],
 ];
 
 export const safetyScenarios = (): ReadonlyMap<string, FixedScenario> => new Map([
   ...CUTOVERS, ...aroundTheCutover(), ...WRITES_AND_LEADERS, ...RESTARTS_AND_SNAPSHOTS, ...KEYS,
-  ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...LONG_VALUES]),
+  ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...COMPACTIONS]),
   ...aroundLaterProposals(), ...aroundARotation(), ...libraryRows(), ...upgradeRows(),
 ].map(scenarioOf));

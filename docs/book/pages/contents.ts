@@ -86,7 +86,9 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
     findings: { id: 'findings', title: 'Findings', says: 'The flaws of the design as published, the most severe first.', pages: ['spec/findings/README.md', ...byDamage] },
     guides: {
       id: 'guides', title: 'Guides', says: 'How to test a store, run a node, and work on cutcheck.',
-      pages: [...guides, 'README.md', 'tla/assumptions.md', 'conformance/README.md', 'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/go-codec/README.md'],
+      pages: [...guides, 'README.md', 'tla/assumptions.md', 'conformance/README.md',
+        'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/safety/openraft/README.md',
+        'conformance/adapters/go-codec/README.md'],
     },
   };
 }
