@@ -81,6 +81,9 @@ test.serial('an exception leads to its line, and users of the kit see no wire JS
     for (const pattern of patterns) t.regex(text, pattern);
     t.notRegex(text, /\{"|raft-node\.js|node:internal/);
   }
+  // Nothing on this command line names the profile, and the adapter fails before it can.
+  const [unnamed] = await cutcheck(['run', '--out', 'unnamed', ...mistaken('throws in open')]);
+  t.regex(unnamed!.text, /^ +at brokenHelper [^]*the adapter failed: open: a mistake of the user$/m);
   t.regex(JSON.parse(read('cutcheck-report/report.json')).failures[0].stack, /at .*brokenHelper/);
   t.regex(read('cutcheck-report/report.html'), /<pre>TypeError: a mistake of the user\n +at .*brokenHelper/);
 });

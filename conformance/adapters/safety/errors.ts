@@ -11,7 +11,8 @@ export const messageOf = (error: unknown): string =>
 const KIT = dirname(fileURLToPath(import.meta.url));
 const isOfKit = (frame: string): boolean => frame.includes(KIT) && !frame.includes('/templates/');
 const isOwnFrame = (line: string): boolean =>
-  /^\s+at /.test(line) && (isOfKit(line) || /[( ]node:|<anonymous>\)$|\/runner\/safety\//.test(line));
+  /^\s+at /.test(line)
+  && (isOfKit(line) || /[( ]node:|<anonymous>\)$|\/runner\/safety\/|\/adapters\/serve\.[jt]s/.test(line));
 
 /** The stack of an error and of its cause, without the frames of the kit and of Node. */
 export function traceOf(error: unknown): { readonly trace?: string } {

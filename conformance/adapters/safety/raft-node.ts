@@ -67,7 +67,11 @@ export class RaftNode {
         throw new Error('the leader is unreachable');
       }
       if (leader.store.onCall === undefined) throw new Error('the leader has no onCall');
-      return await leader.store.onCall(request);
+      const reply = await leader.store.onCall(request);
+      for (const [where, value] of Object.entries<unknown>({ callLeader: request, onCall: reply })) {
+        if (typeof value === 'string') this.#network.hints.add(`${where}: expected a Uint8Array, got a string`);
+      }
+      return reply;
     },
   };
 

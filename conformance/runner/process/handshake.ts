@@ -80,6 +80,8 @@ function readHello(answer: Answer, client: Client, started: number): HelloReply 
   if (answer.kind === 'breakdown') throw broken(answer, client, 'hello', started);
   if (answer.kind !== 'reply') throw new HandshakeError(`answered hello with ${answer.detail}`, true);
   const { reply, outcome } = answer;
+  // Only a kit of the profile safety opens a node to answer hello. That profile shows the error with its stack.
+  if ('fault' in reply && reply.fault.message.startsWith('open: ')) throw new SafetyOnly();
   if (!('ok' in reply)) throw new HandshakeError(`answered hello with "${outcome}": ${printable(JSON.stringify(reply))}`, true);
   if ('safety' in reply.ok && !('level' in reply.ok)) throw new SafetyOnly();
   const read = helloReply.safeParse(reply.ok);
