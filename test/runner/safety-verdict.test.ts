@@ -68,7 +68,7 @@ const FAULTY: [Traits, string, RegExp][] = [
     [{ leak: { in: place, as: 'hex' } }, 'keys/unwrapped', new RegExp(`^no-plaintext: (the )?${place} .* data key`)],
   ]),
   ...(['linked file', 'linked directory', 'sparse file', 'preallocated file']).map((habit): [Traits, string, RegExp] =>
-    [{ habit, leak: { in: 'file', as: 'text', characters: 32 } }, 'restart/all', /^no-plaintext: the file .*journal/]),
+    [{ habit, leak: { in: 'file', as: 'text', characters: 16 } }, 'restart/all', /^no-plaintext: the file .*journal/]),
   ...(['text', 'base64 after a name', 'list of bytes', 'hex in base64'] as const).map((as): [Traits, string, RegExp] =>
     [{ leak: { in: 'entry', as } }, 'keys/unwrapped', /^no-plaintext: .* data key/]),
   ...(['aes-128-ctr', 'aes-256-cbc'] as const).map((cipher): [Traits, string, RegExp] =>
