@@ -4,14 +4,15 @@
 (* keep plaintext writes before the cutover entry and encrypted ones after *)
 (* it, because a replica decrypts by index and halts on a plaintext write. *)
 (*                                                                         *)
-(* The barrier does that under four assumptions.  Each hides a finding:    *)
+(* The barrier does that under four assumptions.  Each hides a finding,    *)
+(* whose page is in spec/findings:                                         *)
 (*                                                                         *)
 (* - The leader is stable (H2).  LeaderMayChange drops this assumption.    *)
 (* - There is one call (H5).  A retry would append a second cutover entry. *)
 (* - The call never times out (H6).  That would open the gate early.       *)
-(* - There are no admin entries (H7).  They would pass the closed gate.    *)
+(* - There are no admin entries, such as key rotations (H7).  They would   *)
+(*   pass the closed gate.  A rotation would also void the cutover entry.  *)
 (*                                                                         *)
-(* The cutover entry always takes effect: its key is not rotated meanwhile.*)
 (* `npm run prove` proves the theorem at the end.  TLC checks GateReopens. *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
@@ -69,7 +70,8 @@ Step1Block ==
     /\ gate' = "closed"
     /\ UNCHANGED <<log, applied, wrap, inFlight>>
 
-\* Step 2: drain the writes in flight.  The design document waits until they are applied; appended is enough.
+\* Step 2: drain the writes in flight.  The design document waits until they are applied.  Appended is enough:
+\* an appended write has its index, below that of the cutover entry.
 Step2Drain ==
     /\ phase = "gated" /\ phase' = "drained"
     /\ inFlight = NoWrites
@@ -100,8 +102,8 @@ Step6Open ==
     /\ UNCHANGED <<log, applied, wrap, inFlight>>
 
 ---------------------------------------------------------------------------
-\* A new leader has the log, but the call and the closed gate were in the old leader's memory.  At best, it encrypts
-\* once it has applied the cutover entry.  Until then it appends plaintext after that entry: finding H2.
+\* A new leader has the log, but the call and the closed gate were in the old leader's memory, so the call is over.
+\* It learns of the cutover only by applying the entry.  Until then it appends plaintext after that entry: finding H2.
 \* This is the reason for the append rule of DispatchSafety: no leader appends a write while its own log has an
 \* unapplied cutover entry.  Unlike the gate, the log is replicated.
 ChangeLeader ==
