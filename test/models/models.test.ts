@@ -31,6 +31,11 @@ test('a row of the record is marked as outdated exactly if its input has changed
   }
 });
 
+test('no row of the record is outdated', (t) => {
+  const outdated = [...record.values()].filter((row) => row.outdated).map(({ name }) => name);
+  t.deepEqual(outdated, [], 'run "cutcheck model NAME --record" for each');
+});
+
 test('every invariant fails in a current row of the record, or without a rule of Raft', (t) => {
   const recorded = [...record.values()]
     .flatMap((row) => row.comes_to === 'breaks' && !row.outdated ? [row.breaks] : []);
