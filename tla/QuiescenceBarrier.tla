@@ -103,9 +103,9 @@ Step6Open ==
 
 ---------------------------------------------------------------------------
 \* A new leader has the log, but the call and the closed gate were in the old leader's memory, so the call is over.
-\* It learns of the cutover only by applying the entry.  Until then it appends plaintext after that entry: finding H2.
-\* This is the reason for the append rule of DispatchSafety: no leader appends a write while its own log has an
-\* unapplied cutover entry.  Unlike the gate, the log is replicated.
+\* It encrypts if it has already applied the cutover entry.  Otherwise it appends plaintext after that entry: H2.
+\* This is the reason for the append rule of DispatchSafety.tla: no leader appends a write while its own log has an
+\* unapplied cutover entry, and it decides at the append whether to encrypt.  Unlike the gate, the log is replicated.
 ChangeLeader ==
     /\ LeaderMayChange
     /\ phase' = "done" /\ gate' = "open" /\ inFlight' = NoWrites

@@ -17,6 +17,7 @@ import { COUNTED, LONG } from '../long.js';
 import { notCovered } from './covered.js';
 import { Results, runAva } from './test-run/ava.js';
 import { batchesOf, runJobs, type Job } from './test-run/pool.js';
+import { useTmpfs } from './test-run/scratch.js';
 
 const root = packageRoot();
 const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
@@ -42,6 +43,7 @@ if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
   delete process.env['NODE_EXTRA_CA_CERTS'];
 }
 
+useTmpfs();
 const preload = `--require ${JSON.stringify(join(root, 'test/tools/test-run/quick-start.cjs'))}`;
 process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`.trim();
 
