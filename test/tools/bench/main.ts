@@ -4,6 +4,7 @@
  */
 import { Argument, Command } from 'commander';
 import { benchApply } from './apply.js';
+import { benchCrashStates } from './crash-states.js';
 import { benchDistance } from './distance.js';
 import { benchEnvelope } from './envelope.js';
 import { benchFiles } from './files.js';
@@ -29,6 +30,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
   safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
+  'crash-states': [benchCrashStates, 'the profile safety on a store on bbolt, without and with --crash all'],
   tlc: [benchTlc, 'a small and a large question to the models against plain TLC, in CPU seconds'],
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };
@@ -36,7 +38,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
 const command = new Command('npm run bench --')
   .description('measure what the project aims at, on a machine that does nothing else')
   .addArgument(new Argument('[part...]', 'only these; all of them by default').choices(Object.keys(PARTS)))
-  .addHelpText('after', `\nParts:\n${Object.entries(PARTS).map(([name, [, says]]) => `  ${name.padEnd(12)}${says}`).join('\n')}`)
+  .addHelpText('after', `\nParts:\n${Object.entries(PARTS).map(([name, [, says]]) => `  ${name.padEnd(14)}${says}`).join('\n')}`)
   .parse();
 
 for (const name of command.args.length > 0 ? command.args : Object.keys(PARTS)) await PARTS[name]?.[0]();
