@@ -10,12 +10,13 @@ import { Relay } from '../../../src/server/relay.js';
 import { groupService, keyValueService, type GroupView } from '../../../src/server/services.js';
 import { startProcess, type NodeProcess } from '../kills/process.js';
 import { within } from '../operate/steps.js';
-import { table } from './figures.js';
+import { median, table } from './figures.js';
 
 /** Milliseconds there and back. */
 const ROUND_TRIPS = [0, 100, 300];
 const NAMES = ['n1', 'n2', 'n3'];
 const [AT_ONCE, MISSED, VALUE] = [600, 1_200, Buffer.alloc(1_024, 'v')];
+const SINGLE_WRITES = 9;
 const LIMIT_MS = 120_000;
 
 /** Three members. All that others send to a member goes through a relay. */
@@ -100,7 +101,11 @@ async function measured(home: string, roundTripMs: number): Promise<readonly [on
       return await write(first, 1).then(() => name, () => null).finally(() => first.close());
     });
     const client = group.client(leader);
-    const [one, many] = [await seconds(() => write(client, 1)), await seconds(() => write(client, AT_ONCE))];
+    // The first call of a client also connects.
+    const singles: number[] = [];
+    while (singles.length < SINGLE_WRITES) singles.push(await seconds(() => write(client, 1)));
+    const one = median(singles);
+    const many = await seconds(() => write(client, AT_ONCE));
     const away = NAMES.find((name) => name !== leader) ?? '';
     await group.kill(away);
     await write(client, MISSED);
