@@ -12,6 +12,6 @@ export type { Report } from './runner/report/schema.js';
 // The profile `safety`: any store, whatever its design.
 export type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from './adapters/safety/node-adapter.js';
 export type { Generation, NodeWithoutCutover } from './adapters/safety/node-adapter.js';
-export type { SafetyReport } from './runner/safety/report.js';
+export type { SafetyReport } from './runner/safety/report/report.js';
 export { testSafety } from './runner/safety/tests.js';
 export { serveAdapter } from './adapters/safety/kit.js';

@@ -19,7 +19,7 @@ import { tell } from '../shared/exit.js';
 import { printLines } from '../shared/print.js';
 import { PROFILES } from '../runner/options.js';
 import { SafetyOnly } from '../runner/process/handshake.js';
-import { SCHEDULES } from '../runner/safety/cases.js';
+import { SCHEDULES } from '../runner/safety/cases/cases.js';
 import { exploreSafety } from './safety.js';
 
 interface Flags extends ReferenceFlags { readonly profile: Profile; readonly seed: number; readonly histories: number; readonly out: string; readonly slow: number }

@@ -6,7 +6,7 @@ import { loadSuite, type Suite } from '../suite/scenarios/library.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
 import { columns, printJson, printLines } from '../shared/print.js';
-import { safetyCases } from '../runner/safety/cases.js';
+import { safetyCases } from '../runner/safety/cases/cases.js';
 
 /** One line of the list. */
 export interface Listed {

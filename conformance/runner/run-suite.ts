@@ -20,9 +20,9 @@ import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
 import { CRASH_CASES, type CrashOptions } from './safety/crash/check.js';
-import { safetyCases } from './safety/cases.js';
-import { CheckNames } from './safety/known-failures.js';
-import type { SafetyReport } from './safety/report.js';
+import { safetyCases } from './safety/cases/cases.js';
+import { CheckNames } from './safety/failures/known-failures.js';
+import type { SafetyReport } from './safety/report/report.js';
 import { runSafety, type SafetyRun } from './safety/run.js';
 
 /**

@@ -13,8 +13,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { safetyCases } from '../../conformance/runner/safety/cases.js';
-import type { SafetyReport } from '../../conformance/runner/safety/report.js';
+import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import type { SafetyReport } from '../../conformance/runner/safety/report/report.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
 import { playTranscript, transcript } from '../support/safety-transcript.js';
 

@@ -19,7 +19,7 @@ import { tagsOfFile, traceability } from '../../docs/book/code/traceability.js';
 import { titleOf } from '../../docs/book/pages/markdown.js';
 import { anchorOf } from '../../docs/book/pages/anchors.js';
 import { blocksOf, documents, hasCommands, isRun, testOf } from '../support/page-blocks.js';
-import { safetyCases } from '../../conformance/runner/safety/cases.js';
+import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 
 const root = packageRoot();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -13,7 +13,7 @@ import { clauseTags } from '../../docs/book/code/traceability.js';
 import { generatedFiles } from '../tools/generated-files.js';
 import { staleAt } from '../support/stale.js';
 import { ts } from '../../docs/book/code/typescript.js';
-import { clauseOf, PROPERTY_IDS } from '../../conformance/runner/safety/properties.js';
+import { clauseOf, PROPERTY_IDS } from '../../conformance/runner/safety/oracle/properties.js';
 
 const root = packageRoot();
 const sources = (folder: string): string[] => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })

@@ -3,7 +3,7 @@ import { mutants } from '../../conformance/selftest/mutants/index.js';
 import { published, publishedSchemas } from '../../conformance/cli/json-schema.js';
 import { ownVectorFiles } from '../../conformance/suite/vectors/own-vectors.js';
 import { clusterFile } from '../../conformance/rehearse/config/schema.js';
-import { safetyReport } from '../../conformance/runner/safety/report.js';
+import { safetyReport } from '../../conformance/runner/safety/report/report.js';
 import { safetyScenario } from '../../conformance/suite/safety/scenario.js';
 
 export const derivedFiles = (): ReadonlyMap<string, string> => new Map([

@@ -2,17 +2,17 @@
 import type { SafetyHello } from '../../protocol/safety.js';
 import type { Progress } from '../progress.js';
 import type { Directories } from '../scenarios/directories.js';
-import { lackedBy } from './cases.js';
-import type { Connect, Connection } from './connection.js';
-import { runControls, type Control } from './control.js';
-import type { Counterexamples, Failure } from './counterexamples.js';
-import { addCounts, noCounts } from './coverage.js';
+import { lackedBy } from './cases/cases.js';
+import type { Connect, Connection } from './adapter/connection.js';
+import { runControls, type Control } from './cases/control.js';
+import type { Counterexamples, Failure } from './failures/counterexamples.js';
+import { addCounts, noCounts } from './oracle/coverage.js';
 import { CRASH_CASES, CrashCheck, type CrashOptions } from './crash/check.js';
 import { CrashPlayer, requireLogLoad } from './crash/player.js';
-import type { Baseline, CheckNames } from './known-failures.js';
-import { Player, type Played, type Script } from './play.js';
-import type { Violation } from './properties.js';
-import type { CaseResult } from './report.js';
+import type { Baseline, CheckNames } from './failures/known-failures.js';
+import { Player, type Played, type Script } from './cases/play.js';
+import type { Violation } from './oracle/properties.js';
+import type { CaseResult } from './report/report.js';
 
 export interface JudgeOptions {
   readonly cases: ReadonlyMap<string, Script>;

@@ -8,14 +8,14 @@ import { NotDriven } from '../process/sessions.js';
 import { isTranscript } from '../report/events.js';
 import { RunLog } from '../report/log.js';
 import { Directories } from '../scenarios/directories.js';
-import { AdapterFault, Connection, type Connect } from './connection.js';
-import { Counterexamples, type CounterexampleOptions } from './counterexamples.js';
+import { AdapterFault, Connection, type Connect } from './adapter/connection.js';
+import { Counterexamples, type CounterexampleOptions } from './failures/counterexamples.js';
 import { CRASH_CASES } from './crash/check.js';
 import { requireTracing } from './crash/player.js';
 import { Judge, type JudgeOptions } from './judge.js';
-import { CheckNames, compareFailures } from './known-failures.js';
-import { safetyJunit, safetyPage } from './page.js';
-import { statementOf, type SafetyFailure, type SafetyReport } from './report.js';
+import { CheckNames, compareFailures } from './failures/known-failures.js';
+import { safetyJunit, safetyPage } from './report/page.js';
+import { statementOf, type SafetyFailure, type SafetyReport } from './report/report.js';
 
 /** `replayWith` defaults to `--` and the adapter's command. */
 export interface SafetyRun extends JudgeOptions, CounterexampleOptions {

@@ -1,8 +1,8 @@
 /** The profile `safety` as named tests of a test runner. */
 import type { AdapterOfAnyKind } from '../../adapters/safety/node-adapter.js';
 import { checkAdapter } from '../options.js';
-import { isSchedule, safetyCases } from './cases.js';
-import { failureLines, stackLines, type SafetyReport } from './report.js';
+import { isSchedule, safetyCases } from './cases/cases.js';
+import { failureLines, stackLines, type SafetyReport } from './report/report.js';
 import { runSafety } from './run.js';
 
 /** `test` of node:test, ava or vitest. */

@@ -3,7 +3,7 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report.js';
+import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
 import { home, root, run } from '../kits/tools.js';
 
 const runs = run('cargo', ['--version']).status === 0 || (process.env['CUTCHECK_REQUIRE_RUST'] ?? '') !== '';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report.js';
+import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { costRow, table } from './figures.js';
 

@@ -1,7 +1,7 @@
 /** The requests of the protocol, as the operations that a crash can interrupt. */
 import type { SafetyArgs, SafetyOperation } from '../../../protocol/safety.js';
 import type { NodeId } from '../../../suite/safety/scenario.js';
-import type { Node } from '../raft.js';
+import type { Node } from '../cluster/raft.js';
 import type { Occasion } from './state.js';
 
 export type Request = {

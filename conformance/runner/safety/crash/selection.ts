@@ -1,6 +1,6 @@
 /** Which crash states are checked, and in which order: a budget covers only some. */
 import { createHash } from 'node:crypto';
-import { withoutIds } from '../properties.js';
+import { withoutIds } from '../oracle/properties.js';
 import type { Change } from './file-system.js';
 import { digestAt, type Image } from './image.js';
 import { isPowerLoss, type CrashState } from './state.js';

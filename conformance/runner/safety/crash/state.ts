@@ -1,7 +1,7 @@
 /** A crash state: what a crash at one moment of a recorded scenario leaves, and how a counterexample tells it. */
 import type { CrashKind, CrashOperation, CrashPoint, NodeId, Step } from '../../../suite/safety/scenario.js';
-import type { Response } from '../connection.js';
-import type { Script } from '../play.js';
+import type { Response } from '../adapter/connection.js';
+import type { Script } from '../cases/play.js';
 import { digestAt, shownPath, type Image, type Images } from './image.js';
 
 /** A scenario as it went under strace. */

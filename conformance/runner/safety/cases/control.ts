@@ -1,18 +1,18 @@
 /** The control runs, which come before all cases: where can the search see a value, and how does a cutover go? */
 import { deflateRawSync } from 'node:zlib';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { stepsOf } from '../../suite/safety/notation.js';
-import type { Step } from '../../suite/safety/scenario.js';
-import { MOST_PROPOSALS } from '../../suite/safety/stages.js';
-import { complete } from './client.js';
-import type { Cluster } from './cluster.js';
-import type { Place } from './coverage.js';
-import { LONG_VALUE } from './history.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { stepsOf } from '../../../suite/safety/notation.js';
+import type { Step } from '../../../suite/safety/scenario.js';
+import { MOST_PROPOSALS } from '../../../suite/safety/stages.js';
+import { complete } from '../cluster/client.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { Place } from '../oracle/coverage.js';
+import { LONG_VALUE } from '../oracle/history.js';
 import type { Player, Script } from './play.js';
-import { commitProposals } from './proposals.js';
-import { hasRoomForValues, type Sample } from './search.js';
-import { take } from './steps.js';
-import { ValueIndex } from './value-index.js';
+import { commitProposals } from '../cluster/proposals.js';
+import { hasRoomForValues, type Sample } from '../oracle/search.js';
+import { take } from '../cluster/steps.js';
+import { ValueIndex } from '../oracle/value-index.js';
 
 /** What the positive control has shown. */
 export interface Visibility {

@@ -1,8 +1,8 @@
 /** The list of known failures under the profile `safety`. A check is one property in one case, and hides no other. */
-import { compareWith, type Compared, type Differing } from '../report/baseline.js';
-import type { KnownFailure } from '../report/events.js';
-import type { Script } from './play.js';
-import { PROPERTY_IDS, type Property } from './properties.js';
+import { compareWith, type Compared, type Differing } from '../../report/baseline.js';
+import type { KnownFailure } from '../../report/events.js';
+import type { Script } from '../cases/play.js';
+import { PROPERTY_IDS, type Property } from '../oracle/properties.js';
 
 export interface Baseline {
   readonly file: string;

@@ -1,6 +1,6 @@
 /** safety/no-plaintext: searches entries, snapshots and files for the values of writes. */
-import { printable } from '../../../spec/common/text.js';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
+import { printable } from '../../../../spec/common/text.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import type { Counts, Place } from './coverage.js';
 import type { History } from './history.js';
 import { KeyStreams } from './key-streams.js';

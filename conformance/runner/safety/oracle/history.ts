@@ -1,8 +1,8 @@
 /** What clients have asked and were told, and what replicas have shown. It judges values, and knows no format. */
 import { createHash } from 'node:crypto';
-import type { Activity } from '../../protocol/safety.js';
-import { printable } from '../../../spec/common/text.js';
-import type { NodeId } from '../../suite/safety/scenario.js';
+import type { Activity } from '../../../protocol/safety.js';
+import { printable } from '../../../../spec/common/text.js';
+import type { NodeId } from '../../../suite/safety/scenario.js';
 import { Violation } from './properties.js';
 
 /** A call of a client or of the operator. */

@@ -1,12 +1,12 @@
 /** What a run has not tested, and why: by the declaration, by what happened, and by the profile's limits. */
-import { count } from '../../../spec/common/text.js';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { hasCutoverCall, newestGeneration } from '../../suite/safety/features.js';
-import { MOST_PROPOSALS } from '../../suite/safety/stages.js';
-import type { Control } from './control.js';
-import type { Counts, EventCount, Place } from './coverage.js';
-import type { CrashCheck } from './crash/check.js';
-import { judgedPlaces } from './search.js';
+import { count } from '../../../../spec/common/text.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { hasCutoverCall, newestGeneration } from '../../../suite/safety/features.js';
+import { MOST_PROPOSALS } from '../../../suite/safety/stages.js';
+import type { Control } from '../cases/control.js';
+import type { Counts, EventCount, Place } from '../oracle/coverage.js';
+import type { CrashCheck } from '../crash/check.js';
+import { judgedPlaces } from '../oracle/search.js';
 
 /** What the cases of a run have shown, beyond their verdicts. */
 export interface Evidence {

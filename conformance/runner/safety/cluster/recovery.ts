@@ -1,8 +1,8 @@
 /** What follows the steps of every scenario. */
-import { NODE_IDS, type Step } from '../../suite/safety/scenario.js';
+import { NODE_IDS, type Step } from '../../../suite/safety/scenario.js';
 import { Wait } from './client.js';
 import type { Cluster } from './cluster.js';
-import { Violation } from './properties.js';
+import { Violation } from '../oracle/properties.js';
 import { isUpToDate, type Node } from './raft.js';
 
 /** Takes a step, and records it. */

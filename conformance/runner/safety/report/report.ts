@@ -1,18 +1,18 @@
 /** report.json of the profile `safety`: a statement for the users of a store. */
 import { z } from 'zod';
-import { count, printable, visible } from '../../../spec/common/text.js';
-import { safetyDeclaration, safetyHello, type SafetyHello } from '../../protocol/safety.js';
-import { fitLine } from '../../shared/fit-line.js';
-import { pagePath } from '../../shared/manual.js';
-import { hasCutoverCall } from '../../suite/safety/features.js';
-import type { Ending } from '../../suite/safety/scenario.js';
-import { report, verdict } from '../report/schema.js';
-import { isSchedule } from './cases.js';
-import { counts, type Counts } from './coverage.js';
-import { CRASH_CASES, crashCounts, type CrashCounts } from './crash/check.js';
+import { count, printable, visible } from '../../../../spec/common/text.js';
+import { safetyDeclaration, safetyHello, type SafetyHello } from '../../../protocol/safety.js';
+import { fitLine } from '../../../shared/fit-line.js';
+import { pagePath } from '../../../shared/manual.js';
+import { hasCutoverCall } from '../../../suite/safety/features.js';
+import type { Ending } from '../../../suite/safety/scenario.js';
+import { report, verdict } from '../../report/schema.js';
+import { isSchedule } from '../cases/cases.js';
+import { counts, type Counts } from '../oracle/coverage.js';
+import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/check.js';
 import { blindness, gapsOf, type Evidence } from './gaps.js';
-import { nameOf, PROPERTIES, PROPERTY_IDS } from './properties.js';
-import { judgedPlaces } from './search.js';
+import { nameOf, PROPERTIES, PROPERTY_IDS } from '../oracle/properties.js';
+import { judgedPlaces } from '../oracle/search.js';
 
 const n = z.int().min(0);
 const property = z.enum(PROPERTY_IDS);

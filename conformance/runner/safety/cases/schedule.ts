@@ -1,10 +1,10 @@
 /** Random schedules. The same seed gives the same schedule on the same store. */
-import { Draws } from '../../shared/faults/draws.js';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { canTake, newestGeneration } from '../../suite/safety/features.js';
-import { NODE_IDS, type SafetyScenario, type Step } from '../../suite/safety/scenario.js';
-import type { Cluster } from './cluster.js';
-import { leads } from './raft.js';
+import { Draws } from '../../../shared/faults/draws.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { canTake, newestGeneration } from '../../../suite/safety/features.js';
+import { NODE_IDS, type SafetyScenario, type Step } from '../../../suite/safety/scenario.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { leads } from '../cluster/raft.js';
 
 const STEPS = 70;
 

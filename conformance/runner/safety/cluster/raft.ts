@@ -1,5 +1,5 @@
 /** The suite's model of Raft: the state of a node, and the invariants that every step must keep. */
-import type { NodeId } from '../../suite/safety/scenario.js';
+import type { NodeId } from '../../../suite/safety/scenario.js';
 
 /** Equal entries of two logs are the same object. */
 export interface Entry {

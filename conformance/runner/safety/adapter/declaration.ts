@@ -1,7 +1,7 @@
 /** Refuses a declaration whose fields contradict each other. */
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { MOST_EARLIER_GENERATIONS } from '../../suite/safety/scenario.js';
-import { NotDriven } from '../process/sessions.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { MOST_EARLIER_GENERATIONS } from '../../../suite/safety/scenario.js';
+import { NotDriven } from '../../process/sessions.js';
 
 /** @throws NotDriven that names both fields */
 export function checkDeclaration(declared: SafetyDeclaration): void {

@@ -1,22 +1,22 @@
 /** Plays one scenario or schedule on an adapter. */
-import { printable } from '../../../spec/common/text.js';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { canTake, hasCutoverCall, newestGeneration } from '../../suite/safety/features.js';
-import type { FixedScenario, NodeEvent } from '../../suite/safety/notation.js';
-import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
-import type { Directories } from '../scenarios/directories.js';
-import { Cluster } from './cluster.js';
-import type { Channel, Connection } from './connection.js';
-import type { Counts } from './coverage.js';
-import type { Images } from './crash/image.js';
+import { printable } from '../../../../spec/common/text.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { canTake, hasCutoverCall, newestGeneration } from '../../../suite/safety/features.js';
+import type { FixedScenario, NodeEvent } from '../../../suite/safety/notation.js';
+import type { SafetyScenario, Step } from '../../../suite/safety/scenario.js';
+import type { Directories } from '../../scenarios/directories.js';
+import { Cluster } from '../cluster/cluster.js';
+import type { Channel, Connection } from '../adapter/connection.js';
+import type { Counts } from '../oracle/coverage.js';
+import type { Images } from '../crash/image.js';
 import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
-import { KeySearch } from './key-search.js';
-import { Violation } from './properties.js';
-import { RaftInvariants } from './raft.js';
-import { recover } from './recovery.js';
-import type { Sample } from './search.js';
-import { intentOf, take } from './steps.js';
+import { KeySearch } from '../oracle/key-search.js';
+import { Violation } from '../oracle/properties.js';
+import { RaftInvariants } from '../cluster/raft.js';
+import { recover } from '../cluster/recovery.js';
+import type { Sample } from '../oracle/search.js';
+import { intentOf, take } from '../cluster/steps.js';
 
 export interface Script extends Omit<Partial<FixedScenario>, 'steps' | 'generation'> {
   readonly title: string;

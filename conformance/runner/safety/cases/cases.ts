@@ -1,12 +1,12 @@
 /** The cases of the profile `safety`, by id: fixed scenarios, those of the user, and random schedules. */
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { has, NEEDS, newestGeneration, type Feature } from '../../suite/safety/features.js';
-import { readSafetyScenarios } from '../../suite/safety/files.js';
-import type { FixedScenario } from '../../suite/safety/notation.js';
-import { safetyScenarios } from '../../suite/safety/scenarios.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { has, NEEDS, newestGeneration, type Feature } from '../../../suite/safety/features.js';
+import { readSafetyScenarios } from '../../../suite/safety/files.js';
+import type { FixedScenario } from '../../../suite/safety/notation.js';
+import { safetyScenarios } from '../../../suite/safety/scenarios.js';
 import { CONTROL_CASE } from './control.js';
 import type { Script } from './play.js';
-import { atProposal } from './proposals.js';
+import { atProposal } from '../cluster/proposals.js';
 import { drawSchedule, endingOf, generationOf } from './schedule.js';
 
 /** The seeds of a run are 1 to this. `cutcheck explore` goes on from there. */

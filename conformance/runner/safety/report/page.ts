@@ -1,9 +1,9 @@
 /** report.html and junit.xml of the profile `safety`. The page is one file, and plays each counterexample. */
 import { createHash } from 'node:crypto';
-import { pageHead, text } from '../../shared/html.js';
-import { newJunit } from '../../shared/junit-builder.js';
-import type { Frame, NodeView } from './frames.js';
-import { nameOf } from './properties.js';
+import { pageHead, text } from '../../../shared/html.js';
+import { newJunit } from '../../../shared/junit-builder.js';
+import type { Frame, NodeView } from '../cases/frames.js';
+import { nameOf } from '../oracle/properties.js';
 import { countRows, failureLines, propertyRow, stackLines, type SafetyFailure, type SafetyReport } from './report.js';
 
 /** Without the script, a counterexample shows its last step. */

@@ -1,5 +1,5 @@
 /** Finds parts of values in bytes, in one pass, however many values there are. */
-import { formsOf } from '../invariants/plaintext.js';
+import { formsOf } from '../../invariants/plaintext.js';
 import type { Write } from './history.js';
 
 /** So many characters of a value are a leak. They have 95 bits, so they never appear by chance. */

@@ -1,8 +1,8 @@
 /** Shrinks a failing scenario to the fewest steps that fail with the same message. */
-import { shrink, shrinkBudget } from '../../shared/faults/shrink.js';
-import type { SafetyScenario, Step } from '../../suite/safety/scenario.js';
-import type { Played, Player } from './play.js';
-import type { Violation } from './properties.js';
+import { shrink, shrinkBudget } from '../../../shared/faults/shrink.js';
+import type { SafetyScenario, Step } from '../../../suite/safety/scenario.js';
+import type { Played, Player } from '../cases/play.js';
+import type { Violation } from '../oracle/properties.js';
 
 const MOST_TRIES = 300;
 

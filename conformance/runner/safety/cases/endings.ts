@@ -2,18 +2,18 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { NODE_IDS, type Ending } from '../../suite/safety/scenario.js';
-import { kekOf } from '../process/handshake.js';
-import { checkAcknowledged, complete } from './client.js';
-import type { Cluster } from './cluster.js';
-import { AdapterFault, MASTER_KEY } from './connection.js';
-import type { Write, WriteOptions } from './history.js';
-import type { KeySearch } from './key-search.js';
-import { Violation } from './properties.js';
-import type { Entry, Node } from './raft.js';
-import { checkNoneLost, leadAndWrite } from './recovery.js';
-import { judgedPlaces } from './search.js';
-import { take } from './steps.js';
+import { NODE_IDS, type Ending } from '../../../suite/safety/scenario.js';
+import { kekOf } from '../../process/handshake.js';
+import { checkAcknowledged, complete } from '../cluster/client.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { AdapterFault, MASTER_KEY } from '../adapter/connection.js';
+import type { Write, WriteOptions } from '../oracle/history.js';
+import type { KeySearch } from '../oracle/key-search.js';
+import { Violation } from '../oracle/properties.js';
+import type { Entry, Node } from '../cluster/raft.js';
+import { checkNoneLost, leadAndWrite } from '../cluster/recovery.js';
+import { judgedPlaces } from '../oracle/search.js';
+import { take } from '../cluster/steps.js';
 
 const OTHER_KEY = kekOf('another');
 

@@ -1,7 +1,7 @@
 /** The cluster after a step, for the player of the report. */
-import type { Cluster } from './cluster.js';
-import { leads, type Entry } from './raft.js';
-import { ValueIndex } from './value-index.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { leads, type Entry } from '../cluster/raft.js';
+import { ValueIndex } from '../oracle/value-index.js';
 
 export interface EntryView {
   readonly term: number;

@@ -1,6 +1,6 @@
 /** A cutover call, one proposal at a time. A store may propose its keys first, or need a timer or a second call. */
-import { stepsOf } from '../../suite/safety/notation.js';
-import type { Step } from '../../suite/safety/scenario.js';
+import { stepsOf } from '../../../suite/safety/notation.js';
+import type { Step } from '../../../suite/safety/scenario.js';
 import type { Cluster } from './cluster.js';
 
 const ONE_ENTRY = stepsOf('n1 admit, n1 replicate n2, n1 replicate n3, n1 commit, n1 replicate n2, n1 replicate n3'

@@ -1,5 +1,5 @@
 /** The six properties of spec/safety/properties.md. */
-import type { ClauseId } from '../../../spec/clauses.js';
+import type { ClauseId } from '../../../../spec/clauses.js';
 
 /** What each demands, in one line. */
 export const PROPERTIES = {

@@ -1,8 +1,8 @@
 /** The rules of a rolling upgrade, as a careful operator follows them, and when encryption counts as on. */
-import { printable } from '../../../spec/common/text.js';
-import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { newestGeneration } from '../../suite/safety/features.js';
-import type { History } from './history.js';
+import { printable } from '../../../../spec/common/text.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { newestGeneration } from '../../../suite/safety/features.js';
+import type { History } from '../oracle/history.js';
 import type { Node } from './raft.js';
 
 /** The oldest generation that encrypts without a call; Infinity if it takes a call. */

@@ -1,7 +1,7 @@
 /** Raft that runs by itself, and a client that repeats its call. */
 import type { Cluster } from './cluster.js';
-import type { Call, WriteOptions } from './history.js';
-import { Violation } from './properties.js';
+import type { Call, WriteOptions } from '../oracle/history.js';
+import { Violation } from '../oracle/properties.js';
 import { leads, type Node } from './raft.js';
 
 /** A store may propose for ever, each time that it has applied an entry. Raft runs for this many rounds then. */

@@ -4,17 +4,17 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { activity, safetyOperations, type Activity, type SafetyDeclaration } from '../../protocol/safety.js';
-import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safety.js';
-import { NODE_IDS, type NodeId } from '../../suite/safety/scenario.js';
-import { NotDriven } from '../process/sessions.js';
-import { MASTER_KEY, parsed, type Channel } from './connection.js';
-import { Coverage } from './coverage.js';
+import { activity, safetyOperations, type Activity, type SafetyDeclaration } from '../../../protocol/safety.js';
+import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../../protocol/safety.js';
+import { NODE_IDS, type NodeId } from '../../../suite/safety/scenario.js';
+import { NotDriven } from '../../process/sessions.js';
+import { MASTER_KEY, parsed, type Channel } from '../adapter/connection.js';
+import { Coverage } from '../oracle/coverage.js';
 import { Generations } from './generations.js';
-import { History, type Call, type WriteOptions } from './history.js';
-import { Violation } from './properties.js';
+import { History, type Call, type WriteOptions } from '../oracle/history.js';
+import { Violation } from '../oracle/properties.js';
 import { isUpToDate, leads, matchedBy, type Entry, type Node } from './raft.js';
-import { Search, type SearchOptions } from './search.js';
+import { Search, type SearchOptions } from '../oracle/search.js';
 
 export type Sentence = Promise<string | null>;
 

@@ -1,6 +1,6 @@
 /** The steps of a scenario on a cluster, and their sentences. */
-import { canTake } from '../../suite/safety/features.js';
-import type { Step } from '../../suite/safety/scenario.js';
+import { canTake } from '../../../suite/safety/features.js';
+import type { Step } from '../../../suite/safety/scenario.js';
 import { checkAcknowledged, complete, isHealthy, mayRefuse, sync } from './client.js';
 import type { Cluster, Sentence } from './cluster.js';
 import { leads, type Node } from './raft.js';

@@ -1,21 +1,21 @@
 /** The way to an adapter of the profile `safety`: a child process, or a `NodeAdapter` in this process. */
 import { z } from 'zod';
-import { UsageError } from '../../../spec/common/errors.js';
-import { packageVersion } from '../../../spec/common/package-root.js';
-import { printable } from '../../../spec/common/text.js';
-import { Kit } from '../../adapters/safety/kit.js';
-import type { AdapterOfAnyKind } from '../../adapters/safety/node-adapter.js';
-import { problems, type Outcome } from '../../adapters/serve.js';
-import { PROTOCOL } from '../../protocol/messages.js';
-import { MAX_SAFETY_LINE, safetyHello, type SafetyHello } from '../../protocol/safety.js';
-import { pagePath } from '../../shared/manual.js';
-import { Interrupted, onUnhandledRejection } from '../../shared/processes.js';
-import { NODE_IDS } from '../../suite/safety/scenario.js';
-import { Client, type Breakdown, type ClientOptions } from '../process/client.js';
-import { kekOf } from '../process/handshake.js';
-import { limitsFor } from '../process/limits.js';
-import { SpawnError } from '../process/process.js';
-import { NotDriven } from '../process/sessions.js';
+import { UsageError } from '../../../../spec/common/errors.js';
+import { packageVersion } from '../../../../spec/common/package-root.js';
+import { printable } from '../../../../spec/common/text.js';
+import { Kit } from '../../../adapters/safety/kit.js';
+import type { AdapterOfAnyKind } from '../../../adapters/safety/node-adapter.js';
+import { problems, type Outcome } from '../../../adapters/serve.js';
+import { PROTOCOL } from '../../../protocol/messages.js';
+import { MAX_SAFETY_LINE, safetyHello, type SafetyHello } from '../../../protocol/safety.js';
+import { pagePath } from '../../../shared/manual.js';
+import { Interrupted, onUnhandledRejection } from '../../../shared/processes.js';
+import { NODE_IDS } from '../../../suite/safety/scenario.js';
+import { Client, type Breakdown, type ClientOptions } from '../../process/client.js';
+import { kekOf } from '../../process/handshake.js';
+import { limitsFor } from '../../process/limits.js';
+import { SpawnError } from '../../process/process.js';
+import { NotDriven } from '../../process/sessions.js';
 import { checkDeclaration } from './declaration.js';
 
 /** The master key of every run. It is fixed like the schedules, and is no secret. */

@@ -1,14 +1,14 @@
 /** Groups the failures of a run by their message. One of each group is saved when it is found, and shrunk later. */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWords } from '../../../spec/common/text.js';
-import { safetyScenarioText } from '../../suite/safety/files.js';
-import { writable } from '../report/log.js';
-import { writeImage } from './crash/image.js';
-import type { Frame } from './frames.js';
-import type { Played, Player, Script } from './play.js';
-import { clauseOf, PROPERTIES, type Violation } from './properties.js';
-import type { SafetyFailure } from './report.js';
+import { shellWords } from '../../../../spec/common/text.js';
+import { safetyScenarioText } from '../../../suite/safety/files.js';
+import { writable } from '../../report/log.js';
+import { writeImage } from '../crash/image.js';
+import type { Frame } from '../cases/frames.js';
+import type { Played, Player, Script } from '../cases/play.js';
+import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
+import type { SafetyFailure } from '../report/report.js';
 import { shrinkFailure } from './shrink.js';
 
 /** So many groups get a counterexample in one run. */

@@ -1,7 +1,7 @@
 /** What has happened in a case. The verdict rests on this, and not on what the adapter declares. */
 import { z } from 'zod';
-import type { Action, NodeEvent } from '../../suite/safety/notation.js';
-import type { NodeId } from '../../suite/safety/scenario.js';
+import type { Action, NodeEvent } from '../../../suite/safety/notation.js';
+import type { NodeId } from '../../../suite/safety/scenario.js';
 
 const n = z.int().min(0);
 
