@@ -48,6 +48,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'go-store': 'the example store in Go survives a rehearsal, and a wrong copy does not',
   'player-scenarios': 'the player tells every scenario as the suite does in Node',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
+  'released-safety': 'counterexamples, reports and known failures that a release wrote under the profile safety',
   'misbehaving': 'every way in which an adapter can misbehave',
   'rehearse-examples': 'the examples for NATS, etcd and ZooKeeper, on real nodes',
   'rehearse-inputs': 'correct stores pass however they are started, and a failure names its cause',

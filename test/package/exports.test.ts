@@ -41,9 +41,10 @@ test('the frozen paths export the values of the release, and functions take as m
   }
 });
 
-test('every value that 9314957 exports is there, and functions take as many arguments', async (t) => {
-  const { modules } = JSON.parse(read('test/released/surface-9314957.json')) as { modules: typeof released };
-  for (const [path, names] of Object.entries(modules)) {
+test('every value that 9314957 and 25f217b export is there, and functions take as many arguments', async (t) => {
+  const surfaces = ['9314957', '25f217b']
+    .map((commit) => JSON.parse(read(`test/released/surface-${commit}.json`)) as { modules: typeof released });
+  for (const [path, names] of surfaces.flatMap(({ modules }) => Object.entries(modules))) {
     const kinds = Object.entries(await import(`cutcheck${path.slice(1)}`))
       .map(([name, value]) => [name, typeof value === 'function' ? `function/${value.length}` : typeof value]);
     const today = Object.fromEntries(kinds);

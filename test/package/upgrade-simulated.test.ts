@@ -14,7 +14,7 @@ test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const NAMES = ['n1', 'n2', 'n3'];
 /** The bytes of the KEK that a `TestGroup` has. */
 const KEK = Buffer.alloc(32, 0x42);
-const RELEASES = new Map(['9314957', '67fc15a']
+const RELEASES = new Map(['25f217b', '9314957', '67fc15a']
   .map((commit) => [commit, earlierGroupNode(commit, join(home, commit), KEK)]));
 
 /** A group of a release, with keys. A member in `upgraded` runs today's code from its next start on. */

@@ -11,8 +11,10 @@ const released = join(root, 'test', 'released');
 export const home = mkdtempSync(join(tmpdir(), 'cutcheck-released-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true }));
 /** The releases after the first, whose data directories are in folders of these names. */
-export const LATER = ['8273916', '7e8c764', '67fc15a', '9314957'] as const;
-for (const archive of ['stored', ...LATER.map((commit) => `stored-${commit}`)]) execFileSync('tar', ['-xzf', join(released, `${archive}.tar.gz`), '-C', home]);
+export const LATER = ['8273916', '7e8c764', '67fc15a', '9314957', '25f217b'] as const;
+for (const archive of ['stored', ...LATER.map((commit) => `stored-${commit}`), 'safety-25f217b']) {
+  execFileSync('tar', ['-xzf', join(released, `${archive}.tar.gz`), '-C', home]);
+}
 
 export const json = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
 export const lines = (name: string): unknown[] => readFileSync(join(home, name), 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as unknown);
