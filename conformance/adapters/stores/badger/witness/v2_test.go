@@ -1,0 +1,75 @@
+//go:build v2
+
+// Package witness shows the findings without cutcheck. A test passes while its bug exists.
+package witness
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/dgraph-io/badger/v2"
+	"github.com/dgraph-io/badger/v2/pb"
+)
+
+var masterKey = bytes.Repeat([]byte{7}, 32)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// defaults are Badger's own options, not the adapter's.
+func defaults(directory string) badger.Options {
+	return badger.DefaultOptions(directory).WithLogger(nil)
+}
+
+// B1: an encrypted database does not open again after a StreamWriter has filled it.
+func TestOpenAfterStreamWriter(t *testing.T) {
+	// The failing Open ends its process, so this test runs it in a child process.
+	if directory := os.Getenv("REOPEN"); directory != "" {
+		_, err := badger.Open(defaults(directory).WithEncryptionKey(masterKey))
+		must(t, err)
+		return
+	}
+	directory := t.TempDir()
+	db, err := badger.Open(defaults(directory).WithEncryptionKey(masterKey))
+	must(t, err)
+	writer := db.NewStreamWriter()
+	must(t, writer.Prepare())
+	must(t, writer.Write(&pb.KVList{Kv: []*pb.KV{{Key: []byte("key"), Value: []byte("value"), Version: 1}}}))
+	must(t, writer.Flush())
+	must(t, db.Close())
+
+	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), "REOPEN="+directory)
+	output, err := child.CombinedOutput()
+	// The parser's message varies, because it reads ciphertext. The place does not.
+	if err == nil || !bytes.Contains(output, []byte("(*Table).readIndex")) {
+		t.Fatalf("expected Open to fail in the index of a table, got %v: %s", err, output)
+	}
+}
+
+// B2: Close fails after encryption was enabled on an unencrypted database.
+func TestCloseAfterEnablingEncryption(t *testing.T) {
+	options := defaults(t.TempDir())
+	db, err := badger.Open(options)
+	must(t, err)
+	must(t, db.Close())
+
+	// This is what `badger rotate` does without an old key.
+	registry, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{Dir: options.Dir, ReadOnly: true})
+	must(t, err)
+	must(t, badger.WriteKeyRegistry(registry, badger.KeyRegistryOptions{Dir: options.Dir, EncryptionKey: masterKey}))
+
+	db, err = badger.Open(options.WithEncryptionKey(masterKey))
+	must(t, err)
+	const expected = "Unable to munmap value log"
+	if err := db.Close(); err == nil || !strings.Contains(err.Error(), expected) {
+		t.Fatalf("expected Close to fail with %q, got %v", expected, err)
+	}
+}
