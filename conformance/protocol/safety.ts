@@ -89,7 +89,10 @@ export const safetyOperations = {
   'read': { args: z.object({ keys: z.array(z.string()) }), ok: z.object({ values: z.array(z.string().nullable()) }) },
   'tick': { args: z.object({ ms: u32 }), ok: none },
   'compact': { args: none, ok: takenSnapshot },
-  'snapshot.install': { args: entry, ok: z.object({ installed: z.boolean() }) },
+  'snapshot.install': {
+    args: entry,
+    ok: z.object({ installed: z.boolean(), error: z.string().optional().describe('Why it was not installed.') }),
+  },
   'partition': { args: z.object({ isolated: z.boolean() }), ok: none },
   'delay': { args: none, ok: none },
   'deliver': { args: none, ok: takenSnapshot },

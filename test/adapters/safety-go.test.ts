@@ -240,6 +240,7 @@ function hashicorp(t: ExecutionContext) {
     ['fsm.go', 'type FSM struct {', 'type FSM struct {\nadditions'],
     ['fsm.go', 'func (f *FSM) Apply(', 'func (f *FSM) exampleApply('],
     ['fsm.go', 'func (f *FSM) Snapshot(', 'func (f *FSM) exampleSnapshot('],
+    ['fsm.go', 'func (f *FSM) Restore(', 'func (f *FSM) exampleRestore('],
     ['store.go', 'if !s.FSM.encrypts() {\n\t\tif err', 'if s.FSM.needsBarrier() {\n\t\tif err'],
     ['store.go', 's.FSM.mutex.RLock()', 'if variant != "" { return s.put(key, value) }\ns.FSM.mutex.RLock()'],
     ['adapter/main.go', 'return node{', 'go fsm.Watch(library.LeaderCh())\nreturn node{'],
@@ -261,6 +262,21 @@ withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and unde
   t.regex(stdout, /--- PASS: TestCutoverOnTheRealLibrary/);
   await passes(t, storeIn(folder), /^safety\/(late-\w+\/(installed|unapplied)|keys\/.*|random\/seed-[1-3])$/);
   t.deepEqual(await violated(storeIn(folder, 'VARIANT=returns-error'), /keys\/bit-flip/), ['integrity']);
+});
+
+withGo(hasHashicorp, 'after an error from Restore the leader tries again, and at a start it is a halt', async (t) => {
+  const folder = hashicorp(t);
+  const { status, stdout } = onLibrary(folder, 'restores-on-retry', 'CutoverOnTheRealLibrary');
+  t.is(status, 0, stdout);
+  await passes(t, storeIn(folder, 'VARIANT=restores-on-retry'), /snapshot\/across-the-cutover$/);
+
+  const failureIn = async (id: RegExp) => (await judge(storeIn(folder, 'VARIANT=never-restores'), id)).failures[0];
+  const lasting = await failureIn(/^safety\/snapshot\/across-the-cutover$/);
+  t.is(lasting?.property, 'progress');
+  t.regex(lasting?.got ?? '', /keeps refusing the snapshot of n\d: the key service does not answer$/);
+  const atStart = await failureIn(/^safety\/snapshot\/own$/);
+  t.is(atStart?.property, 'no-halt');
+  t.regex(atStart?.got ?? '', /halts at its start: it refuses its own snapshot: the key service does not answer$/);
 });
 
 for (const [variant, ids] of [

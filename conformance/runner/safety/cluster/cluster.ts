@@ -304,7 +304,9 @@ export class Cluster {
     if (to.delayed?.has('snapshot') === true) this.events.push(await this.deliver(to) as string);
     const { index, data } = leader.snapshot as NonNullable<Node['snapshot']>;
     const args = { index: `${index}`, term: `${leader.log[index - 1]?.term}`, data };
-    if (!(await this.ask(to, 'snapshot.install', args, `at the snapshot of ${leader.id}`)).installed) return null;
+    const { installed, error } = await this.ask(to, 'snapshot.install', args, `at the snapshot of ${leader.id}`);
+    to.installError = error;
+    if (!installed) return null;
     Object.assign(to, { log: leader.log.slice(0, index), snapshot: leader.snapshot, commit: index, applied: index });
     this.coverage.note(to, 'installs a snapshot');
     this.events.push(`${to.id} installs the snapshot of ${leader.id} at index ${index}`);

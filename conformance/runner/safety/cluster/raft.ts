@@ -24,6 +24,8 @@ export interface Node {
   paused: boolean;
   /** The kinds of work that its library has delayed. Null: the library works at once. */
   delayed: Set<'leadership' | 'snapshot'> | null;
+  /** The error with which it has refused the last snapshot of a leader, if it gave one. */
+  installError?: string | undefined;
   /** 0 is the oldest. */
   generation: number;
 }

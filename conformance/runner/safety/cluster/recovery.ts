@@ -1,4 +1,5 @@
 /** What follows the steps of every scenario. */
+import { printable } from '../../../../spec/common/text.js';
 import { NODE_IDS, type Step } from '../../../suite/safety/scenario.js';
 import { Wait } from './client.js';
 import type { Cluster } from './cluster.js';
@@ -68,7 +69,8 @@ async function catchUp(cluster: Cluster, leader: Node): Promise<void> {
     const lagging = cluster.nodes.find(({ applied }) => applied < commit);
     if (lagging === undefined) return wait.end();
     if (!wait.allows(waits)) {
-      throw new Violation('progress', `${lagging.id} keeps refusing the snapshot of ${leader.id}`);
+      const detail = lagging.installError === undefined ? undefined : printable(lagging.installError, 300);
+      throw new Violation('progress', `${lagging.id} keeps refusing the snapshot of ${leader.id}`, { detail });
     }
     await wait.pass();
   }

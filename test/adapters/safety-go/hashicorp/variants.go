@@ -1,6 +1,8 @@
 package store
 
 import (
+	"errors"
+	"io"
 	"os"
 	"sync/atomic"
 
@@ -12,6 +14,8 @@ import (
 //	lazy-snapshot      wrong: Snapshot returns the live state, and Persist reads it
 //	leader-channel     wrong: a write waits for the barrier only once LeaderCh has reported the leadership
 //	returns-error      wrong: Apply returns its error, which the library only hands to the caller
+//	never-restores     wrong: Restore always returns an error
+//	restores-on-retry  correct: Restore returns an error for the first snapshot of the process
 //	lock-across-apply  correct: the lock is held while Apply runs, and not while its future waits
 //	response           correct: the caller reads the index and the response of its entry
 //	locked-snapshot    correct: the lock is held from Snapshot to Release
@@ -59,6 +63,15 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 		return liveSnapshot{f, f.mutex.RUnlock}, nil
 	}
 	return f.exampleSnapshot()
+}
+
+var hasRefused atomic.Bool
+
+func (f *FSM) Restore(source io.ReadCloser) error {
+	if variant == "never-restores" || variant == "restores-on-retry" && !hasRefused.Swap(true) {
+		return errors.New("the key service does not answer")
+	}
+	return f.exampleRestore(source)
 }
 
 type liveSnapshot struct {

@@ -78,10 +78,19 @@ func (n *Node) BeginSnapshot(applied uint64) (func() (uint64, []byte, error), er
 	}, nil
 }
 
-// Restore halts the node at an error.
+// Restore defers the snapshot at an error of the FSM: the library logs that error, and the leader sends the snapshot
+// again. At a start the kit turns it into a halt, as NewRaft fails.
 func (n *Node) Restore(snapshot cutcheck.Entry) error {
-	return n.fsm.Restore(io.NopCloser(bytes.NewReader(snapshot.Data)))
+	if err := n.fsm.Restore(io.NopCloser(bytes.NewReader(snapshot.Data))); err != nil {
+		return restoreError{err}
+	}
+	return nil
 }
+
+// restoreError counts as cutcheck.ErrLater, and keeps the FSM's message.
+type restoreError struct{ error }
+
+func (restoreError) Is(target error) bool { return target == cutcheck.ErrLater }
 
 // Unblock does what the library's other goroutines would do while the FSM waits for a lock: the store may hold that
 // lock until Apply returns, or until its snapshot is released.

@@ -140,11 +140,13 @@ var operations = map[string]func(r *Raft, a arguments, ok object){
 		}
 	},
 	"snapshot.install": func(r *Raft, a arguments, ok object) {
-		installed := r.restore(a.entry())
-		if installed {
+		err := r.restore(a.entry())
+		if err == nil {
 			r.kit.locked(func() { r.log.install(a.entry()) })
+		} else if err != ErrLater {
+			ok["error"] = err.Error()
 		}
-		ok["installed"] = installed
+		ok["installed"] = err == nil
 	},
 	"log.read": func(r *Raft, _ arguments, ok object) {
 		if reader, reads := r.store.(LogReader); reads {
@@ -198,8 +200,8 @@ func (k *kit) open(id string, a arguments) *Raft {
 		if recoverer, ok := store.(Recoverer); ok {
 			r.advance(recoverer.Applied())
 		}
-		if r.log.snapshot.Index > r.applied && !r.restore(r.log.snapshot) {
-			must(errors.New("it defers its own snapshot"))
+		if r.log.snapshot.Index > r.applied {
+			r.restoreOwn()
 		}
 	})
 	return r

@@ -11,7 +11,8 @@ var (
 	ErrNotLeader = errors.New("not the leader")
 	// ErrProposalDropped comes from a leader that has not appended the proposal. See Options.DropsProposals.
 	ErrProposalDropped = errors.New("proposal dropped")
-	// ErrLater defers a snapshot or its installation. Nothing has changed.
+	// ErrLater defers a snapshot or its installation. Nothing has changed. Wrap it to say why: if Restore keeps
+	// returning that error, the suite quotes it.
 	ErrLater = errors.New("not now")
 )
 

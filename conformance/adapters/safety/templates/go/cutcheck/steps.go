@@ -1,6 +1,9 @@
 package cutcheck
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // The steps that the suite makes a node take.
 
@@ -209,12 +212,24 @@ func (r *Raft) reportSnapshot(ok object, work func()) {
 	}
 }
 
-// restore returns false if the store defers it. An earlier generation without Restore always does.
-func (r *Raft) restore(snapshot Entry) bool {
+// restore returns the store's error if it defers the snapshot. An earlier generation without Restore always does.
+func (r *Raft) restore(snapshot Entry) error {
 	store, ok := r.store.(interface{ Restore(Entry) error })
-	if !ok || deferred(store.Restore(snapshot.copied())) {
-		return false
+	if !ok {
+		return ErrLater
+	}
+	if err := store.Restore(snapshot.copied()); deferred(err) {
+		return err
 	}
 	r.advance(snapshot.Index)
-	return true
+	return nil
+}
+
+// restoreOwn is for the start, where no leader offers the snapshot again.
+func (r *Raft) restoreOwn() {
+	if err := r.restore(r.log.snapshot); err == ErrLater {
+		must(errors.New("it defers its own snapshot"))
+	} else if err != nil {
+		must(fmt.Errorf("it refuses its own snapshot: %w", err))
+	}
 }
