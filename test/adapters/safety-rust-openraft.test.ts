@@ -20,10 +20,17 @@ const EDITS = [
     'let encrypted = if crate::is("flag-once-per-batch") { at_start } else { state.encrypted };'],
 
   ['src/state_machine.rs', '    codec: Codec,', 'codec: Codec, began: Option<LogId<u64>>,'],
-  ['src/state_machine.rs', 'state: Arc::default()', 'state: Arc::default(), began: None'],
+  ['src/state_machine.rs', 'StateMachine { codec,', 'StateMachine { began: None, codec,'],
   ['src/state_machine.rs', '  self.clone()', 'Self { began: self.state().last_applied, ..self.clone() }'],
   ['src/state_machine.rs', 'let last_log_id = state.last_applied;',
     'let last_log_id = if crate::is("early-log-id") { self.began } else { state.last_applied };'],
+
+  ['src/state_machine.rs', 'match file.load()? {', 'match file.load()?.filter(|_| !crate::is("starts-empty")) {'],
+  ['src/state_machine.rs', 'Ok(saved.map(', `let saved = saved.filter(|_| !crate::is("no-current-snapshot"))
+    .map(|(meta, data)| (meta, if crate::is("sends-no-values") { b"\\x01{}".to_vec() } else { data }));
+    Ok(saved.map(`],
+  ['src/state_machine.rs', 'Ok(Snapshot { meta, snapshot:',
+    'let data = if crate::is("builder-returns-no-bytes") { vec![] } else { data }; Ok(Snapshot { meta, snapshot:'],
 
   ['src/adapter.rs', 'async fn barrier(&self) -> Result<()> {', `async fn barrier(&self) -> Result<()> {
     let leads = self.0.metrics().borrow().state.is_leader();
@@ -42,12 +49,12 @@ withCargo('the store passes on the real crate', (t) => {
 
   const { status, stdout, stderr } = onRealCrate('');
   t.is(status, 0, `${stdout}${stderr}`);
-  t.regex(stdout, /1 passed/);
+  t.regex(stdout, /2 passed/);
   t.notRegex(stderr, /warning/);
 });
 
 withCargo('the store passes under the suite', (t) => {
-  const cases = ['{batch,late-snapshot,late-leadership,leader,keys}/*', 'random/seed-[1-5]'];
+  const cases = ['{batch,late-snapshot,late-leadership,leader,keys,snapshot}/*', 'random/seed-[1-5]'];
   const { status, stdout, stderr } = underSuite('', cases);
   t.is(status, 0, `${stdout}${stderr}`);
   t.is(project.having('held').length, 6);
@@ -67,6 +74,24 @@ withCargo('a state machine that reads its flag once per batch halts on the real 
 withCargo('a snapshot builder that takes its log id before its values fails under the suite', (t) => {
   t.is(underSuite('early-log-id', ['late-snapshot/across-the-cutover']).status, 1);
   t.deepEqual(project.having('violated'), ['no-divergence']);
+});
+
+withCargo('a state machine that starts empty loses a write on the real crate, and fails under the suite', (t) => {
+  const real = onRealCrate('starts-empty');
+  t.is(real.status, 101);
+  t.regex(real.stdout, /compacted on node 1\s+left: None/);
+  t.is(underSuite('starts-empty', ['snapshot/own']).status, 1);
+  t.regex(project.report().failures[0]?.got ?? '', /halts at its start: applied_state: expected index \d+ or later/);
+});
+
+withCargo('followers get the bytes of get_current_snapshot, on the real crate and under the suite', (t) => {
+  for (const [variant, isCorrect] of [
+    ['builder-returns-no-bytes', true], ['sends-no-values', false], ['no-current-snapshot', false],
+  ] as const) {
+    t.is(onRealCrate(variant).status, isCorrect ? 0 : 101, variant);
+    t.is(underSuite(variant, ['snapshot/across-the-cutover']).status, isCorrect ? 0 : 1, variant);
+  }
+  t.regex(project.report().failures[0]?.got ?? '', /get_current_snapshot: expected a snapshot at index \d+ .*got none/);
 });
 
 withCargo('the metrics report the leadership, but late', (t) => {

@@ -21,9 +21,11 @@ impl Application for Adapter {
     type StateMachine = StateMachine;
     const NAME: &'static str = "openraft-store";
     const ENCRYPTS_STATE: bool = true;
+    const SYNCS: bool = true;
+    const OWN_SNAPSHOT: bool = true;
 
     async fn open(context: Context, raft: Raft<Types>) -> Result<(Self, StateMachine)> {
-        let state_machine = StateMachine::new(context.master_key);
+        let state_machine = StateMachine::open(context.master_key, &context.directory)?;
         Ok((Adapter(Store { raft: Suite(raft), state_machine: state_machine.clone() }), state_machine))
     }
 

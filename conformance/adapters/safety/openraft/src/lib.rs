@@ -1,5 +1,6 @@
 //! A key-value store on openraft. It encrypts its log and snapshots from a cutover on.
 mod codec;
+mod snapshot_file;
 mod state_machine;
 
 use std::io::Cursor;

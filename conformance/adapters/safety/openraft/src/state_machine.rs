@@ -1,15 +1,15 @@
-//! The replicated state, in memory. It runs unchanged on openraft and under the suite.
+//! The replicated state, in memory, and its last snapshot, in a file. It runs unchanged on openraft and under the suite.
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::{io::Cursor, time::SystemTime};
+use std::{io::Cursor, path::Path, time::SystemTime};
 
 use openraft::{storage::RaftStateMachine, AnyError, BasicNode, Entry, EntryPayload, LogId, RaftSnapshotBuilder};
-use openraft::{Snapshot, SnapshotMeta, StorageError, StorageIOError, StoredMembership};
+use openraft::{Snapshot, StorageError, StorageIOError, StoredMembership};
 
 use crate::codec::{Codec, Content, Values};
+use crate::snapshot_file::{Meta, SnapshotFile};
 use crate::{Result, Types};
 
 type StorageResult<T> = std::result::Result<T, StorageError<u64>>;
-type Meta = SnapshotMeta<u64, BasicNode>;
 
 #[derive(Debug)]
 pub enum Response {
@@ -24,20 +24,38 @@ struct State {
     membership: StoredMembership<u64, BasicNode>,
     encrypted: bool,
     values: Values,
-    snapshot: Option<Snapshot<Types>>,
+}
+
+impl State {
+    fn of_snapshot(codec: &Codec, meta: &Meta, data: &[u8]) -> Result<Self> {
+        let (encrypted, values) = match codec.decode(data)? {
+            Content::Plaintext(values) => (false, values),
+            Content::Encrypted(values) => (true, values),
+            Content::Cutover => return Err("expected a snapshot, got a cutover".into()),
+        };
+        Ok(State { last_applied: meta.last_log_id, membership: meta.last_membership.clone(), encrypted, values })
+    }
 }
 
 /// Its clones share the state.
 #[derive(Clone)]
 pub struct StateMachine {
     codec: Codec,
+    /// Written only under the lock of `state`.
+    file: SnapshotFile,
     state: Arc<Mutex<State>>,
 }
 
 impl StateMachine {
-    /// The master key is the same on all nodes.
-    pub fn new(master_key: [u8; 32]) -> Self {
-        StateMachine { codec: Codec::new(master_key), state: Arc::default() }
+    /// Recovers the last snapshot, since openraft replays only the entries that it has not purged. The master key is
+    /// the same on all nodes.
+    pub fn open(master_key: [u8; 32], directory: &Path) -> Result<Self> {
+        let (codec, file) = (Codec::new(master_key), SnapshotFile::new(directory));
+        let state = match file.load()? {
+            Some((meta, data)) => State::of_snapshot(&codec, &meta, &data)?,
+            None => State::default(),
+        };
+        Ok(StateMachine { codec, file, state: Arc::new(Mutex::new(state)) })
     }
 
     /// Reads the applied state of this node.
@@ -103,30 +121,28 @@ impl RaftStateMachine<Types> for StateMachine {
     }
 
     async fn install_snapshot(&mut self, meta: &Meta, data: Box<Cursor<Vec<u8>>>) -> StorageResult<()> {
-        let (encrypted, values) = match self.codec.decode(data.get_ref()).map_err(halt)? {
-            Content::Plaintext(values) => (false, values),
-            Content::Encrypted(values) => (true, values),
-            Content::Cutover => return Err(halt("expected a snapshot, got a cutover")),
-        };
-        let (last_applied, membership) = (meta.last_log_id, meta.last_membership.clone());
-        let snapshot = Some(Snapshot { meta: meta.clone(), snapshot: data });
-        *self.state() = State { last_applied, membership, encrypted, values, snapshot };
+        let installed = State::of_snapshot(&self.codec, meta, data.get_ref()).map_err(halt)?;
+        let mut state = self.state();
+        self.file.save(meta, data.get_ref()).map_err(halt)?;
+        *state = installed;
         Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> StorageResult<Option<Snapshot<Types>>> {
-        Ok(self.state().snapshot.clone())
+        let saved = self.file.load().map_err(halt)?;
+        Ok(saved.map(|(meta, data)| Snapshot { meta, snapshot: Box::new(Cursor::new(data)) }))
     }
 }
 
 impl RaftSnapshotBuilder<Types> for StateMachine {
     /// It runs beside `apply`, so it reads the values and their log id under one lock.
     async fn build_snapshot(&mut self) -> StorageResult<Snapshot<Types>> {
-        let mut state = self.state();
+        let state = self.state();
         let data = self.codec.encode(&state.values, state.encrypted).map_err(halt)?;
         let last_log_id = state.last_applied;
         let snapshot_id = format!("{last_log_id:?}-{:?}", SystemTime::now());
         let meta = Meta { last_log_id, last_membership: state.membership.clone(), snapshot_id };
-        Ok(state.snapshot.insert(Snapshot { meta, snapshot: Box::new(Cursor::new(data)) }).clone())
+        self.file.save(&meta, &data).map_err(halt)?;
+        Ok(Snapshot { meta, snapshot: Box::new(Cursor::new(data)) })
     }
 }

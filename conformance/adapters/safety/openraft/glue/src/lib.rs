@@ -31,6 +31,7 @@ pub trait Application: Sized + 'static {
     const OWN_SNAPSHOT: bool = false;
 
     /// Does what the store does around `openraft::Raft::new`, and returns the state machine that it would pass there.
+    /// That has recovered at least its last snapshot from `context.directory`: openraft installs none at a start.
     async fn open(context: Context, raft: Raft<Self::Config>) -> Result<(Self, Self::StateMachine)>;
     /// The bytes that the store's `RaftLogStorage` writes for a request. They are never empty.
     fn encode(request: &Request<Self>) -> Vec<u8>;

@@ -1,6 +1,7 @@
 //! Calls a state machine as openraft does.
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
-use std::{cell::RefCell, future::Future, rc::Rc, sync::Arc, time::Duration};
+use std::{future::Future, rc::Rc, sync::Arc, time::Duration};
 
 use cutcheck::{Context, Encryption, Generation, NodeAdapter, Persist, Restore, Result, Snapshot};
 use openraft::{storage::RaftStateMachine, Entry, EntryPayload, LogIdOptionExt, Membership, RaftMetrics};
@@ -34,9 +35,11 @@ impl Runtime {
 /// An [`Application`] as the kit sees it.
 pub struct Node<A: Application> {
     application: Rc<A>,
-    state_machine: RefCell<A::StateMachine>,
+    state_machine: Rc<RefCell<A::StateMachine>>,
     raft: Raft<A::Config>,
     runtime: Rc<Runtime>,
+    /// Until the node is idle for the first time. A snapshot that the kit offers until then is the node's own.
+    starting: Cell<bool>,
 }
 
 impl<A: Application> Node<A> {
@@ -53,7 +56,8 @@ impl<A: Application> Node<A> {
 
         let (application, mut state_machine) = runtime.block_on(A::open(context, raft.clone()))?;
         let (recovered, _) = runtime.block_on(state_machine.applied_state())?;
-        let node = Node { application: Rc::new(application), state_machine: state_machine.into(), raft, runtime };
+        let (application, state_machine) = (Rc::new(application), Rc::new(RefCell::new(state_machine)));
+        let node = Node { application, state_machine, raft, runtime, starting: Cell::new(true) };
         node.raft.metrics.send_modify(|metrics| metrics.last_applied = recovered);
         if recovered.is_none() {
             node.apply_entries(vec![Entry { log_id: log_id(0, 0), payload: EntryPayload::Membership(membership) }])?;
@@ -73,6 +77,21 @@ impl<A: Application> Node<A> {
         self.raft.metrics.send_modify(|metrics| metrics.last_applied = ids.last().copied());
         Ok(())
     }
+}
+
+/// What openraft would send to a follower, once it has purged the log up to `purged`.
+async fn current_snapshot<A: Application>(state_machine: &mut A::StateMachine, purged: u64) -> Result<Snapshot> {
+    let mismatch =
+        |got: &str| format!("get_current_snapshot: expected a snapshot at index {purged} or later, got {got}");
+    let mut current = state_machine.get_current_snapshot().await?.ok_or_else(|| mismatch("none"))?;
+    let index = current.meta.last_log_id.index().unwrap_or(0);
+    if index < purged {
+        return Err(mismatch(&format!("one at index {index}")).into());
+    }
+    let mut data = Vec::new();
+    current.snapshot.rewind().await?;
+    current.snapshot.read_to_end(&mut data).await?;
+    Ok(Snapshot { index, data })
 }
 
 impl<A: Application> NodeAdapter for Node<A> {
@@ -113,22 +132,26 @@ impl<A: Application> NodeAdapter for Node<A> {
         self.apply_entries(entries.iter().map(typed).collect::<Result<_>>()?)
     }
 
-    /// openraft gets the builder between two batches, and runs it in a task of its own.
+    /// openraft gets the builder between two batches, and runs it in a task of its own. It uses only the metadata of
+    /// the result: a follower gets the bytes of `get_current_snapshot`.
     fn begin_snapshot(&self, _applied: u64) -> Result<Option<Persist>> {
         let mut builder = self.runtime.block_on(self.state_machine.borrow_mut().get_snapshot_builder());
-        let runtime = self.runtime.clone();
+        let (runtime, state_machine) = (self.runtime.clone(), self.state_machine.clone());
         Ok(Some(Box::new(move || {
-            runtime.block_on(async {
-                let mut built = builder.build_snapshot().await?;
-                let mut data = Vec::new();
-                built.snapshot.rewind().await?;
-                built.snapshot.read_to_end(&mut data).await?;
-                Ok(Snapshot { index: built.meta.last_log_id.index().unwrap_or(0), data })
-            })
+            let built = runtime.block_on(builder.build_snapshot())?.meta.last_log_id.index().unwrap_or(0);
+            runtime.block_on(current_snapshot::<A>(&mut state_machine.borrow_mut(), built))
         })))
     }
 
     fn restore(&self, snapshot: &cutcheck::Entry) -> Result<Restore> {
+        if self.starting.get() {
+            let (expected, got) = (snapshot.index, self.recovered_index());
+            return Err(format!(
+                "applied_state: expected index {expected} or later, that of its last snapshot, got {got}. openraft \
+                 installs no snapshot at a start: persist the state or the snapshot, and load it in open"
+            )
+            .into());
+        }
         let last = log_id(snapshot.term, snapshot.index);
         let last_membership = StoredMembership::clone(&self.raft.metrics.borrow().membership_config);
         let meta = SnapshotMeta { last_log_id: Some(last), last_membership, snapshot_id: last.to_string() };
@@ -138,6 +161,7 @@ impl<A: Application> NodeAdapter for Node<A> {
             received.write_all(&snapshot.data).await?;
             received.shutdown().await?;
             state_machine.install_snapshot(&meta, received).await?;
+            current_snapshot::<A>(&mut state_machine, snapshot.index).await?;
             self.raft.metrics.send_modify(|metrics| metrics.last_applied = Some(last));
             Ok(Restore::Done)
         })
@@ -183,6 +207,7 @@ impl<A: Application> NodeAdapter for Node<A> {
 
     /// The paused clock advances only when no task can run, and no `spawn_blocking` or `tokio::fs` call is in progress.
     fn idle(&self) {
+        self.starting.set(false);
         self.runtime.block_on(async { sleep(Duration::from_millis(1)).await });
     }
 }

@@ -1,9 +1,9 @@
-//! Three nodes on the real crate: a cutover that one node misses, a snapshot install, and a leader change.
+//! The store on the real crate: a cutover that one node misses, a snapshot install, a leader change, and a restart.
 mod log;
 mod network;
 
 use std::sync::{Arc, Mutex};
-use std::{collections::BTreeSet, time::Duration};
+use std::{collections::BTreeSet, fs, path::Path, path::PathBuf, time::Duration};
 
 use log::Log;
 use network::{Link, Network};
@@ -11,6 +11,15 @@ use openraft::{Config, Raft};
 use openraft_store::{Result, StateMachine, Store, Types};
 
 type Node = Store<Raft<Types>>;
+
+fn empty_directory(name: &str) -> Result<PathBuf> {
+    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    if directory.exists() {
+        fs::remove_dir_all(&directory)?;
+    }
+    fs::create_dir_all(&directory)?;
+    Ok(directory)
+}
 
 /// The clock is paused, so this takes no time, and ends only when all nodes have had ten seconds of work.
 async fn settle() {
@@ -34,7 +43,7 @@ async fn replicas_agree_and_log_no_plaintext() -> Result<()> {
     let logs: [Log; 3] = Default::default();
     let mut nodes = Vec::new();
     for (id, log) in (1..).zip(&logs) {
-        let state_machine = StateMachine::new([7; 32]);
+        let state_machine = StateMachine::open([7; 32], &empty_directory(&format!("node-{id}"))?)?;
         let raft = Raft::new(id, config.clone(), Link::new(&network, id), log.clone(), state_machine.clone()).await?;
         network.lock().unwrap().nodes.insert(id, raft.clone());
         nodes.push(Store { raft, state_machine });
@@ -73,4 +82,28 @@ async fn replicas_agree_and_log_no_plaintext() -> Result<()> {
     assert_replicated(&nodes, "leader", "secret 3").await;
     assert!(!logs.iter().any(|log| log.contains("secret")));
     Ok(())
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_survives_a_snapshot_and_a_restart() -> Result<()> {
+    let config = Arc::new(Config { max_in_snapshot_log_to_keep: 0, ..Config::default() });
+    let network = Arc::new(Mutex::new(Network::default()));
+    let (log, directory) = (Log::default(), empty_directory("restart")?);
+    let start = || async {
+        let state_machine = StateMachine::open([7; 32], &directory)?;
+        let raft = Raft::new(1, config.clone(), Link::new(&network, 1), log.clone(), state_machine.clone()).await?;
+        Result::Ok(Store { raft, state_machine })
+    };
+    let node = start().await?;
+    node.raft.initialize(BTreeSet::from([1])).await?;
+    settle().await;
+    node.put("compacted", "value").await?;
+    node.raft.trigger().snapshot().await?;
+    settle().await;
+    node.raft.shutdown().await?;
+
+    let nodes = [start().await?];
+    assert_replicated(&nodes, "compacted", "value").await;
+    // The node leads again only if it has recovered the membership too.
+    nodes[0].put("later", "value").await
 }
