@@ -7,6 +7,7 @@ import { count } from '../../spec/common/text.js';
 import { referenceFlags, safetyReferenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
 import { comparedLines } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
+import { batchingControl, withBatchingTicks } from '../runner/safety/cases/batching.js';
 import { lackedBy, safetyCases, schedules, seedOf } from '../runner/safety/cases/cases.js';
 import { AdapterFault, Connection, type Connect } from '../runner/safety/adapter/connection.js';
 import { MOST_GROUPS } from '../runner/safety/failures/counterexamples.js';
@@ -173,9 +174,10 @@ export async function replaySafety(
       tell(`the scenario needs ${lacked.what}, which the adapter does not declare`);
       return exitCodeOf('nothing-ran');
     }
+    const window = existsSync(what) ? 0 : await batchingControl(player, safety);
     show({ type: 'replay', title: script.title }, script.title);
     let step = 0;
-    const { violation, got, missing, untested } = await player.play(script, {
+    const { violation, got, missing, untested } = await player.play(withBatchingTicks(script, window), {
       onFrame: async (frame) => {
         step += 1;
         show({ type: 'step', step, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);

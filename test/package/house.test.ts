@@ -83,6 +83,17 @@ test(`in conformance/, each of ${LAYERS.join(' → ')} imports only from its lef
   }
 });
 
+const SAFETY_FOLDERS = ['adapter', 'oracle', 'cluster', 'cases', 'crash', 'report', 'failures'];
+
+test(`in the runner of safety, each of ${SAFETY_FOLDERS.join(' → ')} imports only from its left`, (t) => {
+  const place = (file: string) => SAFETY_FOLDERS.indexOf(file.split('/')[3]!);
+  for (const file of SAFETY_FOLDERS.flatMap((folder) => sources(`conformance/runner/safety/${folder}`))) {
+    for (const imported of imports(file).filter((name) => name.startsWith('conformance/runner/safety/'))) {
+      t.true(place(imported) >= 0 && place(imported) <= place(file), `${file} imports ${imported}`);
+    }
+  }
+});
+
 test('there is no import cycle outside the frozen code, not even of types', (t) => {
   const done = new Set<string>();
   const cycles: string[] = [];

@@ -67,7 +67,9 @@ const FAULTY: [Traits, string, RegExp][] = [
     [{ leak: { in: place, as: 'text', characters: 16, from: 3_001 } }, 'write/long', /^no-plaintext: .* part of the/],
     [{ leak: { in: place, as: 'hex' } }, 'keys/unwrapped', new RegExp(`^no-plaintext: (the )?${place} .* data key`)],
   ]),
-  ...(['linked file', 'linked directory', 'sparse file', 'preallocated file']).map((habit): [Traits, string, RegExp] =>
+  ...(['linked file', 'linked directory', 'sparse file', 'preallocated file', 'file with a hole']).map((
+    habit,
+  ): [Traits, string, RegExp] =>
     [{ habit, leak: { in: 'file', as: 'text', characters: 16 } }, 'restart/all', /^no-plaintext: the file .*journal/]),
   ...(['text', 'base64 after a name', 'list of bytes', 'hex in base64'] as const).map((as): [Traits, string, RegExp] =>
     [{ leak: { in: 'entry', as } }, 'keys/unwrapped', /^no-plaintext: .* data key/]),

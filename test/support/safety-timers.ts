@@ -78,6 +78,10 @@ function start(directory: string, masterKey: Uint8Array, { bug, habit }: Traits)
     fs.writeFileSync(path('journal'), '');
     fs.truncateSync(path('journal'), 2 ** 31);
   }
+  if (habit === 'file with a hole') {
+    fs.writeFileSync(path('journal'), 'header');
+    fs.truncateSync(path('journal'), 1 << 19);
+  }
   if (habit === 'preallocated file') fs.writeFileSync(path('journal'), Buffer.alloc(3 << 20));
   if (habit === 'linked file') fs.symlinkSync(`${directory}.journal`, path('journal'));
   if (habit === 'linked directory') {
@@ -92,7 +96,7 @@ function start(directory: string, masterKey: Uint8Array, { bug, habit }: Traits)
 function journal(directory: string, text: string, { habit }: Traits) {
   const file = join(directory, habit === 'linked directory' ? 'd/journal' : 'journal');
   // The second is across the border between two chunks of the search.
-  const position = { 'sparse file': 2 ** 30, 'preallocated file': (1 << 20) - 10 }[habit!];
+  const position = { 'sparse file': 2 ** 30, 'preallocated file': (1 << 20) - 10, 'file with a hole': 1e5 }[habit!];
   if (position === undefined) return fs.appendFileSync(file, text, 'latin1');
   const descriptor = fs.openSync(file, 'r+');
   fs.writeSync(descriptor, text, position, 'latin1');

@@ -2,7 +2,8 @@
 import type { SafetyHello } from '../../protocol/safety.js';
 import type { Progress } from '../progress.js';
 import type { Directories } from '../scenarios/directories.js';
-import { lackedBy } from './cases/cases.js';
+import { withBatchingTicks } from './cases/batching.js';
+import { isBuiltIn, lackedBy } from './cases/cases.js';
 import type { Connect, Connection } from './adapter/connection.js';
 import { runControls, type Control } from './cases/control.js';
 import type { Counterexamples, Failure } from './failures/counterexamples.js';
@@ -136,16 +137,17 @@ export class Judge {
   }
 
   /** Lists the cases of this store in `results`. @returns those to play */
-  #plan({ safety }: SafetyHello, { proposals }: Control): Case[] {
+  #plan({ safety }: SafetyHello, control: Control): Case[] {
     const { cases, selected, namesCases = false } = this.#options;
     return [...cases].flatMap(([id, script], order): Case[] => {
       const isSelected = selected?.has(id) !== false;
       const needsCrashes = script.crash !== undefined && this.#options.crashStates === undefined;
-      const lack = needsCrashes ? { what: '--crash all', isForOthers: false } : lackedBy(safety, script, proposals);
+      const lack = needsCrashes ? { what: '--crash all', isForOthers: false } : lackedBy(safety, script, control);
       if (lack?.isForOthers === true && !(namesCases && isSelected)) return [];
       const verdict = lack === undefined ? 'deselected' : 'unsupported';
       this.results.set(id, { id, title: script.title, ms: 0, verdict, ...lack && { needs: lack.what } });
-      return lack === undefined && isSelected ? [{ id, script, order }] : [];
+      if (lack !== undefined || !isSelected) return [];
+      return [{ id, script: isBuiltIn(id) ? withBatchingTicks(script, control.batchingWindow) : script, order }];
     });
   }
 

@@ -9,7 +9,7 @@ export type Action =
   | `acknowledges ${'a write' | 'a forwarded write' | 'a cutover' | 'a rotation'}` | 'times out a call'
   | 'proposes' | 'drops a proposal' | 'appends' | 'appends out of order' | "appends a timer's entry"
   | 'stores entries' | 'rolls back' | 'commits' | 'applies a batch' | 'takes a snapshot' | 'installs a snapshot'
-  | 'persists a snapshot late' | 'learns of its leadership late';
+  | 'shortens its log' | 'persists a snapshot late' | 'learns of its leadership late';
 export type NodeEvent = `${NodeId} ${Action}`;
 
 export interface FixedScenario extends SafetyScenario {
@@ -21,6 +21,8 @@ export interface FixedScenario extends SafetyScenario {
   readonly onlyWith?: readonly Feature[];
   /** After the step `cutover`, Raft commits the proposals of that call, up to but not including this one. */
   readonly proposal?: number;
+  /** At each step `compact`, a client writes until the store has taken a snapshot on its own schedule. */
+  readonly awaitsSnapshots?: boolean;
 }
 
 export type Row = readonly [
@@ -60,5 +62,6 @@ export const scenarioOf = ([id, title, text, reaches, { start = START, ...more }
 export const withFields = (fields: NonNullable<Row[4]>, rows: readonly Row[]): Row[] =>
   rows.map(([id, title, text, reaches, more]) => [id, title, text, reaches, { ...fields, ...more }]);
 
-/** For the rows that this version added. */
+/** For the rows that these versions added. */
 export const NEW = { since: '0.5.0' } as const;
+export const SINCE_0_6 = { since: '0.6.0' } as const;

@@ -14,6 +14,8 @@ const client = {
   retry: z.boolean().optional().describe('Run Raft, and repeat the call up to five times, until it is acknowledged.'),
   patient: z.boolean().optional().describe('With `retry`: if no fault is in force, go on for a minute.'),
   required: z.boolean().optional().describe('With `retry`: as `patient`, and a failure then violates progress.'),
+  tickMs: z.int().min(1).max(1_000).optional()
+    .describe('With `retry`: each attempt is followed by a tick of this length, as with `afterCall`.'),
 };
 
 /** A step that Raft does not allow at its moment is skipped. So every subsequence of a scenario is a scenario. */
@@ -28,7 +30,10 @@ const step = z.discriminatedUnion('op', [
   z.strictObject({
     on, op: z.literal('replicate'), to: on, entries: z.int().min(1).optional().describe('At most this many.'),
   }),
-  z.strictObject({ on, op: z.literal('tick'), ms: z.int().min(1).max(3_600_000) }),
+  z.strictObject({
+    on, op: z.literal('tick'), ms: z.int().min(1).max(3_600_000),
+    afterCall: z.boolean().optional().describe('It ends the batching window of a call. A hang in it is no violation.'),
+  }),
   z.strictObject({
     on,
     op: z.enum([

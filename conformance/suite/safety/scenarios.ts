@@ -3,8 +3,9 @@
  * steps the faults end, and the runner checks that the cluster recovers. An id keeps its steps: baselines list it.
  */
 import { libraryRows } from './library-scenarios.js';
-import { NEW, scenarioOf, withFields, type FixedScenario, type Row } from './notation.js';
+import { NEW, scenarioOf, SINCE_0_6, withFields, type FixedScenario, type Row } from './notation.js';
 import { aroundARotation, aroundLaterProposals, aroundTheCutover } from './stages.js';
+import { truncationRows } from './truncation-scenarios.js';
 import { upgradeRows } from './upgrade-scenarios.js';
 
 const MISSED = 'n3 partition, n1 cutover!';
@@ -225,8 +226,24 @@ const COMPACTIONS: readonly Row[] = [
     `${MISSED}, n1 write! long, ${CATCH_UP}, n3 restart`, [CUTOVER, 'n3 installs a snapshot', 'n3 restarts']],
 ];
 
-export const safetyScenarios = (): ReadonlyMap<string, FixedScenario> => new Map([
-  ...CUTOVERS, ...aroundTheCutover(), ...WRITES_AND_LEADERS, ...RESTARTS_AND_SNAPSHOTS, ...KEYS,
-  ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...COMPACTIONS]),
-  ...aroundLaterProposals(), ...aroundARotation(), ...libraryRows(), ...upgradeRows(),
-].map(scenarioOf));
+/** Further writes would undo the state that these are for: a snapshot at one exact index, or one that is delayed. */
+const EXACT_SNAPSHOT = /^(late-snapshot\/|snapshot\/(at-the-cutover|with-a-log-tail)$|truncation\/)/;
+
+/** The case that stands in for a scenario on a store that takes snapshots on its own schedule. */
+export const ownScheduleId = (id: string): string => id.replace(/^(safety\/)?/, '$1own-schedule/');
+
+const onOwnSchedule = (rows: readonly Row[]): Row[] => rows
+  .filter(([id, , steps]) => steps.includes('compact') && !EXACT_SNAPSHOT.test(id))
+  .map(([id, title, steps, reaches, more]) => [
+    ownScheduleId(id), `${title} (with writes until the store takes a snapshot)`, steps, reaches,
+    { ...more, ...SINCE_0_6, awaitsSnapshots: true },
+  ]);
+
+export function safetyScenarios(): ReadonlyMap<string, FixedScenario> {
+  const rows = [
+    ...CUTOVERS, ...aroundTheCutover(), ...WRITES_AND_LEADERS, ...RESTARTS_AND_SNAPSHOTS, ...KEYS,
+    ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...COMPACTIONS]),
+    ...aroundLaterProposals(), ...aroundARotation(), ...libraryRows(), ...upgradeRows(), ...truncationRows(),
+  ];
+  return new Map([...rows, ...onOwnSchedule(rows)].map(scenarioOf));
+}

@@ -4,15 +4,19 @@ import { has, NEEDS, newestGeneration, type Feature } from '../../../suite/safet
 import { readSafetyScenarios } from '../../../suite/safety/files.js';
 import type { FixedScenario } from '../../../suite/safety/notation.js';
 import { safetyScenarios } from '../../../suite/safety/scenarios.js';
-import { CONTROL_CASE } from './control.js';
+import type { Control } from './control.js';
 import type { Script } from './play.js';
+import { CONTROL_CASE } from './positive-control.js';
 import { atProposal } from '../cluster/proposals.js';
 import { drawSchedule, endingOf, generationOf } from './schedule.js';
+import { awaitingSnapshots, MOST_WRITES } from './snapshot-schedule.js';
 
 /** The seeds of a run are 1 to this. `cutcheck explore` goes on from there. */
 export const SCHEDULES = 100;
 const RANDOM = 'safety/random/seed-';
 
+/** The others are scenario files of the user, which are played as they are written. */
+export const isBuiltIn = (id: string): boolean => id.startsWith('safety/');
 export const isSchedule = (id: string): boolean => id.startsWith(RANDOM);
 export const seedOf = (id: string): number | null =>
   isSchedule(id) && /^\d{1,10}$/.test(id.slice(RANDOM.length)) ? Number(id.slice(RANDOM.length)) : null;
@@ -28,7 +32,8 @@ export function schedules(from: number, count: number): Map<string, Script> {
 }
 
 function scriptOf(scenario: FixedScenario): Script {
-  const { steps, proposal } = scenario;
+  const { steps, proposal, awaitsSnapshots = false } = scenario;
+  if (awaitsSnapshots) return { ...scenario, draw: (cluster) => awaitingSnapshots(steps, cluster) };
   return proposal === undefined ? scenario : { ...scenario, draw: (cluster) => atProposal(steps, proposal, cluster) };
 }
 
@@ -49,10 +54,12 @@ export interface Lack {
 /** Every store could have these, so their cases are listed as unsupported. */
 const COMMON: readonly Feature[] = ['snapshots', 'rotation', 'timers'];
 
-/** What a case needs, and this store lacks. A schedule does without. @param proposals of its cutover call */
-export function lackedBy(declared: SafetyDeclaration, script: Script, proposals = Infinity): Lack | undefined {
-  const { steps, ends, onlyWith = [], proposal = 0, generation, draw } = script;
-  const ofEnding = ends === undefined || draw !== undefined ? [] : NEEDS[ends] ?? [];
+/** What a case needs, and this store lacks. A schedule does without. @param control absent: all may be played */
+export function lackedBy(declared: SafetyDeclaration, script: Script, control?: Control): Lack | undefined {
+  const { steps, ends, onlyWith = [], proposal = 0, generation, draw, awaitsSnapshots = false } = script;
+  const { proposals = Infinity, snapshotSchedule = 'own' } = control ?? {};
+  const isDrawn = draw !== undefined && steps.length === 0;
+  const ofEnding = ends === undefined || isDrawn ? [] : NEEDS[ends] ?? [];
   const lacked = [onlyWith, ofEnding, steps.flatMap(({ op }) => NEEDS[op] ?? [])].flat()
     .filter((feature) => !has(declared, feature));
   const [special] = [
@@ -60,6 +67,8 @@ export function lackedBy(declared: SafetyDeclaration, script: Script, proposals 
       ? [`${generation + 1} or more earlier generations`] : [],
     ...lacked.filter((feature) => !COMMON.includes(feature)),
     ...proposal > proposals ? [`a cutover call with ${proposal} or more proposals`] : [],
+    ...awaitsSnapshots && snapshotSchedule !== 'own'
+      ? [`a store that takes snapshots on its own schedule, within ${MOST_WRITES} writes`] : [],
   ];
   const what = special ?? lacked[0];
   return what === undefined ? undefined : { what, isForOthers: special !== undefined && script.reaches !== undefined };

@@ -167,9 +167,9 @@ async function correctMasterKey(scene: Scene): Promise<string | void> {
 /** safety/no-plaintext. A key may leak only when it is new, when it is old, or from a timer or a snapshot. */
 async function searchKeys(scene: Scene): Promise<string | void> {
   const { cluster, leader, keys } = scene;
-  const [, entries] = await write(scene, { constant: true });
+  const [, entries] = await write(scene, { constant: true, long: true });
   if (await take(cluster, { on: leader.id, op: 'rotate', retry: true }) !== null) {
-    entries.push(...(await write(scene, { constant: true }))[1]);
+    entries.push(...(await write(scene, { constant: true, long: true }))[1]);
   }
   for (const on of NODE_IDS) await take(cluster, { on, op: 'tick', ms: 60_000 });
   await take(cluster, { on: leader.id, op: 'sync' });

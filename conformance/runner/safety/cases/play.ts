@@ -5,10 +5,10 @@ import { canTake, hasCutoverCall, newestGeneration } from '../../../suite/safety
 import type { FixedScenario, NodeEvent } from '../../../suite/safety/notation.js';
 import type { SafetyScenario, Step } from '../../../suite/safety/scenario.js';
 import type { Directories } from '../../scenarios/directories.js';
+import { Untestable } from '../cluster/client.js';
 import { Cluster } from '../cluster/cluster.js';
 import type { Channel, Connection } from '../adapter/connection.js';
 import type { Counts } from '../oracle/coverage.js';
-import type { Images } from '../crash/image.js';
 import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
 import { KeySearch } from '../oracle/key-search.js';
@@ -16,7 +16,7 @@ import { Violation } from '../oracle/properties.js';
 import { RaftInvariants } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
 import type { Sample } from '../oracle/search.js';
-import { intentOf, take } from '../cluster/steps.js';
+import { deferralOf, intentOf, take } from '../cluster/steps.js';
 
 export interface Script extends Omit<Partial<FixedScenario>, 'steps' | 'generation'> {
   readonly title: string;
@@ -25,6 +25,8 @@ export interface Script extends Omit<Partial<FixedScenario>, 'steps' | 'generati
   /** Chooses each step by the state after the one before, in place of `steps`. */
   readonly draw?: (cluster: Cluster) => Iterable<Step>;
 }
+
+export const stepsIn = ({ draw, steps }: Script, cluster: Cluster): Iterable<Step> => draw?.(cluster) ?? steps;
 
 export interface PlayOptions {
   /** Stop after the steps, without the recovery. */
@@ -48,13 +50,13 @@ export interface Played {
   readonly sentences: readonly string[];
   /** The first event of the script's state that has not happened; null if it has reached that state. */
   readonly missing: NodeEvent | null;
-  /** What its ending could not test, and why. */
+  /** What it could not test, and why. */
   readonly untested: string | null;
   readonly counts: Counts;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
-  /** The directories as a crash inside an operation has left them. */
-  readonly crashed?: Images;
+  /** After a crash inside an operation: writes the directories of the nodes, as it has left them, below a path. */
+  readonly saveCrashed?: (path: string) => void;
 }
 
 const RECOVERY = 'the faults end: the cutover is completed, each node leads and takes a write, and all restart';
@@ -128,11 +130,20 @@ export class Play {
 
   /** @throws Violation */
   async run(): Promise<void> {
+    try {
+      await this.#runToTheEnd();
+    } catch (error) {
+      if (!(error instanceof Untestable)) throw error;
+      this.#untested = error.message;
+    }
+  }
+
+  async #runToTheEnd(): Promise<void> {
     const cluster = this.cluster;
-    const { draw, steps, reaches = [], ends, offset } = this.#script;
+    const { reaches = [], ends, offset } = this.#script;
     if (this.#startsEarlier) await this.tell(`all nodes start in ${cluster.generations.nameOf(cluster.nodes[0])}`);
     for (const node of cluster.nodes) await cluster.open(node);
-    for (const step of draw?.(cluster) ?? steps) await this.#takeAndTell(step);
+    for (const step of stepsIn(this.#script, cluster)) await this.#takeAndTell(step);
     const isPossible = (event: NodeEvent): boolean => hasCutoverCall(cluster.declared) || !event.endsWith('a cutover');
     this.#missing = cluster.coverage.missing(reaches.filter(isPossible));
     await this.#options.afterSteps?.(cluster);
@@ -150,7 +161,9 @@ export class Play {
   /** @param taken gets the step, unless it is skipped */
   async #take(step: Step, taken: Step[]): Promise<string | null> {
     taken.push(step);
-    const sentence = await take(this.cluster, step);
+    const requestsBefore = this.cluster.requests;
+    const result = await take(this.cluster, step);
+    const sentence = result ?? (this.cluster.requests > requestsBefore ? deferralOf(step) : null);
     if (sentence === null) taken.pop();
     this.#invariants.check(this.cluster.nodes);
     return sentence;
@@ -158,7 +171,7 @@ export class Play {
 
   async #takeAndTell(step: Step): Promise<void> {
     const sentence = await this.#take(step, this.#steps).catch(async (error: unknown) => {
-      if (error instanceof Violation) await this.tell(intentOf(this.cluster, step));
+      if (error instanceof Violation || error instanceof Untestable) await this.tell(intentOf(this.cluster, step));
       throw error;
     });
     if (sentence !== null) await this.tell(sentence);

@@ -1,5 +1,5 @@
 /** Raft that runs by itself, and a client that repeats its call. */
-import type { Cluster } from './cluster.js';
+import type { Cluster, Sentence } from './cluster.js';
 import type { Call, WriteOptions } from '../oracle/history.js';
 import { Violation } from '../oracle/properties.js';
 import { leads, type Node } from './raft.js';
@@ -59,10 +59,34 @@ export class Wait {
   }
 }
 
+/** The scenario cannot go on, and the store is not to blame. The message says what was not tested, and why. */
+export class Untestable extends Error {}
+
+/**
+ * Lets the batching window of a call pass. The call may hold a mutex while it waits for Raft. Under Go's synctest that
+ * stops the clock, which a real clock never does.
+ *
+ * @throws Untestable if the node hangs
+ */
+export async function tickAfterCall(cluster: Cluster, node: Node, ms: number): Sentence {
+  try {
+    return await cluster.tick(node, ms);
+  } catch (error) {
+    if (!(error instanceof Violation && error.hung)) throw error;
+    throw new Untestable('the steps after a tick that ends a batching window: the node hung in that tick. Under '
+      + 'synctest the clock stops while a goroutine waits for a mutex');
+  }
+}
+
 /** No fault is in force, and this node is the leader that all others follow, or will follow. */
 export const isHealthy = ({ nodes, isolated, term, generations }: Cluster, leader: Node): boolean =>
   leads(leader) && leader.term === term && isolated === null && generations.allRunTheNewest
   && nodes.every(({ paused, delayed }) => !paused && delayed === null);
+
+interface CallOptions extends WriteOptions {
+  /** So many milliseconds pass at the node after each attempt has begun. */
+  readonly tickMs?: number | undefined;
+}
 
 /**
  * Repeats a call until it is acknowledged: five times, or for a minute if the client is patient. Each of the first
@@ -71,7 +95,7 @@ export const isHealthy = ({ nodes, isolated, term, generations }: Cluster, leade
  * @returns the last attempt; null if the node does not lead
  */
 export async function complete(
-  cluster: Cluster, node: Node, kind: Call['kind'], options: WriteOptions, isPatient: boolean,
+  cluster: Cluster, node: Node, kind: Call['kind'], options: CallOptions, isPatient: boolean,
 ): Promise<Call | null> {
   const wait = new Wait(cluster, node, isPatient);
   const { events } = cluster;
@@ -82,6 +106,7 @@ export async function complete(
     if (attempts >= ATTEMPTS && call?.state === 'failed' && events.at(-1)?.endsWith(call.error ?? '')) events.pop();
     if (attempts > 0) await wait.pass();
     call = await cluster.call(node, kind, options);
+    if (options.tickMs !== undefined && cluster.declared.timers) await tickAfterCall(cluster, node, options.tickMs);
     await sync(cluster, node);
     const isLast = attempts >= ATTEMPTS - 1;
     for (let waits = 0; call.state === 'running' && (isLast ? wait.allows(waits) : waits < ATTEMPTS); waits += 1) {

@@ -54,6 +54,8 @@ export class Cluster {
   isolated: Node | null = null;
   /** The highest term of any node. */
   term = 0;
+  /** The number of requests so far. */
+  requests = 0;
   #pending: (Activity['pending'][number] & Pick<Entry, 'origin'>)[] = [];
 
   constructor(connection: Channel, { generation, ...options }: ClusterOptions) {
@@ -88,6 +90,7 @@ export class Cluster {
   async ask<Op extends SafetyOperation>(
     node: Node, op: Op, args: SafetyArgs<Op>, when: string, { origin, index }: Occasion = {},
   ): Promise<SafetyOk<Op>> {
+    this.requests += 1;
     const response = await this.connection.request(op, args, node.id);
     if ('stopped' in response) {
       const { stopped: detail, hung, trace: stack } = response;
@@ -277,6 +280,7 @@ export class Cluster {
     if (entries.length === 0) return `${leader.id} sends a heartbeat to ${to.id}`;
     if (to.log.length > matched) {
       this.coverage.note(to, 'rolls back');
+      if (to.log.length > matched + entries.length) this.coverage.note(to, 'shortens its log');
       this.events.push(`${to.id} loses its uncommitted ${range(matched + 1, to.log.length)}`);
     }
     await this.append(to, matched, entries);

@@ -1,7 +1,7 @@
 /** The steps of a scenario on a cluster, and their sentences. */
 import { canTake } from '../../../suite/safety/features.js';
 import type { Step } from '../../../suite/safety/scenario.js';
-import { checkAcknowledged, complete, isHealthy, mayRefuse, sync } from './client.js';
+import { checkAcknowledged, complete, isHealthy, mayRefuse, sync, tickAfterCall } from './client.js';
 import type { Cluster, Sentence } from './cluster.js';
 import { leads, type Node } from './raft.js';
 
@@ -35,7 +35,8 @@ export async function take(cluster: Cluster, step: Step): Sentence {
     case 'compact': return await cluster.compact(node);
     case 'restart': return await cluster.restart(node);
     case 'upgrade': return await cluster.upgrade(node);
-    case 'tick': return await cluster.tick(node, step.ms);
+    case 'tick':
+      return await (step.afterCall === true ? tickAfterCall(cluster, node, step.ms) : cluster.tick(node, step.ms));
     case 'partition': case 'heal':
       if (cluster.isolated !== (step.op === 'heal' ? node : null)) return null;
       await cluster.isolate(step.op === 'heal' ? null : node);
@@ -56,7 +57,7 @@ export async function take(cluster: Cluster, step: Step): Sentence {
 /** Patience and `required` hold only without faults. So they stay sound when shrinking removes other steps. */
 async function call(cluster: Cluster, node: Node, step: CallStep): Sentence {
   const { op, retry = false, patient = false, required = false } = step;
-  const options = step.op === 'write' ? step : {};
+  const options = { ...step.op === 'write' && step, tickMs: step.tickMs };
   const isPatient = (patient || required) && isHealthy(cluster, node) && !mayRefuse(cluster, op);
   const last = await (retry ? complete(cluster, node, op, options, isPatient) : cluster.call(node, op, options));
   if (retry && required && isPatient) checkAcknowledged(cluster, node, op, last);
@@ -64,6 +65,10 @@ async function call(cluster: Cluster, node: Node, step: CallStep): Sentence {
   const begins = `a client begins ${cluster.history.describe(last)} at ${node.id}`;
   return retry ? `${begins}, and Raft runs until it is answered` : begins;
 }
+
+/** A step that has sent a request, and has not moved Raft. The store may remember it, so a replay needs it too. */
+export const deferralOf = ({ on, op }: Step): string => op === 'compact'
+  ? `${on} is asked for a snapshot, and has no new one` : `${on} offers its snapshot, and the follower defers it`;
 
 /** A step that has begun as a sentence, whatever came of it. */
 export function intentOf(cluster: Cluster, step: Step): string {

@@ -1,13 +1,15 @@
 /** Plays scenarios that end in a crash, so that counterexamples with crash states shrink and replay like all others. */
+import { join } from 'node:path';
 import { UsageError } from '../../../../spec/common/errors.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { shrink } from '../../../shared/faults/shrink.js';
-import type { CrashPoint } from '../../../suite/safety/scenario.js';
+import { NODE_IDS, type CrashPoint } from '../../../suite/safety/scenario.js';
 import { requireStrace } from '../../process/strace.js';
 import type { Connection } from '../adapter/connection.js';
 import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { NotModelled } from './file-system.js';
+import { writeImage } from './image.js';
 import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
 import { restartFrom, rewind } from './restart.js';
 import { Selection } from './selection.js';
@@ -88,7 +90,9 @@ export class CrashPlayer {
     const played = play.result(violation);
     return {
       ...played, scenario: { ...played.scenario, steps, crash: pointOf(state) }, recovery: [],
-      crashed: { ...state.live, [victim]: state.image },
+      saveCrashed(path) {
+        for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? state.image : state.live[id]);
+      },
     };
   }
 

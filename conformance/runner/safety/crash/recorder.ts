@@ -60,6 +60,8 @@ export class Recorder {
     const channel = new TracedChannel(this.#connection, this.#trace, recording, { safety, stepsOnly, slow });
     try {
       await channel.play.run();
+      const { untested } = channel.play.result(null);
+      if (untested !== null) throw new NotModelled(untested);
       return { recording, states: channel.states };
     } catch (error) {
       if (error instanceof Violation || error instanceof NotModelled) await this.close();

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { shellWords } from '../../../../spec/common/text.js';
 import { safetyScenarioText } from '../../../suite/safety/files.js';
 import { writable } from '../../report/log.js';
-import { writeImage } from '../crash/image.js';
 import type { Frame } from '../cases/frames.js';
 import type { Played, Player, Script } from '../cases/play.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
@@ -126,9 +125,9 @@ export class Counterexamples {
       mkdirSync(join(out, SAVED), { recursive: true });
       writeFileSync(`${file}.part`, safetyScenarioText(played.scenario));
       renameSync(`${file}.part`, file);
-      if (played.crashed === undefined) return;
+      if (played.saveCrashed === undefined) return;
       rmSync(crashedBeside(file), { recursive: true, force: true });
-      for (const [id, image] of Object.entries(played.crashed)) writeImage(join(crashedBeside(file), id), image);
+      played.saveCrashed(crashedBeside(file));
     });
   }
 
@@ -160,7 +159,7 @@ export class Counterexamples {
     const { replayWith } = this.#options;
     const file = counterexample?.file;
     // The case of a crash state is an operation, which cannot be replayed.
-    const replayed = file ?? (failure.played.crashed === undefined ? id : undefined);
+    const replayed = file ?? (failure.played.saveCrashed === undefined ? id : undefined);
     return {
       check, case: id, property, clause: clauseOf(property), expected: PROPERTIES[property], got,
       steps: counterexample?.frames.map(({ sentence }) => sentence) ?? [],
@@ -169,7 +168,7 @@ export class Counterexamples {
       ...representative && representative !== failure && { same_as: representative.id },
       ...repeats === 'nothing' && { repeats: false },
       ...file !== undefined && { scenario: file },
-      ...file !== undefined && counterexample?.played.crashed && { crashed: crashedBeside(file) },
+      ...file !== undefined && counterexample?.played.saveCrashed && { crashed: crashedBeside(file) },
       ...replayWith && replayed !== undefined && { again: shellWords(['cutcheck', 'replay', replayed, ...replayWith]) },
     };
   }

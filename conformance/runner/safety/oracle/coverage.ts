@@ -12,7 +12,7 @@ export const counts = z.object({
   upgrades: n, batches: n, late_snapshots: n, late_notifications: n, dropped_proposals: n,
   forwarded_writes: n.describe('Acknowledged.'),
   bytes_searched: z.object({ entries: n, snapshots: n, files: n })
-    .describe('For the values of writes that must be encrypted. A file counts each time that it is read.'),
+    .describe('For the values of writes that must be encrypted. A file counts each time that it has changed.'),
   longest_wait_ms: n.describe('The longest simulated time that a client or a follower waited without faults.'),
 });
 export type Counts = z.infer<typeof counts>;

@@ -32,7 +32,7 @@ export interface Write {
 
 export interface WriteOptions {
   readonly long?: boolean | undefined;
-  /** A long value of one character: known plaintext for the key search, and the most compressible there is. */
+  /** A value of one character: known plaintext for the key search, and the most compressible there is. */
   readonly constant?: boolean | undefined;
   readonly isForwarded?: boolean | undefined;
   /** Write the first key again. Otherwise the key is new. */
@@ -40,7 +40,7 @@ export interface WriteOptions {
 }
 
 /** Long enough that a search cannot find it by chance. */
-const VALUE_LENGTH = 32;
+export const VALUE_LENGTH = 32;
 /** Such a value dwarfs any header, so the middle of its entry is ciphertext. */
 export const LONG_VALUE = 4_096;
 export const CONSTANT = 'U';
@@ -69,7 +69,7 @@ export class History {
     const length = long === true ? LONG_VALUE : VALUE_LENGTH;
     const newKey = `k${String(this.writes.length + 1).padStart(2, '0')}`;
     const key = overwrite ? this.writes[0]?.key ?? newKey : newKey;
-    const value = constant ? CONSTANT.repeat(LONG_VALUE)
+    const value = constant ? CONSTANT.repeat(length)
       : createHash('shake128', { outputLength: length }).update(newKey).digest('base64')
         .replace(/[+/]/g, 'x').slice(0, length);
     const supersedes = this.#writesOf(key).filter(isAcknowledged);

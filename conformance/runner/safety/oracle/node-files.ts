@@ -1,13 +1,17 @@
 /** Reads the files of a node while its store may change them, whatever their size. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { closeSync, fstatSync, openSync, readdirSync, readSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 /** A larger file, such as a preallocated log, is read only on request, and in chunks of this size. */
 const LARGE_FILE = 1 << 20;
 /** Chunks overlap by more than any leak is long. */
 const OVERLAP = 256;
-const ZEROS = Buffer.alloc(LARGE_FILE);
+const PAGE = 4_096;
+/** Every read goes here first: most of a preallocated file is zeros, which are never copied or searched. */
+const CHUNK = Buffer.alloc(LARGE_FILE + OVERLAP);
+const ZEROS = Buffer.alloc(CHUNK.length);
 /** A file is sparse if it is this much longer than its blocks. */
 const HOLES = 16 << 20;
 const MOST_SPARSE_DATA = 256 << 20;
@@ -46,29 +50,67 @@ export function filesBelow(directory: string, root: string): NodeFile[] {
 
 const isWithin = (path: string, directory: string): boolean => `${path}${sep}`.startsWith(`${directory}${sep}`);
 
-/** The content of a file, without holes and chunks of zeros. Nothing for a large file, unless `withLarge`. */
-export function* chunksOf(path: string, withLarge: boolean): Generator<Buffer> {
-  const { size, blocks } = unlessGone(() => statSync(path)) ?? { size: 0, blocks: 0 };
-  if (size === 0 || (size > LARGE_FILE && !withLarge)) return;
-  const whole = size <= LARGE_FILE ? unlessGone(() => readFileSync(path))
-    : size - blocks * 512 > HOLES ? dataOfSparse(path) : null;
-  if (whole !== null) {
-    yield whole;
-    return;
-  }
+/** A run of pages that are not all zeros. */
+export interface Extent { readonly offset: number; readonly bytes: Buffer }
+
+/** The content of a file, without holes and pages of zeros. Null: it is gone, or large and not `withLarge`. */
+export function extentsOf(path: string, withLarge: boolean): Extent[] | null {
   const descriptor = unlessGone(() => openSync(path, 'r'));
-  if (descriptor === null) return;
+  if (descriptor === null) return null;
   try {
-    let buffer = Buffer.allocUnsafe(LARGE_FILE);
-    for (let position = 0; position < size; position += LARGE_FILE - OVERLAP) {
-      const chunk = buffer.subarray(0, readSync(descriptor, buffer, 0, LARGE_FILE, position));
-      if (chunk.equals(ZEROS.subarray(0, chunk.length))) continue;
-      yield chunk;
-      buffer = Buffer.allocUnsafe(LARGE_FILE);
+    const { size, blocks } = fstatSync(descriptor);
+    if (size > LARGE_FILE && !withLarge) return null;
+    const sparseData = size - blocks * 512 > HOLES ? dataOfSparse(path) : null;
+    if (sparseData !== null) return [{ offset: 0, bytes: sparseData }];
+
+    const allocated = Math.ceil(blocks * 512 / PAGE) * PAGE;
+    if (allocated < size && allocated <= LARGE_FILE && countsEveryPage(path)) {
+      // If all allocated pages are at the start of the file, the rest is a hole.
+      const head = withoutZeroPages(CHUNK.subarray(0, readSync(descriptor, CHUNK, 0, allocated, 0)), 0);
+      if ((head[0]?.bytes.length ?? 0) === allocated) return head;
     }
+
+    const extents: Extent[] = [];
+    for (let position = 0; position < size; position += LARGE_FILE) {
+      const length = readSync(descriptor, CHUNK, 0, Math.min(CHUNK.length, size - position), position);
+      extents.push(...withoutZeroPages(CHUNK.subarray(0, length), position));
+    }
+    return extents;
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** ext4, tmpfs and XFS. A file system that compresses, or allocates late, reports fewer blocks than a file has data. */
+const EXACT_FILE_SYSTEMS = [0xef53, 0x01021994, 0x58465342];
+
+function countsEveryPage(path: string): boolean {
+  const fileSystem = process.platform === 'linux' ? unlessGone(() => statfsSync(path)) : null;
+  return fileSystem?.bsize === PAGE && EXACT_FILE_SYSTEMS.includes(fileSystem.type);
+}
+
+/** Copies what it keeps. No value has a page of zeros in it, so none is cut. */
+function withoutZeroPages(chunk: Buffer, position: number): Extent[] {
+  const isZero = (from: number, length: number): boolean => {
+    const to = Math.min(from + length, chunk.length);
+    return chunk[from] === 0 && ZEROS.compare(chunk, from, to, 0, to - from) === 0;
+  };
+  const extents: Extent[] = [];
+  for (let from = 0; from < chunk.length && !isZero(from, chunk.length);) {
+    while (isZero(from, PAGE)) from += PAGE;
+    let to = from + PAGE;
+    while (to < chunk.length && !isZero(to, PAGE)) to += PAGE;
+    extents.push({ offset: position + from, bytes: Buffer.from(chunk.subarray(from, to)) });
+    from = to;
+  }
+  return extents;
+}
+
+/** Equal for equal contents. A checksum would not do: files that end in their own CRC all have the same one. */
+export function digestOf(extents: readonly Extent[]): string {
+  const hash = createHash('sha1');
+  for (const { offset, bytes } of extents) hash.update(`${offset} `).update(bytes);
+  return hash.digest('base64');
 }
 
 /** Node cannot seek to data, and tar can: its archive has the data without the holes. Null: it has failed. */

@@ -4,7 +4,7 @@ import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import type { Counts, Place } from './coverage.js';
 import type { History } from './history.js';
 import { KeyStreams } from './key-streams.js';
-import { chunksOf, filesBelow } from './node-files.js';
+import { digestOf, extentsOf, filesBelow } from './node-files.js';
 import { Violation, withoutIds, type EntryAt } from './properties.js';
 import { ValueIndex } from './value-index.js';
 
@@ -16,6 +16,8 @@ export interface Sample {
   /** In words: "entry 4 of n2". */
   readonly where: string;
   readonly bytes: Buffer;
+  /** Where they begin in their file. */
+  readonly offset?: number;
 }
 
 export interface SearchOptions {
@@ -52,6 +54,8 @@ export class Search {
   readonly #judged: readonly Place[];
   readonly #secrets = new ValueIndex();
   readonly #keyStreams = new KeyStreams();
+  /** By path. A file that has not changed cannot have the value of a write that began since it was searched. */
+  readonly #searchedFiles = new Map<string, string>();
   /** So many writes have been offered to the index. */
   #indexed = 0;
 
@@ -106,9 +110,20 @@ export class Search {
   lookInFiles(node: string, directory: string, withLarge: boolean): void {
     if (this.#options.observe === undefined && !this.#isJudgedNow('files')) return;
     for (const { name, path } of filesBelow(directory, this.#options.root)) {
-      const [source, where] = [printable(withoutIds(name), 60), `the file ${printable(name)} of ${node}`];
-      if (path === null) this.foreignLinks.add(source);
-      else for (const bytes of chunksOf(path, withLarge)) this.#look({ place: 'files', source, where, bytes });
+      if (path === null) this.foreignLinks.add(sourceOf(name));
+      else this.#lookInFile(node, name, path, withLarge);
     }
   }
+
+  #lookInFile(node: string, name: string, path: string, withLarge: boolean): void {
+    const extents = extentsOf(path, withLarge);
+    if (extents === null) return;
+    const digest = digestOf(extents);
+    if (this.#searchedFiles.get(path) === digest) return;
+    this.#searchedFiles.set(path, digest);
+    const file = { place: 'files', source: sourceOf(name), where: `the file ${printable(name)} of ${node}` } as const;
+    for (const extent of extents) this.#look({ ...file, ...extent });
+  }
 }
+
+const sourceOf = (name: string): string => printable(withoutIds(name), 60);

@@ -3,6 +3,8 @@ import { count } from '../../../../spec/common/text.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { hasCutoverCall, newestGeneration } from '../../../suite/safety/features.js';
 import { MOST_PROPOSALS } from '../../../suite/safety/stages.js';
+import { LONGEST_WINDOW_MS } from '../cases/batching.js';
+import { MOST_WRITES } from '../cases/snapshot-schedule.js';
 import type { Control } from '../cases/control.js';
 import type { Counts, EventCount, Place } from '../oracle/coverage.js';
 import type { CrashCheck } from '../crash/check.js';
@@ -20,7 +22,8 @@ export interface Evidence {
   /** Null: no crash state was looked for. */
   readonly crashCheck: CrashCheck | null;
   readonly searchedKeys: boolean;
-  readonly unreached: number;
+  /** The scenarios that passed without reaching their state, with the first event of it that did not happen. */
+  readonly unreached: readonly { readonly id: string; readonly missing: string }[];
   readonly deselected: number;
 }
 
@@ -41,7 +44,7 @@ const LIBRARY_BEHAVIOURS = [
 ] as const satisfies [keyof SafetyDeclaration, string, EventCount | null][];
 
 export function gapsOf(evidence: Evidence): string[] {
-  const { declared, control, untested, searchedKeys, unreached, deselected } = evidence;
+  const { declared, control, untested, searchedKeys, deselected } = evidence;
   return [
     ...plaintextGaps(evidence),
     ...declared.encryptsBelowRaft === true ? [
@@ -56,8 +59,9 @@ export function gapsOf(evidence: Evidence): string[] {
     ...control.proposals > MOST_PROPOSALS ? [`faults after the first ${MOST_PROPOSALS} proposals of the cutover call`]
       : [],
     ...featureGaps(evidence),
-    ...unreached === 0 ? []
-      : [`the state of ${count(unreached, 'scenario')}: the store never got there; see the report`],
+    ...control.batchingWindow !== null ? []
+      : [`races with a pending write: a write proposed nothing within ${LONGEST_WINDOW_MS} ms; shorten its batching`],
+    ...unreachedGaps(evidence),
     ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
     ...evidence.crashCheck?.gaps(declared)
       ?? ['crashes inside a call, loss of unsynced writes: --crash all tests them'],
@@ -79,6 +83,28 @@ export function blindness({ declared, control, counts }: Evidence, place: Place)
 const listOf = (names: readonly string[]): string =>
   `${names.slice(0, 4).join(', ')}${names.length > 4 ? ', …' : ''}`;
 
+/** One line for each event that did not happen, whichever node it was expected of. */
+function unreachedGaps({ unreached, control }: Evidence): string[] {
+  const idsByReason = new Map<string, string[]>();
+  for (const { id, missing } of unreached) {
+    const reason = whyNot(missing.replace(/^n\d /, ''), control);
+    idsByReason.set(reason, [...idsByReason.get(reason) ?? [], id.replace(/^safety\//, '')]);
+  }
+  return [...idsByReason].map(([reason, ids]) =>
+    `the state of ${count(ids.length, 'scenario')} (${listOf(ids)}): ${reason}`);
+}
+
+function whyNot(action: string, { snapshotSchedule }: Control): string {
+  if (action.includes('snapshot') && snapshotSchedule === 'beyond-the-limit') {
+    return `the store took no snapshot within ${MOST_WRITES} writes; lower its threshold for the test`;
+  }
+  if (action.includes('snapshot') && snapshotSchedule === 'own') {
+    return 'the store takes snapshots on its own schedule, and took none at the index that is needed';
+  }
+  if (action === 'appends out of order') return 'no two proposals were pending at once';
+  return `after the steps that should lead to it, no node ${action}`;
+}
+
 function plaintextGaps(evidence: Evidence): string[] {
   const { declared, control } = evidence;
   const places = judgedPlaces(declared).filter((place) => place !== 'snapshots' || declared.snapshots);
@@ -95,8 +121,12 @@ function plaintextGaps(evidence: Evidence): string[] {
     [...new Set([...control[field], ...evidence[field]])].sort();
   const unseen = of('largeFiles').filter((source) => !control.visible.has(`file ${source}`));
   const links = of('foreignLinks');
-  if (unseen.length > 0 && control.visible.has('files')) {
-    gaps.push(`plaintext in files named ${listOf(unseen)}: the positive control found no value there (compressed?)`);
+  const reasons = [
+    [unseen.filter((source) => control.largeFiles.has(source)), 'found no value there (compressed?)'],
+    [unseen.filter((source) => !control.largeFiles.has(source)), 'never made the store fill such a file'],
+  ] as const;
+  for (const [sources, reason] of control.visible.has('files') ? reasons : []) {
+    if (sources.length > 0) gaps.push(`plaintext in files named ${listOf(sources)}: the positive control ${reason}`);
   }
   if (links.length > 0) {
     gaps.push(`plaintext in files behind the symbolic link ${listOf(links)}: it leaves the directory of the scenario`);

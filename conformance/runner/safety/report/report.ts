@@ -6,6 +6,7 @@ import { fitLine } from '../../../shared/fit-line.js';
 import { pagePath } from '../../../shared/manual.js';
 import { hasCutoverCall } from '../../../suite/safety/features.js';
 import type { Ending } from '../../../suite/safety/scenario.js';
+import { ownScheduleId } from '../../../suite/safety/scenarios.js';
 import { report, verdict } from '../../report/schema.js';
 import { isSchedule } from '../cases/cases.js';
 import { counts, type Counts } from '../oracle/coverage.js';
@@ -95,11 +96,14 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
     total: results.length, passed: having('passed').length, failed: failed.length,
     unsupported: having('unsupported').length, deselected: having('deselected').length,
   };
+  // The case that writes until the store takes a snapshot has a result of its own.
+  const hasStandIn = (id: string): boolean =>
+    [...passed, ...failed].some((one) => one.id === ownScheduleId(id));
   const evidence: Evidence | null = hello && control && {
     ...outcome, declared: hello.safety, control, deselected: summary.deselected,
     counts: passed.length + failed.length > 0 ? outcome.counts : null,
     searchedKeys: passed.some(({ ending }) => ending === 'key-search'),
-    unreached: passed.filter(({ reached }) => reached === false).length,
+    unreached: passed.flatMap(({ id, missing }) => missing === undefined || hasStandIn(id) ? [] : { id, missing }),
   };
 
   // The first place is the log: in entries, or below Raft in files.

@@ -1,0 +1,167 @@
+/**
+ * The positive control of the search for plaintext. "No value was found" means something only in a place where a
+ * plaintext value would have been found, and compression hides one.
+ */
+import { deflateRawSync } from 'node:zlib';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { stepsOf } from '../../../suite/safety/notation.js';
+import type { Step } from '../../../suite/safety/scenario.js';
+import { complete } from '../cluster/client.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { take } from '../cluster/steps.js';
+import type { Place } from '../oracle/coverage.js';
+import { LONG_VALUE, VALUE_LENGTH, type Write, type WriteOptions } from '../oracle/history.js';
+import { hasRoomForValues, type Sample } from '../oracle/search.js';
+import { ValueIndex } from '../oracle/value-index.js';
+import type { Player, Script } from './play.js';
+import { awaitingSnapshots, type SnapshotSchedule } from './snapshot-schedule.js';
+
+/** What the positive control has shown. */
+export interface Visibility {
+  /** The places that had any bytes. */
+  readonly written: ReadonlySet<Place>;
+  /** The places, and the sources of files, in which a plaintext value would be found. */
+  readonly visible: ReadonlySet<string>;
+  readonly largeFiles: ReadonlySet<string>;
+  readonly foreignLinks: ReadonlySet<string>;
+}
+
+export const START = stepsOf('n1 elect, n1 write!');
+/** Makes the store write all that it ever writes: snapshots, checkpoints of timers, and what a start rewrites. */
+const FLUSH = stepsOf(`n1 compact, ${'n1 tick, n2 tick, n3 tick, n1 sync, '.repeat(3)}n2 compact, n2 restart`
+  + ', n3 restart, n1 sync');
+const WRITES = [...START, ...stepsOf('n1 write!, n1 write! long, n1 write!'), ...FLUSH];
+
+/** The steps of the positive control as a case, so that a violation in them is reported. */
+export const CONTROL_CASE: Script =
+  { title: 'Timers, snapshots and restarts come before the cutover', since: '0.5.0', steps: [], draw: () => WRITES };
+
+/** Together, so many short values are as long as the least that counts as room for values in a file. */
+const SHORT_VALUES = 64;
+
+/** Finds the writes so far whose values a sample shows. */
+export function valueFinder(): (sample: Sample, cluster: Cluster) => Write[] {
+  const values = new ValueIndex();
+  let indexed = 0;
+  return ({ bytes }, { history: { writes } }) => {
+    for (const write of writes.slice(indexed)) if (!write.constant) values.add(write);
+    indexed = writes.length;
+    return values.find(bytes).map(({ write }) => write);
+  };
+}
+
+const entropyOf = (bytes: Buffer): number => deflateRawSync(bytes, { level: 1 }).length;
+
+export class PositiveControl implements Visibility {
+  readonly written = new Set<Place>();
+  readonly visible = new Set<string>();
+  readonly largeFiles = new Set<string>();
+  readonly foreignLinks = new Set<string>();
+  readonly #player: Player;
+  readonly #schedule: SnapshotSchedule;
+
+  constructor(player: Player, schedule: SnapshotSchedule) {
+    this.#player = player;
+    this.#schedule = schedule;
+  }
+
+  /** @throws NotDriven, Interrupted */
+  async run({ encryption, encryptsState }: SafetyDeclaration): Promise<Visibility> {
+    if (encryption !== 'always') {
+      await this.#findPlaintextValues(encryption === 'by-configuration' ? 0 : undefined);
+      return this;
+    }
+    await this.#weighLongConstant();
+    if (encryptsState && this.written.has('files')) await this.#weighShortConstants();
+    return this;
+  }
+
+  /** The search must find a value that was written while encryption was off. */
+  async #findPlaintextValues(generation: number | undefined): Promise<void> {
+    const valuesIn = valueFinder();
+    await this.#play({ steps: WRITES, generation }, [], (sample, cluster) => {
+      if (valuesIn(sample, cluster).length > 0) this.#noteVisible(sample);
+    });
+  }
+
+  /**
+   * A store that always encrypts has no such value. There a constant value must add as many incompressible bytes as it
+   * has, which shows that nothing compresses it on its way.
+   */
+  async #weighLongConstant(): Promise<void> {
+    const entropyBefore = new Map<string, number>();
+    await this.#play({ steps: [...START, ...FLUSH] }, [{ constant: true, long: true }], (sample, _, isAfterStart) => {
+      const name = `${sample.place} ${sample.source}`;
+      const entropy = entropyOf(sample.bytes);
+      const before = entropyBefore.get(name) ?? 0;
+      if (!isAfterStart) entropyBefore.set(name, Math.max(before, entropy));
+      else if (entropy - before >= 0.9 * LONG_VALUE) this.#noteVisible(sample);
+    });
+  }
+
+  /**
+   * Some files get only short values, such as the tables of an engine with a value log. A short value is smaller than
+   * its header and tag, so growth alone shows nothing. But without compression, constant values add as many
+   * incompressible bytes as random ones.
+   */
+  async #weighShortConstants(): Promise<void> {
+    const length = SHORT_VALUES * VALUE_LENGTH;
+    const ofRandom = await this.#growthOfFiles({});
+    for (const [source, growth] of await this.#growthOfFiles({ constant: true })) {
+      const saved = (ofRandom.get(source) ?? Infinity) - growth;
+      if (growth >= 0.9 * length && Math.abs(saved) <= 0.3 * length) this.visible.add(`file ${source}`);
+    }
+  }
+
+  /** By source, the incompressible bytes that short values add to all files of that source. */
+  async #growthOfFiles(options: WriteOptions): Promise<Map<string, number>> {
+    const before = new Map<string, Sample>();
+    const after = new Map<string, Sample>();
+    const writes = Array.from({ length: SHORT_VALUES }, () => options);
+    await this.#play({ steps: START }, writes, (sample, _, isAfterStart) => {
+      const longest = isAfterStart ? after : before;
+      const part = `${sample.where} ${sample.offset}`;
+      const isLongest = sample.bytes.length >= (longest.get(part)?.bytes.length ?? 0);
+      if (sample.place === 'files' && isLongest) longest.set(part, sample);
+    });
+    const growth = new Map<string, number>();
+    for (const [part, { source, bytes }] of after) {
+      const added = entropyOf(bytes) - entropyOf(before.get(part)?.bytes ?? Buffer.alloc(0));
+      growth.set(source, (growth.get(source) ?? 0) + added);
+    }
+    return growth;
+  }
+
+  #noteVisible({ place, source }: Sample): void {
+    this.visible.add(place);
+    if (place === 'files') this.visible.add(`file ${source}`);
+  }
+
+  /** Plays the first steps. If there are writes, they follow, and the store then flushes them. */
+  async #play(
+    { steps, generation }: Pick<Script, 'steps' | 'generation'>, writes: readonly WriteOptions[],
+    observe: (sample: Sample, cluster: Cluster, isAfterStart: boolean) => void,
+  ): Promise<void> {
+    const paced = (some: readonly Step[], cluster: Cluster): Iterable<Step> =>
+      this.#schedule === 'own' ? awaitingSnapshots(some, cluster) : some;
+    let isAfterStart = false;
+    const script = { title: '', steps: [], generation, draw: (cluster: Cluster) => paced(steps, cluster) };
+    const { foreignLinks } = await this.#player.play(script, {
+      stepsOnly: true,
+      observe: (sample, cluster) => {
+        const { place, source, bytes } = sample;
+        if (bytes.length > 0) this.written.add(place);
+        if (place === 'files' && hasRoomForValues(bytes)) this.largeFiles.add(source);
+        observe(sample, cluster, isAfterStart);
+      },
+      async afterSteps(cluster) {
+        if (writes.length === 0) return;
+        for (const node of cluster.nodes) cluster.searchFiles(node, true);
+        isAfterStart = true;
+        for (const options of writes) await complete(cluster, cluster.node('n1'), 'write', options, true);
+        for (const step of paced(FLUSH, cluster)) await take(cluster, step);
+      },
+    });
+    for (const link of foreignLinks) this.foreignLinks.add(link);
+  }
+}
