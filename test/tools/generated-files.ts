@@ -14,6 +14,8 @@ import { protocolPage } from './publish/protocol-page.js';
 import { cliPage } from './cli-page.js';
 import { findingPages } from './findings/pages.js';
 import { pictures } from './findings/pictures.js';
+import { readStores } from './stores/manifest.js';
+import { resultsPage } from './stores/page.js';
 
 /** Those for which the reference plays scenarios: the pages of the findings, and the picture of one in the README. */
 export async function playedFiles(root: string): Promise<ReadonlyMap<string, string>> {
@@ -31,6 +33,7 @@ function modelConfigs(): ReadonlyMap<string, string> {
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
   ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
   [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
+  ['docs/results.md', resultsPage(readStores())],
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,
   ...modelConfigs(),
 ]);

@@ -68,6 +68,8 @@ export function pagesTable(readme: string): string {
   return table;
 }
 
+const STORES = 'conformance/adapters/stores';
+
 const markdownIn = (root: string, folder: string): string[] => readdirSync(join(root, folder)).filter((name) => name.endsWith('.md')).sort().map((name) => `${folder}/${name}`);
 
 /** The chapters, then the findings by damage, then the guides. @throws Error for a page that has no place */
@@ -88,6 +90,7 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
       id: 'guides', title: 'Guides', says: 'How to test a store, run a node, and work on cutcheck.',
       pages: [...guides, 'README.md', 'tla/assumptions.md', 'conformance/README.md',
         'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/safety/openraft/README.md',
+        ...readdirSync(join(root, STORES)).sort().flatMap((store) => markdownIn(root, `${STORES}/${store}`)),
         'conformance/adapters/go-codec/README.md'],
     },
   };
