@@ -10,6 +10,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
   'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
+  'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
   'operate': 'members of a group come, go and come back while clients write',
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',

@@ -86,7 +86,7 @@ func tryStart(t *testing.T, directory string, kek []byte) (_ *node, err error) {
 	keys := openKeys(t, directory, kek)
 	swarm := raft.NewNode(raft.NodeOptions{
 		ID: "node", StateDir: filepath.Join(directory, "raft"), KeyRotator: keys,
-		TickInterval: time.Hour, TLSCredentials: insecure.NewCredentials(),
+		TickInterval: time.Hour, SendTimeout: 50 * time.Millisecond, TLSCredentials: insecure.NewCredentials(),
 	})
 	if err := swarm.JoinAndStart(context.Background()); err != nil {
 		return nil, err

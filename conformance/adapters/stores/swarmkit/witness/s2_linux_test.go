@@ -34,7 +34,7 @@ func TestKeyFileRenameNotSynced(t *testing.T) {
 	}
 
 	must(t, os.WriteFile(keyFile, before, 0o600))
-	expectRefusal(t, directory, nil, "failed to decrypt")
+	expectRefusal(t, directory, nil, "no decryption key for record")
 }
 
 // watch returns a function that counts the renames into a directory, and the opens of the directory itself, since its

@@ -1,0 +1,84 @@
+/**
+ * The glue for etcd's `raft.Node`, under a store that checks each Ready against the library's contract. The store uses
+ * the newer import path, so this also tests the README's recipe for it. `npm run stores` tests the older one.
+ *
+ * Without Go or the library, the tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import { runSafety } from '../../conformance/runner/safety/run.js';
+
+const root = packageRoot();
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-etcd-raft-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const FIXTURES = join(root, 'test/adapters/safety-etcd-raft');
+/** Its go.mod pins go.etcd.io/raft/v3. */
+const PINNED = join(root, 'conformance/rehearse/examples/go-store');
+const project = join(home, 'store');
+const env = { ...process.env, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
+const run = (cwd: string, command: string, ...args: string[]) =>
+  spawnSync(command, args, { cwd, env, encoding: 'utf8' });
+
+const runs = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '' || run(PINNED, 'go', 'mod', 'download').status === 0;
+
+function withGo(title: string, work: (t: ExecutionContext) => Promise<void>) {
+  if (runs) test.serial(title, work);
+  else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
+}
+
+function copyReplacing(from: string, to: string, old: string, replacement: string) {
+  writeFileSync(to, readFileSync(from, 'utf8').replaceAll(old, replacement));
+}
+
+test.before((t) => {
+  if (!runs) return;
+  const done = (cwd: string, ...command: [string, ...string[]]) => {
+    const { status, stdout, stderr } = run(cwd, ...command);
+    t.is(status, 0, `${command.join(' ')}: ${stdout}${stderr}`);
+  };
+  done(home, join(root, 'dist/conformance/cli/main.js'), 'init', 'go', 'kit', '--profile', 'safety');
+  cpSync(FIXTURES, project, { recursive: true });
+  cpSync(join(home, 'kit/cutcheck'), join(project, 'cutcheck'), { recursive: true });
+  cpSync(join(PINNED, 'go.sum'), join(project, 'go.sum'));
+  copyReplacing(join(PINNED, 'go.mod'), join(project, 'go.mod'), 'cutcheck/go-store', 'example.com/store');
+  const glue = join(project, 'glue');
+  cpSync(join(root, 'conformance/adapters/safety/etcd-raft/glue'), glue, { recursive: true });
+  for (const file of readdirSync(glue).map((name) => join(glue, name))) {
+    copyReplacing(file, file, 'go.etcd.io/etcd/raft/v3', 'go.etcd.io/raft/v3');
+  }
+  done(project, 'go', 'build', '-o', 'store', '.');
+});
+
+function judge(variant: string, ids: RegExp) {
+  const cases = new Map([...safetyCases(FIXTURES)].filter(([id]) => ids.test(id)));
+  return runSafety({ target: [join(project, 'store'), '-variant', variant], cases, slow: 10, jobs: 1 });
+}
+
+for (const [variant, what, ids] of [
+  ['', 'a plain main loop', /^safety\/(snapshot\/(then-restart|relayed)|drop\/write|random\/seed-[1-5])$/],
+  ['lock', 'a lock across Propose that the main loop needs', /overtakes-an-accepted-write$|write\/concurrent$/],
+  ['read-index', 'a ReadIndex before each write', /^safety\/(restart\/all|leader\/stale|random\/seed-1)$/],
+] as const) {
+  withGo(`a store with ${what} passes`, async (t) => {
+    const { verdict, headline, problem, failures } = await judge(variant, ids);
+    t.is(verdict, 'conformant', [headline, problem, ...failures.map(({ got }) => got)].join('\n'));
+  });
+}
+
+for (const [variant, what, message] of [
+  ['fails', 'a main loop that returns an error', /the main loop failed: the disk is full/],
+  ['loses-commit', 'a commit index below the snapshot', /at its start: .*state\.commit 0 is out of range/],
+  ['loses-log', 'a log that is lost in a restart', /expected the entries up to \d+ in the storage|missing log entry/],
+] as const) {
+  withGo(`${what} is a halt that says so`, async (t) => {
+    const { failures } = await judge(variant, /^safety\/restart\/all$/);
+    t.deepEqual(failures.map(({ property }) => property), ['no-halt']);
+    t.regex(failures[0]?.got ?? '', message);
+  });
+}
