@@ -166,6 +166,7 @@ func (s *store) checkContract(ready raft.Ready) {
 	if isNew {
 		after = ready.HardState
 	}
+	committed := ready.CommittedEntries
 	wins := ready.SoftState != nil && ready.RaftState == raft.StateLeader
 	for what, broken := range map[string]bool{
 		"an unchanged HardState":      isNew && after == before,
@@ -175,7 +176,7 @@ func (s *store) checkContract(ready raft.Ready) {
 		"a victory without its vote":  wins && after.Vote != 1,
 		"a snapshot beyond commit":    ready.Snapshot.Metadata.Index > after.Commit,
 		"an entry beyond the term":    len(ready.Entries) > 0 && ready.Entries[0].Term > after.Term,
-		"an entry beyond commit":      len(ready.CommittedEntries) > 0 && ready.CommittedEntries[0].Index > after.Commit,
+		"an apply beyond commit":      len(committed) > 0 && committed[0].Index > after.Commit,
 	} {
 		if broken {
 			panic(what)

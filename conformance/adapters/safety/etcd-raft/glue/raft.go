@@ -70,7 +70,8 @@ func (r *Raft) Stop() { r.stop() }
 func (r *Raft) Status() raft.Status {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return raft.Status{BasicStatus: raft.BasicStatus{ID: r.id, HardState: r.hard, SoftState: r.soft, Applied: r.applied}}
+	basic := raft.BasicStatus{ID: r.id, HardState: r.hard, SoftState: r.soft, Applied: r.applied}
+	return raft.Status{BasicStatus: basic}
 }
 
 // ReadIndex answers with a ReadState once the leader has applied its commit index. A follower drops the request.
