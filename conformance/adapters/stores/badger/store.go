@@ -89,8 +89,8 @@ func (s *store) Read(key string) (string, bool, error) {
 	return string(value), found, err
 }
 
-// RotateKey makes Badger write new files, each under a new data key. Badger has no call for a rotation,
-// but it flushes its memtable and compacts when it drops a prefix that exists.
+// RotateKey makes Badger write new tables, each under a new data key. The open value log keeps its key.
+// Badger has no call for a rotation, but it flushes and compacts when it drops a prefix that exists.
 func (s *store) RotateKey(context.Context) error {
 	s.rotation.Lock()
 	defer s.rotation.Unlock()

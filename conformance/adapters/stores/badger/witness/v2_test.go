@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -68,6 +69,24 @@ func TestCloseAfterEnablingEncryption(t *testing.T) {
 
 	db, err = badger.Open(options.WithEncryptionKey(masterKey))
 	must(t, err)
+	expectUnmapError(t, db)
+}
+
+// B2 after a crash: a value log whose header was never written counts as unencrypted, too.
+func TestCloseAfterEmptyValueLog(t *testing.T) {
+	options := defaults(t.TempDir()).WithEncryptionKey(masterKey)
+	db, err := badger.Open(options)
+	must(t, err)
+	must(t, db.Close())
+	must(t, os.Truncate(filepath.Join(options.Dir, "000000.vlog"), 0))
+
+	db, err = badger.Open(options.WithTruncate(true))
+	must(t, err)
+	expectUnmapError(t, db)
+}
+
+func expectUnmapError(t *testing.T, db *badger.DB) {
+	t.Helper()
 	const expected = "Unable to munmap value log"
 	if err := db.Close(); err == nil || !strings.Contains(err.Error(), expected) {
 		t.Fatalf("expected Close to fail with %q, got %v", expected, err)
