@@ -27,5 +27,5 @@ Abstract == INSTANCE QuiescenceBarrier WITH
 RefinesQuiescenceBarrier == Abstract!Spec
 
 \* The refinement implies this.  Without an assumption, TLC refutes even this.
-StaysSafe == []Abstract!Safe
+StaysSafe == [](Abstract!NoPlaintextAfterCutover /\ Abstract!NoEncryptedBeforeCutover)
 =============================================================================

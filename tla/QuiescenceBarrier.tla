@@ -4,10 +4,12 @@
 (* keep plaintext writes before the cutover entry and encrypted ones after *)
 (* it, because a replica decrypts by index and halts on a plaintext write. *)
 (*                                                                         *)
-(* The barrier does that under four assumptions.  Each hides a finding,    *)
-(* whose page is in spec/findings:                                         *)
+(* The barrier does that under five assumptions.  The findings that they   *)
+(* hide have their pages in spec/findings:                                 *)
 (*                                                                         *)
-(* - The leader is stable (H2).  LeaderMayChange drops this assumption.    *)
+(* - The leader is stable (H1, H2).  LeaderMayChange = TRUE drops this.    *)
+(* - No node crashes.  A crash would lose the gate and the call, which are *)
+(*   in memory.  Barrier.tla and Cutover.tla have crashes and restarts.    *)
 (* - There is one call (H5).  A retry would append a second cutover entry. *)
 (* - The call never times out (H6).  That would open the gate early.       *)
 (* - There are no admin entries, such as key rotations (H7).  They would   *)
@@ -83,7 +85,9 @@ Step3Propose ==
     /\ log' = Append(log, "cutover")
     /\ UNCHANGED <<applied, gate, wrap, inFlight>>
 
-\* Step 4: wait until the leader has applied that entry.
+\* Step 4: wait until the leader has applied that entry, which is then committed: NoSwitchBeforeCommit.
+\* The order of this log does not need the wait, because the assumptions hide the damage.  Cutover.tla shows it:
+\* the row cutover/base-a-without-waits-for-apply opens the gate early, and a retry appends a second cutover entry.
 Step4Wait ==
     /\ phase = "proposed" /\ phase' = "applied"
     /\ CutoverUpTo(applied)
@@ -102,14 +106,23 @@ Step6Open ==
     /\ UNCHANGED <<log, applied, wrap, inFlight>>
 
 ---------------------------------------------------------------------------
+\* This is a repair, and not the design document: a new leader encrypts if it has applied the cutover entry.
+\* In the document, only a restart and step 5 set the switch, so a follower that is elected appends plaintext: H1.
+NewLeaderWraps == CutoverUpTo(applied)
+MayChangeNow == TRUE
+
+\* LateLeaderChange.cfg overrides those two definitions with these, and TLC finds H1.
+AsDesigned == FALSE
+CutoverApplied == CutoverUpTo(applied)
+
 \* A new leader has the log, but the call and the closed gate were in the old leader's memory, so the call is over.
-\* It encrypts if it has already applied the cutover entry.  Otherwise it appends plaintext after that entry: H2.
+\* If it has not applied the cutover entry yet, it appends plaintext after that entry, even with the repair: H2.
 \* This is the reason for the append rule of DispatchSafety.tla: no leader appends a write while its own log has an
 \* unapplied cutover entry, and it decides at the append whether to encrypt.  Unlike the gate, the log is replicated.
 ChangeLeader ==
-    /\ LeaderMayChange
+    /\ LeaderMayChange /\ MayChangeNow
     /\ phase' = "done" /\ gate' = "open" /\ inFlight' = NoWrites
-    /\ wrap' = CutoverUpTo(applied)
+    /\ wrap' = NewLeaderWraps
     /\ UNCHANGED <<log, applied>>
 
 Steps == Step1Block \/ Step2Drain \/ Step3Propose \/ Step4Wait \/ Step5Switch \/ Step6Open
@@ -121,13 +134,16 @@ FairSpec == Spec /\ WF_vars(Steps) /\ WF_vars(Apply) /\ \A c \in Client : WF_var
 ---------------------------------------------------------------------------
 NoPlaintextAfterCutover == \A i \in 1..Len(log) : CutoverUpTo(i - 1) => log[i] = "encrypted"
 NoEncryptedBeforeCutover == \A i \in 1..Len(log) : log[i] = "encrypted" => CutoverUpTo(i - 1)
-Safe == NoPlaintextAfterCutover /\ NoEncryptedBeforeCutover
+\* Raft may still discard an uncommitted cutover entry, and nothing turns the switch off again.
+NoSwitchBeforeCommit == wrap => CutoverUpTo(applied)
+Safe == NoPlaintextAfterCutover /\ NoEncryptedBeforeCutover /\ NoSwitchBeforeCommit
 
 GateReopens == gate = "closed" ~> gate = "open"
 
 \* The inductive invariant.  From the drain until step 6, the gate is closed and no write is in flight.
 Inv ==
-    /\ TypeOK /\ Safe
+    /\ TypeOK /\ Safe /\ applied <= Len(log)
+    /\ phase = "applied" => CutoverUpTo(applied)
     /\ gate = "open" <=> phase \in {"idle", "done"}
     /\ wrap <=> phase \in {"switched", "done"}
     /\ CutoverUpTo(Len(log)) <=> phase \notin {"idle", "gated", "drained"}

@@ -89,9 +89,14 @@ const alsoRefinesProof = (name: string, says: string, bounds: Partial<Bounds>): 
   name: `cutover/repaired-${name}-refines-dispatch-safety`, asks: refinesProof, says: `the same with ${says}`,
 });
 const refinementsOfProof: readonly Planned[] = [
+  // The first row becomes DispatchRefinement.cfg. Only the replay after a crash tells `>` from `>=`.
+  {
+    ...alsoRefinesProof('snapshot-and-crash', 'snapshots and a crash', { nodes: 3, terms: 1, deaths: 1 }),
+    says: 'the whole design refines the model that is proved, with snapshots and a crash',
+  },
   {
     ...whole('cutover', 'repaired', { nodes: 3, snapshots: true }), name: 'cutover/repaired-refines-dispatch-safety',
-    asks: refinesProof, says: 'the whole design refines the model that is proved',
+    asks: refinesProof, says: 'the same with an election and no crash',
   },
   {
     ...whole('cutover', 'repaired', HARDER), name: 'cutover/repaired-loses-tails-refines-dispatch-safety',
@@ -99,7 +104,6 @@ const refinementsOfProof: readonly Planned[] = [
   },
   alsoRefinesProof('two-writes', 'writes on both sides of the cutover', { terms: 1, proposals: 2 }),
   alsoRefinesProof('three-terms', 'two elections', { terms: 3 }),
-  alsoRefinesProof('snapshot-and-crash', 'snapshots and a crash', { nodes: 3, terms: 1, deaths: 1 }),
   {
     ...whole('cutover', 'proposal'), name: 'cutover/proposal-refines-dispatch-safety',
     asks: refinesProof, expects: { breaks: 'refines' }, says: 'the proposal does not refine the model that is proved',

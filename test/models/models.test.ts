@@ -20,6 +20,7 @@ import { runTlc } from '../../conformance/models/tlc/run.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withTlc, write } from '../support/with-tlc.js';
+import { BARRIER, STEPS, withoutRule } from '../tools/prove/rules.js';
 
 const quick = configurations.filter(({ extent }) => extent === 'quick');
 const record = new Map(parseRecord(readFileSync(join(packageRoot(), 'tla/record.json'), 'utf8')).map((row) => [row.name, row]));
@@ -85,6 +86,38 @@ withTlc('TLC runs the short modules with the configurations beside them', async 
   // One node shows that the search ends. The proof covers the others.
   write(folder, { 'one.cfg': readFileSync(join(MODULES, 'DispatchSafety.cfg'), 'utf8').replace('n1, n2', 'n1') });
   t.like(await run('DispatchSafety', join(folder, 'one.cfg')), { verdict: 'holds', problem: null });
+});
+
+/** Runs TLC on a module with an edited copy of a committed configuration. */
+function runEdited(folder: string, module: string, config: string, from: string, to: string): Promise<TlcResult> {
+  write(folder, { 'edited.cfg': readFileSync(join(MODULES, config), 'utf8').replace(from, to) });
+  return runTlc({ module, config: join(folder, 'edited.cfg'), small: true });
+}
+
+withTlc('a leader change after the cutover shows H1, unless the new leader has the repair', async (t, folder) => {
+  const config = 'LateLeaderChange.cfg';
+  const { violated, trace } = await runTlc({ module: BARRIER, config: join(MODULES, config), small: true });
+  t.is(violated?.name, 'NoPlaintextAfterCutover');
+  t.deepEqual(trace?.states.slice(1).map(({ action }) => action),
+    ['Step1Block', 'Step2Drain', 'Step3Propose', 'Apply', 'ChangeLeader', 'AcceptWrite', 'FinishWrite']);
+  t.like(await runEdited(folder, BARRIER, config, 'NewLeaderWraps <- AsDesigned', ''), { verdict: 'holds' });
+});
+
+withTlc('without any of the six steps of the barrier, the check that the README names fails', async (t, folder) => {
+  const page = readFileSync(join(MODULES, 'README.md'), 'utf8');
+  const module = join(folder, 'QuiescenceBarrier.tla');
+  t.is(STEPS.length, 6);
+  for (const step of STEPS) {
+    write(folder, { 'QuiescenceBarrier.tla': withoutRule(readFileSync(BARRIER, 'utf8'), step) });
+    const { violated } = await runTlc({ module, config: join(MODULES, 'QuiescenceBarrier.cfg'), small: true });
+    t.regex(page, new RegExp(`^\\| \`${step.action}\` \\| .* \\| \`${violated?.name}\` \\|$`, 'm'));
+  }
+});
+
+withTlc('the committed configuration of DispatchRefinement fails when > becomes >=', async (t, folder) => {
+  const module = join(MODULES, 'DispatchRefinement.tla');
+  const edit = ['StrictGreater = TRUE', 'StrictGreater = FALSE'] as const;
+  t.like(await runEdited(folder, module, 'DispatchRefinement.cfg', ...edit), { verdict: 'violated' });
 });
 
 test('--drop takes the rules that a model reads, and names the right model for another', async (t) => {

@@ -34,10 +34,19 @@ export const RULES: readonly Rule[] = [
   rule('snap-waits-for-cutover', 'Install', 'recorded[m] \\in 1..k', 'recorded[m] # 0'),
 ];
 
+/** The six steps of the barrier. Without its rule, a step only advances the phase. */
+export const STEPS: readonly Rule[] = [
+  rule('barrier-blocks', 'Step1Block', 'gate\' = "closed"', 'gate\' = gate'),
+  rule('drain', 'Step2Drain', '    /\\ inFlight = NoWrites\n', ''),
+  rule('barrier-proposes', 'Step3Propose', 'log\' = Append(log, "cutover")', 'log\' = log'),
+  rule('waits-for-apply', 'Step4Wait', '    /\\ CutoverUpTo(applied)\n', ''),
+  rule('barrier-switches', 'Step5Switch', 'wrap\' = TRUE', 'wrap\' = wrap'),
+  rule('barrier-opens', 'Step6Open', '    /\\ gate\' = "open"\n', '    /\\ gate\' = gate\n'),
+];
+
 const BARRIER_RULES: readonly Rule[] = [
   rule('gate-users', 'AcceptWrite', 'gate = "open" /\\ inFlight[c] = "none"', 'inFlight[c] = "none"'),
-  rule('drain', 'Step2Drain', '    /\\ inFlight = NoWrites\n', ''),
-  rule('barrier-switches', 'Step5Switch', 'wrap\' = TRUE', 'wrap\' = wrap'),
+  ...STEPS,
 ];
 
 /** The modules that `npm run prove` proves, with their rules. */
