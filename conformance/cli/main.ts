@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The command `cutcheck`: which commands there are is decided by the first word, and every error becomes an exit code. */
 import { InputError } from '../../spec/common/errors.js';
+import { reportingStall } from '../shared/event-loop.js';
 import { tellError } from '../shared/exit.js';
 import { optimizeOnlyHotCode } from '../shared/warm-up.js';
 import { isNodeCommand } from './node-commands.js';
@@ -24,7 +25,8 @@ if (process.argv[2] !== 'node') optimizeOnlyHotCode();
 
 try {
   // A node that runs is the reference, which the suite does not know: it is loaded by its place, into a process that has nothing of the suite.
-  await import(isNodeCommand(process.argv[2]) ? new URL('./node/main.js', import.meta.url).href : './suite.js');
+  const program = isNodeCommand(process.argv[2]) ? new URL('./node/main.js', import.meta.url).href : './suite.js';
+  await reportingStall('cutcheck', import(program));
 } catch (error) {
   process.exitCode = tellError(error);
 }
