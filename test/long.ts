@@ -65,6 +65,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'service-tls': 'TLS, and what its errors say',
   'leader-run': 'how scenarios of level L2 are run',
   'wrong-directory': 'a member with the directory of another cluster stops, and the others go on',
+  'added-groups': 'a group that is added to a cluster is founded once, by voters that exist',
   'group-moves': 'members that have joined, moved and left find each other again',
   'catch-up': 'random histories reach the states in which catching up goes wrong',
   'adapter-deaths': 'an adapter that crashes fails the run, whatever is selected',

@@ -49,8 +49,11 @@ export interface GroupIdentityParts extends Pick<GroupPorts, 'files' | 'random'>
 /** @clause base/leader-role */
 export class GroupIdentity {
   readonly #parts: GroupIdentityParts;
-  /** What the file says; null if there is none. */
-  #owner: Owner | null;
+  #id: string | null;
+  /** True if the directory has the file. */
+  #hasOwner: boolean;
+  /** True if this start has created the replica. */
+  #isNew = false;
   #prefix: Uint8Array;
   #proposing = false;
   /** True if the log has a membership change. */
@@ -67,18 +70,25 @@ export class GroupIdentity {
 
   constructor(parts: GroupIdentityParts, owner: Owner | null) {
     this.#parts = parts;
-    this.#owner = owner;
+    this.#id = owner?.group ?? null;
+    this.#hasOwner = owner !== null;
     this.#prefix = messagePrefix(this.id);
   }
 
   /** In hex; null until this member learns it. */
   get id(): string | null {
-    return this.#owner?.group ?? null;
+    return this.#id;
   }
 
-  /** Records the member, and finds an id that an earlier version has applied. @throws Refusal of the log or the file */
-  async begin(): Promise<void> {
+  /**
+   * Records the member, and finds an id that an earlier version has applied.
+   *
+   * @param isNew true if this start has created the replica
+   * @throws Refusal of the log or the file
+   */
+  async begin(isNew: boolean): Promise<void> {
     const { node: { replica }, membership, options: { raftId } } = this.#parts;
+    this.#isNew = isNew;
     if (this.id !== null) return;
     for await (const entries of replica.entries(replica.base + 1n as RaftIndex, replica.applied)) {
       for (const entry of entries) this.#read(entry);
@@ -86,7 +96,7 @@ export class GroupIdentity {
     // A directory of an earlier version may be started under a wrong id, also that of a peer. It must not become the
     // owner. So among several members, the owner is recorded only together with the group id.
     const isOwn = replica.last === 0n || membership.members.every((member) => member.raftId === raftId);
-    if (this.#owner === null && isOwn) this.#record(null);
+    if (!this.#hasOwner && isOwn) this.#record(this.id);
   }
 
   /** The same network, which puts the id in front of every message. */
@@ -128,6 +138,8 @@ export class GroupIdentity {
   }
 
   tick(): void {
+    // This member may have learned the id before it applied the entry that adds it.
+    if (!this.#hasOwner && this.id !== null) this.#orEnd(() => this.#record(this.id));
     this.#orEnd(() => this.#create());
     this.#watchForeignLeader();
   }
@@ -208,10 +220,14 @@ export class GroupIdentity {
     });
   }
 
+  /** Takes the id, and writes the file. An existing directory without the file gets only a member as its owner. */
   #record(group: string | null): void {
-    const { files, options: { directory, raftId: member } } = this.#parts;
-    writeOwner(files, directory, { member, group });
-    this.#owner = { member, group };
+    const { files, membership, options: { directory, raftId: member } } = this.#parts;
+    if (this.#hasOwner || this.#isNew || membership.members.some(({ raftId }) => raftId === member)) {
+      writeOwner(files, directory, { member, group });
+      this.#hasOwner = true;
+    }
+    this.#id = group;
     this.#prefix = messagePrefix(group);
   }
 

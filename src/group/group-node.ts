@@ -134,7 +134,7 @@ export class GroupNode {
         owner,
       });
       await node.#membership.begin(replica);
-      await node.#identity.begin();
+      await node.#identity.begin(known === null);
       const [first, ...others] = decodeMembers(node.#membership.kept.members).voters;
       if (first === start.id && others.length === 0) node.#loop.core.tell(() => core.campaign());
       return node;

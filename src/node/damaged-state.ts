@@ -7,6 +7,7 @@
 import { basename, dirname, join } from 'node:path';
 import { Refusal } from '../base/errors.js';
 import type { ReplicaLog } from '../base/replica-log.js';
+import type { Files } from '../ports/files.js';
 import { DamagedStore, type Store, type StoreDamage } from '../ports/store.js';
 import type { ReplicaPorts } from './replica-options.js';
 
@@ -43,6 +44,15 @@ export async function openState(ports: ReplicaPorts, path: string, log: Pick<Rep
     return { store: await openStore(path), damage };
   }
 }
+
+/**
+ * The paths of the copies that `openState` has kept for the operator. They hold old values, and nothing deletes them.
+ *
+ * @clause base/start
+ * @throws what the system throws
+ */
+export const damagedCopies = (files: Files, store: string): string[] => [dirname(store), store].flatMap((directory) =>
+  files.list(directory).filter((name) => /\.damaged(-\d+)?$/.test(name)).sort().map((name) => join(directory, name)));
 
 /**
  * Says which file of a replica is damaged, and how.

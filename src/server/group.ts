@@ -12,7 +12,9 @@ import { standingOf } from './standing.js';
 import { StoppedMembers } from './stopped-member.js';
 
 /** @param groups what the node says of all its groups; empty: it has one, or this is not the first */
-export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: readonly string[] = []): Handlers<GroupCalls> {
+export function groupHandlers(
+  node: GroupNode, network: PeerNetwork, groups: () => readonly string[] = () => [],
+): Handlers<GroupCalls> {
   /** By sender: the beginning of a message, and the number of the call that may continue it. */
   const begun = new Map<string, { readonly whole: readonly Uint8Array[]; readonly next: bigint }>();
   const stopped = new StoppedMembers();
@@ -87,7 +89,7 @@ export function groupHandlers(node: GroupNode, network: PeerNetwork, groups: rea
       const { leader, applied, term } = node.standing;
       const progress = new Map(node.progress.map((one) => [one.raftId, one]));
       return { response: {
-        index, kept, self: node.name, applied, term, standing: standingOf(node, network), groups, groupId: node.groupId ?? '',
+        index, kept, self: node.name, applied, term, standing: standingOf(node, network), groups: groups(), groupId: node.groupId ?? '',
         members: members.map(({ raftId, learner }) => {
           const [reach, far] = [network.reach(raftId), progress.get(raftId)];
           // A call that fails says so at once; the raft core waits for a while.

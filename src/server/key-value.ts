@@ -9,7 +9,10 @@ import type { Whereabouts } from './standing.js';
 
 const LONGEST_KEY = 1024;
 
-export const keyValueHandlers = (node: GroupNode, members: Whereabouts): Handlers<KeyValueCalls> => ({
+/** @param damagedCopies lists the files that a compaction leaves alone */
+export const keyValueHandlers = (
+  node: GroupNode, members: Whereabouts, damagedCopies: () => string[],
+): Handlers<KeyValueCalls> => ({
   Put: (request, gone) => withCallErrors(node, members, async () =>
     ({ response: { appliedIndex: await node.put({ ...request, key: checkedKey(request.key) }, gone) }, trailers: outcome('applied') })),
 
@@ -22,7 +25,7 @@ export const keyValueHandlers = (node: GroupNode, members: Whereabouts): Handler
     await node.compact().catch((error: unknown) => {
       throw error instanceof SnapshotUnderWay ? new CallError(status.FAILED_PRECONDITION, error.message, outcome('not-appended')) : error;
     });
-    return { response: {} };
+    return { response: { damagedCopies: damagedCopies() } };
   }),
 });
 

@@ -3,13 +3,18 @@
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import type { Refusal } from '../base/errors.js';
+import { deriveNodeId } from '../base/ids.js';
+import type { KeptMembers } from '../group/core-start.js';
 import type { GroupNode, GroupPorts } from '../group/group-node.js';
 import { designOf, type Design } from '../node/design.js';
+import { replicaPaths } from '../node/replica-paths.js';
 import type { OpenStore } from '../ports/store.js';
 import { openLevelStore } from '../ports/store-level.js';
+import { idsOf, membersOfAdded } from './added-group.js';
 import { isEmpty, makeOwnDirectory, openToOthers } from './data-directory.js';
-import { FIRST_GROUP, groupDirectory, groupsToStart } from './groups.js';
+import { FIRST_GROUP, groupDirectory, groupsToStart, storedGroups } from './groups.js';
 import { kekAt, makeKekFile } from './kek-file.js';
+import { KnownMembers } from './known-members.js';
 import type { Address } from './listen.js';
 import type { Peer } from './peers.js';
 import { openGroup, type MemberParts, type ServedGroup } from './served-group.js';
@@ -65,7 +70,8 @@ export interface RunningNode {
  *
  * @throws Refusal of the start; the system's error for an address that cannot be listened on; CallFailed if a joining node gets the list
  *   of members from no member;
- *   UsageError for fewer groups than the directory has; InputError for a member that has stopped for good
+ *   UsageError for fewer groups than the directory has; InputError for a member that has stopped for good;
+ *   GroupNotAdded
  */
 export async function startNode({ data, kek: given, raftId, listen, tls, tell, log = () => {}, peers = [], joins = false, groups: asked = null, design = designOf(), openStore = openLevelStore }: NodeOptions): Promise<RunningNode> {
   const groups = groupsToStart(data, asked);
@@ -84,34 +90,84 @@ export async function startNode({ data, kek: given, raftId, listen, tls, tell, l
   }
   const parts: MemberParts = { design, data, raftId, kek: withoutKek ? null : () => kekAt(path), tls, peers, joins, openStore, tell, log, groups };
   const served: ServedGroup[] = [];
-  const closeAll = async (): Promise<void> => { await Promise.all(served.map((group) => group.close())); };
+  const server = new NodeServer((error) => tell(`error: ${error instanceof Error ? `${error.name}: ${error.message}` : 'unknown'}`));
+  // The clock runs from the beginning: a member that its log leaves alone needs ticks to elect itself.
+  const tick = (): void => { for (const { node } of served) void node.tick(BigInt(TICK_MS)).catch(() => {}); };
+  const clocks = [setInterval(tick, TICK_MS)];
+  const ready = (): Promise<unknown> => Promise.all(served.map(({ node }) => node.ready()));
+  // A node with --join founds no group, so it announces only those that it has.
+  const announced = (): readonly string[] => joins ? served.map(({ name }) => name) : groups;
+  let address: Address | null = null;
+  let serving = 0;
+  /** Serves the groups that were opened since the last call. */
+  const serve = async (): Promise<Address> => {
+    const opened = served.slice(serving);
+    serving = served.length;
+    for (const group of opened) group.addTo(server, announced);
+    address ??= { ...listen, port: await server.listen(listen, tls) };
+    for (const group of opened) group.begin(address, listen);
+    return address;
+  };
+  const close = async (): Promise<void> => {
+    for (const clock of clocks) clearInterval(clock);
+    await server.close(GRACE_MS);
+    await Promise.all(served.map((group) => group.close()));
+  };
   try {
-    for (const name of groups) served.push(await openGroup(name, parts));
+    await openGroups(parts, served, () => ready().then(serve));
     const open = openToOthers(data);
     if (open !== null) tell(`other users may read ${data} (mode ${open}), and not everything in it is encrypted: chmod 700 ${data}`);
-    await Promise.all(served.map(({ node }) => node.ready()));
-    const server = new NodeServer((error) => tell(`error: ${error instanceof Error ? `${error.name}: ${error.message}` : 'unknown'}`));
-    for (const group of served) group.addTo(server);
+    await ready();
     const health = server.describe(describedFor(groups));
     for (const group of served) group.watch(health);
-    const port = await server.listen(listen, tls);
-    for (const group of served) group.begin({ ...listen, port }, listen);
-    const clocks = [
-      setInterval(() => { for (const { node } of served) void node.tick(BigInt(TICK_MS)).catch(() => {}); }, TICK_MS),
-      setInterval(() => { for (const group of served) group.look(); }, UPKEEP_MS),
-    ];
+    const bound = await serve();
+    clocks.push(setInterval(() => { for (const group of served) group.look(); }, UPKEEP_MS));
     const nodes = new Map(served.map(({ name, node }) => [name, node]));
     return {
-      node: nodes.get(FIRST_GROUP) as GroupNode, groups: nodes, address: { ...listen, port }, halted: Promise.race(served.map(({ halted }) => halted)),
+      node: nodes.get(FIRST_GROUP) as GroupNode, groups: nodes, address: bound,
+      halted: Promise.race(served.map(({ halted }) => halted)),
       close: async () => {
-        for (const clock of clocks) clearInterval(clock);
         health.end();
-        await server.close(GRACE_MS);
-        await closeAll();
+        await close();
       },
     };
   } catch (error) {
-    await closeAll();
+    await close();
     throw error;
+  }
+}
+
+/**
+ * Opens all groups, and appends each to `served`. In a new directory, they all begin with the flags. Otherwise the
+ * other members decide how a new group begins.
+ *
+ * @param serve serves the groups that are open
+ */
+async function openGroups(parts: MemberParts, served: ServedGroup[], serve: () => Promise<unknown>): Promise<void> {
+  const { data, groups, peers } = parts;
+  if (!existsSync(replicaPaths(data).log)) {
+    for (const name of groups) served.push(await openGroup(name, parts));
+    return;
+  }
+  const stored = storedGroups(data);
+  const first = await openGroup(FIRST_GROUP, parts);
+  served.push(first);
+  const membersOf = async (name: string): Promise<KeptMembers> => {
+    // A node that founds a group alone must not answer yet: see added-group.ts.
+    if (peers.length > 0) await serve();
+    return await membersOfAdded(name, first, parts);
+  };
+  // A stored group has no members if a crash interrupted its creation.
+  for (const name of stored.slice(1)) served.push(await openGroup(name, parts, () => membersOf(name)));
+  // Decide for all before any is created, so that a refused start leaves nothing.
+  const added = new Map<string, KeptMembers>();
+  for (const name of groups.slice(stored.length)) added.set(name, await membersOf(name));
+  for (const [name, kept] of added) {
+    const directory = groupDirectory(data, name);
+    const ids = idsOf(kept.members);
+    makeOwnDirectory(directory);
+    // The flags may lack the addresses of its members.
+    new KnownMembers(directory, peers).store(first.peers().filter((peer) => ids.includes(deriveNodeId(peer.name))));
+    served.push(await openGroup(name, parts, () => Promise.resolve(kept)));
   }
 }

@@ -3,6 +3,7 @@
  * each of its groups. They are independent of each other.
  */
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { Metadata, status } from '@grpc/grpc-js';
 import { Refusal, systemCode } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -10,6 +11,7 @@ import type { Kek } from '../base/kek.js';
 import type { KeptMembers } from '../group/core-start.js';
 import { hasOwner } from '../group/group-file.js';
 import { GroupNode, type GroupPorts } from '../group/group-node.js';
+import { damagedCopies } from '../node/damaged-state.js';
 import type { Design } from '../node/design.js';
 import { replicaPaths } from '../node/replica-paths.js';
 import { systemClock } from '../ports/clock.js';
@@ -24,7 +26,7 @@ import { GroupClient } from './group-client.js';
 import { groupHandlers } from './group.js';
 import { FIRST_GROUP, groupDirectory } from './groups.js';
 import { keyValueHandlers } from './key-value.js';
-import { KnownMembers } from './known-members.js';
+import { KnownMembers, type KnownPeer } from './known-members.js';
 import { addressText, type Address } from './listen.js';
 import { PeerNetwork, type Peer } from './peers.js';
 import type { NodeServer, TlsMaterial } from './server.js';
@@ -58,7 +60,12 @@ export interface ServedGroup {
   readonly node: GroupNode;
   /** Resolves when the replica has halted. */
   readonly halted: Promise<Refusal>;
-  addTo(server: NodeServer): void;
+  /** False while nothing shows that the directory belongs to this `--id`: it has no owner, and the id is no member. */
+  isOwn(): boolean;
+  /** The other members whose addresses are known. */
+  peers(): readonly KnownPeer[];
+  /** @param announced the groups that the node reports to others */
+  addTo(server: NodeServer, announced: () => readonly string[]): void;
   /** From now on, the group updates its health here. */
   watch(health: Health): void;
   /** Call this when the server listens. @param asked the address in the options of the operator */
@@ -71,18 +78,21 @@ export interface ServedGroup {
 /**
  * Opens the replica of a group, and creates it if there is none.
  *
+ * @param firstMembers gives the members if the directory has none yet. Default: `--peer` and `--join` decide
  * @throws Refusal of the start; CallFailed if a joining node gets the list of members from no member
  */
-export async function openGroup(name: string, parts: MemberParts): Promise<ServedGroup> {
+export async function openGroup(
+  name: string, parts: MemberParts, firstMembers?: () => Promise<KeptMembers>,
+): Promise<ServedGroup> {
   const { design, data, raftId, kek, tls, peers, joins, openStore, groups } = parts;
   const directory = groupDirectory(data, name);
   // If the member has only one group, its messages do not name it.
   const named = (line: string): string => groups.length === 1 ? line : `group ${name}: ${line}`;
   const tell = (line: string): void => parts.tell(named(line));
   const isNew = !existsSync(replicaPaths(directory).log);
-  const asks = (): Promise<KeptMembers> => membersOf(peers, tls, name);
+  const asks = firstMembers ?? (joins ? (): Promise<KeptMembers> => membersOf(peers, tls, name) : null);
   // If no member answers, a further group cannot be joined yet. So ask before the directory is made, and leave no files.
-  const told = joins && isNew && name !== FIRST_GROUP ? await asks() : null;
+  const told = asks && isNew && name !== FIRST_GROUP ? await asks() : null;
   makeOwnDirectory(directory);
   let opened: GroupNode | null = null;
   // A node that is alone logs only warnings and errors.
@@ -94,7 +104,7 @@ export async function openGroup(name: string, parts: MemberParts): Promise<Serve
   let upkeep: Upkeep | null = null;
   const ports = { files: posixFiles, openStore, clock: systemClock, random: systemRandom, sync: true, tell, log, network, membersChange: () => upkeep?.storeMembers() };
   const node = opened = await GroupNode.open(design, ports, {
-    directory, raftId, kek, voters: [raftId, ...peers.map((peer) => peer.name)], peers: network, ...(joins && { joins: async () => told ?? await asks() }),
+    directory, raftId, kek, voters: [raftId, ...peers.map((peer) => peer.name)], peers: network, ...(asks && { joins: async () => told ?? await asks() }),
   }).catch((error: unknown) => { throw error instanceof Refusal ? ofGroup(error, name, groups) : error; });
   if (isNew) parts.tell(`made a new store in ${directory}`);
   network.serve(node);
@@ -110,14 +120,18 @@ export async function openGroup(name: string, parts: MemberParts): Promise<Serve
     await tellStop(refusal.message, raftId, network.members, { tls, group: name });
     return refusal;
   };
+  const isOwn = (): boolean =>
+    node.members.members.some((member) => member.raftId === raftId) || hasOwner(posixFiles, directory);
+  const copies = (): string[] => damagedCopies(posixFiles, resolve(replicaPaths(directory).fsm));
   return {
-    name, node, halted: halted(),
-    addTo: (server) => {
-      server.add(keyValueService, keyValueHandlers(node, network), name);
+    name, node, halted: halted(), isOwn, peers: () => network.members,
+    addTo: (server, announced) => {
+      server.add(keyValueService, keyValueHandlers(node, network, copies), name);
       server.add(adminService, adminHandlers(node, network, tell), name);
-      server.add(groupService, groupHandlers(node, network, name === FIRST_GROUP && groups.length > 1 ? groups : []), name);
+      const reported = (): readonly string[] => name === FIRST_GROUP && groups.length > 1 ? announced() : [];
+      server.add(groupService, groupHandlers(node, network, reported), name);
     },
-    watch: (health) => { upkeep = new Upkeep({ group: name, node, network, known, health, log }); },
+    watch: (health) => { upkeep = new Upkeep({ group: name, node, network, known, isOwn, health, log }); },
     begin: (address, asked) => {
       network.begin(address, asked);
       log('info', `it listens on ${addressText(address)}; the others: ${network.members.map((other) => `${other.name} at ${addressText(other.address)}`).join(', ')}`);

@@ -63,14 +63,14 @@ export const KEY_VALUE_MESSAGES = {
   GetRequest: { key: [1, 'bytes'] },
   GetResponse: { found: [1, 'bool'], value: [2, 'bytes'] },
   CompactRequest: {},
-  CompactResponse: {},
+  CompactResponse: { damagedCopies: [1, 'repeated string'] },
 } as const satisfies MessageTable;
 
 /** Calls of the key-value service. */
 export type KeyValueCalls = {
   readonly Put: { readonly request: { readonly key: Uint8Array; readonly value: Uint8Array }; readonly response: { readonly appliedIndex: bigint } };
   readonly Get: { readonly request: { readonly key: Uint8Array }; readonly response: { readonly found: boolean; readonly value: Uint8Array } };
-  readonly Compact: { readonly request: object; readonly response: object };
+  readonly Compact: { readonly request: object; readonly response: { readonly damagedCopies: readonly string[] } };
 };
 
 /** Put, get and compact. */

@@ -17,6 +17,8 @@ export interface UpkeepParts {
   readonly node: GroupNode;
   readonly network: PeerNetwork;
   readonly known: KnownMembers;
+  /** False if the node may run under a wrong id. Then its list of peers would include the right one. */
+  readonly isOwn: () => boolean;
   readonly health: Health;
   readonly log: NonNullable<GroupPorts['log']>;
 }
@@ -53,7 +55,8 @@ export class Upkeep {
 
   /** Writes the file for the next start. */
   #store(members: readonly KnownPeer[]): void {
-    const { known, log } = this.#parts;
+    const { known, isOwn, log } = this.#parts;
+    if (!isOwn()) return;
     try {
       known.store(members);
       this.#stores = true;

@@ -7,13 +7,13 @@ import test, { type ExecutionContext } from 'ava';
 import { freePorts } from '../../src/server/free-ports.js';
 import { GroupClient } from '../../src/server/group-client.js';
 import { askAll, healthOf, type GroupHealth } from '../../src/server/group-health.js';
-import type { Address } from '../../src/server/listen.js';
+import { addressText, type Address } from '../../src/server/listen.js';
 import { startNode, type RunningNode } from '../../src/server/running-node.js';
 import { CHANGE, groupService, keyValueService } from '../../src/server/services.js';
 
 /** The directory of this test file. */
 export const home = mkdtempSync(join(tmpdir(), 'cutcheck-changes-'));
-const kek = join(home, 'kek');
+export const kek = join(home, 'kek');
 writeFileSync(kek, Buffer.alloc(32, 1), { mode: 0o600 });
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
@@ -22,6 +22,15 @@ export const PATIENCE_MS = 120_000;
 /** Waits until something holds: on a busy machine that takes its time. */
 export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   for (const end = performance.now() + PATIENCE_MS; !await holds(); await after(20)) if (performance.now() > end) throw new Error(`waited in vain until ${what}`);
+}
+
+interface StartOptions {
+  readonly joins?: boolean;
+  /** The name of the port that it takes. Default: its own. */
+  readonly port?: string;
+  readonly groups?: number;
+  /** Its `--id`. Default: its name. */
+  readonly id?: string;
 }
 
 /** Nodes of one test, each with a port of its own, and what they log. */
@@ -50,14 +59,20 @@ export class Members {
     return { host: '127.0.0.1', port: this.#ports.get(name) ?? 0 };
   }
 
-  file(name: string): string {
-    return join(this.#folder, name, 'members.json');
+  data(name: string): string {
+    return join(this.#folder, name);
   }
 
-  /** @param peers whom it is told of, as `--peer` has it @param port the name of the port that it takes; left out: its own */
-  async start(name: string, peers: readonly string[], { joins = false, port = name }: { readonly joins?: boolean; readonly port?: string } = {}): Promise<RunningNode> {
+  file(name: string): string {
+    return join(this.data(name), 'members.json');
+  }
+
+  /** @param peers whom it is told of, as `--peer` has it */
+  async start(name: string, peers: readonly string[], options: StartOptions = {}): Promise<RunningNode> {
+    const { joins = false, port = name, groups = null, id = name } = options;
     const node = await startNode({
-      data: join(this.#folder, name), kek, raftId: name, listen: this.at(port), tls: null, tell: (line) => { this.logged.push(line); }, joins,
+      data: this.data(name), kek, raftId: id, groups, listen: this.at(port), tls: null,
+      tell: (line) => { this.logged.push(line); }, joins,
       log: (level, line) => {
         this.logged.push(`${level} ${name}: ${line}`);
         this.hears(name, line);
@@ -69,8 +84,12 @@ export class Members {
   }
 
   client(...names: readonly string[]): GroupClient {
+    return this.clientOf('a', ...names);
+  }
+
+  clientOf(group: string, ...names: readonly string[]): GroupClient {
     const [first = '', ...others] = names;
-    return new GroupClient([this.at(first), ...others.map((name) => this.at(name))], { timeoutMs: PATIENCE_MS });
+    return new GroupClient([this.at(first), ...others.map((name) => this.at(name))], { timeoutMs: PATIENCE_MS, group });
   }
 
   async close(...names: readonly string[]): Promise<void> {
@@ -94,3 +113,20 @@ export class Members {
 export const put = async (client: GroupClient, key: string): Promise<void> => { await client.call(keyValueService, 'Put', { key: Buffer.from(key), value: Buffer.from('v') }); };
 export const change = async (client: GroupClient, what: keyof typeof CHANGE, id: string, address = ''): Promise<bigint> =>
   (await client.call(groupService, 'ChangeMembers', { change: CHANGE[what], id, address })).response.appliedIndex;
+
+/** Starts a node with `--join`, and makes it a voter of the first group. */
+export async function enter(members: Members, name: string, peer: string): Promise<void> {
+  await members.start(name, [peer], { joins: true });
+  await addVoter(members, name, members.client(peer));
+}
+
+/** Does what `admin add-member` does, and closes the client. */
+export async function addVoter(members: Members, name: string, client: GroupClient): Promise<void> {
+  await changeSoon(client, 'add', name, addressText(members.at(name)));
+  await changeSoon(client, 'promote', name);
+  client.close();
+}
+
+/** Repeats a change until the leader accepts it. */
+export const changeSoon = (...call: Parameters<typeof change>): Promise<void> =>
+  until(`the change "${call[1]} ${call[2]}" is accepted`, () => change(...call).then(() => true, () => false));

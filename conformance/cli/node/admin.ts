@@ -67,10 +67,16 @@ export function register(program: Command): void {
     }, { asksAll: true }));
   }
 
-  call('compact', 'compact the files of the node, so that no overwritten value remains; a large store takes longer than the default --timeout')
+  call('compact', 'compact the files of the node, so that overwritten values remain only in the copies of damaged files, '
+    + 'which it names; a large store takes longer than the default --timeout')
     .action(askedOfEach(async ({ client }) => {
-      await client.call(keyValueService, 'Compact', {});
-      return answerLines('compacted', {});
+      const { response: { damagedCopies } } = await client.call(keyValueService, 'Compact', {});
+      for (const path of damagedCopies) {
+        tell(`${path} may still hold overwritten values, also in plaintext. The node does not use it: delete it`);
+      }
+      const answer = answerLines('compacted', {});
+      if (damagedCopies.length === 0) return answer;
+      return { ...answer, json: { ...answer.json, damaged_copies: damagedCopies } };
     }));
 
   call('put', 'store a value').argument('<key>').argument('[value]', 'text; other bytes come with --file')

@@ -1,11 +1,13 @@
 /** `cutcheck node --data DIR`: the reference as a node that runs, alone or as a member of a group. */
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../spec/common/errors.js';
+import { shellWords } from '../../../spec/common/text.js';
 import { tell } from '../../shared/exit.js';
 import { printLines, tellText } from '../../shared/print.js';
 import { Refusal, systemCode } from '../../../src/base/errors.js';
 import { compositions } from '../../adapters/reference/designs/compositions.js';
 import { designOf } from '../../../src/node/design.js';
+import { GroupNotAdded } from '../../../src/server/added-group.js';
 import { CallFailed } from '../../../src/server/client.js';
 import { whyHalted } from '../../../src/server/failures.js';
 import { addressOf, addressText, checkListen } from '../../../src/server/listen.js';
@@ -82,6 +84,8 @@ async function started(options: Parameters<typeof startNode>[0]): Promise<Runnin
   } catch (error) {
     process.exitCode = exitCodeOf(error);
     tell(`the node did not start: ${whyOf(error, options.data)}`);
+    // It has listened while it asked the other members, and one of them may keep its connection open.
+    if (error instanceof GroupNotAdded) process.exit();
     return null;
   }
 }
@@ -89,7 +93,18 @@ async function started(options: Parameters<typeof startNode>[0]): Promise<Runnin
 /** Why the node did not start. If the start was refused, the text also says what to do. @throws every other error: it is a mistake in this program */
 function whyOf(error: unknown, data: string): string {
   if (error instanceof Refusal) return whyHalted(error, data);
+  if (error instanceof GroupNotAdded) {
+    return `${error.message}. Try again when "cutcheck admin health" says healthy. `
+      + `Until then, start it with the groups that it has: ${commandWithoutGroups()}`;
+  }
   if (error instanceof CallFailed) return `no member of the group has told who belongs to it: ${error.message}`;
   if (error instanceof ListenFailed || (error instanceof Error && systemCode(error) !== null)) return error.message;
   throw error;
+}
+
+/** The command line of this process without `--groups`, whose default is the groups in the directory. */
+function commandWithoutGroups(): string {
+  const words = process.argv.slice(2);
+  const kept = words.filter((word, at) => !/^--groups(=|$)/.test(word) && words[at - 1] !== '--groups');
+  return shellWords(['cutcheck', ...kept]);
 }

@@ -135,6 +135,6 @@ test('while a member gets a snapshot, a compaction fails and names it; while fil
 
 test('the caller of a compaction hears that it has to repeat it', async (t) => {
   const node = { compact: () => Promise.reject(new SnapshotUnderWay('n3')) } as unknown as GroupNode;
-  const handlers = keyValueHandlers(node, { addressOf: () => null } as never);
+  const handlers = keyValueHandlers(node, { addressOf: () => null } as never, () => []);
   await t.throwsAsync(handlers.Compact({}, new AbortController().signal), { name: 'CallError', message: /^n3 is getting a snapshot/ });
 });
