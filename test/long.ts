@@ -8,6 +8,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
+  'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
