@@ -266,9 +266,10 @@ withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and unde
 
 withGo(hasHashicorp, 'after an error from Restore the leader tries again, and at a start it is a halt', async (t) => {
   const folder = hashicorp(t);
-  const { status, stdout } = onLibrary(folder, 'restores-on-retry', 'CutoverOnTheRealLibrary');
+  const { status, stdout, stderr } = onLibrary(folder, 'restores-on-retry', 'CutoverOnTheRealLibrary');
   t.is(status, 0, stdout);
-  await passes(t, storeIn(folder, 'VARIANT=restores-on-retry'), /snapshot\/across-the-cutover$/);
+  t.regex(stderr, /Restore refuses/);
+  await passes(t, storeIn(folder, 'VARIANT=restores-on-retry'), /^safety\/snapshot\/overwritten$/);
 
   const failureIn = async (id: RegExp) => (await judge(storeIn(folder, 'VARIANT=never-restores'), id)).failures[0];
   const lasting = await failureIn(/^safety\/snapshot\/across-the-cutover$/);
