@@ -39,7 +39,11 @@ function crashCell({ crash_states: states }: Digest): string {
 function verdictCell({ verdict, failures, properties }: Digest): string {
   const untested = Object.keys(properties).filter((name) => properties[name] === 'not tested');
   if (verdict === 'conformant') return untested.length === 0 ? 'passes' : `passes; ${untested.join(', ')} not tested`;
-  const findings = [...new Set(failures.flatMap((group) => group.findings))].sort().map(linkTo);
+  // A message that fits two findings proves neither, so it is named unless both are certain from other failures.
+  const certain = failures.flatMap(({ findings }) => findings.length === 1 ? findings : []);
+  const named = failures
+    .filter(({ findings }) => findings.length === 1 || findings.some((id) => !certain.includes(id)));
+  const findings = [...new Set(named.map((group) => group.findings.map(linkTo).join(' or ')))].sort();
   const unexplained = casesIn(failures.filter(isUnexplained));
   return `fails: ${[...findings, ...unexplained > 0 ? [`**${unexplained} unexplained**`] : []].join(', ')}`;
 }
@@ -69,8 +73,11 @@ const KINDS: Readonly<Record<Finding['kind'], { name: string; heading: string; s
 /** How often the whole runs have met the finding, without its own scenario. */
 function metBy(finding: Finding, results: readonly Result[]): string {
   const met = results.flatMap(({ run, digest }) => {
-    const cases = casesIn(digest?.failures.filter(({ findings }) => findings.includes(finding.id)) ?? []);
-    return cases === 0 ? [] : [`${count(cases, 'case')} of ${linkTo(run.id)}`];
+    const groups = digest?.failures.filter(({ findings }) => findings.includes(finding.id)) ?? [];
+    const shared = groups.filter(({ findings }) => findings.length > 1);
+    const others = [...new Set(shared.flatMap(({ findings }) => findings))].filter((id) => id !== finding.id);
+    const doubt = shared.length === 0 ? '' : ` (${casesIn(shared)} could also be ${others.map(linkTo).join(' or ')})`;
+    return groups.length === 0 ? [] : [`${count(casesIn(groups), 'case')} of ${linkTo(run.id)}${doubt}`];
   });
   if (met.length > 0) return `Its message appears in ${met.join(' and ')}.`;
   return results.some(({ run, digest }) => run === finding.run && digest !== null)

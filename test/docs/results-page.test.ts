@@ -1,0 +1,116 @@
+/** The manifests and records of the real stores, and the page that is made from them. None of this needs Go. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import MarkdownIt from 'markdown-it';
+import { z } from 'zod';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { readDigest, readReplay, tiedAgain, writeRecord } from '../tools/stores/digest.js';
+import { findingsOf, withoutPaths } from '../tools/stores/findings.js';
+import { readStores, STORES, type Finding, type Run, type Store } from '../tools/stores/manifest.js';
+import { resultsPage } from '../tools/stores/page.js';
+
+const root = packageRoot();
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-results-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const run = (id: string, ...goFlags: string[]): Run =>
+  ({ id, title: id, module: 'example.com/m', version: 'v1.0.0', goFlags, args: [], crash: true, ci: [] });
+const [FIRST, SECOND, OTHER_BUILD] = [run('first'), run('second'), run('other-build', '-tags', 'old')];
+const finding = (id: string, more: Partial<Finding>): Finding =>
+  ({ id, title: id, run: FIRST, scenario: 's.json', kind: 'bug', message: id, cause: '.', needsCrash: false, ...more });
+const storeWith = (...findings: Finding[]): Store =>
+  ({ name: 's', folder: home, title: 'S', real: '.', imitated: '.', runs: [FIRST, SECOND, OTHER_BUILD], findings });
+
+test('a finding explains only failures that can have its cause', (t) => {
+  const store = storeWith(finding('B1', {}), finding('C1', { needsCrash: true }), finding('P1', { kind: 'planted' }));
+  const failure = { case: 'safety/restart/all', message: 'B1 C1 P1' };
+  t.deepEqual(findingsOf(store, FIRST, failure), ['B1', 'P1']);
+  t.deepEqual(findingsOf(store, SECOND, { ...failure, case: 'safety/crash/apply' }), ['B1', 'C1']);
+  t.deepEqual(findingsOf(store, OTHER_BUILD, failure), []);
+  t.deepEqual(findingsOf(store, FIRST, { ...failure, message: 'something else' }), []);
+});
+
+test('a recorded message loses the folders of the machine, and nothing else', (t) => {
+  t.is(withoutPaths('open "/var/run-1/case-7/n2/wal/0.wal": at /usr/go/x@v1.0/y.go:4'),
+    'open "n2/wal/0.wal": at y.go:4');
+  const kept = 'safety/restart/all, example.com/m/v2@v2.0.0/y.go and https://example.com/a/b';
+  t.is(withoutPaths(kept), kept);
+});
+
+test('the page shows a run without a record as such, and the text of a manifest as text', (t) => {
+  const cause = `<b>[k1](x)</b> *a* | ${'and - so 1. on # '.repeat(40)}end`;
+  const html = new MarkdownIt({ html: true }).render(resultsPage([storeWith(finding('B1', { cause }))]));
+  t.is(html.match(/<td><strong>not recorded<\/strong>/g)?.length, 3);
+  t.true(html.replaceAll('\n', ' ').includes(cause.replaceAll('<', '&lt;').replaceAll('>', '&gt;')));
+  t.notRegex(html, /passes<|Planted mistakes/);
+});
+
+test('the page does not give one finding a failure whose message fits two', (t) => {
+  const store = { ...storeWith(finding('B1', {}), finding('B2', {})), folder: join(home, 'two-findings') };
+  const group = { case: 'safety/crash/apply', message: 'B1 B2' };
+  writeRecord(store, FIRST, {
+    date: '2026-01-01', cutcheck: '0.6.0', version: 'v1.0.0', go: 'go1.26', machine: 'any', verdict: 'nonconformant',
+    lines: { adapter: 1, glue: 0 }, seconds: { wall: 1, runner: 1, adapter: 1 }, crash_states: { found: 0, checked: 0 },
+    played: { scenarios: 5, schedules: 0, failed: 5 }, properties: {}, reached: {}, not_tested: [], notes: [],
+    failures: [{ ...group, cases: 2, findings: ['B1'] }, { ...group, cases: 3, findings: ['B1', 'B2'] }],
+  });
+  const page = resultsPage([store]);
+  t.true(page.includes('| fails: [B1](#b1), [B1](#b1) or [B2](#b2) | 5 | not tested |'));
+  t.true(page.includes('5 cases of [first](#first) (3 could also be [B2](#b2))'));
+});
+
+test('a wrong manifest is refused with its field', (t) => {
+  const folder = join(home, 'stores/badger');
+  cpSync(join(root, STORES, 'badger'), folder, { recursive: true });
+  const text = readFileSync(join(folder, 'store.json'), 'utf8');
+  for (const [from, to, message] of [
+    [/,\s*"witness": "\w+"/, '', /store\.json: findings\.0\.witness: expected a Go test that shows the bug/],
+    [/"run": "[\w-]+"/, '"run": "none"', /findings\.0\.run: expected one of badger-v4, .* got "none"/],
+    ['"crash"', '"crashes"', /runs\.0\.crash: /],
+    ['"id": "B2"', '"id": "B1"', /got "B1" twice/],
+    ['badger/v4', 'badger/v9', /go\.mod: expected a version of \S+\/v9, got none/],
+  ] as const) {
+    writeFileSync(join(folder, 'store.json'), text.replace(from, to));
+    t.throws(() => readStores(join(home, 'stores')), { name: 'InputError', message });
+  }
+});
+
+test('the records belong to the pinned versions, and to the findings of the manifests', (t) => {
+  for (const store of readStores()) {
+    const again = `run "npm run stores -- ${store.name} --findings --record"`;
+    for (const one of store.findings) {
+      t.true(readReplay(store, one)?.message.includes(one.message), `${one.id}: ${again}`);
+    }
+    for (const one of store.runs) {
+      const digest = readDigest(store, one);
+      if (digest === null) continue;
+      t.is(digest.version, one.version, `run "npm run stores -- ${one.id} --record"`);
+      t.deepEqual(digest, tiedAgain(store, one, digest), again);
+    }
+  }
+});
+
+test('the README counts the bugs as the manifests do', (t) => {
+  const bugs = readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug').length;
+  const word = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][bugs] ?? bugs;
+  t.regex(readFileSync(join(root, 'README.md'), 'utf8'), new RegExp(`\\[found ${word} bugs [^\\]]*\\]\\(docs/results`));
+});
+
+test("the npm package has the glue for etcd's Raft, and none of the real stores", (t) => {
+  const copy = join(home, 'package');
+  mkdirSync(copy);
+  for (const folder of [STORES, 'conformance/adapters/safety/etcd-raft']) {
+    cpSync(join(root, folder), join(copy, folder), { recursive: true });
+  }
+  // `npm run stores` builds here.
+  cpSync(join(root, STORES), join(copy, 'dist/stores/builds'), { recursive: true });
+  const manifest: unknown = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { files } = z.object({ files: z.array(z.string()) }).parse(manifest);
+  writeFileSync(join(copy, 'package.json'), JSON.stringify({ name: 'copy', version: '1.0.0', files }));
+  const packed = execFileSync('npm', ['pack', '--dry-run', '--json'], { cwd: copy, encoding: 'utf8' });
+  t.true(packed.includes('etcd-raft/glue/node.go'));
+  t.notRegex(packed, /\/stores\//);
+});
