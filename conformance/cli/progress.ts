@@ -20,12 +20,13 @@ const CRASH_STATES_EVERY_MS = 10_000;
 /** The same for the crash states of the profile `safety`. @param onBegin ends the bar of the cases */
 export function crashStateProgress(onBegin: () => void): (progress: CrashStateProgress) => void {
   let told: number | undefined;
-  return ({ phase, done, total }) => {
+  return ({ phase, done, total, time }) => {
     onBegin();
     told ??= performance.now();
     if (performance.now() - told < CRASH_STATES_EVERY_MS) return;
     told = performance.now();
-    tell(`${done} of ${total} ${phase}.`);
+    tell(time === undefined ? `${done} of ${total} ${phase}.`
+      : `${done} ${phase}, after ${Math.round(time.ms / 1000)} of ${time.limitMs / 1000} s.`);
   };
 }
 

@@ -8,6 +8,7 @@ import { exitCodeOf } from '../runner/report/report-json.js';
 import { tally } from '../runner/report/tally.js';
 import { MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
 import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
+import { safetyExitCode } from '../runner/safety/report/report.js';
 import { withSignals } from '../shared/processes.js';
 import { TracedSyncs } from '../runner/process/traced-syncs.js';
 import { UsageError } from '../../spec/common/errors.js';
@@ -127,9 +128,11 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     if (flags.json === true) printJson(report);
     else if (report.profile === 'safety') printSafety(report, flags.out);
     else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
+    if (!record && report.profile === 'safety') return safetyExitCode(report);
     if (!record) return exitCodeOf(report.verdict, report.baseline);
     tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);
-    return isRecordable(report) ? 0 : exitCodeOf(report.verdict);
+    if (!isRecordable(report)) return exitCodeOf(report.verdict);
+    return report.profile === 'safety' && report.crash_states?.checked === 0 ? exitCodeOf('nothing-ran') : 0;
   } finally {
     progress.stop();
     traced?.end();

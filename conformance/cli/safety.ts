@@ -5,6 +5,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { UsageError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
 import { referenceFlags, safetyReferenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
+import { NotDriven } from '../runner/process/sessions.js';
 import { comparedLines } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
 import { batchingControl, withBatchingTicks } from '../runner/safety/cases/batching.js';
@@ -14,7 +15,8 @@ import { MOST_GROUPS } from '../runner/safety/failures/counterexamples.js';
 import { CrashPlayer, requireLogLoad, requireTracing } from '../runner/safety/crash/player.js';
 import type { Script } from '../runner/safety/cases/play.js';
 import { nameOf } from '../runner/safety/oracle/properties.js';
-import { countRows, failureLines, propertyRow, stackLines, type SafetyReport } from '../runner/safety/report/report.js';
+import { countRows, failureLines, numbered, propertyRow, stackLines } from '../runner/safety/report/report.js';
+import type { SafetyReport } from '../runner/safety/report/report.js';
 import { runSafety, type SafetyRun } from '../runner/safety/run.js';
 import { Directories } from '../runner/scenarios/directories.js';
 import { tell } from '../shared/exit.js';
@@ -53,6 +55,10 @@ export function printSafety(report: SafetyReport, out: string): void {
   printLines([
     ...stackLines(report.stack),
     ...counterexampleLines(report),
+    ...(report.bad_replies ?? []).flatMap(({ steps, problem, again }) => [
+      `${red('BAD REPLY')} after a crash`, ...numbered(steps), `  Not driven: ${problem}`,
+      ...again === undefined ? [] : [`  again: ${again}`], '',
+    ]),
     bold((verdict === 'conformant' ? green : red)(report.headline)),
     ...report.implementation === null ? [] : [
       ...report.properties.map(propertyRow).map(row),
@@ -177,20 +183,24 @@ export async function replaySafety(
     const window = existsSync(what) ? 0 : await batchingControl(player, safety);
     show({ type: 'replay', title: script.title }, script.title);
     let step = 0;
-    const { violation, got, missing, untested } = await player.play(withBatchingTicks(script, window), {
+    const played = await player.play(withBatchingTicks(script, window), {
       onFrame: async (frame) => {
         step += 1;
         show({ type: 'step', step, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);
         if (!await pace()) throw new Quit();
       },
     });
+    const { violation, got, missing, untested, problem, crashStates = 0 } = played;
+    if (problem !== undefined) throw new NotDriven(problem);
     if (violation !== null) {
       const { property, storeStack: stack } = violation;
       show({ type: 'replayed', failed: true, property, got, stack }, `Violated "${nameOf(property)}": ${got}`,
         ...stackLines(stack));
       return 1;
     }
-    show({ type: 'replayed', failed: false, ...missing && { missing }, ...untested && { untested } }, 'nothing failed',
+    const gaps = { ...missing && { missing }, ...untested && { untested } };
+    show({ type: 'replayed', failed: false, ...gaps, ...crashes && { crash_states: crashStates } },
+      `nothing failed${crashStates > 0 ? ` in ${count(crashStates, 'crash state')}` : ''}`,
       ...missing === null ? [] : [`The scenario did not reach its state: it never happened that ${missing}.`],
       ...untested === null ? [] : [`Not tested: ${untested}`]);
     return crashes && untested !== null ? exitCodeOf('nothing-ran') : 0;

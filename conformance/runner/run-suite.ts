@@ -19,7 +19,8 @@ import { knownIn, readBaseline, stamped, versionOf, writeBaseline, type Baseline
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
-import { CRASH_CASES, type CrashOptions } from './safety/crash/check.js';
+import type { CrashOptions } from './safety/crash/check.js';
+import { CRASH_CASES } from './safety/crash/coverage.js';
 import { safetyCases } from './safety/cases/cases.js';
 import { CheckNames } from './safety/failures/known-failures.js';
 import type { SafetyReport } from './safety/report/report.js';

@@ -15,7 +15,7 @@ Exit codes:
   2    usage or input error
   3    run --baseline: known failures pass now, or their checks are gone
   4    the adapter could not be driven
-  5    no check ran
+  5    no check ran, or --crash all checked no state
   70   an internal error of cutcheck
   129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM`;
 

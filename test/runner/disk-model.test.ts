@@ -7,10 +7,11 @@ import test from 'ava';
 import fc from 'fast-check';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { underStrace } from '../../conformance/runner/process/strace.js';
+import { Content } from '../../conformance/runner/safety/crash/content.js';
 import type { Disk } from '../../conformance/runner/safety/crash/disk.js';
-import { FileSystem, NotModelled } from '../../conformance/runner/safety/crash/file-system.js';
-import { Content, digestAt, firstDifference, writeImage } from '../../conformance/runner/safety/crash/image.js';
-import { isUnlinked, STRACE_FLAGS, TraceParser } from '../../conformance/runner/safety/crash/trace.js';
+import { FileSystem } from '../../conformance/runner/safety/crash/file-system.js';
+import { digestAt, firstDifference, writeImage } from '../../conformance/runner/safety/crash/image.js';
+import { isUnlinked, NotModelled, STRACE_FLAGS, TraceParser } from '../../conformance/runner/safety/crash/trace.js';
 import { CRASH_KINDS, type CrashKind } from '../../conformance/suite/safety/scenario.js';
 import { runs } from '../long.js';
 import { withStrace } from '../support/strace.js';
@@ -78,7 +79,7 @@ withStrace('after seeded random system calls, the model equals the real director
       writeImage(copy, disk.image(kind));
       t.is(firstDifference(copy, disk.image(kind)), undefined, `seed ${seed}`);
     }
-    disk.syncAll();
+    disk.beginSyncAll()();
     t.is(firstDifference(join(root, seed), disk.image('power-loss')), undefined, `seed ${seed}`);
   }
 
@@ -138,7 +139,6 @@ os.wait(); os.write(fd, b'c'); os.fsync(fd)`);
 
 withStrace('what the model cannot follow is named, and io_uring is refused', (t) => {
   for (const [program, message] of [
-    ["import mmap; mmap.mmap(put('db', 'abcd'), 4)", 'n1 writes to db through a memory map'],
     ["os.symlink('a', 'current')", 'n1 makes a symbolic link'],
     ["put('../lock', '')", 'a node uses lock, next to its own directory'],
     ["put('../../outer', 'x'); os.rename('../../outer', 'f')", /^n1 calls rename between f and a path outside/],
@@ -154,7 +154,7 @@ assert ctypes.get_errno() == errno.ENOSYS`));
 
 test('the comparison finds a changed byte, a missing file and a further file', (t) => {
   const directory = newDirectory();
-  const content = new Content(Buffer.from('abc'), 1 << 26);
+  const content = new Content(1 << 26).written(0, Buffer.from('abc'));
   const image = new Map([['d', null], ['d/f', content], ['link', content]]);
   writeImage(directory, image);
   t.is(firstDifference(directory, image), undefined);

@@ -8,7 +8,8 @@ import type { Connect, Connection } from './adapter/connection.js';
 import { runControls, type Control } from './cases/control.js';
 import type { Counterexamples, Failure } from './failures/counterexamples.js';
 import { addCounts, noCounts } from './oracle/coverage.js';
-import { CRASH_CASES, CrashCheck, type CrashOptions } from './crash/check.js';
+import { CrashCheck, type CrashOptions } from './crash/check.js';
+import { CRASH_CASES, type CrashCoverage } from './crash/coverage.js';
 import { CrashPlayer, requireLogLoad } from './crash/player.js';
 import type { Baseline, CheckNames } from './failures/known-failures.js';
 import { Player, type Played, type Script } from './cases/play.js';
@@ -52,7 +53,7 @@ const BELOW_RAFT = 'its files do not show the value: if the store encrypts below
 export class Judge {
   hello: SafetyHello | null = null;
   control: Control | null = null;
-  crashCheck: CrashCheck | null = null;
+  crashCoverage: CrashCoverage | null = null;
   /** Of the cases that the report lists, in their order. */
   readonly results = new Map<string, CaseResult>();
   readonly counts = noCounts();
@@ -121,7 +122,10 @@ export class Judge {
 
   async #checkCrashStates(options: CrashOptions, cases: readonly Case[], players: CrashPlayer[]): Promise<void> {
     const { results } = this;
-    this.crashCheck = new CrashCheck(options, {
+    const passed = cases.filter(({ id }) => results.get(id)?.verdict === 'passed');
+    const recorded = passed.map(({ id, script }) => [id, script] as const);
+    const check = new CrashCheck(recorded, { ...options, isEager: this.#options.failFast }, {
+      onBadReply: (played) => this.#tools.counterexamples.addBadReply(played),
       onChecked: (id, ms) => {
         const result = results.get(id) ?? { id, title: CRASH_CASES.get(id) ?? '', ms: 0, verdict: 'passed' };
         results.set(id, { ...result, ms: result.ms + Math.round(ms) });
@@ -132,8 +136,8 @@ export class Judge {
         return this.#endsTheRun(await this.#fail(player, { id, script: played.scenario, order }, played, violation));
       },
     });
-    const passed = cases.filter(({ id }) => results.get(id)?.verdict === 'passed');
-    await this.crashCheck.run(passed.map(({ id, script }) => [id, script]), players);
+    this.crashCoverage = check.coverage;
+    await check.run(players);
   }
 
   /** Lists the cases of this store in `results`. @returns those to play */
@@ -155,6 +159,7 @@ export class Judge {
     const { id, script } = one;
     const begun = performance.now();
     const played = await player.play(script);
+    if (played.problem !== undefined) this.#tools.counterexamples.addBadReply(played);
     this.#count(id, script, played, Math.round(performance.now() - begun));
     return played.violation && await this.#fail(player, one, played, played.violation);
   }
@@ -173,7 +178,7 @@ export class Judge {
     for (const source of played.largeFiles) this.largeFiles.add(source);
     for (const source of played.foreignLinks) this.foreignLinks.add(source);
     if (untested !== null) this.untested.add(untested);
-    const hasPassed = violation === null && untested === null;
+    const hasPassed = violation === null && untested === null && played.problem === undefined;
     this.results.set(id, {
       id, title, ms, ending: scenario.ends,
       verdict: violation !== null ? 'failed' : hasPassed ? 'passed' : 'unsupported',

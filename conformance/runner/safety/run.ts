@@ -10,7 +10,7 @@ import { RunLog } from '../report/log.js';
 import { Directories } from '../scenarios/directories.js';
 import { AdapterFault, Connection, type Connect } from './adapter/connection.js';
 import { Counterexamples, type CounterexampleOptions } from './failures/counterexamples.js';
-import { CRASH_CASES } from './crash/check.js';
+import { CRASH_CASES } from './crash/coverage.js';
 import { requireTracing } from './crash/player.js';
 import { Judge, type JudgeOptions } from './judge.js';
 import { CheckNames, compareFailures } from './failures/known-failures.js';
@@ -61,13 +61,15 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     });
     await Promise.all(connections.map((connection) => connection.close()));
 
-    const problem = end instanceof Error ? end.message : end;
+    const { badReplies } = counterexamples;
+    const afterCrash = badReplies[0] && `after a crash, ${badReplies[0].problem}`;
+    const problem = (end instanceof Error ? end.message : end) ?? afterCrash ?? null;
     const implementation = judge.hello && { ...judge.hello.implementation, safety: judge.hello.safety };
     const [found, frames] = counterexamples.describe();
     const failures = found.map((failure) => withHint(failure, judge.hintForEntries));
     const tested = [...judge.results.values()].filter(({ verdict }) => verdict === 'passed' || verdict === 'failed')
       // A known failure of a crash state may be among the shapes that the budget has left out.
-      .filter(({ id }) => !CRASH_CASES.has(id) || judge.crashCheck?.coversAllShapes === true)
+      .filter(({ id }) => !CRASH_CASES.has(id) || judge.crashCoverage?.isComplete === true)
       .flatMap(({ id }) => checks.ofCase(id));
     const stderr = events.flatMap((event) =>
       event.type === 'stop' && event.stderr ? join(out ?? '', event.stderr) : []);
@@ -76,6 +78,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
       duration_ms: Math.round(performance.now() - begun), command, implementation, problem,
       ...end instanceof AdapterFault && end.trace !== undefined && { stack: end.trace },
       ...statementOf(judge, problem, failures), failures,
+      ...badReplies.length > 0 && { bad_replies: badReplies },
       ...stderr.length > 0 && { stderr: stderr.sort() },
       ...baseline && problem === null && {
         baseline: compareFailures(baseline, counterexamples.failures, new Set(tested)),

@@ -49,8 +49,9 @@ export const CRASH_OPERATIONS =
   ['start', 'upgrade', 'append', 'apply', 'compaction', 'install', 'timer', 'call'] as const;
 export type CrashOperation = (typeof CRASH_OPERATIONS)[number];
 
-/** The four states of spec/safety/disk.md. All but the first are power losses. */
-export const CRASH_KINDS = ['process-crash', 'power-loss', 'names-kept', 'torn-append'] as const;
+/** The states of spec/safety/disk.md, the weakest first. All but the first are power losses. */
+export const CRASH_KINDS =
+  ['process-crash', 'power-loss', 'names-kept', 'torn-append', 'first-pages', 'last-pages'] as const;
 export type CrashKind = (typeof CRASH_KINDS)[number];
 
 /** The named state is checked first, and then the others of its step. */
@@ -59,6 +60,7 @@ const crashPoint = z.strictObject({
   kind: z.enum(CRASH_KINDS),
   during: z.enum(CRASH_OPERATIONS).describe('The crash is in the last step that has this operation.'),
   after: z.string().max(1000).optional().describe('The system call that the crash follows. Default: the reply.'),
+  afterWriteback: z.boolean().optional().describe('All that was written before this request has reached the disk.'),
 });
 export type CrashPoint = z.infer<typeof crashPoint>;
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isSchedule } from '../../../conformance/runner/safety/cases/cases.js';
-import { CRASH_CASES } from '../../../conformance/runner/safety/crash/check.js';
+import { CRASH_CASES } from '../../../conformance/runner/safety/crash/coverage.js';
 import { withoutIds } from '../../../conformance/runner/safety/oracle/properties.js';
 import { countRows, propertyRow, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
 import { findingsOf, replayRecord, withoutPaths, type ReplayRecord } from './findings.js';

@@ -55,6 +55,10 @@ export interface Played {
   readonly counts: Counts;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
+  /** Of a scenario with a crash that has passed: the number of states that were checked. */
+  readonly crashStates?: number;
+  /** Why the adapter could not be driven after that crash. */
+  readonly problem?: string;
   /** After a crash inside an operation: writes the directories of the nodes, as it has left them, below a path. */
   readonly saveCrashed?: (path: string) => void;
 }

@@ -13,7 +13,7 @@ import { Coverage } from '../oracle/coverage.js';
 import { Generations } from './generations.js';
 import { History, type Call, type WriteOptions } from '../oracle/history.js';
 import { Violation } from '../oracle/properties.js';
-import { isUpToDate, leads, matchedBy, type Entry, type Node } from './raft.js';
+import { hasStateAt, isUpToDate, leads, matchedBy, type Entry, type Node } from './raft.js';
 import { Search, type SearchOptions } from '../oracle/search.js';
 
 export type Sentence = Promise<string | null>;
@@ -141,11 +141,11 @@ export class Cluster {
     const args = { directory: node.directory, kek, ...this.generations.argumentOf(node) };
     const applied = Number((await this.ask(node, 'open', args, 'at its start')).applied);
     const least = node.snapshot?.index ?? 0;
-    if (applied < least || applied > node.commit) {
+    if (!hasStateAt({ log: node.log, applied }, least) || applied > node.commit) {
       throw new NotDriven(`the reply to "open": expected an applied index from the snapshot at ${least} to the commit `
         + `index ${node.commit}, got ${applied}; a node must keep its state in its own directory.`);
     }
-    node.applied = applied;
+    node.applied = Math.max(applied, least);
   }
 
   async close(node: Node): Promise<void> {
@@ -271,7 +271,7 @@ export class Cluster {
     const knew = to.leader === leader && to.term === leader.term;
     await this.#follow(to, leader.term, leader);
     const matched = matchedBy(leader, to);
-    if (matched < (leader.snapshot?.index ?? 0)) return await this.#install(leader, to);
+    if (matched < (leader.snapshot?.index ?? 0)) return await this.install(leader, to);
 
     const entries = leader.log.slice(matched, matched + most);
     const commit = Math.min(leader.commit, matched + entries.length);
@@ -303,7 +303,7 @@ export class Cluster {
   }
 
   /** Null if the store defers the snapshot. The next message offers it again. */
-  async #install(leader: Node, to: Node): Sentence {
+  async install(leader: Node, to: Node): Sentence {
     // A store may need its old state to persist a snapshot of it.
     if (to.delayed?.has('snapshot') === true) this.events.push(await this.deliver(to) as string);
     const { index, data } = leader.snapshot as NonNullable<Node['snapshot']>;

@@ -36,6 +36,10 @@ const lastTerm = ({ log }: Node): number => log.at(-1)?.term ?? 0;
 export const isUpToDate = (node: Node, voter: Node): boolean =>
   lastTerm(node) === lastTerm(voter) ? node.log.length >= voter.log.length : lastTerm(node) > lastTerm(voter);
 
+/** Has the node the state of this index? A store need not see no-ops, so it may recover an index before those. */
+export const hasStateAt = ({ log, applied }: Pick<Node, 'log' | 'applied'>, index: number): boolean =>
+  log.slice(applied, index).every(({ data }) => data.length === 0);
+
 /** The length of the common prefix of two logs. */
 export function matchedBy(one: Node, other: Node): number {
   let matched = Math.min(one.log.length, other.log.length);

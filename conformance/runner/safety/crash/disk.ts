@@ -1,103 +1,120 @@
-/** The model of the disk in spec/safety/disk.md: files and directories, each as it is now and as it is synced. */
+/** The model of the disk in spec/safety/disk.md: the directory of one node, and what each crash leaves of it. */
 import type { CrashKind } from '../../../suite/safety/scenario.js';
-import { Content, type Image } from './image.js';
+import type { Content } from './content.js';
+import { Durability } from './durability.js';
+import type { Image } from './image.js';
+import { applyTo, Directory, File, inodesBelow, type Inode, type NameChange } from './inodes.js';
 
-export class File {
-  live = new Content();
-  synced = this.live;
-}
+/** Completes a sync that has begun. */
+export type SyncEnd = () => void;
 
-export class Directory {
-  readonly live = new Map<string, Inode>();
-  readonly synced = new Map<string, Inode>();
-}
-
-export type Inode = File | Directory;
-
-/** A name in a directory gets an inode, or is removed. */
-export interface NameChange { readonly directory: Directory; readonly name: string; readonly inode: Inode | null }
+const together = (ends: readonly SyncEnd[]): SyncEnd => () => {
+  for (const end of ends) end();
+};
 
 export class Disk {
   readonly root = new Directory();
-  /** Oldest first. The changes of one system call, such as the two of a rename, become durable together. */
-  #unsynced: (readonly NameChange[])[] = [];
+  /** Only a sync makes anything durable. */
+  readonly #bySyncs = new Durability(this.root);
+  /** All that came before the last writeback is durable too. */
+  #sinceWriteback = new Durability(this.root);
+  #liveImage: Image | undefined;
 
   /** @param path relative to the root, which is '' */
   find(path: string): Inode | undefined {
     let inode: Inode | undefined = this.root;
     for (const name of path === '' ? [] : path.split('/')) {
-      inode = inode instanceof Directory ? inode.live.get(name) : undefined;
+      inode = inode instanceof Directory ? inode.names.get(name) : undefined;
     }
     return inode;
   }
 
+  /** Undefined: the file has no name. */
+  pathOf(file: File): string | undefined {
+    return [...inodesBelow(this.root)].find(([, inode]) => inode === file)?.[0];
+  }
+
+  get #views(): Durability[] {
+    return [this.#bySyncs, this.#sinceWriteback];
+  }
+
+  #set(file: File, content: Content): void {
+    file.content = content;
+    this.#liveImage = undefined;
+  }
+
   changeNames(...changes: readonly NameChange[]): void {
-    for (const change of changes) applyTo(change.directory.live, change);
-    this.#unsynced.push(changes);
+    for (const view of this.#views) view.beforeNaming(changes);
+    for (const change of changes) applyTo(change.directory.names, change);
+    this.#liveImage = undefined;
   }
 
-  /** An fsync saves a file's data or a directory's names, the path that leads there, and what these names depend on. */
-  sync(synced: Inode): void {
-    if (synced instanceof File) synced.synced = synced.live;
-    const reachable = new Set<Inode | null>(pathsTo(synced, this.root));
-    const saved: (readonly NameChange[])[] = [];
-    const isNeeded = ({ directory, name, inode }: NameChange): boolean => directory === synced || reachable.has(inode)
-      || saved.some((later) => later.some((change) => change.directory === directory && change.name === name));
-    for (const changes of this.#unsynced.toReversed()) {
-      if (!changes.some(isNeeded)) continue;
-      saved.unshift(changes);
-      for (const { directory } of changes) for (const inode of pathsTo(directory, this.root)) reachable.add(inode);
+  write(file: File, offset: number, bytes: Buffer): void {
+    for (const view of this.#views) view.beforeWrite(file, offset);
+    this.#set(file, file.content.written(offset, bytes));
+  }
+
+  /** What a memory map has written. @param synced the pages among them that count as synced */
+  overwrite(file: File, content: Content, synced: readonly number[]): void {
+    for (const view of this.#views) view.beforeWrite(file, 0);
+    this.#set(file, content);
+    for (const view of this.#views) view.addToLastSync(file, synced);
+  }
+
+  resize(file: File, size: number): void {
+    for (const view of this.#views) view.beforeResize(file, size);
+    this.#set(file, file.content.resized(size));
+  }
+
+  zero(file: File, from: number, to: number): void {
+    for (const view of this.#views) view.beforeZeroing(file, from, to);
+    this.#set(file, file.content.zeroed(from, to));
+  }
+
+  /** An fsync of a file or a directory. */
+  beginSync(inode: Inode): SyncEnd {
+    return together(this.#views.flatMap((view) =>
+      [view.beginNameSync(inode), ...inode instanceof File ? [view.beginDataSync(inode)] : []]));
+  }
+
+  beginSyncAll(): SyncEnd {
+    const inodes = [this.root, ...[...inodesBelow(this.root)].map(([, inode]) => inode)];
+    return together(inodes.map((inode) => this.beginSync(inode)));
+  }
+
+  /** A write with `O_DSYNC`, or an msync. */
+  syncRange(file: File, from: number, to: number): void {
+    for (const view of this.#views) {
+      view.syncRange(file, from, to);
+      view.beginNameSync(file)();
     }
-    for (const change of saved.flat()) applyTo(change.directory.synced, change);
-    this.#unsynced = this.#unsynced.filter((changes) => !saved.includes(changes));
   }
 
-  syncAll(inode: Inode = this.root): void {
-    this.sync(inode);
-    if (inode instanceof Directory) for (const child of inode.live.values()) this.syncAll(child);
+  /** The kernel may have written everything back by now, as it does every few seconds. */
+  allowWriteback(): void {
+    this.#sinceWriteback = new Durability(this.root);
   }
 
   /** What a crash at this moment leaves. */
-  image(kind: CrashKind = 'process-crash'): Image {
-    const contents = new Map<File, Content>();
-    const image = new Map<string, Content | null>();
-    const add = (directory: Directory, prefix: string): void => {
-      const names = kind === 'power-loss' ? directory.synced : directory.live;
-      for (const [name, inode] of [...names].sort(([one], [other]) => one < other ? -1 : 1)) {
-        if (inode instanceof Directory) {
-          image.set(prefix + name, null);
-          add(inode, `${prefix}${name}/`);
-        } else {
-          const content = contents.get(inode) ?? survivingContent(inode, kind);
-          contents.set(inode, content);
-          image.set(prefix + name, content);
-        }
-      }
-    };
-    add(this.root, '');
-    return image;
+  image(kind: CrashKind = 'process-crash', afterWriteback = false): Image {
+    const view = afterWriteback ? this.#sinceWriteback : this.#bySyncs;
+    const losesNames = kind === 'power-loss' && view.hasUnsyncedNames;
+    if (kind === 'process-crash' || !(losesNames || view.hasUnsyncedData)) {
+      this.#liveImage ??= imageOf(inodesBelow(this.root), ({ content }) => content);
+      return this.#liveImage;
+    }
+    const inodes = inodesBelow(this.root, losesNames ? (directory) => view.namesOf(directory) : undefined);
+    return imageOf(inodes, (file) => view.contentOf(file, kind));
   }
 }
 
-/** The inode, and the directories that lead to it. A file with hard links has several paths. */
-function pathsTo(inode: Inode, from: Directory): Inode[] {
-  const leading = (at: Inode): Inode[] => {
-    if (at === inode) return [at];
-    const below = at instanceof Directory ? [...at.live.values()].flatMap(leading) : [];
-    return below.length === 0 ? [] : [at, ...below];
-  };
-  return [inode, ...leading(from)];
-}
-
-function applyTo(names: Map<string, Inode>, { name, inode }: NameChange): void {
-  if (inode === null) names.delete(name);
-  else names.set(name, inode);
-}
-
-function survivingContent({ live, synced }: File, kind: CrashKind): Content {
-  if (kind === 'process-crash') return live;
-  // A write into preallocated space is no append: real disks tear it only between sectors, and stores rely on that.
-  const isTorn = kind === 'torn-append' && live.data.length > synced.size
-    && live.data.subarray(0, synced.size).equals(synced.data);
-  return isTorn ? live.resized((synced.size + live.data.length) >> 1) : synced;
+/** Hard links get the same object. */
+function imageOf(inodes: Iterable<[string, Inode]>, contentOf: (file: File) => Content): Image {
+  const contents = new Map<File, Content>();
+  return new Map([...inodes].map(([path, inode]) => {
+    if (inode instanceof Directory) return [path, null];
+    const content = contents.get(inode) ?? contentOf(inode);
+    contents.set(inode, content);
+    return [path, content];
+  }));
 }

@@ -1,41 +1,9 @@
 /** A directory at one moment, in memory. Paths have one character for each byte, since a name need not be UTF-8. */
-import { createHash } from 'node:crypto';
-import { closeSync, fstatSync, linkSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
-import { truncateSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, linkSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import { printable } from '../../../../spec/common/text.js';
 import type { NodeId } from '../../../suite/safety/scenario.js';
-
-/** The bytes of a file. They never change, so images share them. Two paths with one object are hard links. */
-export class Content {
-  /** From the end of `data` up to `size`, the file has zeros. So a preallocated file costs no memory. */
-  readonly data: Buffer;
-  readonly size: number;
-  #digest: string | undefined;
-
-  constructor(data: Buffer = Buffer.alloc(0), size = data.length) {
-    this.data = data;
-    this.size = size;
-  }
-
-  get digest(): string {
-    this.#digest ??= `${this.size}:${createHash('sha1').update(this.data).digest('base64')}`;
-    return this.#digest;
-  }
-
-  slice(offset: number, length: number): Buffer {
-    return Buffer.concat([this.data.subarray(offset, offset + length), Buffer.alloc(0)], length);
-  }
-
-  resized(size: number): Content {
-    return new Content(this.data.subarray(0, size), size);
-  }
-
-  written(offset: number, bytes: Buffer): Content {
-    const data = this.slice(0, Math.max(this.data.length, offset + bytes.length));
-    bytes.copy(data, offset);
-    return new Content(data, Math.max(this.size, data.length));
-  }
-}
+import { PAGE, pageEquals, pagesIn, type Content, type Page } from './content.js';
 
 /** By relative path, in order: the content of a file, or null for a directory. */
 export type Image = ReadonlyMap<string, Content | null>;
@@ -51,7 +19,8 @@ export const digestAt = (image: Image, path: string): string | undefined =>
 export const bytePath = (path: string): string => Buffer.from(path).toString('latin1');
 /** A path of an image, for people. */
 export const shownPath = (path: string): string => printable(Buffer.from(path, 'latin1').toString(), 200);
-const realPath = (directory: string, path: string): Buffer => Buffer.from(`${bytePath(directory)}/${path}`, 'latin1');
+export const realPath = (directory: string, path: string): Buffer =>
+  Buffer.from(`${bytePath(directory)}/${path}`, 'latin1');
 
 /** Creates the directory. All is private to its owner, since a store may refuse a key file that others can read. */
 export function writeImage(directory: string, image: Image): void {
@@ -63,29 +32,49 @@ export function writeImage(directory: string, image: Image): void {
     if (content === null) mkdirSync(file, { recursive: true, mode: 0o700 });
     else if (link) linkSync(link, file);
     else {
-      writeFileSync(file, content.data, { mode: 0o600 });
-      if (content.size > content.data.length) truncateSync(file, content.size);
+      writeContent(file, content);
       written.set(content, file);
     }
   }
 }
 
-/** So many of the zeros at the end of a preallocated file are compared. */
-const ZEROS_COMPARED = 1 << 16;
+/** Pages of zeros become holes. */
+function writeContent(file: Buffer, content: Content): void {
+  const descriptor = openSync(file, 'w', 0o600);
+  try {
+    ftruncateSync(descriptor, content.size);
+    for (const number of content.pagesUnlike()) {
+      const { bytes } = content.page(number) as Page;
+      writeSync(descriptor, bytes, 0, bytes.length, number * PAGE);
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}
 
-/** A path at which the real directory differs from the image. Its store may change it meanwhile. */
-export function firstDifference(directory: string, image: Image): string | undefined {
+/** So much of the start of each file is always compared. */
+const HEAD = 1 << 16;
+
+/**
+ * A path at which the real directory differs from the image. Its store may change it meanwhile. Sockets and pipes hold
+ * no data, and do not count.
+ *
+ * @param compared an earlier image that was equal. Behind its start, a file is compared only where it has changed since
+ */
+export function firstDifference(directory: string, image: Image, compared?: Image): string | undefined {
   const unseen = new Set(image.keys());
   const parents = [''];
   let path = '';
   try {
     for (const parent of parents) {
       for (const entry of readdirSync(realPath(directory, parent), { encoding: 'latin1', withFileTypes: true })) {
+        if (entry.isSocket() || entry.isFIFO()) continue;
         path = parent + entry.name;
         const content = image.get(path);
         if (!unseen.delete(path)) return path;
         if (content === null && entry.isDirectory()) parents.push(`${path}/`);
-        else if (!content || !entry.isFile() || !hasContent(realPath(directory, path), content)) return path;
+        else if (!content || !entry.isFile()) return path;
+        else if (!hasContent(realPath(directory, path), content, compared?.get(path) ?? undefined)) return path;
       }
     }
   } catch (error) {
@@ -95,12 +84,13 @@ export function firstDifference(directory: string, image: Image): string | undef
   return [...unseen][0];
 }
 
-function hasContent(file: Buffer, content: Content): boolean {
+function hasContent(file: Buffer, content: Content, compared: Content | undefined): boolean {
   const descriptor = openSync(file, 'r');
   try {
-    const real = Buffer.allocUnsafe(Math.min(content.size, content.data.length + ZEROS_COMPARED));
-    return fstatSync(descriptor).size === content.size && readSync(descriptor, real) === real.length
-      && real.equals(content.slice(0, real.length));
+    const real = Buffer.allocUnsafe(PAGE);
+    const numbers = new Set([...pagesIn(0, Math.min(content.size, HEAD)), ...content.pagesUnlike(compared)]);
+    return fstatSync(descriptor).size === content.size && [...numbers].every((number) =>
+      pageEquals(content.page(number), real.subarray(0, readSync(descriptor, real, 0, PAGE, number * PAGE))));
   } finally {
     closeSync(descriptor);
   }

@@ -4,17 +4,17 @@ import { UsageError } from '../../../../spec/common/errors.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { shrink } from '../../../shared/faults/shrink.js';
 import { NODE_IDS, type CrashPoint } from '../../../suite/safety/scenario.js';
+import { NotDriven } from '../../process/sessions.js';
 import { requireStrace } from '../../process/strace.js';
 import type { Connection } from '../adapter/connection.js';
 import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
-import { NotModelled } from './file-system.js';
 import { writeImage } from './image.js';
 import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
-import { restartFrom, rewind } from './restart.js';
+import { restartFrom, rewind, type Restarted } from './restart.js';
 import { Selection } from './selection.js';
 import { crashWords, lossWords, lostPaths, pointOf, type CrashState } from './state.js';
-import { STRACE_FLAGS } from './trace.js';
+import { NotModelled, STRACE_FLAGS } from './trace.js';
 
 /** The most states that fit the crash point and are checked in shrinking, and the most other shapes in a replay. */
 const [MOST_NAMED, MOST_OTHERS] = [12, 100];
@@ -66,48 +66,84 @@ export class CrashPlayer {
       return { ...played, untested: `crash states: ${error.message}` };
     }
     const candidates = candidatesOf(recorded, crash, options.stepsOnly === true);
+    let undriven: [CrashState, NotDriven] | undefined;
     for (const state of candidates) {
-      const { violation } = await restartFrom(state, this.connection);
-      if (violation !== null && !isHarmless(state, violation)) return await this.tell(state, violation, options);
+      const result = await this.restart(state);
+      if (result instanceof NotDriven) undriven ??= [state, result];
+      else if (result.violation !== null && !isHarmless(state, result.violation)) {
+        const cure = options.onFrame === undefined ? null : await this.cureOf(state, result.violation);
+        return await this.tell(state, result.violation, cure, options);
+      }
+    }
+    if (undriven !== undefined) {
+      return { ...await this.tell(undriven[0], null, null, options), problem: undriven[1].message };
     }
     const { recording } = recorded;
     const { play } = await rewind(recording, Infinity, safety, this.connection, { ...options, stepsOnly: true });
     const played = play.result(null);
     const untested = candidates.length > 0 ? null : `crash states: the steps leave none in "${crash.during}"`;
-    return { ...played, scenario: { ...played.scenario, crash }, untested };
+    return { ...played, scenario: { ...played.scenario, crash }, untested, crashStates: candidates.length };
   }
 
-  /** The counterexample of a state. With `onFrame`, it takes the time to find out which fsync was missing. */
-  async tell(state: CrashState, violation: Violation, { onFrame }: PlayOptions = {}): Promise<Played> {
+  /** A bad reply after a crash says nothing about other states, so it is a result. @throws Interrupted */
+  async restart(state: CrashState): Promise<Restarted | NotDriven> {
+    try {
+      return await restartFrom(state, this.connection);
+    } catch (error) {
+      if (!(error instanceof NotDriven)) throw error;
+      await this.connection.close();
+      return error;
+    }
+  }
+
+  /** The weakest crash at the same moment that violates the same property. It is the closest to the cause. */
+  async weakest(state: CrashState, violation: Violation): Promise<[CrashState, Violation]> {
+    for (const loss of state.weaker) {
+      const weaker = { ...state, ...loss, weaker: [] };
+      const result = await this.restart(weaker);
+      const other = result instanceof NotDriven ? null : result.violation;
+      if (other?.property === violation.property) return [weaker, other];
+    }
+    return [state, violation];
+  }
+
+  /** The fewest paths whose fsync cures the failure. Null: it fails even if nothing is lost. */
+  async cureOf(state: CrashState, { property }: Violation): Promise<readonly string[] | null> {
+    const isCuredBy = async (synced: readonly string[]): Promise<boolean> => {
+      if (synced.length === 0) return false;
+      const kept = [...state.live[state.victim]].filter(([path]) => synced.includes(path));
+      const image = new Map([...[...state.image].filter(([path]) => !synced.includes(path)), ...kept]);
+      const result = await this.restart({ ...state, image });
+      return !(result instanceof NotDriven) && result.violation?.property !== property;
+    };
+    const paths = lostPaths(state);
+    return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
+  }
+
+  /** The steps that lead to a state. @param cure the paths to blame, if they are known */
+  async tell(
+    state: CrashState, violation: Violation | null, cure: readonly string[] | null, { onFrame }: PlayOptions = {},
+  ): Promise<Played> {
     const { victim, request: { recording, number, steps } } = state;
     const { safety } = await this.connection.hello();
-    const lost = onFrame === undefined ? lostPaths(state) : await this.#blame(state, violation);
     const { play } = await rewind(recording, number, safety, this.connection, { ...onFrame && { onFrame } });
-    const refuses = violation.message.startsWith(`${victim} halts at its start`);
-    const outcome = refuses ? `${victim} then refuses to start` : 'all nodes restart';
-    play.cluster.events.push(...lossWords(state, lost), outcome);
+    const refuses = violation?.message.startsWith(`${victim} halts at its start`) === true;
+    const outcome = state.leak?.isNameless === true ? 'the blocks of that file stay on the disk'
+      : refuses ? `${victim} then refuses to start` : 'all nodes restart';
+    play.cluster.events.push(...lossWords(state, cure), outcome);
     await play.tell(crashWords(state));
     const played = play.result(violation);
     return {
       ...played, scenario: { ...played.scenario, steps, crash: pointOf(state) }, recovery: [],
-      saveCrashed(path) {
-        for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? state.image : state.live[id]);
-      },
+      saveCrashed: crashedWriter(state),
     };
-  }
-
-  /** The fewest paths whose loss fails in the same way. */
-  async #blame(state: CrashState, violation: Violation): Promise<readonly string[]> {
-    const paths = lostPaths(state);
-    const failsWithout = async (lost: readonly string[]): Promise<boolean> => {
-      const kept = [...state.live[state.victim]].filter(([path]) => !lost.includes(path));
-      const image = new Map([...kept, ...[...state.image].filter(([path]) => lost.includes(path))]);
-      if (lost.length === 0) return false;
-      return (await restartFrom({ ...state, image }, this.connection)).violation?.kind === violation.kind;
-    };
-    return paths.length < 2 ? paths : await shrink(paths, failsWithout, MOST_TRIES);
   }
 }
+
+/** It keeps the images, and not the recording. */
+const crashedWriter = ({ victim, image, live }: CrashState) => (path: string): void => {
+  for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? image : live[id]);
+};
 
 /** Before a node has its first entry, it has no data to lose. Plaintext is harmful at any time. */
 export const isHarmless = (state: CrashState, { property }: Violation): boolean =>
@@ -117,10 +153,11 @@ function candidatesOf({ states }: Recorded, crash: CrashPoint, onlyTheNamed: boo
   const ofOperation = states.filter(({ request }) => request.operation === crash.during);
   const lastStep = ofOperation.at(-1)?.request.steps.length;
   const ofStep = ofOperation.filter(({ request }) => request.steps.length === lastStep);
-  const named = ofStep.filter(({ victim, kind, after = '' }) =>
-    victim === crash.on && kind === crash.kind && withoutIds(after) === withoutIds(crash.after ?? ''));
+  const named = ofStep.filter(({ victim, kind, after = '', afterWriteback }) =>
+    victim === crash.on && kind === crash.kind && withoutIds(after) === withoutIds(crash.after ?? '')
+    && afterWriteback === (crash.afterWriteback ?? false));
   if (onlyTheNamed) return named.slice(-MOST_NAMED);
   const others = new Selection(MOST_OTHERS);
   others.add(ofStep.filter((state) => !named.includes(state)));
-  return [...named, ...others.states.slice(0, others.shapes.size)];
+  return [...named, ...[...others.take()].slice(0, others.shapes.size)];
 }

@@ -3,19 +3,20 @@ import { realpathSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
-import { CRASH_KINDS, NODE_IDS, type CrashKind, type NodeId } from '../../../suite/safety/scenario.js';
+import { NODE_IDS, type NodeId } from '../../../suite/safety/scenario.js';
 import { underStrace } from '../../process/strace.js';
 import type { Directories } from '../../scenarios/directories.js';
 import type { Channel, Connect, Connection, Response } from '../adapter/connection.js';
 import { Play, type Script } from '../cases/play.js';
 import { Violation } from '../oracle/properties.js';
+import { PAGE } from './content.js';
 import type { Disk } from './disk.js';
-import { FileSystem, NotModelled, type Change } from './file-system.js';
-import { digestAt, firstDifference, shownPath, type Image, type Images } from './image.js';
+import { FileSystem, type Change } from './file-system.js';
+import { firstDifference, shownPath, type Images } from './image.js';
+import { lossesOf, statesOf, type Moment } from './moments.js';
 import { appends, describe, type Request } from './operations.js';
-import { shapeOf } from './selection.js';
 import type { CrashState, Occasion, Recording } from './state.js';
-import { STRACE_FLAGS, TraceFile } from './trace.js';
+import { NotModelled, STRACE_FLAGS, TraceFile } from './trace.js';
 
 /** strace slows an adapter down, so its timeouts are so many times as long. */
 const SLOWER = 4;
@@ -23,8 +24,8 @@ const SLOWER = 4;
 const LONGEST_TRACE = 128 << 20;
 /** A background thread may be ahead of the trace for a moment, so a difference counts only after these retries. */
 const [RETRIES, RETRY_MS] = [40, 25];
-/** A larger file is searched for plaintext only in the states that are checked. */
-const LARGE_FILE = 1 << 20;
+/** A write is searched for plaintext with so many bytes on each side, since a value may come in several writes. */
+const AROUND_A_WRITE = 256;
 
 export interface RecorderOptions {
   readonly command: readonly string[];
@@ -33,7 +34,16 @@ export interface RecorderOptions {
   readonly slow: number;
 }
 
-export interface Recorded { readonly recording: Recording; readonly states: readonly CrashState[] }
+export interface Recorded {
+  readonly recording: Recording;
+  readonly states: readonly CrashState[];
+  /** About so much memory is in use while any of the states is. */
+  readonly bytes: number;
+  /** The moments inside requests at which a changed memory map hides some states. */
+  readonly hidden: number;
+  /** A write through a memory map was counted as synced, since the same request synced its file. */
+  readonly hasAssumedOrder: boolean;
+}
 
 export class Recorder {
   readonly #options: RecorderOptions;
@@ -62,7 +72,7 @@ export class Recorder {
       await channel.play.run();
       const { untested } = channel.play.result(null);
       if (untested !== null) throw new NotModelled(untested);
-      return { recording, states: channel.states };
+      return channel.recorded;
     } catch (error) {
       if (error instanceof Violation || error instanceof NotModelled) await this.close();
       throw error;
@@ -80,34 +90,26 @@ export class Recorder {
   }
 }
 
-/** The directory of one node after one system call, or after the reply. */
-interface Moment {
-  readonly victim: NodeId;
-  readonly live: Images;
-  readonly images: ReadonlyMap<CrashKind, Image>;
-  /** The number of changes that the request has made so far. */
-  readonly changes: number;
-  readonly isAfterReply: boolean;
-  readonly isFirstStart: boolean;
-  readonly leaks: boolean;
-}
-
 /** Passes the requests of one scenario on, and follows the trace after each. */
 class TracedChannel implements Channel {
   readonly isOpen = true;
   readonly play: Play;
-  readonly states: CrashState[] = [];
+  readonly #states: CrashState[] = [];
   readonly #connection: Connection;
   readonly #trace: TraceFile;
   readonly #recording: Recording;
   readonly #files: FileSystem;
   readonly #slow: number;
-  readonly #kinds: readonly CrashKind[];
+  readonly #withPowerLoss: boolean;
   /** The generation in which each node has last started. */
   readonly #generations = new Map<NodeId, number>();
   /** The nodes that have stored or applied an entry. */
   readonly #withData = new Set<NodeId>();
   #live: Images = { n1: new Map(), n2: new Map(), n3: new Map() };
+  /** The directories as they were last compared with the real ones. */
+  #compared = this.#live;
+  #bytes = 0;
+  #hidden = 0;
 
   constructor(
     connection: Connection, trace: TraceFile, recording: Recording,
@@ -118,8 +120,14 @@ class TracedChannel implements Channel {
     this.#recording = recording;
     this.#files = new FileSystem(recording.root, NODE_IDS);
     this.#slow = Math.max(slow, 1);
-    this.#kinds = safety.syncs === true ? CRASH_KINDS : ['process-crash'];
+    this.#withPowerLoss = safety.syncs === true;
     this.play = new Play(this, safety, recording.root, recording.script, { stepsOnly });
+  }
+
+  get recorded(): Recorded {
+    const { hasAssumedOrder } = this.#files.maps;
+    const counts = { bytes: this.#bytes, hidden: this.#hidden };
+    return { recording: this.#recording, states: this.#states, ...counts, hasAssumedOrder };
   }
 
   async request(op: string, args: Readonly<Record<string, unknown>>, id?: string): Promise<Response> {
@@ -130,14 +138,26 @@ class TracedChannel implements Channel {
     if ('stopped' in reply) return reply;
     this.#recording.replies.push(reply);
 
+    for (const disk of this.#files.disks.values()) disk.allowWriteback();
     const [changes, moments] = await this.#follow(request.id);
-    const changed = new Set(moments.map(({ victim }) => victim));
+    const uncertain = this.#files.maps.endRequest();
+    const changed = new Set([...moments.map(({ victim }) => victim), ...uncertain.keys() as Iterable<NodeId>]);
     if (this.#putsDataAtStake(request, changed.has(request.id))) this.#withData.add(request.id);
     // What the reply has promised must survive too, even if nothing was written: a compaction gives up the log.
     if (op !== 'read') changed.add(request.id);
-    for (const victim of changed) moments.push(this.#momentOf(victim, changes.length, true));
-    this.#addStates(occasion, first, changes, moments);
+    for (const victim of changed) moments.push(this.#momentOf(victim, changes.length, null));
+
+    const course = { request: occasion, first, last: this.#live, changes, moments, uncertain };
+    const { states, hidden } = statesOf({ ...course, contextOf: (victim) => this.#contextOf(victim) });
+    for (const state of states) this.#states.push(state);
+    this.#hidden += hidden;
     return reply;
+  }
+
+  #contextOf(victim: NodeId): unknown[] {
+    const { history } = this.play.cluster;
+    const { snapshot, generation } = this.play.cluster.node(victim);
+    return [history.cutoverTerm !== null, history.writes.some(({ secret }) => secret), snapshot !== null, generation];
   }
 
   #occasionOf(request: Request): Occasion {
@@ -161,70 +181,78 @@ class TracedChannel implements Channel {
   async #follow(asked: NodeId): Promise<[Change[], Moment[]]> {
     const changes: Change[] = [];
     const moments: Moment[] = [];
-    for (let retries = 0; ; retries += 1) {
+    const readTrace = (): number => {
       for (const call of this.#trace.newCalls()) {
         for (const change of this.#files.apply(call)) {
-          const victim = change.disk as NodeId;
           changes.push(change);
-          if (!change.isSync) this.#live = { ...this.#live, [victim]: this.#diskOf(victim).image() };
-          moments.push({ ...this.#momentOf(victim, changes.length, false), leaks: this.#leaks(change) });
+          this.#bytes += change.written === undefined ? 0 : change.written.length + PAGE;
+          this.#updateLive();
+          const moment = this.#momentOf(change.disk as NodeId, changes.length, this.#files.moment);
+          moments.push({ ...moment, leak: this.#leakOf(change) });
         }
       }
-      const [difference] = [...new Set([asked, ...moments.map(({ victim }) => victim)])].flatMap((id) => {
-        const path = firstDifference(join(this.#recording.root, id), this.#live[id]);
-        return path === undefined ? [] : `${shownPath(path) || 'the directory'} of ${id}`;
-      });
+      return changes.length;
+    };
+    for (let retries = 0; ; retries += 1) {
+      const difference = this.#adoptMaps(readTrace) ? this.#difference([asked, ...moments.map(({ victim }) => victim)])
+        : 'a mapped file keeps changing while all nodes are idle';
       if (difference === undefined) return [changes, moments];
-      if (retries >= RETRIES * this.#slow) {
-        throw new NotModelled(`${difference} differs from what the system calls have written (a memory map?)`);
-      }
+      if (retries >= RETRIES * this.#slow) throw new NotModelled(difference);
       await sleep(RETRY_MS);
     }
+  }
+
+  /**
+   * Reads the mapped files into the model. Their content belongs to this moment only if two reads agree, and no traced
+   * change lies between them.
+   *
+   * @param readTrace applies the new system calls, and returns the number of changes so far
+   */
+  #adoptMaps(readTrace: () => number): boolean {
+    const { maps } = this.#files;
+    const changesBefore = readTrace();
+    const first = maps.read();
+    if (first === null || first.size === 0) return first !== null;
+    const second = maps.read();
+    const agree = second?.size === first.size
+      && [...first].every(([file, { digest }]) => second.get(file)?.digest === digest);
+    if (!agree || readTrace() !== changesBefore) return false;
+    for (const [file, content] of first) this.#bytes += PAGE * content.pagesUnlike(file.content).length;
+    maps.adopt(first);
+    this.#updateLive();
+    return true;
+  }
+
+  #updateLive(): void {
+    this.#live = { n1: this.#diskOf('n1').image(), n2: this.#diskOf('n2').image(), n3: this.#diskOf('n3').image() };
+  }
+
+  #difference(nodes: readonly NodeId[]): string | undefined {
+    for (const id of new Set(nodes)) {
+      const path = firstDifference(join(this.#recording.root, id), this.#live[id], this.#compared[id]);
+      if (path !== undefined) {
+        return `${shownPath(path) || 'the directory'} of ${id} differs from what the traced system calls have written`;
+      }
+      this.#compared = { ...this.#compared, [id]: this.#live[id] };
+    }
+    return undefined;
   }
 
   #diskOf(id: NodeId): Disk {
     return this.#files.disks.get(id) as Disk;
   }
 
-  #leaks({ disk, path, isSync }: Change): boolean {
-    const data = this.#live[disk as NodeId].get(path)?.data;
-    return !isSync && data !== undefined && data.length <= LARGE_FILE && this.play.cluster.search.isLeakInFile(data);
+  #leakOf({ disk, written }: Change): Moment['leak'] {
+    if (written === undefined) return undefined;
+    const { file, offset, length } = written;
+    const from = Math.max(offset - AROUND_A_WRITE, 0);
+    const what = this.play.cluster.search.leakInFile(file.content.slice(from, length + 2 * AROUND_A_WRITE));
+    return what === null ? undefined : { what, isNameless: this.#diskOf(disk as NodeId).pathOf(file) === undefined };
   }
 
-  #momentOf(victim: NodeId, changes: number, isAfterReply: boolean): Moment {
-    const images = new Map(this.#kinds.map((kind) =>
-      [kind, kind === 'process-crash' ? this.#live[victim] : this.#diskOf(victim).image(kind)]));
+  #momentOf(victim: NodeId, changes: number, call: number | null): Moment {
+    const losses = lossesOf(this.#diskOf(victim), this.#withPowerLoss);
     const isFirstStart = !this.#withData.has(victim);
-    return { victim, live: this.#live, images, changes, isAfterReply, isFirstStart, leaks: false };
-  }
-
-  /** An image that several moments leave counts once, at the first. A process crash outranks a power loss. */
-  #addStates(request: Occasion, first: Images, changes: readonly Change[], moments: readonly Moment[]): void {
-    const { cluster } = this.play;
-    const hasSecrets = cluster.history.writes.some(({ secret }) => secret);
-    const seen = new Set<string>();
-    for (const kind of this.#kinds) {
-      for (const { victim, live, images, changes: count, isAfterReply, isFirstStart, leaks } of moments) {
-        const image = images.get(kind) as Image;
-        const files = [...image.keys()].map((path) => [path, digestAt(image, path)]);
-        const key = JSON.stringify([victim, isAfterReply, files]);
-        if (seen.has(key)) continue;
-        seen.add(key);
-
-        const isCrash = kind === 'process-crash';
-        const done = changes.slice(0, count).filter(({ disk }) => disk === victim);
-        const next = changes.slice(count).find(({ disk, isSync }) => disk === victim && !(isCrash && isSync));
-        const { snapshot, generation } = cluster.node(victim);
-        const context = [
-          request.operation, isCrash, isAfterReply, isFirstStart, leaks, cluster.history.cutoverTerm !== null,
-          hasSecrets, snapshot !== null, generation,
-        ];
-        this.states.push({
-          request, victim, kind, image, live, isFirstStart, leaks, syncedData: images.get('names-kept') ?? image,
-          after: isAfterReply ? undefined : done.at(-1)?.words, before: next?.words,
-          shape: shapeOf(context, image, [first[victim], this.#live[victim]], done),
-        });
-      }
-    }
+    return { victim, live: this.#live, losses, changes, call, isFirstStart, leak: undefined };
   }
 }

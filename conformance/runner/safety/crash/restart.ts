@@ -1,13 +1,14 @@
 /** Restarts a cluster from a crash state, and runs the usual recovery on it. */
 import { rmSync } from 'node:fs';
-import type { SafetyArgs, SafetyDeclaration } from '../../../protocol/safety.js';
+import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { NotDriven } from '../../process/sessions.js';
 import { sync } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Channel, Connection } from '../adapter/connection.js';
 import { Play, type PlayOptions } from '../cases/play.js';
 import { Violation } from '../oracle/properties.js';
-import { isUpToDate, type Node } from '../cluster/raft.js';
+import { loadLog, wireLogOf } from '../cluster/log-load.js';
+import { hasStateAt, isUpToDate, type Node } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
 import { take } from '../cluster/steps.js';
 import { writeImage } from './image.js';
@@ -62,13 +63,18 @@ export interface Restarted {
 
 /** @throws NotDriven, Interrupted */
 export async function restartFrom(state: CrashState, connection: Connection): Promise<Restarted> {
+  const { leak, victim } = state;
+  if (leak?.isNameless === true) {
+    const violation = new Violation('no-plaintext', `a file of ${victim} without a name has ${leak.what} in plaintext`);
+    return { violation, hidesLog: false };
+  }
   const isInstalling = state.request.operation === 'install' && state.after !== undefined;
   if (!isInstalling) return await attempt(state, connection, false);
   // A library may save a snapshot before the store restores it, or afterwards. One of the two orders must recover.
   const saved = await attempt(state, connection, true);
   if (saved.violation === null) return saved;
   const unsaved = await attempt(state, connection, false).catch((error: unknown) => {
-    // The store has recovered the applied index of a snapshot that its library lacks.
+    // The store has recovered the applied index of a snapshot that its library lacks, and does not take it again.
     if (error instanceof NotDriven) return saved;
     throw error;
   });
@@ -80,6 +86,7 @@ async function attempt(state: CrashState, connection: Connection, hasSavedSnapsh
   const { safety } = await connection.hello();
   const { play: { cluster }, unanswered } = await rewind(recording, repliesBefore(state), safety, connection);
   const asked = unanswered && cluster.node(unanswered.id);
+  const sender = unanswered?.op === 'snapshot.install' && !hasSavedSnapshot ? asked?.leader : null;
   if (asked) undo(unanswered, asked, hasSavedSnapshot);
   crashAll(cluster);
   let hidesLog = false;
@@ -92,7 +99,9 @@ async function attempt(state: CrashState, connection: Connection, hasSavedSnapsh
       // Without a snapshot of its own, a store can only drop its log in the call that gives Raft the snapshot.
       const isCompacting = node === asked && ['compact', 'deliver'].includes(unanswered?.op ?? '')
         && safety.ownSnapshot !== true;
-      if (!await start(cluster, node, isCompacting ? node.applied : 0)) hidesLog = true;
+      const compacted = isCompacting ? node.applied : 0;
+      const snapshot = await start(cluster, node, node === asked ? sender ?? null : null);
+      if (!await checkRecovered(cluster, node, snapshot, compacted)) hidesLog = true;
     }
     if (asked && appends(unanswered)) await overwriteTail(cluster, asked);
     await recover(cluster, (step) => take(cluster, step));
@@ -124,36 +133,49 @@ function crashAll(cluster: Cluster): void {
   cluster.isolated = null;
 }
 
-type WireEntry = SafetyArgs<'log.load'>['entries'][number];
+/**
+ * Gives the kit the log that Raft has, and starts the node.
+ *
+ * @param sender the leader whose snapshot the node was installing, if its library has not saved that
+ * @returns the snapshot that Raft has for the node
+ */
+async function start(cluster: Cluster, node: Node, sender: Node | null): Promise<Node['snapshot']> {
+  const { snapshot, commit } = node;
+  if (cluster.declared.ownSnapshot === true) node.snapshot = null;
+  await loadLog(cluster, node);
+  // The store may be ahead of its library. The leader then sends the snapshot again, before any entry.
+  node.commit = sender?.snapshot?.index ?? commit;
+  await cluster.open(node);
+  node.commit = commit;
+  if (sender === null || node.applied <= commit) {
+    await cluster.compare(node);
+    return snapshot;
+  }
+  if (await cluster.install(sender, node) === null) throw new NotDriven('the store is ahead of its log.');
+  return node.snapshot;
+}
 
 /**
- * Gives the kit the log that Raft has, and starts the node. What the store keeps itself must be in its own files.
+ * safety/no-lost-write: what the store keeps itself must be in its own files.
  *
  * @param compacted the store's own log may lack the entries up to here
  * @returns false if it keeps a log, and does not show it
  */
-async function start(cluster: Cluster, node: Node, compacted: number): Promise<boolean> {
-  const { ownLog = false, ownSnapshot = false } = cluster.declared;
-  const { snapshot } = node;
-  const log = node.log
-    .map(({ term, data }, at) => ({ index: `${at + 1}`, term: `${term}`, data: data.toString('hex') }));
-  if (ownSnapshot) node.snapshot = null;
-  const given = node.snapshot
-    && { snapshot: { ...log[node.snapshot.index - 1] as WireEntry, data: node.snapshot.data } };
-  await cluster.ask(node, 'log.load', { ...given, entries: log.slice(node.snapshot?.index) }, 'when its log is loaded');
-  await cluster.open(node);
-  await cluster.compare(node);
-
+async function checkRecovered(
+  cluster: Cluster, node: Node, snapshot: Node['snapshot'], compacted: number,
+): Promise<boolean> {
+  const { ownLog = false } = cluster.declared;
+  const hasSnapshot = snapshot !== null && hasStateAt(node, snapshot.index);
   // A store may lose its snapshot as long as its own log has the entries.
-  if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
-  else if (snapshot !== null && !ownLog) {
+  if (snapshot !== null && !hasSnapshot && !ownLog) {
     throw new Violation('no-lost-write', `${node.id} has lost its own snapshot at index ${snapshot.index}`);
   }
+  if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
   if (!ownLog) return true;
   const { entries } = await cluster.ask(node, 'log.read', {}, 'when its log is read');
   if (entries === undefined) return false;
   const own = new Map(entries.map((entry) => [entry.index, entry]));
-  const lost = log.slice(Math.max(node.applied, compacted))
+  const lost = wireLogOf(node).slice(Math.max(node.applied, compacted, hasSnapshot ? snapshot.index : 0))
     .find(({ index, term, data }) => own.get(index)?.term !== term || own.get(index)?.data.toLowerCase() !== data);
   if (lost === undefined) return true;
   const what = Number(lost.index) <= (snapshot?.index ?? 0) ? `its own snapshot at index ${snapshot?.index}`

@@ -44,12 +44,16 @@ export const caseOf = (state: CrashState): string =>
   `safety/${isPowerLoss(state) ? 'power-loss' : 'crash'}/${state.request.operation}`;
 
 interface Candidate {
-  readonly state: CrashState;
-  /** New shapes with plaintext come first, then other new shapes. What is left of the budget goes to duplicates. */
-  readonly tier: 0 | 1 | 2;
+  /** Null once it is taken. It still counts as a turn of its operation. */
+  state: CrashState | null;
+  readonly number: number;
   /** Spreads the choice over the scenarios, and is the same in each run. */
   readonly lot: string;
+  readonly leaks: boolean;
+  /** The case of the report. All first starts take their turns as one. */
+  readonly group: string;
   readonly systemCall: string;
+  readonly shape: string;
 }
 
 /** Keeps the states that a budget reaches. */
@@ -65,26 +69,48 @@ export class Selection {
 
   add(states: readonly CrashState[]): void {
     for (const state of states) {
-      const tier = this.shapes.has(state.shape) ? 2 : state.leaks ? 0 : 1;
-      this.#candidates.push({ state, tier, lot: hashOf(`${this.found}`), systemCall: withoutIds(state.after ?? '') });
-      this.shapes.add(state.shape);
+      const { shape, leak, isFirstStart, after = '' } = state;
+      this.#candidates.push({
+        state, shape, number: this.found, lot: hashOf(`${this.found}`), leaks: leak !== undefined,
+        group: isFirstStart ? '' : caseOf(state), systemCall: withoutIds(after),
+      });
+      this.shapes.add(shape);
       this.found += 1;
     }
     if (this.#candidates.length > 2 * this.#budget) this.#candidates = this.#best();
   }
 
-  get states(): CrashState[] {
-    return this.#best().map(({ state }) => state);
+  /** The next states to check, the most promising first. Each is marked as taken when it is yielded. */
+  * take(): Generator<CrashState> {
+    for (const candidate of this.#best()) {
+      const { state } = candidate;
+      candidate.state = null;
+      if (state !== null) yield state;
+    }
   }
 
-  /** Operations take turns, or the many states of an engine's start would use up the budget. */
+  /** Frees the memory of the states that are not taken. A later state of the same shape stands in for each. */
+  dropUntaken(): void {
+    this.#candidates = this.#candidates.filter(({ state }) => state === null);
+  }
+
+  /**
+   * New shapes with plaintext come first, then other new shapes. What is left of the budget goes to duplicates.
+   * Operations take turns, or the many states of an engine's start would use up the budget.
+   */
   #best(): Candidate[] {
-    const drawn = this.#candidates.sort((one, other) => one.lot < other.lot ? -1 : 1);
-    return [0, 1, 2].flatMap((tier) => inTurns(
-      drawn.filter((one) => one.tier === tier),
-      ({ state }) => state.isFirstStart ? '' : caseOf(state),
-      ({ systemCall }) => systemCall,
-      ({ state }) => state.shape,
-    )).slice(0, this.#budget);
+    const isTaken = ({ state }: Candidate): boolean => state === null;
+    const takenFirst = (one: Candidate, other: Candidate): number => Number(isTaken(other)) - Number(isTaken(one));
+    const firstOfShape = new Map<string, Candidate>();
+    for (const one of this.#candidates.sort((left, right) => takenFirst(left, right) || left.number - right.number)) {
+      if (!firstOfShape.has(one.shape)) firstOfShape.set(one.shape, one);
+    }
+    const tierOf = (one: Candidate): number => firstOfShape.get(one.shape) !== one ? 2 : one.leaks ? 0 : 1;
+    const drawn = this.#candidates.sort((one, other) => takenFirst(one, other) || (one.lot < other.lot ? -1 : 1));
+    const ranked = [0, 1, 2].flatMap((tier) => inTurns(
+      drawn.filter((one) => tierOf(one) === tier),
+      ({ group }) => group, ({ systemCall }) => systemCall, ({ shape }) => shape,
+    ));
+    return ranked.sort(takenFirst).slice(0, this.#budget);
   }
 }

@@ -25,32 +25,44 @@ export interface Occasion {
   readonly steps: readonly Step[];
 }
 
-export interface CrashState {
-  readonly request: Occasion;
-  readonly victim: NodeId;
+/** One of the ways in which a crash at some moment can end. */
+export interface Loss {
   readonly kind: CrashKind;
-  /** The system call that the crash follows. Undefined: it follows the reply. */
-  readonly after: string | undefined;
-  /** The system call that it prevents, if the request has one more. */
-  readonly before: string | undefined;
+  /** All that was written before the request has reached the disk. False if that makes no difference. */
+  readonly afterWriteback: boolean;
   /** What is left of the victim's directory. */
   readonly image: Image;
-  /** All directories at that moment, as their processes see them. */
-  readonly live: Images;
   /** The victim's names, with their synced data. */
   readonly syncedData: Image;
+}
+
+export interface CrashState extends Loss {
+  readonly request: Occasion;
+  readonly victim: NodeId;
+  /** The system call that the crash follows. Undefined: it follows the reply. */
+  readonly after: string | undefined;
+  /** If the request makes that call more than once: which one it is, in words. */
+  readonly occurrence: string | undefined;
+  /** The system call that it prevents, if the request has one more. */
+  readonly before: string | undefined;
+  /** All directories at that moment, as their processes see them. */
+  readonly live: Images;
+  /** The other losses of this moment that assume less of the disk, the weakest first. */
+  readonly weaker: readonly Loss[];
   /** The victim has not stored or applied an entry yet. */
   readonly isFirstStart: boolean;
-  /** The system call has written a value in plaintext. */
-  readonly leaks: boolean;
+  /** What the system call has written in plaintext, such as "the value of k01". */
+  readonly leak: { readonly what: string; readonly isNameless: boolean } | undefined;
   /** States of one shape are likely to recover alike. */
   readonly shape: string;
 }
 
-export const isPowerLoss = ({ kind }: CrashState): boolean => kind !== 'process-crash';
+export const isPowerLoss = ({ kind }: Loss): boolean => kind !== 'process-crash';
 
-export const pointOf = ({ victim, kind, request, after }: CrashState): CrashPoint =>
-  ({ on: victim, kind, during: request.operation, ...after !== undefined && { after } });
+export const pointOf = ({ victim, kind, request, after, afterWriteback }: CrashState): CrashPoint => ({
+  on: victim, kind, during: request.operation,
+  ...after !== undefined && { after }, ...afterWriteback && { afterWriteback },
+});
 
 /** The paths at which a power loss has undone something. */
 export function lostPaths({ image, live, victim }: CrashState): string[] {
@@ -60,26 +72,45 @@ export function lostPaths({ image, live, victim }: CrashState): string[] {
 
 /** "n2 crashes while it applies entry 4, after rename(a, b) and before the write to c" */
 export function crashWords(state: CrashState): string {
-  const { victim, request: { node, words }, after, before } = state;
+  const { victim, request: { node, words }, after, occurrence, before } = state;
   const crashes = `${victim} ${isPowerLoss(state) ? 'loses power' : 'crashes'}`;
   const operation = `${node === victim ? 'it' : node} ${words}`;
   if (after === undefined) return `${crashes} just after ${operation}`;
-  return `${crashes} while ${operation}, after ${after}${before === undefined ? '' : ` and before ${before}`}`;
+  const call = occurrence === undefined ? after : `${after} (${occurrence})`;
+  return `${crashes} while ${operation}, after ${call}${before === undefined ? '' : ` and before ${before}`}`;
 }
 
 const MOST_NAMED = 3;
 
-/** Which fsync these paths have lacked, one sentence for each. */
-export function lossWords({ image, live, victim, syncedData }: CrashState, paths: readonly string[]): string[] {
+/**
+ * What the power loss has undone, one sentence for each path.
+ *
+ * @param cure the paths whose fsync cures the failure. Null: none is known, so no fsync is blamed
+ */
+export function lossWords(state: CrashState, cure: readonly string[] | null): string[] {
+  const paths = cure ?? lostPaths(state);
   const sentences = paths.slice(0, MOST_NAMED).map((path) => {
-    const [name, left, whole] = [shownPath(path), image.get(path), live[victim].get(path)];
-    if (digestAt(syncedData, path) === digestAt(live[victim], path)) {
-      const result = !image.has(path) ? 'is missing' : whole === undefined ? 'is back' : 'is the older file';
-      return `the directory of ${name} lacks an fsync, so ${name} ${result}`;
+    const name = shownPath(path);
+    if (digestAt(state.syncedData, path) === digestAt(state.live[state.victim], path)) {
+      const result = `${name} ${nameLoss(state, path)}`;
+      return cure === null ? `the file ${result}` : `the directory of ${name} lacks an fsync, so ${result}`;
     }
-    const result = !left ? 'is missing' : left.size === 0 ? 'is empty'
-      : left.size < (whole?.size ?? 0) ? `has ${left.size} of ${whole?.size} bytes` : 'has older data';
-    return `the file ${name} lacks an fsync, and ${result}`;
+    return `the file ${name} ${cure === null ? '' : 'lacks an fsync, and '}${dataLoss(state, path)}`;
   });
-  return [...sentences, ...paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more paths are affected`] : []];
+  return [
+    ...state.afterWriteback ? ['all that was written before this request has reached the disk'] : [],
+    ...sentences, ...paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more paths are affected`] : [],
+  ];
+}
+
+const nameLoss = ({ image, live, victim }: CrashState, path: string): string =>
+  !image.has(path) ? 'is missing' : live[victim].has(path) ? 'is the older file' : 'is back';
+
+function dataLoss({ image, live, victim, kind }: CrashState, path: string): string {
+  const [left, whole] = [image.get(path), live[victim].get(path)];
+  if (!left) return 'is missing';
+  if (left.size === 0) return 'is empty';
+  if (left.size < (whole?.size ?? 0)) return `has ${left.size} of ${whole?.size} bytes`;
+  if (kind !== 'first-pages' && kind !== 'last-pages') return 'has older data';
+  return `keeps only the ${kind === 'first-pages' ? 'first' : 'last'} half of its changed pages`;
 }

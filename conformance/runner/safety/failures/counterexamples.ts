@@ -7,7 +7,7 @@ import { writable } from '../../report/log.js';
 import type { Frame } from '../cases/frames.js';
 import type { Played, Player, Script } from '../cases/play.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
-import type { SafetyFailure } from '../report/report.js';
+import type { BadReply, SafetyFailure } from '../report/report.js';
 import { shrinkFailure } from './shrink.js';
 
 /** So many groups get a counterexample in one run. */
@@ -47,6 +47,7 @@ export interface CounterexampleOptions {
 const crashedBeside = (file: string): string => file.replace(/\.json$/, '.crashed');
 
 export class Counterexamples {
+  readonly badReplies: BadReply[] = [];
   readonly #options: CounterexampleOptions;
   readonly #failures: Failure[] = [];
   readonly #saved = new Map<Failure, Counterexample>();
@@ -76,6 +77,17 @@ export class Counterexamples {
       failure.repeats = (['kind', 'symptom'] as const).find((part) => again?.[part] === violation[part]) ?? 'nothing';
     }
     this.#announceIfNew(failure, this.#groups, groupOf(failure));
+  }
+
+  /** Saves the steps to a crash state after which the adapter could not be driven. @throws InputError */
+  addBadReply(played: Played): void {
+    const { out, replayWith } = this.#options;
+    const file = out === undefined ? undefined : join(out, SAVED, `bad-reply-${this.badReplies.length + 1}.json`);
+    this.#write(file, played);
+    this.badReplies.push({
+      problem: played.problem ?? '', steps: [...played.sentences], ...file !== undefined && { scenario: file },
+      ...file !== undefined && replayWith && { again: shellWords(['cutcheck', 'replay', file, ...replayWith]) },
+    });
   }
 
   #announceIfNew(failure: Failure, seen: Set<string>, key: string): void {
@@ -120,6 +132,11 @@ export class Counterexamples {
     const { out } = this.#options;
     const file = this.#saved.get(failure)?.file ?? (out === undefined ? undefined : this.#fileFor(out, failure));
     this.#saved.set(failure, { played, file, frames: played.sentences.map((sentence) => ({ sentence, nodes: [] })) });
+    this.#write(file, played);
+  }
+
+  #write(file: string | undefined, played: Played): void {
+    const { out } = this.#options;
     if (out === undefined || file === undefined) return;
     writable(out, () => {
       mkdirSync(join(out, SAVED), { recursive: true });

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readdirSync, readSync, realpathSync, statfsSync, statSync } from 'node:fs';
+import type { Stats } from 'node:fs';
 import { join, sep } from 'node:path';
 
 /** A larger file, such as a preallocated log, is read only on request, and in chunks of this size. */
@@ -58,13 +59,14 @@ export function extentsOf(path: string, withLarge: boolean): Extent[] | null {
   const descriptor = unlessGone(() => openSync(path, 'r'));
   if (descriptor === null) return null;
   try {
-    const { size, blocks } = fstatSync(descriptor);
+    const stats = fstatSync(descriptor);
+    const { size, blocks } = stats;
     if (size > LARGE_FILE && !withLarge) return null;
     const sparseData = size - blocks * 512 > HOLES ? dataOfSparse(path) : null;
     if (sparseData !== null) return [{ offset: 0, bytes: sparseData }];
 
-    const allocated = Math.ceil(blocks * 512 / PAGE) * PAGE;
-    if (allocated < size && allocated <= LARGE_FILE && countsEveryPage(path)) {
+    const allocated = allocatedBytes(path, stats);
+    if (allocated < size && allocated <= LARGE_FILE) {
       // If all allocated pages are at the start of the file, the rest is a hole.
       const head = withoutZeroPages(CHUNK.subarray(0, readSync(descriptor, CHUNK, 0, allocated, 0)), 0);
       if ((head[0]?.bytes.length ?? 0) === allocated) return head;
@@ -84,9 +86,11 @@ export function extentsOf(path: string, withLarge: boolean): Extent[] | null {
 /** ext4, tmpfs and XFS. A file system that compresses, or allocates late, reports fewer blocks than a file has data. */
 const EXACT_FILE_SYSTEMS = [0xef53, 0x01021994, 0x58465342];
 
-function countsEveryPage(path: string): boolean {
-  const fileSystem = process.platform === 'linux' ? unlessGone(() => statfsSync(path)) : null;
-  return fileSystem?.bsize === PAGE && EXACT_FILE_SYSTEMS.includes(fileSystem.type);
+/** At most so many bytes of a file, in whole pages, are not in holes. Infinity if that is all, or is not known. */
+export function allocatedBytes(path: string | Buffer, { size, blocks }: Stats): number {
+  const allocated = Math.ceil(blocks * 512 / PAGE) * PAGE;
+  const fileSystem = allocated < size && process.platform === 'linux' ? unlessGone(() => statfsSync(path)) : null;
+  return fileSystem?.bsize === PAGE && EXACT_FILE_SYSTEMS.includes(fileSystem.type) ? allocated : Infinity;
 }
 
 /** Copies what it keeps. No value has a page of zeros in it, so none is cut. */

@@ -80,15 +80,18 @@ export class Search {
     if (!this.#isJudgedNow(place)) return;
     this.#options.searched[place] += bytes.length;
     if (place === 'files' && !this.largeFiles.has(source) && hasRoomForValues(bytes)) this.largeFiles.add(source);
-    const [match] = this.#secrets.find(bytes, 1);
-    if (match === undefined) return;
-    const what = `${match.isWhole ? '' : 'part of '}the value of ${match.write.key}`;
-    throw new Violation('no-plaintext', `${where} has ${what} in plaintext`, { entry });
+    const what = this.#leakIn(bytes);
+    if (what !== null) throw new Violation('no-plaintext', `${where} has ${what} in plaintext`, { entry });
   }
 
-  /** Would a file with these bytes violate the property now? */
-  isLeakInFile(bytes: Buffer): boolean {
-    return this.#isJudgedNow('files') && this.#secrets.find(bytes, 1).length > 0;
+  #leakIn(bytes: Buffer): string | null {
+    const [match] = this.#secrets.find(bytes, 1);
+    return match === undefined ? null : `${match.isWhole ? '' : 'part of '}the value of ${match.write.key}`;
+  }
+
+  /** What a file with these bytes would leak now, such as "the value of k01". */
+  leakInFile(bytes: Buffer): string | null {
+    return this.#isJudgedNow('files') ? this.#leakIn(bytes) : null;
   }
 
   /** Searches a new entry, also for a reused key stream. @throws Violation */

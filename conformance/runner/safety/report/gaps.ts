@@ -7,7 +7,7 @@ import { LONGEST_WINDOW_MS } from '../cases/batching.js';
 import { MOST_WRITES } from '../cases/snapshot-schedule.js';
 import type { Control } from '../cases/control.js';
 import type { Counts, EventCount, Place } from '../oracle/coverage.js';
-import type { CrashCheck } from '../crash/check.js';
+import type { CrashCoverage } from '../crash/coverage.js';
 import { judgedPlaces } from '../oracle/search.js';
 
 /** What the cases of a run have shown, beyond their verdicts. */
@@ -20,7 +20,7 @@ export interface Evidence {
   readonly foreignLinks: ReadonlySet<string>;
   readonly untested: ReadonlySet<string>;
   /** Null: no crash state was looked for. */
-  readonly crashCheck: CrashCheck | null;
+  readonly crashCoverage: CrashCoverage | null;
   readonly searchedKeys: boolean;
   /** The scenarios that passed without reaching their state, with the first event of it that did not happen. */
   readonly unreached: readonly { readonly id: string; readonly missing: string }[];
@@ -63,7 +63,7 @@ export function gapsOf(evidence: Evidence): string[] {
       : [`races with a pending write: a write proposed nothing within ${LONGEST_WINDOW_MS} ms; shorten its batching`],
     ...unreachedGaps(evidence),
     ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
-    ...evidence.crashCheck?.gaps(declared)
+    ...evidence.crashCoverage?.gaps(declared)
       ?? ['crashes inside a call, loss of unsynced writes: --crash all tests them'],
     ...BEYOND_THE_PROFILE,
   ];

@@ -115,6 +115,7 @@ export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, rea
     `<body><main><h1 class="${verdict}">${text(headline)}</h1>`,
     problem === null ? '' : `<p class="problem">${text(problem)}</p>${stackHtml(report.stack)}`,
     ...failures.filter((one) => frames.has(one.check)).map((one) => failureHtml(one, frames.get(one.check) ?? [])),
+    ...(report.bad_replies ?? []).map((one) => list('A bad reply after a crash', [...one.steps, one.problem])),
     `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
     list('More failures', failures.filter((one) => !frames.has(one.check)).map((one) => `${one.case}: ${one.got}`)),
     list('Not tested', report.not_tested),
@@ -124,10 +125,15 @@ export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, rea
   ].join('\n');
 }
 
-export function safetyJunit({ cases, failures, problem, baseline }: SafetyReport): string {
+export function safetyJunit(report: SafetyReport): string {
+  const { cases, failures, problem, baseline } = report;
   const root = newJunit();
   const suite = root.testSuite().name('safety');
   if (problem !== null) suite.testCase().className('adapter').name('can be driven').failure(problem, 'not-driven');
+  if (report.crash_states?.checked === 0) {
+    const why = report.not_tested.find((gap) => gap.startsWith('crash states')) ?? 'crash states: none was checked';
+    suite.testCase().className('safety').name('crash states are checked').failure(why, 'nothing-ran');
+  }
   for (const { id, verdict, ms, reached } of cases) {
     const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
     const failure = failures

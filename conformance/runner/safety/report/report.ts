@@ -7,10 +7,11 @@ import { pagePath } from '../../../shared/manual.js';
 import { hasCutoverCall } from '../../../suite/safety/features.js';
 import type { Ending } from '../../../suite/safety/scenario.js';
 import { ownScheduleId } from '../../../suite/safety/scenarios.js';
+import { exitCodeOf } from '../../report/report-json.js';
 import { report, verdict } from '../../report/schema.js';
 import { isSchedule } from '../cases/cases.js';
 import { counts, type Counts } from '../oracle/coverage.js';
-import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/check.js';
+import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/coverage.js';
 import { blindness, gapsOf, type Evidence } from './gaps.js';
 import { nameOf, PROPERTIES, PROPERTY_IDS } from '../oracle/properties.js';
 import { judgedPlaces } from '../oracle/search.js';
@@ -35,6 +36,7 @@ export const safetyReport = z.object({
   properties: z.array(z.object({
     property, verdict: z.enum(['held', 'violated', 'not-tested']),
     scenarios: n.describe('The scenarios in which it held, or was violated.'), schedules: n,
+    crash_cases: n.optional().describe('The cases of crash states in which it was violated.'),
   })),
   counts: counts.optional().describe('What happened in the cases, without control runs and shrinking.'),
   crash_states: crashCounts.optional().describe('With `--crash all`.'),
@@ -60,12 +62,16 @@ export const safetyReport = z.object({
     crashed: z.string().optional().describe('The folder with the directories of the nodes, as a crash has left them.'),
     again: z.string().optional().describe('The command that plays it again, for a POSIX shell.'),
   })),
+  bad_replies: z.array(z.object({
+    problem: z.string(), steps: z.array(z.string()), scenario: z.string().optional(), again: z.string().optional(),
+  })).optional().describe('Crash states after which the adapter could not be driven: one for each message.'),
   baseline: report.shape.baseline,
 }).meta({ id: 'SafetyReport' });
 
 /** The result of a run of the profile `safety`. */
 export type SafetyReport = z.infer<typeof safetyReport>;
 export type SafetyFailure = SafetyReport['failures'][number];
+export type BadReply = NonNullable<SafetyReport['bad_replies']>[number];
 
 export type CaseResult = SafetyReport['cases'][number] & {
   /** The ending that it has played. */
@@ -73,22 +79,32 @@ export type CaseResult = SafetyReport['cases'][number] & {
 };
 
 /** What a run has learnt, before it is put into words. */
-interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCheck'> {
+interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCoverage'> {
   readonly hello: SafetyHello | null;
   readonly control: Evidence['control'] | null;
   readonly results: ReadonlyMap<string, CaseResult>;
   readonly counts: Counts;
 }
 
-const split = (cases: readonly CaseResult[]): { scenarios: number; schedules: number } => {
+type CaseCounts = Pick<SafetyReport['properties'][number], 'scenarios' | 'schedules' | 'crash_cases'>;
+
+function split(cases: readonly CaseResult[]): CaseCounts {
   const schedules = cases.filter(({ id }) => isSchedule(id)).length;
-  return { scenarios: cases.length - schedules, schedules };
-};
+  const crashes = cases.filter(({ id }) => CRASH_CASES.has(id)).length;
+  return { scenarios: cases.length - schedules - crashes, schedules, ...crashes > 0 && { crash_cases: crashes } };
+}
+
+/** As under the other profiles. But a run that was asked for crash states, and has checked none, is no pass. */
+export function safetyExitCode({ verdict, baseline, crash_states: crashes }: SafetyReport): number {
+  const code = exitCodeOf(verdict, baseline);
+  return code === 0 && crashes?.checked === 0 ? exitCodeOf('nothing-ran') : code;
+}
 
 export function statementOf(outcome: Outcome, problem: string | null, failures: readonly SafetyFailure[]):
 Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'crash_states' | 'not_tested'
 | 'notes' | 'cases'> {
-  const { hello, control, crashCheck } = outcome;
+  const { hello, control, crashCoverage } = outcome;
+  const crashes = hello && crashCoverage?.counts(hello.safety);
   const results = [...outcome.results.values()];
   const having = (is: CaseResult['verdict']): CaseResult[] => results.filter((one) => one.verdict === is);
   const [passed, failed] = [having('passed').filter(({ id }) => !CRASH_CASES.has(id)), having('failed')];
@@ -123,20 +139,22 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
   const isWhole = summary.deselected === 0;
   const lacksInstalls = isWhole && hello?.safety.snapshots === true && outcome.counts.snapshots_installed === 0;
   const untested = [...names('not-tested'), ...lacksInstalls ? ['snapshots'] : [],
-    ...crashCheck?.counts.checked === 0 ? ['crash states'] : []].join(', ');
+    ...crashes?.checked === 0 ? ['crash states'] : []].join(', ');
   const flaky = failures.filter(({ repeats }) => repeats === false).length;
   const violated = `; violated: ${names('violated').join(', ')}${flaky > 0 ? '; not deterministic' : ''}`;
-  const held = `, ${casesText(split(passed))}${untested === '' ? '' : `; ${untested}: not tested`}`;
+  const crashedInPart = crashes && crashes.checked > 0 && Boolean(crashes.unmodelled || crashes.not_crashed?.length);
+  const held = `, ${casesText(split(passed))}${crashedInPart ? '; crash states: in part' : ''}`
+    + (untested === '' ? '' : `; ${untested}: not tested`);
   const says = verdict === 'nonconformant' ? violated : verdict === 'conformant' ? held : '';
   const name = visible(hello?.implementation.name ?? 'the adapter');
   const part = verdict === 'conformant' && !isWhole ? 'in part, ' : '';
   return {
     verdict, summary, properties,
     headline: fitLine(`${verdict}: ${part}`, name, `, profile safety${says}`),
-    counts: outcome.counts, ...crashCheck && { crash_states: crashCheck.counts },
+    counts: outcome.counts, ...crashes && { crash_states: crashes },
     not_tested: evidence === null ? [] : gapsOf(evidence),
     notes: hello === null ? []
-      : [...proposalsNote(hello.safety), ...flakyNote(flaky), ...crashCheck?.notes ?? []],
+      : [...proposalsNote(hello.safety), ...flakyNote(flaky), ...crashCoverage?.notes ?? []],
     cases: results.map(({ ending: _ending, ...listed }) => listed),
   };
 }
@@ -181,8 +199,9 @@ export function countRows(all: Counts, crashes?: CrashCounts): [string, string][
   ];
 }
 
-export const casesText = ({ scenarios, schedules }: { scenarios: number; schedules: number }): string => [
+export const casesText = ({ scenarios, schedules, crash_cases: crashes = 0 }: CaseCounts): string => [
   ...scenarios > 0 ? [count(scenarios, 'scenario')] : [], ...schedules > 0 ? [count(schedules, 'schedule')] : [],
+  ...crashes > 0 ? [`${count(crashes, 'case')} of crash states`] : [],
 ].join(' and ');
 
 /** A row of the table of properties: its name, and its result in words. */
@@ -192,9 +211,12 @@ export const propertyRow = (one: SafetyReport['properties'][number]): [string, s
   PROPERTIES[one.property],
 ];
 
+export const numbered = (steps: readonly string[]): string[] =>
+  steps.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`);
+
 /** A failure as its numbered steps, and the violated property. */
 export const failureLines = ({ property, steps, got, stack, repeats, crashed }: SafetyFailure): string[] => [
-  ...steps.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`),
+  ...numbered(steps),
   `  Violated "${nameOf(property)}": ${got}`,
   ...stackLines(stack),
   ...crashed === undefined ? [] : [`  crashed directories: ${crashed}`],
