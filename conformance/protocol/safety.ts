@@ -8,6 +8,8 @@ import { hex, positiveU64, u32, u64 } from './values.js';
 
 /** The longest line in either direction. Bytes travel as hex, so an entry or a snapshot may have half of it. */
 export const MAX_SAFETY_LINE = 64 << 20;
+/** The longest digest, in characters. */
+export const MAX_DIGEST = 4096;
 
 const optionalFlag = (meaning: string): z.ZodOptional<z.ZodBoolean> => z.boolean().optional().describe(meaning);
 
@@ -27,6 +29,7 @@ export const safetyDeclaration = z.object({
   dropsProposals: optionalFlag('It answers `drop`.'),
   forwardsWrites: optionalFlag('A follower takes writes too.'),
   readIndex: optionalFlag('It answers `commit`: its read barrier waits for the commit index, not for the whole log.'),
+  digests: optionalFlag('It answers `digest`.'),
 
   encryption: z.enum(['by-call', 'always', 'by-configuration']).optional().describe('Default: `by-call`.'),
   encryptsBelowRaft: optionalFlag('Entries and snapshots are plaintext in memory, and encrypted in files.'),
@@ -87,6 +90,10 @@ export const safetyOperations = {
   'append': { args: z.object({ entries: z.array(entry).min(1) }), ok: none },
   'apply': { args: z.object({ to: positiveU64 }), ok: none },
   'read': { args: z.object({ keys: z.array(z.string()) }), ok: z.object({ values: z.array(z.string().nullable()) }) },
+  'digest': {
+    args: none,
+    ok: z.object({ digest: z.string().max(MAX_DIGEST).optional().describe('Absent: the node has none now.') }),
+  },
   'tick': { args: z.object({ ms: u32 }), ok: none },
   'compact': { args: none, ok: takenSnapshot },
   'snapshot.install': {

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { helloArgs, PROTOCOL, type Request } from '../../protocol/messages.js';
-import { MAX_SAFETY_LINE, safetyOperations, type Activity, type SafetyHello } from '../../protocol/safety.js';
+import { MAX_DIGEST, MAX_SAFETY_LINE, safetyOperations, type Activity, type SafetyHello } from '../../protocol/safety.js';
 import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safety.js';
 import { checked, serveLines, stdio, type Outcome } from '../serve.js';
 import { ContractError, messageOf, traceOf, typeOf } from './errors.js';
@@ -100,6 +100,7 @@ export class Kit {
         ownLog: store.onAppend !== undefined,
         batches: store.applyBatch !== undefined,
         lateSnapshots: store.beginSnapshot !== undefined,
+        digests: store.digest === undefined ? undefined : true,
         partitions: true,
         loadsLog: true,
       },
@@ -142,6 +143,7 @@ export class Kit {
     'append': ({ entries }, id) => this.#node(id).append(entries.map(entryOf)),
     'apply': ({ to }, id) => this.#node(id).apply(Number(to)),
     'read': async ({ keys }, id) => ({ values: await readAll(this.#node(id).store, keys) }),
+    'digest': (_, id) => digestReply(this.#node(id).store),
     'tick': async ({ ms }, id) => { await this.#node(id).store.tick?.(ms); },
     'compact': async (_, id) => snapshotReply(await this.#node(id).compact()),
     'snapshot.install': async (snapshot, id) => ({ installed: await this.#node(id).install(entryOf(snapshot)) }),
@@ -237,6 +239,19 @@ async function readAll(store: AnyNode, keys: readonly string[]): Promise<(string
     values.push(value);
   }
   return values;
+}
+
+/** @throws ContractError */
+async function digestReply(store: AnyNode): Promise<SafetyOk<'digest'>> {
+  const digest: unknown = await store.digest?.() ?? null;
+  if (digest === null) return {};
+  if (typeof digest !== 'string') {
+    throw new ContractError(`digest: expected a string, null or undefined, got ${typeOf(digest)}`);
+  }
+  if (digest.length > MAX_DIGEST) {
+    throw new ContractError(`digest: expected at most ${MAX_DIGEST} characters, got ${digest.length}; return a hash`);
+  }
+  return { digest };
 }
 
 /**

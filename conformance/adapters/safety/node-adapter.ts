@@ -133,6 +133,12 @@ export interface NodeWithoutCutover {
   /** Replaces the state. If it returns `later`, nothing has changed, and the leader offers its snapshot again. */
   restore?(snapshot: Entry): Awaitable<void | 'later'>;
   rotateKey?(signal: AbortSignal): Promise<unknown>;
+  /**
+   * Any text of at most 4,096 characters that stands for the replicated state that `read` does not show, such as the
+   * ids and dates of keys. Replicas of one generation must agree on it at equal applied index. So it covers only what
+   * the log up to that index determines: no wrapped bytes, and no local keys. Null or undefined: none now.
+   */
+  digest?(): Awaitable<string | null | undefined>;
   /** Time has passed. Under the suite, timers run on this clock alone. */
   tick?(ms: number): Awaitable<void>;
   /** For a store that keeps its own log: these entries replace it from the first one's index on. */

@@ -54,3 +54,20 @@ export class StderrLog {
     this.#descriptor = null;
   }
 }
+
+/** Holds stderr until it is taken. What exceeds `STDERR_LIMIT` in between is dropped. */
+export class UnreadStderr {
+  readonly #chunks: Buffer[] = [];
+  #bytes = 0;
+
+  push(chunk: Buffer): void {
+    const kept = chunk.subarray(0, STDERR_LIMIT - this.#bytes);
+    if (kept.length > 0) this.#chunks.push(kept);
+    this.#bytes += kept.length;
+  }
+
+  take(): Buffer {
+    this.#bytes = 0;
+    return Buffer.concat(this.#chunks.splice(0));
+  }
+}

@@ -16,10 +16,14 @@ import { kekOf } from '../../process/handshake.js';
 import { limitsFor } from '../../process/limits.js';
 import { SpawnError } from '../../process/process.js';
 import { NotDriven } from '../../process/sessions.js';
+import { UnreadStderr } from '../../process/stderr.js';
 import { checkDeclaration } from './declaration.js';
 
 /** The master key of every run. It is fixed like the schedules, and is no secret. */
 export const MASTER_KEY = kekOf('safety');
+
+/** So many characters of a store's message are kept. */
+export const MAX_MESSAGE = 4000;
 
 /** The answer to a request. `stopped`: the node halted or refused, or its process ended or hung. */
 export type Response =
@@ -31,7 +35,7 @@ export class AdapterFault extends NotDriven {
   readonly trace: string | undefined;
 
   constructor({ message, trace }: { readonly message: string; readonly trace?: string | undefined }, op: string) {
-    super(`the adapter failed${op === 'hello' ? '' : ` at "${op}"`}: ${printable(message, 300)}`);
+    super(`the adapter failed${op === 'hello' ? '' : ` at "${op}"`}: ${printable(message, MAX_MESSAGE)}`);
     this.trace = trace;
   }
 }
@@ -106,14 +110,27 @@ export type Connect = (changed?: Partial<Pick<ConnectionOptions, 'target' | 'slo
 /** One adapter at a time. After it has ended, the next scenario starts another. */
 export class Connection {
   readonly #options: ConnectionOptions;
+  readonly #stderr = new UnreadStderr();
   #open: { readonly transport: Transport; readonly hello: SafetyHello } | null = null;
 
   constructor(options: ConnectionOptions) {
-    this.#options = options;
+    const onStderr = (chunk: Buffer): void => {
+      this.#stderr.push(chunk);
+      options.onStderr?.(chunk);
+    };
+    this.#options = { ...options, onStderr };
   }
 
   get isOpen(): boolean {
     return this.#open !== null;
+  }
+
+  /**
+   * What the adapter's processes have written to stderr since the last call, up to its first MiB. It is empty for an
+   * adapter in this process. stderr is a separate pipe, so output from just before a reply may arrive after it.
+   */
+  takeStderr(): Buffer {
+    return this.#stderr.take();
   }
 
   /** Starts the adapter unless it runs. @throws UsageError if it lacks the profile; NotDriven; Interrupted */
@@ -144,7 +161,7 @@ export class Connection {
     if ('halted' in reply || 'refused' in reply) {
       const { reasons, detail = reasons.join(', ') } = 'halted' in reply ? reply.halted : reply.refused;
       const trace = 'halted' in reply ? reply.halted.trace : undefined;
-      return { stopped: printable(detail, 300), hung: false, trace };
+      return { stopped: printable(detail, MAX_MESSAGE), hung: false, trace };
     }
     if ('fault' in reply) throw new AdapterFault(reply.fault, op);
     if (!('kind' in reply)) {

@@ -1,0 +1,69 @@
+/** What the runner learns through a `Connection`: digests, the store's messages, and stderr. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { Connection, MASTER_KEY, type ConnectionOptions } from '../../conformance/runner/safety/adapter/connection.js';
+import { served } from '../support/safety-command.js';
+import { inertStore } from '../support/safety-connection.js';
+
+/** Connects, and opens n1. */
+async function connect(t: ExecutionContext, target: ConnectionOptions['target'], generation?: number) {
+  const dataRoot = mkdtempSync(join(tmpdir(), 'cutcheck-connection-'));
+  const connection = new Connection({ target, dataRoot, slow: 5, nextNumber: () => 1 });
+  t.teardown(async () => {
+    await connection.close();
+    rmSync(dataRoot, { recursive: true });
+  });
+  const { safety } = await connection.hello();
+  await connection.request('open', { directory: dataRoot, kek: MASTER_KEY, generation }, 'n1');
+  return { connection, safety, digest: () => connection.request('digest', {}, 'n1') };
+}
+
+const IDLE = { pending: [], answers: [] };
+
+test('a node with the method digest declares it, and answers a text or none', async (t) => {
+  const digests = ['key 1', '', 'x'.repeat(4096), null, undefined];
+  const left = [...digests];
+  const { safety, digest } = await connect(t, inertStore({ digest: async () => left.shift() }));
+  t.true(safety.digests);
+  for (const one of digests) {
+    t.deepEqual(await digest(), { ok: { ...IDLE, ...typeof one === 'string' && { digest: one } } });
+  }
+  t.is((await connect(t, inertStore())).safety.digests, undefined);
+});
+
+test('a generation without the method digest answers none', async (t) => {
+  const adapter = { ...inertStore({ digest: () => 'new' }), earlierGenerations: [inertStore()] };
+  const { digest } = await connect(t, adapter, 0);
+  t.deepEqual(await digest(), { ok: IDLE });
+});
+
+test('a throw in digest is a halt, whose message is kept up to 4,000 characters', async (t) => {
+  const messages = [`${'a'.repeat(3990)} the cause`, 'b'.repeat(4001)];
+  const { digest } = await connect(t, inertStore({ digest() { throw new Error(messages.shift()); } }));
+  t.like(await digest(), { stopped: `${'a'.repeat(3990)} the cause`, hung: false });
+  t.like(await digest(), { stopped: `${'b'.repeat(4000)}… (4001 characters)` });
+});
+
+test('a digest of a wrong type or length is a fault of the adapter', async (t) => {
+  const digests = [Buffer.from('x') as unknown as string, 'x'.repeat(4097)];
+  const { digest } = await connect(t, inertStore({ digest: () => digests.shift() }));
+  await t.throwsAsync(digest, { message: /digest: expected a string, null or undefined, got bytes/ });
+  await t.throwsAsync(digest, { message: /digest: expected at most 4096 characters, got 4097/ });
+});
+
+test('takeStderr returns what is new, up to 1 MiB, and nothing in this process', async (t) => {
+  const { connection } = await connect(t, served('safety-connection', 'loggingStore'));
+  const log = (bytes: number) => connection.request('read', { keys: [`${bytes}`] }, 'n1');
+  for (let turn = 0; turn < 3; turn += 1) await log(400_000);
+  await connection.close();
+  t.is(connection.takeStderr().length, 1 << 20);
+  t.is(connection.takeStderr().length, 0);
+  await connection.hello();
+  await connection.request('open', { directory: '', kek: MASTER_KEY }, 'n1');
+  await log(3);
+  await connection.close();
+  t.is(connection.takeStderr().toString(), 'xxx');
+  t.is((await connect(t, inertStore())).connection.takeStderr().length, 0);
+});
