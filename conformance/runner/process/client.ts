@@ -21,7 +21,7 @@ export type BreakdownKind = Extract<FailureKind, 'timed-out' | 'exited' | 'close
 export interface Breakdown {
   readonly kind: BreakdownKind;
   readonly detail: string;
-  /** The last that it wrote to stderr. */
+  /** What it gave as the cause on stderr. */
   readonly lastWords?: string;
   /** The status with which it exited. */
   readonly code?: number;
@@ -270,7 +270,7 @@ export class Client {
 
   #break(kind: BreakdownKind, detail: string, code: number | null = null): void {
     if (this.#broken !== null) return;
-    const lastWords = this.stderrTail(1)[0];
+    const lastWords = this.#stderr.lastWords(this.#stderrOfRequest, kind === 'timed-out');
     this.#broken = { kind, detail, ...(lastWords !== undefined && { lastWords }), ...(code !== null && { code }) };
     const blamed = this.#pending !== null || this.deaths.saidBye ? this.deaths.blamedFor(this.#broken) : undefined;
     this.#emit({

@@ -18,6 +18,8 @@ export const limitsFor = (slow: number): Limits =>
 
 /** What is kept of a process's stderr, and what it may write during one request. */
 export const STDERR_LIMIT = 1_048_576;
+/** So many characters of a store's message are kept. */
+export const MAX_MESSAGE = 4000;
 /** So many failed starts in a row end the run. */
 export const FAILED_STARTS = 3;
 /** So many broken processes in a row cost the rest of a group. */

@@ -3,9 +3,11 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../shared/make-directory.js';
 import { printable } from '../../../spec/common/text.js';
-import { STDERR_LIMIT } from './limits.js';
+import { lastWordsIn } from './last-words.js';
+import { MAX_MESSAGE, STDERR_LIMIT } from './limits.js';
 
-const TAIL_BYTES = 16_384;
+/** The stacks that follow the cause of an exit can be long. */
+const TAIL_BYTES = 131_072;
 /** A line that says what went wrong, in most languages: `TypeError: …`, `panic: …`, `Exception in thread …`. */
 const CAUSE = /(error|panic|exception)\b.*:|^panic/i;
 
@@ -47,6 +49,14 @@ export class StderrLog {
     const last = all.slice(-lines);
     const cause = last.some((line) => CAUSE.test(line)) ? [] : all.slice(0, -lines).filter((line) => CAUSE.test(line)).slice(-1);
     return [...cause, ...last].map((line) => printable(line));
+  }
+
+  /** Why the process has exited or hangs, as far as it says. @param bytesOfRequest since its last request began */
+  lastWords(bytesOfRequest: number, hangs: boolean): string | undefined {
+    const before = this.#tail.subarray(0, Math.max(0, this.#tail.length - bytesOfRequest));
+    const ofRequest = this.#tail.subarray(before.lastIndexOf('\n') + 1);
+    const words = lastWordsIn(ofRequest.toString(), this.#tail.toString(), hangs);
+    return words === undefined ? undefined : printable(words.replaceAll('\t', ' '), MAX_MESSAGE);
   }
 
   close(): void {

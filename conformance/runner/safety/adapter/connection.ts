@@ -13,7 +13,7 @@ import { Interrupted, onUnhandledRejection } from '../../../shared/processes.js'
 import { NODE_IDS } from '../../../suite/safety/scenario.js';
 import { Client, type Breakdown, type ClientOptions } from '../../process/client.js';
 import { kekOf } from '../../process/handshake.js';
-import { limitsFor } from '../../process/limits.js';
+import { limitsFor, MAX_MESSAGE } from '../../process/limits.js';
 import { SpawnError } from '../../process/process.js';
 import { NotDriven } from '../../process/sessions.js';
 import { UnreadStderr } from '../../process/stderr.js';
@@ -21,9 +21,6 @@ import { checkDeclaration } from './declaration.js';
 
 /** The master key of every run. It is fixed like the schedules, and is no secret. */
 export const MASTER_KEY = kekOf('safety');
-
-/** So many characters of a store's message are kept. */
-export const MAX_MESSAGE = 4000;
 
 /** The answer to a request. `stopped`: the node halted or refused, or its process ended or hung. */
 export type Response =
