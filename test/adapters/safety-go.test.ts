@@ -16,6 +16,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import type { SafetyReport } from '../../conformance/runner/safety/report/report.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
+import { connect } from '../support/safety-connection.js';
 import { playTranscript, transcript } from '../support/safety-transcript.js';
 
 const root = packageRoot();
@@ -192,6 +193,32 @@ withGo(hasStores, 'a panic leads to its line', async (t) => {
   t.regex(failure?.stack ?? '', /^\s*at \S+\(\*nilMap\)\.Write \(\S+\/ordinary_test\.go:\d+\)$/);
 });
 
+/** What the runner learns when n1 is elected. A hang takes 4 s. */
+async function electionIn(t: ExecutionContext, target: readonly string[]): Promise<string> {
+  const { connection } = await connect(t, target, { slow: 0.4 });
+  const response = await connection.request('role', { is: 'leader', term: '1' }, 'n1');
+  return 'stopped' in response ? response.stopped : 'ok';
+}
+
+withGo(hasStores, 'a failure quotes the cause of log.Fatal or a panic, and names a blocked goroutine', async (t) => {
+  await Promise.all(Object.entries({
+    'exits': /exited with code 1; last on stderr: the index is damaged$/,
+    'panics-with-entry': /^cannot decrypt: no such key$/,
+    'panics-with-struct': /\{Index:7\}$/,
+    'deadlocks': /the store does not return: goroutine 1 \[\S+\] in \S+\.lockTwice \(failures_test\.go:\d+\)$/,
+    'sleeps': /did not answer "role" .* does not return: goroutine 1 \[sleep\] in \S+ \(failures_test\.go:\d+\)$/,
+  }).map(async ([name, cause]) => t.regex(await electionIn(t, store(t, name)), cause)));
+});
+
+withGo(hasStores, 'a Digester may have no digest now, halts at an error, and must return text', async (t) => {
+  const open = (answer: string) => connect(t, store(t, 'digests', `DIGEST=${answer}`));
+  const { safety, digest } = await open('none');
+  t.true(safety.digests);
+  t.like(await digest(), { ok: { pending: [], digest: undefined } });
+  t.like(await (await open('error')).digest(), { stopped: 'the keyring is closed' });
+  await t.throwsAsync((await open('bytes')).digest, { message: /digest: expected UTF-8 text, got other bytes/ });
+});
+
 withGo(hasStores, 'the kit reproduces the transcript of callbacks', async (t) => {
   for (const kind of ['basic', 'library'] as const) {
     t.deepEqual(await playTranscript(kind, store(t, kind)), transcript[kind]);
@@ -219,6 +246,10 @@ else {
   withGo(hasStores, SYNCTEST, (t) => {
     const output = done(t, stores(t), './store', '-test.v', '-test.run', 'TestTimers/^leader$/^change$');
     t.deepEqual(subtestsOf(output), { 'leader/change': 'PASS' });
+  });
+  withGo(hasStores, 'under testing/synctest, a hang names the goroutine that stops the clock', async (t) => {
+    const said = await electionIn(t, [join(stores(t), 'store'), '-test.run', 'TestStoppedClock']);
+    t.regex(said, /in \S+\.awaitLock \(synctest_test\.go:\d+\)\. .* waits for a mutex stops the clock, .* no fault/);
   });
 }
 

@@ -1,4 +1,5 @@
 /** The glue for openraft: its store gets the same verdict under the suite as on the real crate. */
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';
@@ -36,6 +37,9 @@ const EDITS = [
     let leads = self.0.metrics().borrow().state.is_leader();
     if !leads && openraft_store::is("barrier-only-if-metrics-lead") { return Ok(()) }
     if !leads && openraft_store::is("write-only-if-metrics-lead") { return Err("not the leader".into()) }`],
+  ['src/adapter.rs', 'const SYNCS: bool = true;', `const SYNCS: bool = true;
+    const DIGESTS: bool = true;
+    async fn digest(&self) -> Result<Option<String>> { Ok(Some("key 1".into())) }`],
 ] as const;
 
 withCargo('the store passes on the real crate', (t) => {
@@ -58,6 +62,13 @@ withCargo('the store passes under the suite', (t) => {
   const { status, stdout, stderr } = underSuite('', cases);
   t.is(status, 0, `${stdout}${stderr}`);
   t.is(project.having('held').length, 6);
+});
+
+withCargo('the glue passes a digest through', (t) => {
+  const requests = [{ op: 'hello' }, { op: 'open', args: { directory: home, kek: '00'.repeat(32) } }, { op: 'digest' }];
+  const input = requests.map((request, id) => `${JSON.stringify({ id, node: 'n1', args: {}, ...request })}\n`).join('');
+  const { stdout } = spawnSync(binary('adapter'), { input, encoding: 'utf8' });
+  t.regex(stdout, /"digests":true[^]*"digest":"key 1"/);
 });
 
 withCargo('a state machine that reads its flag once per batch halts on the real crate and under the suite', (t) => {

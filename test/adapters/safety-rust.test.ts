@@ -109,7 +109,7 @@ withCargo('log.load replaces the log of a closed node, and log.read returns that
   t.like(replies, [
     { ok: IDLE }, { ok: { applied: '4' } }, { ok: { entries: [] } }, { ok: IDLE }, { ok: IDLE },
     { ok: { entries: [appended] } }, { ok: { values: ['open; restore(4); apply(5); onAppend(6)'] } },
-    { ok: { safety: { loadsLog: true, syncs: true, ownSnapshot: false } } },
+    { ok: { safety: { loadsLog: true, syncs: true, ownSnapshot: false, digests: true } } },
   ]);
   t.deepEqual(repliesTo('library', [['open', OPEN], ['log.read']])[1], { id: 1, ok: IDLE });
 });

@@ -65,7 +65,7 @@ test.serial('--record reads back any name of a scenario file, and one name hides
 test.serial('an exception leads to its line, and users of the kit see no wire JSON', async (t) => {
   const inHelper = /a mistake of the user\n.*TypeError.*\n +at .*brokenHelper .*safety-mistakes/;
   const expected = Object.entries({
-    'throws in open': [4, /the adapter failed: open: a mistake of the user/, /at brokenHelper/],
+    'throws in open': [1, /Violated "no halt": n1 halts at its start/, inHelper],
     'throws in write': [1, /Violated "progress"/, inHelper],
     'snapshot is a string': [4, /snapshot: expected a Uint8Array, \{ index, data \} or null, got a string/],
     'read gives bytes': [4, /read: expected a string, null or undefined, got bytes/],
@@ -81,9 +81,10 @@ test.serial('an exception leads to its line, and users of the kit see no wire JS
     for (const pattern of patterns) t.regex(text, pattern);
     t.notRegex(text, /\{"|raft-node\.js|node:internal/);
   }
-  // Nothing on this command line names the profile, and the adapter fails before it can.
+  // Nothing on this command line names the profile.
   const [unnamed] = await cutcheck(['run', '--out', 'unnamed', ...mistaken('throws in open')]);
-  t.regex(unnamed!.text, /^ +at brokenHelper [^]*the adapter failed: open: a mistake of the user$/m);
+  t.is(unnamed!.code, 1);
+  t.regex(unnamed!.text, inHelper);
   t.regex(JSON.parse(read('cutcheck-report/report.json')).failures[0].stack, /at .*brokenHelper/);
   t.regex(read('cutcheck-report/report.html'), /<pre>TypeError: a mistake of the user\n +at .*brokenHelper/);
 });
@@ -175,6 +176,7 @@ test.serial('testSafety lifts the timeout of a test, and skips a scenario that m
     await body({ skip: (reason: string) => skipped.push(reason) });
   }
   t.deepEqual(skipped, ['not tested: its state, since it never happened that n2 takes a snapshot']);
-  await t.throwsAsync(testSafety(Object.assign(declare, { skip() {} }), withMistakes('throws in open')),
-    { message: /open: a mistake of the user\n[^]*at brokenHelper/ });
+  await testSafety(Object.assign(declare, { skip() {} }), withMistakes('throws in open'));
+  await t.throwsAsync(declared.get('safety/restart/all')![0]({}),
+    { message: /halts at its start: a mistake of the user\n[^]*at brokenHelper/ });
 });

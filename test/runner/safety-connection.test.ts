@@ -1,24 +1,11 @@
 /** What the runner learns through a `Connection`: digests, the store's messages, and stderr. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
-import { Connection, MASTER_KEY, type ConnectionOptions } from '../../conformance/runner/safety/adapter/connection.js';
+import test from 'ava';
+import { MASTER_KEY } from '../../conformance/runner/safety/adapter/connection.js';
+import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import { runSafety } from '../../conformance/runner/safety/run.js';
 import { served } from '../support/safety-command.js';
-import { inertStore } from '../support/safety-connection.js';
-
-/** Connects, and opens n1. */
-async function connect(t: ExecutionContext, target: ConnectionOptions['target'], generation?: number) {
-  const dataRoot = mkdtempSync(join(tmpdir(), 'cutcheck-connection-'));
-  const connection = new Connection({ target, dataRoot, slow: 5, nextNumber: () => 1 });
-  t.teardown(async () => {
-    await connection.close();
-    rmSync(dataRoot, { recursive: true });
-  });
-  const { safety } = await connection.hello();
-  await connection.request('open', { directory: dataRoot, kek: MASTER_KEY, generation }, 'n1');
-  return { connection, safety, digest: () => connection.request('digest', {}, 'n1') };
-}
+import { connect } from '../support/safety-connection.js';
+import { inertStore } from '../support/safety-small-stores.js';
 
 const IDLE = { pending: [], answers: [] };
 
@@ -35,7 +22,7 @@ test('a node with the method digest declares it, and answers a text or none', as
 
 test('a generation without the method digest answers none', async (t) => {
   const adapter = { ...inertStore({ digest: () => 'new' }), earlierGenerations: [inertStore()] };
-  const { digest } = await connect(t, adapter, 0);
+  const { digest } = await connect(t, adapter, { generation: 0 });
   t.deepEqual(await digest(), { ok: IDLE });
 });
 
@@ -54,7 +41,7 @@ test('a digest of a wrong type or length is a fault of the adapter', async (t) =
 });
 
 test('takeStderr returns what is new, up to 1 MiB, and nothing in this process', async (t) => {
-  const { connection } = await connect(t, served('safety-connection', 'loggingStore'));
+  const { connection } = await connect(t, served('safety-small-stores', 'loggingStore'));
   const log = (bytes: number) => connection.request('read', { keys: [`${bytes}`] }, 'n1');
   for (let turn = 0; turn < 3; turn += 1) await log(400_000);
   await connection.close();
@@ -66,4 +53,22 @@ test('takeStderr returns what is new, up to 1 MiB, and nothing in this process',
   await connection.close();
   t.is(connection.takeStderr().toString(), 'xxx');
   t.is((await connect(t, inertStore())).connection.takeStderr().length, 0);
+});
+
+test('a store that throws only when the kit probes it fails with that stack, in a case for any method', async (t) => {
+  let starts = 0;
+  const target = inertStore();
+  const { open } = target;
+  const cases = new Map([...safetyCases()].filter(([id]) => id === 'safety/snapshot/own'));
+  const { problem, failures: [failure] } = await runSafety({ cases, target: {
+    ...target,
+    open: function firstStart(context) {
+      starts += 1;
+      if (starts === 1) throw new Error('no keyring');
+      return open(context);
+    },
+  } });
+  t.is(problem, null);
+  t.is(failure?.got, 'n1 halts at its start: its first start, in an empty directory, threw: no keyring');
+  t.regex(failure?.stack ?? '', /at .*firstStart/);
 });

@@ -1,15 +1,22 @@
-/** Small stores for the tests of the connection and the TypeScript kit. */
-import type { NodeAdapter, StoreNode } from '../../conformance/index.js';
+/** A connection to an adapter, for tests that send single requests. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ExecutionContext } from 'ava';
+import { Connection, MASTER_KEY, type ConnectionOptions } from '../../conformance/runner/safety/adapter/connection.js';
 
-/** A store that does nothing, with these further methods. */
-export const inertStore = (methods: Partial<StoreNode> = {}): NodeAdapter => ({
-  name: 'inert', proposalsOutliveTerm: true,
-  open: () => ({
-    apply() {}, onLeadership() {}, read: () => null, async write() {}, async enableEncryption() {}, ...methods,
-  }),
-});
-
-/** Each `read` of a key writes so many bytes to stderr as the key says. */
-export const loggingStore = (): NodeAdapter => inertStore({
-  read: (key) => new Promise((resolve) => { process.stderr.write('x'.repeat(Number(key)), () => resolve(null)); }),
-});
+/** Connects, and opens n1. */
+export async function connect(
+  t: ExecutionContext, target: ConnectionOptions['target'], options: { generation?: number; slow?: number } = {},
+) {
+  const { generation, slow = 5 } = options;
+  const dataRoot = mkdtempSync(join(tmpdir(), 'cutcheck-connection-'));
+  const connection = new Connection({ target, dataRoot, slow, nextNumber: () => 1 });
+  t.teardown(async () => {
+    await connection.close();
+    rmSync(dataRoot, { recursive: true });
+  });
+  const { safety } = await connection.hello();
+  await connection.request('open', { directory: dataRoot, kek: MASTER_KEY, generation }, 'n1');
+  return { connection, safety, digest: () => connection.request('digest', {}, 'n1') };
+}

@@ -39,6 +39,7 @@ export const recorder = (kind: Recorder): NodeAdapter => ({
       ...kind === 'basic' ? {
         onAppend: (entries) => note(`onAppend(${indexes(entries)})`),
         tick: (ms) => note(`tick(${ms})`),
+        digest: () => 'keys 1 and 2',
         snapshot() {
           note('snapshot');
           return Buffer.from('s');
@@ -88,13 +89,13 @@ export async function playTranscript(kind: Recorder, [file, ...args]: readonly s
       mkdirSync(directory, { recursive: true });
       const implied = op === 'open' ? { directory, kek }
         : op === 'admit' || op === 'drop' ? { ticket: tickets.find(({ node }) => node === on)?.ticket } : {};
-      const { pending = [], answers = [], applied, data, snapshot, installed } =
+      const { pending = [], answers = [], applied, data, snapshot, installed, digest } =
         await ask(op, { ...exchange.args, ...implied }, on);
       tickets = pending;
       const then = [
         op === 'close' ? '' : (await ask('read', { keys: ['callbacks'] }, on)).values[0],
         applied && `applied ${applied}`, data && `data ${data}`, snapshot && `snapshot at ${snapshot.index}`,
-        installed && 'installed',
+        installed && 'installed', digest && `digest ${digest}`,
         ...tickets.map(({ node }) => `pending at ${node}`).sort(),
         ...answers.map((answer: { call: string }) => `${answer.call} ${'error' in answer ? 'fails' : 'succeeds'}`)
           .sort(),

@@ -32,6 +32,8 @@ export class Kit {
   readonly #answers: Activity['answers'] = [];
   /** The reasons of unhandled rejections since the last reply. */
   readonly #rejections: unknown[] = [];
+  /** The store threw when `hello` opened it. Its methods are unknown then, so every later start halts too. */
+  #probeFailure: Error | null = null;
 
   constructor(adapter: AdapterOfAnyKind) {
     this.#network = { adapter, isolated: new Set(), hints: new Set() };
@@ -72,17 +74,27 @@ export class Kit {
     return { halted: { reasons: [message], ...traceOf(reason) } };
   }
 
-  /** Opens a node once, to see which optional methods it has. */
+  /** Opens a node once, to see which optional methods it has. Null: its start has thrown. @throws ContractError */
+  async #probe(directory: string, kek: string): Promise<AnyNode | null> {
+    try {
+      await this.#handlers.open({ directory, kek }, 'n1');
+      const { store } = this.#node('n1');
+      checkMethods(this.#network.adapter, store);
+      return store;
+    } catch (cause) {
+      if (cause instanceof ContractError) throw cause;
+      this.#probeFailure = new Error(`its first start, in an empty directory, threw: ${messageOf(cause)}`, { cause });
+      return null;
+    } finally {
+      await this.#reset();
+    }
+  }
+
   async #hello({ dataRoot, kek }: { readonly dataRoot: string; readonly kek: string }): Promise<SafetyHello> {
     const { adapter } = this.#network;
-    try {
-      await this.#handlers.open({ directory: mkdtempSync(join(dataRoot, 'hello-')), kek }, 'n1');
-    } catch (cause) {
-      throw cause instanceof ContractError ? cause : new ContractError(`open: ${messageOf(cause)}`, { cause });
-    }
-    const { store } = this.#node('n1');
-    await this.#reset();
-    checkMethods(adapter, store);
+    const store = await this.#probe(mkdtempSync(join(dataRoot, 'hello-')), kek);
+    // After a failed probe no case may be skipped for a missing method: each one reports that failure.
+    const has = (method: keyof AnyNode): boolean => store === null || store[method] !== undefined;
     const { name, proposalsOutliveTerm, encryptsState = false, earlierGenerations } = adapter;
     const { encryption, encryptsBelowRaft, lateLeadership, dropsProposals, forwardsWrites, readIndex } = adapter;
     return {
@@ -94,13 +106,13 @@ export class Kit {
         syncs: adapter.syncs,
         ownSnapshot: adapter.ownSnapshot,
         earlierGenerations: earlierGenerations?.map((one) => ({ name: one.name, encrypts: one.encrypts })),
-        snapshots: store.restore !== undefined,
-        rotation: store.rotateKey !== undefined,
-        timers: store.tick !== undefined,
-        ownLog: store.onAppend !== undefined,
-        batches: store.applyBatch !== undefined,
-        lateSnapshots: store.beginSnapshot !== undefined,
-        digests: store.digest === undefined ? undefined : true,
+        snapshots: has('restore'),
+        rotation: has('rotateKey'),
+        timers: has('tick'),
+        ownLog: has('onAppend'),
+        batches: has('applyBatch'),
+        lateSnapshots: has('beginSnapshot'),
+        digests: has('digest') ? true : undefined,
         partitions: true,
         loadsLog: true,
       },
@@ -124,6 +136,7 @@ export class Kit {
       this.#nodes.set(id, node);
       const context = { directory, masterKey: Buffer.from(kek, 'hex') };
       await node.open(adapter.earlierGenerations?.[generation] ?? adapter, context);
+      if (this.#probeFailure !== null) throw this.#probeFailure;
       return { applied: `${node.applied}` };
     },
     'close': (_, id) => this.#close(id),

@@ -33,6 +33,7 @@ impl<const LIBRARY: bool> NodeAdapter for Recorder<LIBRARY> {
     const PROPOSALS_OUTLIVE_TERM: bool = !LIBRARY;
     const OWN_LOG: bool = !LIBRARY;
     const SYNCS: bool = !LIBRARY;
+    const DIGESTS: bool = !LIBRARY;
     const TIMERS: bool = !LIBRARY;
     const SNAPSHOTS: bool = !LIBRARY;
     const BATCHES: bool = LIBRARY;
@@ -69,6 +70,10 @@ impl<const LIBRARY: bool> NodeAdapter for Recorder<LIBRARY> {
 
     fn read_log(&self) -> Result<Option<Vec<Entry>>> {
         Ok(Self::OWN_LOG.then(|| self.log.borrow().clone()))
+    }
+
+    fn digest(&self) -> Result<Option<String>> {
+        Ok(Some("keys 1 and 2".into()))
     }
 
     fn tick(&self, elapsed: Duration) -> Result<()> {

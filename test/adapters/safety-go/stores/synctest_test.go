@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -46,4 +47,20 @@ func TestTimers(t *testing.T) {
 		synctest.Test(t, func(*testing.T) { cutcheck.Main(adapter) })
 	}
 	cutcheck.Test(t, adapter)
+}
+
+// waitForSleeper would return after a second of real time. Under synctest the wait for the mutex stops the clock.
+func waitForSleeper() {
+	var lock sync.Mutex
+	lock.Lock()
+	go awaitLock(&lock)
+	time.Sleep(time.Second)
+	lock.Unlock()
+}
+
+func awaitLock(lock *sync.Mutex) { lock.Lock() }
+
+func TestStoppedClock(t *testing.T) {
+	adapter := variant(cutcheck.Options{}, func(s *store) cutcheck.Node { return failing{s, waitForSleeper} })
+	synctest.Test(t, func(*testing.T) { cutcheck.Main(adapter) })
 }

@@ -84,7 +84,8 @@ type basicRecorder struct{ *recorder }
 func (r basicRecorder) OnAppend(entries []cutcheck.Entry) error {
 	return r.note("onAppend(%s)", indexes(entries))
 }
-func (r basicRecorder) Tick(ms uint32) error { return r.note("tick(%d)", ms) }
+func (r basicRecorder) Tick(ms uint32) error        { return r.note("tick(%d)", ms) }
+func (basicRecorder) Digest() (string, bool, error) { return "keys 1 and 2", true, nil }
 func (r basicRecorder) Snapshot() (uint64, []byte, error) {
 	return r.applied, []byte("s"), r.note("snapshot")
 }

@@ -18,7 +18,7 @@ func Adapter(name string, open func(cutcheck.NodeContext) (cutcheck.Node, error)
 		With(cutcheck.Options{DropsProposals: true, ReadIndex: true})
 }
 
-// Node drives a main loop. Embed it, and add Write, Read, EnableEncryption and perhaps RotateKey.
+// Node drives a main loop. Embed it, and add Write, Read, EnableEncryption and perhaps RotateKey and Digest.
 type Node struct {
 	raft   *Raft
 	cancel context.CancelFunc
@@ -38,7 +38,7 @@ func (r *Raft) Node(loop func(context.Context) error) *Node {
 		defer r.Stop()
 		defer func() {
 			if reason := recover(); reason != nil {
-				n.failure = fmt.Errorf("the main loop panicked: %v", reason)
+				n.failure = fmt.Errorf("the main loop panicked: %s", cutcheck.PanicText(reason))
 			}
 		}()
 		if err := loop(ctx); err != nil {

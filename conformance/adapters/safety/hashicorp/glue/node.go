@@ -18,7 +18,7 @@ func Adapter(name string, open func(cutcheck.NodeContext) (cutcheck.Node, error)
 		With(cutcheck.Options{LateLeadership: true, DropsProposals: true})
 }
 
-// Node drives an FSM. Embed it, and add Write, Read, EnableEncryption and perhaps RotateKey.
+// Node drives an FSM. Embed it, and add Write, Read, EnableEncryption and perhaps RotateKey and Digest.
 type Node struct {
 	raft *Raft
 	fsm  raft.FSM

@@ -26,6 +26,7 @@ pub trait Application: Sized + 'static {
     const ROTATION: bool = false;
     /// The suite also moves the runtime's clock by seconds and hours.
     const TIMERS: bool = false;
+    const DIGESTS: bool = false;
     const FORWARDS_WRITES: bool = false;
     const SYNCS: bool = false;
     const OWN_SNAPSHOT: bool = false;
@@ -44,6 +45,9 @@ pub trait Application: Sized + 'static {
     }
     async fn rotate_key(&self) -> Result<()> {
         unimplemented!("ROTATION is true, so the store needs the method rotate_key")
+    }
+    async fn digest(&self) -> Result<Option<String>> {
+        unimplemented!("DIGESTS is true, so the store needs the method digest")
     }
     async fn on_call(&self, request: Vec<u8>) -> Result<Vec<u8>> {
         Err("the leader has no method on_call".into())

@@ -100,6 +100,7 @@ impl<A: Application> NodeAdapter for Node<A> {
     const ENCRYPTS_STATE: bool = A::ENCRYPTS_STATE;
     const ROTATION: bool = A::ROTATION;
     const TIMERS: bool = A::TIMERS;
+    const DIGESTS: bool = A::DIGESTS;
     const FORWARDS_WRITES: bool = A::FORWARDS_WRITES;
     const SYNCS: bool = A::SYNCS;
     const OWN_SNAPSHOT: bool = A::OWN_SNAPSHOT;
@@ -183,6 +184,10 @@ impl<A: Application> NodeAdapter for Node<A> {
 
     fn read(&self, key: &str) -> Result<Option<String>> {
         self.runtime.block_on(self.application.read(key))
+    }
+
+    fn digest(&self) -> Result<Option<String>> {
+        self.runtime.block_on(self.application.digest())
     }
 
     async fn enable_encryption(&self) -> Result<()> {

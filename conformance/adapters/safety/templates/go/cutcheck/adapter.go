@@ -65,6 +65,12 @@ type (
 	Rotator interface {
 		RotateKey(ctx context.Context) error
 	}
+	// Digester returns a UTF-8 text of at most 4,096 characters for the replicated state that Read does not show, such
+	// as the ids and dates of keys. Replicas of one generation must agree on it at equal applied index. So it covers
+	// only what the log up to that index determines: no wrapped bytes, and no local keys. Without ok: none now.
+	Digester interface {
+		Digest() (digest string, ok bool, err error)
+	}
 	// Ticker has timers. Under the suite they run on this clock alone.
 	Ticker interface{ Tick(ms uint32) error }
 	// LogKeeper keeps its own log: the entries replace it from the first one's index on.

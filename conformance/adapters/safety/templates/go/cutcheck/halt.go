@@ -14,7 +14,48 @@ type halt struct {
 	trace    string
 }
 
-func (h *halt) Error() string { return fmt.Sprint(h.reason) }
+func (h *halt) Error() string { return PanicText(h.reason) }
+
+// A contractError is a mistake of the adapter. It ends the run, and is no verdict on the store.
+type contractError string
+
+func (e contractError) Error() string { return string(e) }
+
+func (h *halt) breaksContract() bool {
+	_, breaks := h.reason.(contractError)
+	return breaks
+}
+
+// PanicText describes what recover has returned. Loggers such as logrus panic with their entry, a struct full of
+// pointers. Of that it gives the message, and the error that was attached to it.
+func PanicText(reason any) string {
+	switch reason.(type) {
+	case error, fmt.Stringer:
+		return fmt.Sprint(reason)
+	}
+	value := reflect.Indirect(reflect.ValueOf(reason))
+	if value.Kind() != reflect.Struct {
+		return fmt.Sprint(reason)
+	}
+	message := fieldOf(value, "Message")
+	if message.Kind() != reflect.String {
+		return fmt.Sprintf("%s%+v", value.Type(), value)
+	}
+	if data := fieldOf(value, "Data"); data.Kind() == reflect.Map && data.Type().Key() == reflect.TypeOf("") {
+		if err := data.MapIndex(reflect.ValueOf("error")); err.IsValid() {
+			return fmt.Sprintf("%s: %v", message, err)
+		}
+	}
+	return message.String()
+}
+
+// fieldOf is the zero Value if the struct has no such field, or only behind a nil pointer.
+func fieldOf(value reflect.Value, name string) (field reflect.Value) {
+	if declared, has := value.Type().FieldByName(name); has {
+		field, _ = value.FieldByIndexErr(declared.Index)
+	}
+	return field
+}
 
 // must turns an error of the store into a halt.
 func must(err error) {

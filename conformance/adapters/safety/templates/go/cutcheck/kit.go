@@ -8,6 +8,7 @@ import (
 	"os"
 	"sort"
 	"sync"
+	"unicode/utf8"
 )
 
 // kit answers requests. It never holds its mutex while the store runs.
@@ -40,13 +41,13 @@ func (k *kit) ids() (ids []string) {
 }
 
 func (k *kit) respond(q request) (outcome string, body object) {
-	caught := catch(func() { outcome, body = k.dispatch(q) })
+	caught := catch(func() { watched(func() { outcome, body = k.dispatch(q) }) })
 	switch {
 	case caught == nil:
 		return outcome, body
 	case q.Op == "hello":
 		return "fault", caught.withTrace(object{"message": "open: " + caught.Error()})
-	case q.Node == "":
+	case q.Node == "" || caught.breaksContract():
 		return "fault", caught.withTrace(object{"message": q.Op + ": " + caught.Error()})
 	}
 	return "halted", caught.withTrace(object{"reasons": []string{caught.Error()}})
@@ -134,6 +135,16 @@ var operations = map[string]func(r *Raft, a arguments, ok object){
 		}
 		ok["values"] = values
 	},
+	"digest": func(r *Raft, _ arguments, ok object) {
+		if digester, digests := r.store.(Digester); digests {
+			digest, has, err := digester.Digest()
+			must(err)
+			if has {
+				must(checkDigest(digest))
+				ok["digest"] = digest
+			}
+		}
+	},
 	"tick": func(r *Raft, a arguments, _ object) {
 		if ticker, ticks := r.store.(Ticker); ticks {
 			must(ticker.Tick(a.Ms))
@@ -159,6 +170,17 @@ var operations = map[string]func(r *Raft, a arguments, ok object){
 			ok["entries"] = objects
 		}
 	},
+}
+
+// checkDigest refuses raw bytes: JSON would replace them, and different digests would become equal.
+func checkDigest(digest string) error {
+	if !utf8.ValidString(digest) {
+		return contractError("expected UTF-8 text, got other bytes; encode them as hex")
+	}
+	if length := utf8.RuneCountInString(digest); length > 4096 {
+		return contractError(fmt.Sprintf("expected at most 4096 characters, got %d; return a hash", length))
+	}
+	return nil
 }
 
 // hello opens a node once, to see which optional interfaces it has.

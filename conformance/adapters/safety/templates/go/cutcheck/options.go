@@ -81,6 +81,7 @@ func (a Adapter) declare(node Node) object {
 	_, rotation := node.(Rotator)
 	_, timers := node.(Ticker)
 	_, ownLog := node.(LogKeeper)
+	_, digests := node.(Digester)
 	declared := object{
 		"proposalsOutliveTerm": a.ProposalsOutliveTerm, "encryptsState": a.EncryptsState,
 		"snapshots": snapshots || lateSnapshots, "rotation": rotation, "timers": timers,
@@ -89,7 +90,7 @@ func (a Adapter) declare(node Node) object {
 	for name, holds := range map[string]bool{
 		"lateSnapshots": lateSnapshots, "batches": batches, "ownLog": ownLog, "lateLeadership": a.LateLeadership,
 		"dropsProposals": a.DropsProposals, "forwardsWrites": a.ForwardsWrites, "readIndex": a.ReadIndex,
-		"encryptsBelowRaft": a.EncryptsBelowRaft, "syncs": a.Syncs, "ownSnapshot": a.OwnSnapshot,
+		"encryptsBelowRaft": a.EncryptsBelowRaft, "syncs": a.Syncs, "ownSnapshot": a.OwnSnapshot, "digests": digests,
 	} {
 		if holds {
 			declared[name] = true

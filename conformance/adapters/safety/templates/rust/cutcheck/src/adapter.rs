@@ -68,6 +68,8 @@ pub trait NodeAdapter: Sized + 'static {
     const ROTATION: bool = false;
     /// The store implements `tick`.
     const TIMERS: bool = false;
+    /// The store implements `digest`.
+    const DIGESTS: bool = false;
     /// The store keeps its own log, and implements `on_append`.
     const OWN_LOG: bool = false;
     /// The store fsyncs all that it must not lose. `--crash all` then tests power loss too.
@@ -136,6 +138,12 @@ pub trait NodeAdapter: Sized + 'static {
     }
     async fn rotate_key(&self) -> Result<()> {
         unimplemented!("ROTATION is true, so the store needs the method rotate_key")
+    }
+    /// Any text of at most 4,096 characters that stands for the replicated state that `read` does not show, such as the
+    /// ids and dates of keys. Replicas of one generation must agree on it at equal applied index. So it covers only
+    /// what the log up to that index determines: no wrapped bytes, and no local keys. `None`: none now.
+    fn digest(&self) -> Result<Option<String>> {
+        unimplemented!("DIGESTS is true, so the store needs the method digest")
     }
     /// Time has passed. Under the suite, timers run on this clock alone.
     fn tick(&self, elapsed: std::time::Duration) -> Result<()> {

@@ -31,6 +31,7 @@ pub enum Command {
     Commit { index: u64 },
     Apply { to: u64 },
     Read(Vec<String>),
+    Digest,
     Tick(Duration),
     Compact,
     Install(Entry),
@@ -44,6 +45,7 @@ pub enum Output {
     Applied(u64),
     Admitted(Option<Vec<u8>>),
     Values(Vec<Option<String>>),
+    Digest(Option<String>),
     Snapshot(Option<Entry>),
     Installed(bool),
     Log(Option<Vec<Entry>>),
@@ -126,6 +128,7 @@ impl Command {
             "apply" => Self::Apply { to: decimal(args, "to")? },
             "read" => Self::Read(field(args, "keys", "strings", |keys| serde_json::from_value(keys.clone()).ok())?),
             "tick" => Self::Tick(Duration::from_millis(field(args, "ms", "a whole number", Value::as_u64)?)),
+            "digest" => Self::Digest,
             "compact" => Self::Compact,
             "snapshot.install" => Self::Install(entry(args)?),
             "delay" => Self::Delay,
@@ -157,7 +160,7 @@ pub fn hello<S: NodeAdapter>() -> Value {
             "forwardsWrites": S::FORWARDS_WRITES, "readIndex": S::READ_INDEX,
             "encryption": encryption, "encryptsBelowRaft": S::ENCRYPTS_BELOW_RAFT, "ownLog": S::OWN_LOG,
             "earlierGenerations": S::earlier_generations().iter().map(generation).collect::<Value>(),
-            "loadsLog": true, "syncs": S::SYNCS, "ownSnapshot": S::OWN_SNAPSHOT,
+            "loadsLog": true, "syncs": S::SYNCS, "ownSnapshot": S::OWN_SNAPSHOT, "digests": S::DIGESTS,
         },
     })
 }
@@ -172,6 +175,8 @@ pub fn ok(output: Output, Activity { pending, answers }: Activity) -> Value {
         Output::Snapshot(Some(Entry { index, data, .. })) => {
             json!({ "snapshot": { "index": index.to_string(), "data": hex::encode(data) } })
         }
+        Output::Digest(None) => json!({}),
+        Output::Digest(Some(digest)) => json!({ "digest": digest }),
         Output::Installed(installed) => json!({ "installed": installed }),
         Output::Log(Some(entries)) => {
             let entry = |Entry { index, term, data }| json!({ "index": index.to_string(), "term": term.to_string(), "data": hex::encode::<Vec<u8>>(data) });

@@ -51,6 +51,8 @@ impl<S: NodeAdapter> AnyReplica for Replica<S> {
             Command::Read(keys) => {
                 return keys.iter().map(|key| self.store.read(key)).collect::<Result<_>>().map(Output::Values)
             }
+            Command::Digest if S::DIGESTS => return self.store.digest().map(Output::Digest),
+            Command::Digest => {}
             Command::Tick(elapsed) if S::TIMERS => self.store.tick(elapsed)?,
             Command::Tick(_) => {}
             Command::Compact => return self.compact().map(Output::Snapshot),
