@@ -9,6 +9,7 @@ import type { Format } from '../protocol/formats/format.js';
 import { formats } from '../protocol/formats/index.js';
 import { event, helloArgs, helloReply, replySchema, request, vecArgs, vecReply } from '../protocol/messages.js';
 import { operations } from '../protocol/operations.js';
+import { safetyMessages, safetyReply, safetyRequest } from '../protocol/safety-messages.js';
 import { events, report } from '../runner/report/schema.js';
 import { transcriptLine } from '../runner/report/transcripts.js';
 import { scenario } from '../suite/scenarios/schema.js';
@@ -46,6 +47,16 @@ const operationSchemas = ([name, { args, ok, about }]: [string, (typeof operatio
   published(`operations/${name}.ok`, ok, 'input', `Answer to ${name}`),
 ];
 
+/** Many operations of the profile `safety` have a namesake in Stage 6E, with other fields. */
+const safetySchemas = (): [string, object][] => [
+  published('safety/request', safetyRequest, 'input', 'Profile safety: request of the suite'),
+  published('safety/reply', safetyReply, 'input', 'Profile safety: reply of an adapter'),
+  ...safetyMessages.flatMap(({ op, args, ok }) => [
+    published(`safety/${op}.args`, args, 'input', `Profile safety: arguments of ${op}`),
+    published(`safety/${op}.ok`, ok, 'input', `Profile safety: answer to ${op}`),
+  ]),
+];
+
 /** Name below `schemas/` to schema. */
 export const publishedSchemas = (): ReadonlyMap<string, object> => new Map([
   published('request', request, 'input', 'Request of the runner'),
@@ -56,6 +67,7 @@ export const publishedSchemas = (): ReadonlyMap<string, object> => new Map([
   published('vec.args', vecArgs, 'input', 'Arguments of vec'),
   published('vec.ok', vecReply, 'input', 'Answer to vec'),
   ...Object.entries(operations).flatMap(operationSchemas),
+  ...safetySchemas(),
   ...Object.values(formats).map(formatSchema),
   published('vectors', vectorFile, 'input', 'Published vector file'),
   published('golden', goldenVectors, 'input', 'Golden file: a recording before it is sorted'),
