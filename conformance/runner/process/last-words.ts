@@ -1,5 +1,4 @@
 /** Finds, in the stderr of a process that has exited or hangs, the lines that say why. */
-import { stripVTControlCharacters } from 'node:util';
 
 /** A line that says what went wrong, in most languages. */
 const CAUSE = /(error|panic|panicked|exception)\b.*:|^panic|level=(error|fatal|panic)\b/i;
@@ -9,6 +8,7 @@ const GO_DEADLOCK = /^fatal error: all goroutines are asleep/;
 /** Go prints only the address of a struct that was passed to `panic`. A logger has written its message before. */
 const OPAQUE_PANIC = /^(panic: \(\S+\)) (0x[\da-f]+|\{).*/;
 
+const COLOURS = /\u001b\[[\d;]*m/g;
 /** The second line of a frame in Go. The first names the function. */
 const GO_PLACE = /^\t\S.*\.(go|s):\d+/;
 /** Indented lines, and what the runtimes of Go, Node and Rust print around a stack. */
@@ -31,7 +31,7 @@ const withoutTimestamp = (line: string): string => line.replace(TIMESTAMPS.find(
 
 /** The lines that are no part of a stack. */
 function messagesIn(stderr: string): string[] {
-  const lines = stripVTControlCharacters(stderr).split('\n').map((line) => line.trimEnd());
+  const lines = stderr.replace(COLOURS, '').split('\n').map((line) => line.trimEnd());
   const isGoFunction = (line: string, at: number): boolean =>
     GO_PLACE.test(lines[at + 1] ?? '') && /^(created by .*|\S+|\S+\(.*\))$/.test(line);
   return lines.filter((line, at) => !STACK.test(line) && !isGoFunction(line, at));
