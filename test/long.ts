@@ -18,6 +18,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'killed-node': 'a node that is killed under load, or asked by hostile callers',
   'several-groups': 'three groups are cut over while clients write and a leader dies',
   'crash-states': 'the profile safety with crashes at system calls, and power loss',
+  'crash-engines': 'crash states on SQLite, memory maps and preallocated files, and what their verdict says',
   'safety-commands': 'the profile safety on the command line: the TypeScript example, and the reference',
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'safety-failures': 'under the profile safety no failure hides, and each leads to its line',

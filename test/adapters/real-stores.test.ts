@@ -65,7 +65,7 @@ for (const store of readStores()) {
   if (store.name !== 'badger') continue;
   withGo('Badger v2.2007.4 has neither bug of v2.0.0', async (t) => {
     t.regex(readFileSync(join(store.folder, 'go.mod'), 'utf8'), /badger\/v2 v2\.2007\.4$/m);
-    for (const finding of store.findings.filter(({ run }) => run.version === 'v2.0.0')) {
+    for (const finding of store.findings.filter(({ id }) => id === 'B1' || id === 'B2')) {
       const repaired = { ...finding.run, id: 'repaired', goFlags: ['-tags', 'v2'] };
       const { code, stdout, stderr } = await runReplay(store, finding, await workspace().adapter(repaired), SLOW);
       t.is(code, 0, stdout + stderr);

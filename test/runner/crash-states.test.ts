@@ -8,11 +8,14 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { runSuite } from '../../conformance/index.js';
 import { safetyReferenceCommand } from '../../conformance/runner/process/bundled.js';
 import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import type { Script } from '../../conformance/runner/safety/cases/play.js';
 import { inTurns } from '../../conformance/runner/safety/crash/selection.js';
-import { failureLines, safetyReport } from '../../conformance/runner/safety/report/report.js';
+import { safetyJunit } from '../../conformance/runner/safety/report/page.js';
+import { failureLines, safetyExitCode, safetyReport } from '../../conformance/runner/safety/report/report.js';
 import type { SafetyFailure, SafetyReport } from '../../conformance/runner/safety/report/report.js';
 import { runSafety, type SafetyRun } from '../../conformance/runner/safety/run.js';
 import { withStrace } from '../support/strace.js';
+import { checkStates } from './crash-states/check.js';
 import { stateFile } from './crash-states/stores.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-crash-states-'));
@@ -81,6 +84,7 @@ for (const [variant, id, states, what] of [
   ['counter', CUTOVER, 12, 'syncs its nonce counter'],
   ['pointer', OWN_SNAPSHOT, 12, 'has a snapshot that points at synced files'],
   ['saved-before-restore', INSTALL, 30, 'relies on a library that saves a snapshot before the restore'],
+  ['socket', CUTOVER, 4, 'has a Unix socket in its directory'],
   ['absolute-path', CUTOVER, 4, 'keeps its own path in a file'],
   ['own', INSTALL, 44, 'keeps log and snapshot, and cuts a torn tail off'],
   ['own-lazy-snapshot', OWN_SNAPSHOT, 30, 'may lose a snapshot while its log has the entries'],
@@ -97,6 +101,18 @@ withStrace('among unsynced files, the counterexample names the one that matters'
   const report = await judged(store('counter-unsynced'), CUTOVER, 200);
   t.regex(told(report), /The file counter lacks an fsync[^]*reuse a key stream/);
   t.notRegex(told(report), /(state|tmp) lacks|did not repeat/);
+});
+
+withStrace('a store with ownSnapshot may recover an index before the no-op in which its snapshot ends', async (t) => {
+  const script: Script = { title: 'A snapshot ends in a no-op', steps: [
+    { on: 'n1', op: 'elect' }, { on: 'n1', op: 'write', retry: true }, { on: 'n2', op: 'elect' },
+    { on: 'n2', op: 'sync' }, { on: 'n2', op: 'compact' },
+  ] };
+  const correct = await checkStates(served('snapshotFile', 'correct'), [script], { states: 16 });
+  t.deepEqual([correct.failures, correct.badReplies], [[], []]);
+  t.false(correct.counts.not_crashed?.includes('compaction'));
+  const behind = await checkStates(served('snapshotFile', 'one-entry-behind'), [script], { states: 16 });
+  t.regex(behind.failures.join(), /n2 has lost its own snapshot at index 3/);
 });
 
 withStrace('a failure before the first entry is a note', async (t) => {
@@ -119,11 +135,12 @@ withStrace('the verdict says what it could not see', async (t) => {
 
   for (const [variant, reason] of [
     ['in-memory', 'no node wrote to its directory'], ['symbolic-link', 'n1 makes a symbolic link'],
-    ['untraced-write', 'socket of n1 differs from what the system calls have written'],
   ] as const) {
     const report = await judged(store(variant), CUTOVER, 10, { slow: 2 });
     t.regex(report.headline, /^conformant: .*crash states: not tested$/);
     t.true(gaps(report).includes(`crash states: ${reason}`), gaps(report));
+    t.is(safetyExitCode(report), 5);
+    t.regex(safetyJunit(report), new RegExp(`name="crash states are checked">\\s*<failure [^>]*${reason}`));
   }
 });
 

@@ -2,6 +2,8 @@
 
 Python has the calls that Node lacks. Several threads run at once, so that strace cuts lines in two.
 """
+import ctypes
+import mmap
 import os
 import random
 import sys
@@ -10,6 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 NAMES = [b'a', b'b', b'with space', b'"quoted", <and> [more', 'schlüssel'.encode(), b'\xff\xfe\n', b'x (deleted)']
 FOLDERS = [b'sub', b'sub/deep', b'o\'ther \xe9']
 FLAGS = [0, 0, os.O_APPEND, os.O_TRUNC, os.O_DSYNC, os.O_EXCL]
+LIBC = ctypes.CDLL(None)
+AT_FDCWD, AT_SYMLINK_FOLLOW = -100, 0x400
+KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE = 1, 2, 16
 
 
 def play(seed):
@@ -35,7 +40,7 @@ def play(seed):
         return draw.choice(files)
 
     def offset():
-        return draw.randrange(300)
+        return draw.randrange(draw.choice([300, 300, 20000]))
 
     def sync_folder():
         descriptor = os.open(draw.choice([root, folder()]), os.O_RDONLY)
@@ -46,6 +51,19 @@ def play(seed):
         source, target = file(), file()
         if not os.path.sameopenfile(source, target):
             call(source, target)
+
+    def name_temporary_file():
+        files.append(os.open(root, os.O_RDWR | os.O_TMPFILE))
+        os.write(files[-1], data())
+        LIBC.linkat(AT_FDCWD, b'/proc/self/fd/%d' % files[-1], AT_FDCWD, path(), AT_SYMLINK_FOLLOW)
+
+    def allocate():
+        mode = draw.choice([KEEP_SIZE, KEEP_SIZE | PUNCH_HOLE, ZERO_RANGE, KEEP_SIZE | ZERO_RANGE])
+        LIBC.fallocate(file(), mode, ctypes.c_long(offset()), ctypes.c_long(1 + offset()))
+
+    def msync():
+        with mmap.mmap(file(), 0) as mapped:
+            mapped.flush(0, draw.randint(1, len(mapped)))
 
     calls = 3 * [
         lambda: files.append(os.open(path(), os.O_RDWR | os.O_CREAT | draw.choice(FLAGS))),
@@ -76,11 +94,14 @@ def play(seed):
         lambda: os.fsync(file()),
         lambda: os.fdatasync(file()),
         sync_folder,
+        name_temporary_file,
+        allocate,
+        msync,
     ]
     for _ in range(draw.randrange(250)):
         try:
             draw.choice(calls)()
-        except (OSError, IndexError):
+        except (OSError, IndexError, ValueError):
             pass  # A call that fails must not change the model either.
     for descriptor in files + [top]:
         os.close(descriptor)

@@ -91,7 +91,7 @@ export const stateFile = (variant: string): NodeAdapter => ({
     if (variant === 'cutover-in-second-file') state.encrypted = files.read('cutover') !== null;
     if (variant === 'symbolic-link' && !fs.existsSync(files.path('here'))) fs.symlinkSync('.', files.path('here'));
     // Binding a socket makes a file with a system call that is not traced.
-    const socket = variant === 'untraced-write' ? createServer().listen(files.path('socket')) : null;
+    const socket = variant === 'socket' ? createServer().listen(files.path('socket')) : null;
     if (variant === 'fragile-first-start' || variant === 'absolute-path') {
       if (files.read('home') === null) {
         if (variant === 'absolute-path') files.replace('home', context.directory);
@@ -200,3 +200,31 @@ export const ownFiles = (variant: string): NodeAdapter => ({
 
 /** The store with a keyring, which fsyncs all its files. */
 export const syncingRingstore = (fault: string): NodeAdapter => ({ ...withReleases(fault), syncs: true });
+
+/** It saves its own snapshots, and has no `onAppend`. So it never sees a no-op, even if a snapshot ends in one. */
+export const snapshotFile = (variant: string): NodeAdapter => ({
+  name: variant, proposalsOutliveTerm: true, encryptsState: true, ownSnapshot: true,
+  open(context) {
+    const files = new Files(context);
+    let state = files.load('snapshot', false);
+    let previous = state;
+    const save = (saved: State): Buffer => {
+      files.replace('snapshot', files.encode(saved, saved.encrypted));
+      return files.encode(state, state.encrypted);
+    };
+    return {
+      ...clientCalls(context, files, () => state),
+      applied: state.applied,
+      apply(index, data) {
+        previous = state;
+        state = changed(state, index, files.decode<Change>(data));
+      },
+      snapshot: () => save(variant === 'one-entry-behind' ? previous : state),
+      restore({ index, data }) {
+        state = { ...files.decode(data), applied: index };
+        previous = state;
+        save(state);
+      },
+    };
+  },
+});

@@ -4,7 +4,7 @@
  */
 import { Argument, Command } from 'commander';
 import { benchApply } from './apply.js';
-import { benchCrashStates } from './crash-states.js';
+import { benchCrashMemory, benchCrashStates } from './crash-states.js';
 import { benchDistance } from './distance.js';
 import { benchEnvelope } from './envelope.js';
 import { benchFiles } from './files.js';
@@ -31,6 +31,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
   safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
   'crash-states': [benchCrashStates, 'the profile safety on a store on bbolt, without and with --crash all'],
+  'crash-memory': [benchCrashMemory, 'the memory of the runner under --crash all, with files of 64 MiB'],
   tlc: [benchTlc, 'a small and a large question to the models against plain TLC, in CPU seconds'],
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };

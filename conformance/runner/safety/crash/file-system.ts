@@ -31,6 +31,9 @@ const change = ({ name, path }: Place, words: string, isSync = false): Change[] 
 const shown = ({ path }: Place): string =>
   path === '' ? '.' : /(^|\/)#\d+$/.test(path) ? 'a file without a name' : shownPath(path);
 
+/** The second step of a write with `O_DSYNC`. */
+export const syncOfWriteWords = (name: string): string => `the sync of the write to ${name}`;
+
 export class FileSystem {
   readonly disks: ReadonlyMap<string, Disk>;
   readonly maps: MemoryMaps;
@@ -44,6 +47,8 @@ export class FileSystem {
   readonly #runningSyncs = new Map<string, () => Change[]>();
   /** The threads whose `munmap` has begun. Another thread may get those addresses before it ends. */
   readonly #unmapping = new Set<string>();
+  /** What is left to do of the call that is being applied. */
+  readonly #syncsOfWrite: (() => Change[])[] = [];
   /** The process of the call that is being applied. */
   #process: Process = this.#processes.of('');
 
@@ -56,6 +61,16 @@ export class FileSystem {
 
   /** @throws NotModelled */
   apply(call: SystemCall): Change[] {
+    return [...this.changesOf(call)];
+  }
+
+  /** Applies a call step by step. A write with `O_DSYNC` has two steps, since the power may fail before it returns. */
+  * changesOf(call: SystemCall): Generator<Change> {
+    yield* this.#applyFirstStep(call);
+    for (const sync of this.#syncsOfWrite.splice(0)) yield* sync();
+  }
+
+  #applyFirstStep(call: SystemCall): Change[] {
     const { thread, name, args, result } = call;
     this.moment += 1;
     this.#process = this.#processes.of(thread);
@@ -70,7 +85,7 @@ export class FileSystem {
         return [];
       case 'fsync': case 'fdatasync': case 'sync': case 'syncfs': return this.#sync(call);
       case 'munmap':
-        if (!this.#unmapping.delete(thread)) this.maps.unmap(Number(args[0]), Number(args[1]));
+        if (!this.#unmapping.delete(thread)) this.maps.unmap(this.#process, Number(args[0]), Number(args[1]));
         if (result === null) this.#unmapping.add(thread);
         return [];
       default: return result === null ? [] : this.#applyCompleted({ ...call, result });
@@ -202,23 +217,24 @@ export class FileSystem {
   #map({ name, args, result }: Completed): Change[] {
     const [address, length] = [Number(result), Number(args[name === 'mremap' ? 2 : 1])];
     if (name === 'mremap') {
-      const [moved] = this.maps.within(Number(args[0]), Number(args[1]));
-      this.maps.unmap(Number(args[0]), Number(args[1]));
-      if (moved !== undefined) this.maps.map({ ...moved, address, length }, this.moment);
+      const [moved] = this.maps.within(this.#process, Number(args[0]), Number(args[1]));
+      this.maps.unmap(this.#process, Number(args[0]), Number(args[1]));
+      if (moved !== undefined) this.maps.map({ ...moved, process: this.#process, address, length }, this.moment);
       return [];
     }
     const [, , protection = '', flags = '', descriptor, offset] = args;
-    this.maps.unmap(address, length);
+    this.maps.unmap(this.#process, address, length);
     const open = flags.includes('MAP_SHARED') ? this.#fileOf(descriptor) : null;
     if (open === null) return [];
     const file = asFile(open, open.handle.inode);
     const isWritable = protection.includes('PROT_WRITE');
-    this.maps.map({ ...open, file, address, length, offset: Number(offset), isWritable }, this.moment);
+    const range = { process: this.#process, address, length, offset: Number(offset) };
+    this.maps.map({ ...open, ...range, file, isWritable }, this.moment);
     return [];
   }
 
   #msync({ args: [address, length] }: Completed): Change[] {
-    return this.maps.within(Number(address), Number(length)).flatMap((mapping) => {
+    return this.maps.within(this.#process, Number(address), Number(length)).flatMap((mapping) => {
       const { disk, file, offset } = mapping;
       disk.syncRange(file, offset, offset + mapping.length);
       this.maps.noteSync(this.moment, file, offset, offset + mapping.length);
@@ -335,8 +351,11 @@ export class FileSystem {
     disk.write(file, offset, bytes);
     if (!hasOffset) handle.offset = offset + length;
     if (handle.syncs || /RWF_D?SYNC/.test(flags)) {
-      disk.syncRange(file, offset, offset + length);
-      this.maps.noteSync(this.moment, file, offset, offset + length);
+      this.#syncsOfWrite.push(() => {
+        disk.syncRange(file, offset, offset + length);
+        this.maps.noteSync(this.moment, file, offset, offset + length);
+        return change(open, syncOfWriteWords(shown(open)), true);
+      });
     }
     return change(open, `the write to ${shown(open)}`).map((one) => ({ ...one, written: { file, offset, length } }));
   }

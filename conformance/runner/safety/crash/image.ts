@@ -1,6 +1,7 @@
 /** A directory at one moment, in memory. Paths have one character for each byte, since a name need not be UTF-8. */
 import { closeSync, fstatSync, ftruncateSync, linkSync, mkdirSync, openSync, readdirSync, readSync } from 'node:fs';
 import { writeSync } from 'node:fs';
+import { posix } from 'node:path';
 import { printable } from '../../../../spec/common/text.js';
 import type { NodeId } from '../../../suite/safety/scenario.js';
 import { PAGE, pageEquals, pagesIn, type Content, type Page } from './content.js';
@@ -29,9 +30,11 @@ export function writeImage(directory: string, image: Image): void {
   for (const [path, content] of image) {
     const file = realPath(directory, path);
     const link = content && written.get(content);
-    if (content === null) mkdirSync(file, { recursive: true, mode: 0o700 });
-    else if (link) linkSync(link, file);
-    else {
+    // The search for a missing fsync may add a file to an image without its directory.
+    const folder = content === null ? path : posix.dirname(path);
+    if (folder !== '.') mkdirSync(realPath(directory, folder), { recursive: true, mode: 0o700 });
+    if (link) linkSync(link, file);
+    else if (content !== null) {
       writeContent(file, content);
       written.set(content, file);
     }

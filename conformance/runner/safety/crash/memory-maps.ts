@@ -9,12 +9,15 @@ import { PAGE, pageEquals, pageOf, type Content, type Page } from './content.js'
 import type { Disk } from './disk.js';
 import { realPath, shownPath } from './image.js';
 import type { File } from './inodes.js';
+import type { Process } from './processes.js';
 import { NotModelled } from './trace.js';
 
 /** A file on the disk of a node. */
 export interface MappedFile { readonly name: string; readonly disk: Disk; readonly path: string; readonly file: File }
 
 export interface Mapping extends MappedFile {
+  /** Forked processes get the same addresses for different files. */
+  readonly process: Process;
   readonly address: number;
   readonly length: number;
   /** In the file. */
@@ -65,16 +68,18 @@ export class MemoryMaps {
       { ...mapping, since: moment, firstSync: Infinity, syncedRanges: [], isChanged: false, isTruncated: false });
   }
 
-  /** The parts of mappings within a range of addresses. */
-  within(address: number, length: number): Mapping[] {
+  /** The parts of mappings within a range of addresses. A process that has none there may have inherited them. */
+  within(process: Process, address: number, length: number): Mapping[] {
     const end = address + Math.ceil(length / PAGE) * PAGE;
-    return this.#mappings.flatMap((mapping) => partOf(mapping, address, end));
+    const parts = this.#mappings.flatMap((mapping) => partOf(mapping, address, end));
+    const own = parts.filter((part) => part.process === process);
+    return own.length > 0 ? own : parts;
   }
 
-  unmap(address: number, length: number): void {
+  unmap(process: Process, address: number, length: number): void {
     const end = address + Math.ceil(length / PAGE) * PAGE;
-    this.#mappings =
-      this.#mappings.flatMap((mapping) => [...partOf(mapping, 0, address), ...partOf(mapping, end, Infinity)]);
+    this.#mappings = this.#mappings.flatMap((mapping) =>
+      mapping.process !== process ? [mapping] : [...partOf(mapping, 0, address), ...partOf(mapping, end, Infinity)]);
   }
 
   /** @param file undefined: all files */

@@ -13,7 +13,7 @@ import { writeImage } from './image.js';
 import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
 import { restartFrom, rewind, type Restarted } from './restart.js';
 import { Selection } from './selection.js';
-import { crashWords, lossWords, lostPaths, pointOf, type CrashState } from './state.js';
+import { crashWords, lossWords, lostPaths, pointOf, weakerStates, type CrashState } from './state.js';
 import { NotModelled, STRACE_FLAGS } from './trace.js';
 
 /** The most states that fit the crash point and are checked in shrinking, and the most other shapes in a replay. */
@@ -98,8 +98,7 @@ export class CrashPlayer {
 
   /** The weakest crash at the same moment that violates the same property. It is the closest to the cause. */
   async weakest(state: CrashState, violation: Violation): Promise<[CrashState, Violation]> {
-    for (const loss of state.weaker) {
-      const weaker = { ...state, ...loss, weaker: [] };
+    for (const weaker of weakerStates(state)) {
       const result = await this.restart(weaker);
       const other = result instanceof NotDriven ? null : result.violation;
       if (other?.property === violation.property) return [weaker, other];
@@ -153,9 +152,11 @@ function candidatesOf({ states }: Recorded, crash: CrashPoint, onlyTheNamed: boo
   const ofOperation = states.filter(({ request }) => request.operation === crash.during);
   const lastStep = ofOperation.at(-1)?.request.steps.length;
   const ofStep = ofOperation.filter(({ request }) => request.steps.length === lastStep);
-  const named = ofStep.filter(({ victim, kind, after = '', afterWriteback }) =>
+  const isNamed = ({ victim, kind, after = '', afterWriteback }: CrashState): boolean =>
     victim === crash.on && kind === crash.kind && withoutIds(after) === withoutIds(crash.after ?? '')
-    && afterWriteback === (crash.afterWriteback ?? false));
+    && afterWriteback === (crash.afterWriteback ?? false);
+  // A counterexample may name a weaker crash whose image was listed at an earlier moment, under another name.
+  const named = (ofStep.some(isNamed) ? ofStep : ofStep.flatMap(weakerStates)).filter(isNamed);
   if (onlyTheNamed) return named.slice(-MOST_NAMED);
   const others = new Selection(MOST_OTHERS);
   others.add(ofStep.filter((state) => !named.includes(state)));

@@ -183,7 +183,7 @@ class TracedChannel implements Channel {
     const moments: Moment[] = [];
     const readTrace = (): number => {
       for (const call of this.#trace.newCalls()) {
-        for (const change of this.#files.apply(call)) {
+        for (const change of this.#files.changesOf(call)) {
           changes.push(change);
           this.#bytes += change.written === undefined ? 0 : change.written.length + PAGE;
           this.#updateLive();

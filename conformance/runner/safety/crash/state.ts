@@ -2,6 +2,7 @@
 import type { CrashKind, CrashOperation, CrashPoint, NodeId, Step } from '../../../suite/safety/scenario.js';
 import type { Response } from '../adapter/connection.js';
 import type { Script } from '../cases/play.js';
+import { syncOfWriteWords } from './file-system.js';
 import { digestAt, shownPath, type Image, type Images } from './image.js';
 
 /** A scenario as it went under strace. */
@@ -59,6 +60,9 @@ export interface CrashState extends Loss {
 
 export const isPowerLoss = ({ kind }: Loss): boolean => kind !== 'process-crash';
 
+export const weakerStates = (state: CrashState): CrashState[] =>
+  state.weaker.map((loss) => ({ ...state, ...loss, weaker: [] }));
+
 export const pointOf = ({ victim, kind, request, after, afterWriteback }: CrashState): CrashPoint => ({
   on: victim, kind, during: request.operation,
   ...after !== undefined && { after }, ...afterWriteback && { afterWriteback },
@@ -95,7 +99,9 @@ export function lossWords(state: CrashState, cure: readonly string[] | null): st
       const result = `${name} ${nameLoss(state, path)}`;
       return cure === null ? `the file ${result}` : `the directory of ${name} lacks an fsync, so ${result}`;
     }
-    return `the file ${name} ${cure === null ? '' : 'lacks an fsync, and '}${dataLoss(state, path)}`;
+    // No store can sync sooner than a write with O_DSYNC does. It has to cope with the loss.
+    const lacksFsync = cure !== null && state.before !== syncOfWriteWords(name);
+    return `the file ${name} ${lacksFsync ? 'lacks an fsync, and ' : ''}${dataLoss(state, path)}`;
   });
   return [
     ...state.afterWriteback ? ['all that was written before this request has reached the disk'] : [],

@@ -1,6 +1,5 @@
 //go:build v2
 
-// Package witness shows the findings without cutcheck. A test passes while its bug exists.
 package witness
 
 import (
@@ -15,14 +14,7 @@ import (
 	"github.com/dgraph-io/badger/v2/pb"
 )
 
-var masterKey = bytes.Repeat([]byte{7}, 32)
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var open = badger.Open
 
 // defaults are Badger's own options, not the adapter's.
 func defaults(directory string) badger.Options {
