@@ -16,6 +16,7 @@ import { checkStates, hasPython, pythonStore, withPlayer, type Checked } from '.
 // Only the model needs the fsyncs, and in memory they cost nothing.
 if (existsSync('/dev/shm')) process.env['TMPDIR'] = '/dev/shm';
 
+const STATES = 48;
 const store = (words: string): string[] => pythonStore(...words.split(' '));
 const ROTATIONS: Script = { title: 'Two rotations, a write and a snapshot', steps: [
   { on: 'n1', op: 'elect' }, { on: 'n1', op: 'rotate', retry: true }, { on: 'n1', op: 'rotate', retry: true },
@@ -41,13 +42,13 @@ const TWINS: readonly (readonly [string, string, string, RegExp])[] = [
 const twins = new Map<string, Checked>();
 for (const [bug, correct, variant, words] of TWINS) {
   withStrace(`a store fails if ${bug}, and passes otherwise`, async (t) => {
-    const faulty = await checkStates(store(`${correct} ${variant}`), [ROTATIONS], { states: 60 });
+    const faulty = await checkStates(store(`${correct} ${variant}`), [ROTATIONS], { states: 100 });
     t.regex(faulty.failures.join(), words);
-    const twin = twins.get(correct) ?? await checkStates(store(correct), [ROTATIONS], { states: 60 });
+    const twin = twins.get(correct) ?? await checkStates(store(correct), [ROTATIONS], { states: STATES });
     twins.set(correct, twin);
     const { failures, badReplies, counts, verdict } = twin;
     t.deepEqual([failures, badReplies], [[], []]);
-    t.like(counts, { checked: 60, unmodelled: 0 });
+    t.like(counts, { checked: STATES, unmodelled: 0 });
     t.notRegex(verdict, /passed in a new process/);
     t.regex(verdict, /a new file that is synced while its directory is not/);
     t.is(/crashes after \d+ system calls: their requests wrote to a memory map/.test(verdict),
@@ -57,14 +58,16 @@ for (const [bug, correct, variant, words] of TWINS) {
 }
 
 withStrace('a store passes that extends its file, and refuses a size that it never had', async (t) => {
-  t.like(await checkStates(store('extended'), [ROTATIONS], { states: 60 }), { failures: [], counts: { checked: 60 } });
+  const { failures, counts } = await checkStates(store('extended'), [ROTATIONS], { states: STATES });
+  t.deepEqual([failures, counts.checked], [[], STATES]);
 }, hasPython);
 
 withStrace('a first file that is never synced does not mask a later mistake', async (t) => {
-  const { failures } = await checkStates(store('log first-file-unsynced keyring-unsynced'), [ROTATIONS],
-    { states: 100 }, /keyring lacks an fsync/);
+  const unmasked = /written before this request has reached the disk\. The file keyring lacks an fsync/;
+  const { failures } =
+    await checkStates(store('log first-file-unsynced keyring-unsynced'), [ROTATIONS], { states: 100 }, unmasked);
   t.regex(failures[0] ?? '', /The file identity lacks an fsync/);
-  t.regex(failures.at(-1) ?? '', /written before this request has reached the disk\. The file keyring lacks an fsync/);
+  t.regex(failures.at(-1) ?? '', unmasked);
 }, hasPython);
 
 withStrace('a counterexample has the weakest crash, and blames no fsync that would not cure it', async (t) => {
@@ -84,12 +87,8 @@ withStrace('a counterexample has the weakest crash, and blames no fsync that wou
 }, hasPython);
 
 withStrace('two equal system calls of one request are told apart', async (t) => {
-  const lagging: Script = { title: 'A follower applies two rotations at once', steps: [
-    { on: 'n1', op: 'elect' }, { on: 'n3', op: 'partition' }, { on: 'n1', op: 'rotate', retry: true },
-    { on: 'n1', op: 'rotate', retry: true }, { on: 'n3', op: 'heal' }, { on: 'n1', op: 'sync' },
-  ] };
-  const { states } = await withPlayer(store('log'), (player) => player.recorder.record(lagging, true));
-  const told = states.filter(({ victim }) => victim === 'n3').map(crashWords).join('\n');
+  const { states } = await withPlayer(store('log saves-twice'), (player) => player.recorder.record(ROTATIONS, true));
+  const told = states.map(crashWords).join('\n');
   t.regex(told, /after the write to keyring\.tmp \(number 1 of 2\)/);
   t.regex(told, /after the write to keyring\.tmp \(number 2 of 2, following rename\(keyring\.tmp, keyring\)\)/);
 }, hasPython);

@@ -140,7 +140,7 @@ withStrace('the verdict says what it could not see', async (t) => {
     t.regex(report.headline, /^conformant: .*crash states: not tested$/);
     t.true(gaps(report).includes(`crash states: ${reason}`), gaps(report));
     t.is(safetyExitCode(report), 5);
-    t.regex(safetyJunit(report), new RegExp(`name="crash states are checked">\\s*<failure [^>]*${reason}`));
+    t.regex(safetyJunit(report), new RegExp(`name="crash states are checked"[^>]*>\\s*<failure [^>]*${reason}`));
   }
 });
 

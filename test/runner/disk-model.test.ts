@@ -16,17 +16,17 @@ import { isUnlinked, NotModelled, STRACE_FLAGS, TraceParser } from '../../confor
 import { CRASH_KINDS, type CrashKind } from '../../conformance/suite/safety/scenario.js';
 import { runs } from '../long.js';
 import { withStrace } from '../support/strace.js';
+import { hasPython, PYTHON } from './crash-states/check.js';
 
 const home = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck-disk "é" ')));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const newDirectory = (): string => mkdtempSync(join(home, 'run-'));
 
-const hasPython = spawnSync('python3', ['--version']).status === 0;
 const RANDOM_CALLS = join(packageRoot(), 'test/runner/crash-states/random-calls.py');
 
 function traceOf(cwd: string, ...args: string[]): string {
   const file = join(home, 'trace');
-  const [strace = '', ...rest] = underStrace(STRACE_FLAGS, file, ['python3', '-I', '-S', ...args]);
+  const [strace = '', ...rest] = underStrace(STRACE_FLAGS, file, [PYTHON, '-I', '-S', ...args]);
   const { status, stderr } = spawnSync(strace, rest, { cwd, encoding: 'utf8' });
   if (status !== 0) throw new Error(stderr);
   return readFileSync(file, 'latin1');

@@ -10,11 +10,14 @@ import type { CrashCounts } from '../../../conformance/runner/safety/crash/cover
 import { CrashPlayer } from '../../../conformance/runner/safety/crash/player.js';
 import { Directories } from '../../../conformance/runner/scenarios/directories.js';
 
-export const hasPython = spawnSync('python3', ['-c', 'import sqlite3']).status === 0;
+const probe = spawnSync('python3', ['-c', 'import sqlite3, sys; print(sys.executable)'], { encoding: 'utf8' });
+export const hasPython = probe.status === 0;
+/** The interpreter itself. `python3` may be a shell script, which is slow under strace. */
+export const PYTHON = hasPython ? probe.stdout.trim() : 'python3';
 
 /** The command of python/adapter.py. */
 export const pythonStore = (...args: readonly string[]): string[] =>
-  ['python3', '-B', '-S', join(packageRoot(), 'test/runner/crash-states/python/adapter.py'), ...args];
+  [PYTHON, '-B', '-S', join(packageRoot(), 'test/runner/crash-states/python/adapter.py'), ...args];
 
 export async function withPlayer<Result>(
   command: readonly string[], work: (player: CrashPlayer) => Promise<Result>,

@@ -44,8 +44,9 @@ class SqliteWal(Sqlite):
 
 
 class Log:
-    """Each commit appends a record with a checksum. The keyring has its own file. Both take several pages."""
+    """Each commit appends a record with a checksum. The keyring has its own file, of several pages."""
     FLAGS = 0
+    PADS_RECORDS = False
 
     def __init__(self, directory, variants):
         self.directory, self.variants, self.end = directory, variants, 0
@@ -84,9 +85,13 @@ class Log:
     def commit(self, changes):
         rows = {name: value and value.hex() for name, value in changes.items()}
         if 'keyring' in rows:
-            self.save_keyring(zlib.compress(rows.pop('keyring').encode().ljust(2 * PAGE), level=0))
+            keyring = zlib.compress(rows.pop('keyring').encode().ljust(2 * PAGE), level=0)
+            # Saving it twice is no bug.
+            for _ in range(2 if 'saves-twice' in self.variants else 1):
+                self.save_keyring(keyring)
         body = json.dumps(rows).encode()
-        body += b' ' * (PAGE + -(len(body) + HEADER.size) % PAGE)
+        if self.PADS_RECORDS:
+            body += b' ' * (PAGE + -(len(body) + HEADER.size) % PAGE)
         record = HEADER.pack(len(body), zlib.crc32(body)) + body
         self.write(record)
         self.end += len(record)
@@ -112,6 +117,7 @@ class Log:
 
 class Extended(Log):
     """It sets the size before it writes, as redb does, and refuses a size that the file never had."""
+    PADS_RECORDS = True
 
     def load(self):
         size = os.fstat(self.file).st_size
@@ -130,6 +136,7 @@ class Extended(Log):
 
 class Preallocated(Log):
     """The correct variants `64-mib` and `filled` make the file large, and write all of it."""
+    PADS_RECORDS = True
 
     def __init__(self, directory, variants):
         super().__init__(directory, variants)
@@ -149,6 +156,7 @@ class Preallocated(Log):
 
 class Dsync(Log):
     FLAGS = os.O_DSYNC
+    PADS_RECORDS = True
 
     def write(self, record):
         if 'header-only' not in self.variants:
