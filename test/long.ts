@@ -24,6 +24,8 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety-failures': 'under the profile safety no failure hides, and each leads to its line',
   'safety-verdict': 'the verdict of the profile safety says what a run has tested',
   'safety-kinds': 'stores without a cutover call or below Raft, and upgrades',
+  'safety-ciphers': 'a misused cipher is found in any place, and notes name what no property forbids',
+  'safety-known-failures': 'a list of known failures is stable and hides nothing, and each cause gets its steps',
   'safety-habits': 'stores that batch, or take snapshots on their own schedule; the cases of a release keep their steps',
   'safety-library': 'what real Raft libraries do, under the profile safety',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',
@@ -95,6 +97,7 @@ export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
+  'safety-ciphers', 'safety-known-failures',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */

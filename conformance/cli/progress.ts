@@ -30,6 +30,19 @@ export function crashStateProgress(onBegin: () => void): (progress: CrashStatePr
   };
 }
 
+const HEARTBEAT_MS = 30_000;
+
+/** Without a terminal there is no bar, and CI systems end a silent job. So a timer repeats the latest status. */
+export function heartbeat(): (status: string) => void {
+  const begun = performance.now();
+  let latest: string | undefined;
+  const beat = (): void => tell(`still running after ${timeWords(performance.now() - begun)}: ${latest}.`);
+  return (status) => {
+    if (latest === undefined && !process.stderr.isTTY) setInterval(beat, HEARTBEAT_MS).unref();
+    latest = status;
+  };
+}
+
 const timeWords = (ms: number): string => ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : ms < 5_400_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;
 
 export interface ProgressBar {

@@ -126,13 +126,17 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     progress.stop();
     if (report.problem !== null) tell(report.problem);
     if (flags.json === true) printJson(report);
-    else if (report.profile === 'safety') printSafety(report, flags.out);
+    else if (report.profile === 'safety') printSafety(report, flags.out, record);
     else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
     if (!record && report.profile === 'safety') return safetyExitCode(report);
     if (!record) return exitCodeOf(report.verdict, report.baseline);
     tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);
     if (!isRecordable(report)) return exitCodeOf(report.verdict);
-    return report.profile === 'safety' && report.crash_states?.checked === 0 ? exitCodeOf('nothing-ran') : 0;
+    if (report.profile !== 'safety') return 0;
+    if (report.failures.some(({ repeats }) => repeats === false)) {
+      tell('A failure did not repeat. So the list says #nondeterministic, and any schedule may show a listed message.');
+    }
+    return report.crash_states?.checked === 0 ? exitCodeOf('nothing-ran') : 0;
   } finally {
     progress.stop();
     traced?.end();

@@ -15,40 +15,60 @@ import { MOST_GROUPS } from '../runner/safety/failures/counterexamples.js';
 import { CrashPlayer, requireLogLoad, requireTracing } from '../runner/safety/crash/player.js';
 import type { Script } from '../runner/safety/cases/play.js';
 import { nameOf } from '../runner/safety/oracle/properties.js';
-import { countRows, failureLines, numbered, propertyRow, stackLines } from '../runner/safety/report/report.js';
-import type { SafetyReport } from '../runner/safety/report/report.js';
+import { countRows, failureLines, noteText, numbered, propertyRow } from '../runner/safety/report/report.js';
+import { shortMessage, stackLines, type SafetyReport } from '../runner/safety/report/report.js';
 import { runSafety, type SafetyRun } from '../runner/safety/run.js';
 import { Directories } from '../runner/scenarios/directories.js';
 import { tell } from '../shared/exit.js';
+import { pagePath } from '../shared/manual.js';
 import { didYouMean } from '../shared/nearest.js';
 import { palette, printJsonLine, printLines, tellText } from '../shared/print.js';
 import { removeAtExit, withSignals } from '../shared/processes.js';
 import { isOfSafety, readSafetyScenario } from '../suite/safety/files.js';
-import { progressBar } from './progress.js';
+import { heartbeat, progressBar } from './progress.js';
 
 /** One failure of each message, with its counterexample. */
-function counterexampleLines({ failures, baseline }: SafetyReport): string[] {
+function counterexampleLines({ failures }: SafetyReport): string[] {
   const { red } = palette();
-  const isKnown = (check: string): boolean => baseline?.differing.every((one) => one.check !== check) === true;
-  const groups = failures.filter(({ check, same_as: like }) => like === undefined && !isKnown(check));
+  const groups = failures.filter(({ known, same_as: like }) => like === undefined && known !== true);
+  const shrunk = groups.filter(({ steps }, at) => at < MOST_GROUPS || steps.length > 0);
+  const left = groups.length - shrunk.length;
   return [
-    ...groups.slice(0, MOST_GROUPS).flatMap((failure) => {
-      const others = failures.filter(({ same_as: like }) => like === failure.case).length;
+    ...shrunk.flatMap((failure) => {
+      const { others = 0 } = failure;
       return [
         `${red('FAIL')} ${failure.case}`, ...failureLines(failure),
         ...failure.again === undefined ? [] : [`  again: ${failure.again}`],
         ...others > 0 ? [`  ${count(others, 'more case fails', 'more cases fail')} with this message.`] : [], '',
       ];
     }),
-    ...groups.length <= MOST_GROUPS ? [] : [
-      `A run shrinks ${MOST_GROUPS} failures. The report lists ${count(groups.length - MOST_GROUPS, 'other message')}.`,
-      '',
-    ],
+    ...left === 0 ? []
+      : [`A run shrinks ${MOST_GROUPS} failures. The report lists ${count(left, 'other message')}.`, ''],
   ];
 }
 
-/** The counterexamples, then the verdict with what it rests on. */
-export function printSafety(report: SafetyReport, out: string): void {
+/** First what the reader can change. The reports have the whole list of what the profile never tests. */
+function gapLines({ not_tested_by_cause: gaps }: SafetyReport): string[] {
+  if (gaps === undefined) return [];
+  const { adapter, run, profile } = gaps;
+  const width = Math.max(0, ...adapter.map(({ what }) => what.length)) + 2;
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  return [
+    ...section('Not tested until you switch it on:', adapter.map(({ what, field }) => what.padEnd(width) + field)),
+    ...section('Not tested in this run:', run),
+    `Never tested: membership changes, client reads, and ${profile.length - 2} more. `
+    + `See ${pagePath('spec/safety/properties.md')}#never-tested`,
+  ];
+}
+
+function noteLines({ notes, case_notes: caseNotes = [] }: SafetyReport): string[] {
+  const commands = new Map(caseNotes.map((note) => [noteText(note), note.again]));
+  return notes.flatMap((note) => commands.get(note) === undefined ? note : [note, `  again: ${commands.get(note)}`]);
+}
+
+/** The counterexamples, then the verdict with what it rests on. @param records the differences go into the list */
+export function printSafety(report: SafetyReport, out: string, records = false): void {
   const { bold, green, red } = palette();
   const { verdict, counts, baseline, stderr: [stderr, ...moreStderr] = [] } = report;
   const row = ([name, text]: readonly string[]): string => `  ${name?.padEnd(15)}${text}`;
@@ -63,9 +83,9 @@ export function printSafety(report: SafetyReport, out: string): void {
     ...report.implementation === null ? [] : [
       ...report.properties.map(propertyRow).map(row),
       ...counts === undefined ? [] : ['Reached:', ...countRows(counts, report.crash_states).map(row)],
-      'Not tested:', ...report.not_tested.map((gap) => `  ${gap}`), ...report.notes,
+      ...gapLines(report), ...noteLines(report),
     ],
-    ...baseline === undefined ? [] : comparedLines(baseline),
+    ...baseline === undefined || records ? [] : comparedLines(baseline),
     ...stderr === undefined || verdict === 'conformant' ? []
       : [`The adapter's stderr: ${stderr}${moreStderr.length > 0 ? `, and ${moreStderr.length} more beside it` : ''}`],
     `Report: ${join(out, 'report.html')}`,
@@ -73,12 +93,13 @@ export function printSafety(report: SafetyReport, out: string): void {
 }
 
 /** Prints each failure when it is found, and at a signal the counterexamples as far as they are shrunk. */
-export function watchFailures(isJson: boolean): Pick<SafetyRun, 'onFailure' | 'onInterrupt'> {
+export function watchFailures(isJson: boolean): Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'> {
   const print = (lines: readonly string[]): void => isJson ? lines.forEach(tellText) : printLines(lines);
   return {
     onFailure: ({ case: id, property, got, scenario }) =>
-      print([`Found in ${id}, "${nameOf(property)}": ${got}`, `  saved as ${scenario}`]),
+      print([`Found in ${id}, "${nameOf(property)}": ${shortMessage({ got })}`, `  saved as ${scenario}`]),
     onInterrupt: (report) => print(counterexampleLines(report)),
+    onStatus: heartbeat(),
   };
 }
 
@@ -192,6 +213,8 @@ export async function replaySafety(
     });
     const { violation, got, missing, untested, problem, crashStates = 0 } = played;
     if (problem !== undefined) throw new NotDriven(problem);
+    for (const { message } of played.leaks) show({ type: 'known', message }, `Known, so the steps went on: ${message}`);
+    for (const note of played.notes) show({ type: 'note', ...note }, `Note: ${note.message}.`);
     if (violation !== null) {
       const { property, storeStack: stack } = violation;
       show({ type: 'replayed', failed: true, property, got, stack }, `Violated "${nameOf(property)}": ${got}`,

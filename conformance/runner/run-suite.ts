@@ -15,14 +15,14 @@ import { referenceCommand, referenceFlags, safetyReferenceCommand, type Referenc
 import { SafetyOnly } from './process/handshake.js';
 import { trackProgress, type Progress } from './progress.js';
 import type { Compared } from './report/baseline.js';
-import { knownIn, readBaseline, stamped, versionOf, writeBaseline, type BaselineFile } from './report/baseline-file.js';
+import { knownIn, readBaseline, stamped, writeBaseline, type BaselineFile } from './report/baseline-file.js';
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
 import type { CrashOptions } from './safety/crash/check.js';
 import { CRASH_CASES } from './safety/crash/coverage.js';
 import { safetyCases } from './safety/cases/cases.js';
-import { CheckNames } from './safety/failures/known-failures.js';
+import { CheckNames, KnownFailures } from './safety/failures/known-failures.js';
 import type { SafetyReport } from './safety/report/report.js';
 import { runSafety, type SafetyRun } from './safety/run.js';
 
@@ -77,8 +77,8 @@ export async function runSuite(options: OptionsOfAnyKind = {}): Promise<Report |
 
 /** What `cutcheck run` has beyond the options of `runSuite`. */
 export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced' | 'crashMs' | 'onCrashProgress'> {
-  /** Under the profile `safety`: for printing failures before the run ends. */
-  readonly watch?: Pick<SafetyRun, 'onFailure' | 'onInterrupt'>;
+  /** Under the profile `safety`: for printing failures and progress before the run ends. */
+  readonly watch?: Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'>;
   readonly onCrashStates?: CrashOptions['onProgress'];
   readonly onEvent?: (event: RunEvent) => void;
   /** Write the failures into the list of known failures, if the run has a verdict. */
@@ -133,18 +133,15 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
   const checks = new CheckNames(allIds);
   const baseline = baselineOf(options, record, allIds.flatMap((id) => checks.ofCase(id)));
   const { run: only = [], skip = [] } = options;
-  const report = await runSafety({
+  // A list that --record is about to create is no older than any case.
+  const list = baseline === null || existsSync(baseline.path) ? baseline : stamped(baseline, packageVersion());
+  return await runSafety({
     ...options, ...more.watch, cases, selected: selectIds(ids, only, skip), namesCases: only.length > 0,
     records: record, crashStates,
     target: adapter ?? command ?? safetyReferenceCommand(more, crash === 'all'),
     replayWith: command === undefined ? referenceFlags(more) : undefined,
-    baseline: baseline === null ? undefined
-      : { file: baseline.path, known: knownIn(baseline), version: versionOf(baseline) },
+    baseline: list === null ? undefined : new KnownFailures(list),
   });
-  if (record && baseline !== null && isRecordable(report)) {
-    writeBaseline(stamped(baseline, packageVersion()), report.baseline);
-  }
-  return report;
 }
 
 async function judgeStage6E(

@@ -123,11 +123,15 @@ export function baselineText({ lines, end }: BaselineFile, { differing }: Compar
   return [...kept, ...added].map((line) => `${line}${end}`).join('');
 }
 
-/** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */
 export function writeBaseline(file: BaselineFile, compared: Compared, failures: Failures = []): void {
+  writeBaselineText(file, baselineText(file, compared, failures));
+}
+
+/** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */
+export function writeBaselineText(file: BaselineFile, text: string): void {
   try {
     const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
-    writeFileSync(`${path}.part`, baselineText(file, compared, failures));
+    writeFileSync(`${path}.part`, text);
     renameSync(`${path}.part`, path);
   } catch (error) {
     throw new InputError(`--baseline: expected a file that can be written, and ${file.path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''}); it is as it was`);

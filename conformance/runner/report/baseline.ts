@@ -168,8 +168,9 @@ const SAYS: Readonly<Record<Differing['is'], string>> = {
 };
 
 /** A line for the check, or one for each of its cases that differ. */
-function linesOf({ check, is, known, now, cases, since }: Differing): string[] {
+function linesOf({ check, is, known, now, cases, since, message }: Differing): string[] {
   const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
+  if (message !== undefined) return [`${start}: ${printable(message, 200)}`];
   const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
   const how = is === 'new' ? ` (${now}${isNewCase})` : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
   return cases?.map((id) => `${start} in ${printable(id, 200)}`) ?? [`${start}${how}`];
@@ -194,8 +195,9 @@ export function comparedLines({ file, differing, same, untested }: Compared): st
 export function recordedWords({ file, differing, same, untested }: Compared): string {
   const of = (...kinds: readonly Differing['is'][]): Differing[] => differing.filter(({ is }) => kinds.includes(is));
   const gone = of('passes', 'gone');
-  const named = ({ check, cases }: Differing): string =>
-    `${cases === undefined ? '' : `${count(cases.length, 'case')} of `}${printable(check, 100)}`;
+  const partOf = ({ cases, message }: Differing): string =>
+    message !== undefined ? 'a message of ' : cases === undefined ? '' : `${count(cases.length, 'case')} of `;
+  const named = (one: Differing): string => `${partOf(one)}${printable(one.check, 100)}`;
   const added = new Set(of('new', 'changed').map(({ check }) => check));
   const deleted = gone.length === 0 ? '' : `, and without ${gone.map(named).join(', ')}`;
   return `${file} has ${count(same + untested + added.size, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.`;

@@ -69,6 +69,7 @@ export const report = z.object({
       is: z.enum(['new', 'changed', 'passes', 'gone']).describe('`new`: it fails, and is not in the list. `changed`: it fails with other kinds or reasons. `passes`: it is in the list. `gone`: the suite has no such check.'),
       known: z.string().optional().describe('How it fails by the list.'), now: z.string().optional().describe('How it fails now.'),
       cases: z.array(z.string()).optional().describe('Of an invariant that is listed by its cases: those that differ.'),
+      message: z.string().optional().describe('Under the profile `safety`: the one message of the check that differs.'),
       since: z.string().optional()
         .describe('Of a new failure whose case is newer than the list: the version that added the case.'),
     })),

@@ -11,7 +11,8 @@ import { addCounts, noCounts } from './oracle/coverage.js';
 import { CrashCheck, type CrashOptions } from './crash/check.js';
 import { CRASH_CASES, type CrashCoverage } from './crash/coverage.js';
 import { CrashPlayer, requireLogLoad } from './crash/player.js';
-import type { Baseline, CheckNames } from './failures/known-failures.js';
+import type { CheckNames, KnownFailures } from './failures/known-failures.js';
+import type { Notes } from './failures/notes.js';
 import { Player, type Played, type Script } from './cases/play.js';
 import type { Violation } from './oracle/properties.js';
 import type { CaseResult } from './report/report.js';
@@ -22,9 +23,9 @@ export interface JudgeOptions {
   readonly selected?: ReadonlySet<string>;
   /** The user has named the selected cases. So the report also lists those that are for other stores. */
   readonly namesCases?: boolean;
-  readonly baseline?: Baseline | undefined;
+  readonly baseline?: KnownFailures | undefined;
   /** The failures go into the baseline, so none ends the run. */
-  readonly records?: boolean;
+  readonly records?: boolean | undefined;
   readonly jobs?: number | undefined;
   readonly failFast?: boolean | undefined;
   /** Also check crash states. */
@@ -32,6 +33,7 @@ export interface JudgeOptions {
   /** Keeps the result of the control runs for the next run on the same adapter. */
   readonly memo?: { control?: Control };
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  readonly onStatus?: ((status: string) => void) | undefined;
 }
 
 interface Tools {
@@ -41,6 +43,7 @@ interface Tools {
   readonly slow: number;
   readonly directories: Directories;
   readonly counterexamples: Counterexamples;
+  readonly notes: Notes;
   readonly checks: CheckNames;
 }
 
@@ -61,22 +64,23 @@ export class Judge {
   readonly foreignLinks = new Set<string>();
   /** What endings could not test. */
   readonly untested = new Set<string>();
+  /** The cases that a known failure has ended before their last step. */
+  endedEarly = 0;
   readonly #options: JudgeOptions;
   readonly #tools: Tools;
-  readonly #known: ReadonlySet<string>;
 
   constructor(options: JudgeOptions, tools: Tools) {
     this.#options = options;
     this.#tools = tools;
-    this.#known = new Set(options.baseline?.known.map(({ check }) => check));
   }
 
   /** @returns how an adapter broke down at its end, if one did @throws NotDriven, Interrupted */
   async all(): Promise<string | null> {
-    const { jobs = 2, failFast = false, memo = {}, crashStates, onProgress } = this.#options;
+    const { jobs = 2, failFast = false, memo = {}, crashStates, onProgress, onStatus } = this.#options;
     const { connect, directories, counterexamples } = this.#tools;
     const first = connect();
     const player = new Player(first, directories);
+    onStatus?.('the control runs');
     this.hello = await first.hello();
     if (crashStates !== undefined) requireLogLoad('--crash all', this.hello.safety);
     memo.control ??= await runControls(player, this.hello.safety);
@@ -89,8 +93,9 @@ export class Judge {
     const work = async (worker: AnyPlayer): Promise<void> => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         onProgress?.({ done: total - queue.length, total, current: next.id });
-        const failure = await this.#judge(worker, next);
-        if (failure !== null && this.#endsTheRun(failure)) queue.length = 0;
+        onStatus?.(`${total - queue.length} of ${total} cases`);
+        const failures = await this.#judge(worker, next);
+        if (failures.some((failure) => this.#endsTheRun(failure))) queue.length = 0;
       }
     };
     const more = failFast ? 0 : Math.max(0, Math.min(jobs, total) - 1);
@@ -102,7 +107,7 @@ export class Judge {
     if (crashStates !== undefined && !counterexamples.failures.some((failure) => this.#endsTheRun(failure))) {
       await this.#checkCrashStates(crashStates, planned, players.filter((one) => one instanceof CrashPlayer));
     }
-    await counterexamples.shrink(players[0] ?? player);
+    await counterexamples.shrink(players);
     for (const one of players) if (one instanceof CrashPlayer) await one.recorder.close();
     const breakdowns = await Promise.all(connections.map((connection) => connection.close()));
     return breakdowns.map((one) => one && `${one}, at "bye".`).find((one) => one !== null) ?? null;
@@ -122,10 +127,11 @@ export class Judge {
 
   async #checkCrashStates(options: CrashOptions, cases: readonly Case[], players: CrashPlayer[]): Promise<void> {
     const { results } = this;
+    this.#options.onStatus?.('crash states');
     const passed = cases.filter(({ id }) => results.get(id)?.verdict === 'passed');
     const recorded = passed.map(({ id, script }) => [id, script] as const);
     const check = new CrashCheck(recorded, { ...options, isEager: this.#options.failFast }, {
-      onBadReply: (played) => this.#tools.counterexamples.addBadReply(played),
+      onBadReply: (played) => this.#tools.notes.addBadReply(played),
       onChecked: (id, ms) => {
         const result = results.get(id) ?? { id, title: CRASH_CASES.get(id) ?? '', ms: 0, verdict: 'passed' };
         results.set(id, { ...result, ms: result.ms + Math.round(ms) });
@@ -155,25 +161,39 @@ export class Judge {
     });
   }
 
-  async #judge(player: AnyPlayer, one: Case): Promise<Failure | null> {
-    const { id, script } = one;
+  async #judge(player: AnyPlayer, one: Case): Promise<Failure[]> {
+    const { id, script, order } = one;
+    const { baseline, records = false } = this.#options;
+    const { checks, notes } = this.#tools;
+    // A list must have all the leaks of a case, since the next run goes on after those that it has.
+    const goesOnAfter = (violation: Violation): boolean =>
+      records || baseline?.hasMessageOf({ id, check: checks.of(id, violation.property), violation }) === true;
     const begun = performance.now();
-    const played = await player.play(script);
-    if (played.problem !== undefined) this.#tools.counterexamples.addBadReply(played);
+    const played = await player.play(script, { goesOnAfter });
     this.#count(id, script, played, Math.round(performance.now() - begun));
-    return played.violation && await this.#fail(player, one, played, played.violation);
+    notes.add(id, order, played);
+    if (played.problem !== undefined) notes.addBadReply(played);
+
+    const failures: Failure[] = [];
+    for (const leak of played.leaks) failures.push(await this.#fail(player, one, endedAt(played, leak), leak));
+    if (played.violation === null) return failures;
+    const last = await this.#fail(player, one, played, played.violation);
+    // The flipped bit is the last step of its case.
+    if ((last.isKnown || records) && last.violation.property !== 'integrity') this.endedEarly += 1;
+    return [...failures, last];
   }
 
   async #fail(player: AnyPlayer, { id, script, order }: Case, played: Played, violation: Violation): Promise<Failure> {
     const check = this.#tools.checks.of(id, violation.property);
-    const isKnown = this.#known.has(check);
+    const isKnown = this.#options.baseline?.has({ id, check, violation }) === true;
     const failure: Failure = { id, check, order, script, played, violation, isKnown, repeats: null };
     await this.#tools.counterexamples.add(failure, player);
     return failure;
   }
 
   #count(id: string, { title, reaches }: Script, played: Played, ms: number): void {
-    const { violation, missing, untested, scenario } = played;
+    const { missing, untested, scenario } = played;
+    const violation = played.violation ?? played.leaks[0] ?? null;
     addCounts(this.counts, played.counts);
     for (const source of played.largeFiles) this.largeFiles.add(source);
     for (const source of played.foreignLinks) this.foreignLinks.add(source);
@@ -191,4 +211,14 @@ export class Judge {
   get hintForEntries(): string | null {
     return this.control?.suggestsBelowRaft === true ? BELOW_RAFT : null;
   }
+}
+
+/** A case that went on after a leak, as a scenario that this leak ends. */
+function endedAt(played: Played, leak: Violation): Played {
+  const { knownLeaks: _, ...scenario } = played.scenario;
+  const knownLeaks = played.leaks.slice(0, played.leaks.indexOf(leak)).map(({ pattern }) => pattern);
+  return {
+    ...played, violation: leak, got: [leak.message, ...played.remarks].join(' '),
+    scenario: { ...scenario, ...knownLeaks.length > 0 && { knownLeaks } },
+  };
 }

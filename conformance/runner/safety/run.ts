@@ -13,12 +13,14 @@ import { Counterexamples, type CounterexampleOptions } from './failures/countere
 import { CRASH_CASES } from './crash/coverage.js';
 import { requireTracing } from './crash/player.js';
 import { Judge, type JudgeOptions } from './judge.js';
-import { CheckNames, compareFailures } from './failures/known-failures.js';
+import { CheckNames } from './failures/known-failures.js';
+import { Notes } from './failures/notes.js';
+import { ScenarioFiles, type ScenarioFileOptions } from './failures/scenario-files.js';
 import { safetyJunit, safetyPage } from './report/page.js';
 import { statementOf, type SafetyFailure, type SafetyReport } from './report/report.js';
 
 /** `replayWith` defaults to `--` and the adapter's command. */
-export interface SafetyRun extends JudgeOptions, CounterexampleOptions {
+export interface SafetyRun extends JudgeOptions, CounterexampleOptions, ScenarioFileOptions {
   readonly target: AdapterOfAnyKind | readonly string[];
   readonly data?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -51,45 +53,51 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     };
     const checks = new CheckNames([...cases.keys(), ...CRASH_CASES.keys()]);
     const replayWith = command === null ? undefined : run.replayWith ?? ['--', ...command];
-    const counterexamples = new Counterexamples({ ...run, replayWith });
+    const files = new ScenarioFiles({ out: run.out, replayWith });
+    const counterexamples = new Counterexamples(files, run);
+    const notes = new Notes(files);
     // A store in this process may have global state.
     const jobs = command === null ? 1 : run.jobs;
-    const judge = new Judge({ ...run, jobs }, { connect, command, slow, directories, counterexamples, checks });
+    const tools = { connect, command, slow, directories, counterexamples, notes, checks };
+    const judge = new Judge({ ...run, jobs }, tools);
     const end = await judge.all().catch((error: unknown) => {
       if (error instanceof NotDriven || error instanceof Interrupted) return error;
       throw error;
     });
     await Promise.all(connections.map((connection) => connection.close()));
 
-    const { badReplies } = counterexamples;
+    const { badReplies } = notes;
     const afterCrash = badReplies[0] && `after a crash, ${badReplies[0].problem}`;
     const problem = (end instanceof Error ? end.message : end) ?? afterCrash ?? null;
     const implementation = judge.hello && { ...judge.hello.implementation, safety: judge.hello.safety };
-    const [found, frames] = counterexamples.describe();
-    const failures = found.map((failure) => withHint(failure, judge.hintForEntries));
-    const tested = [...judge.results.values()].filter(({ verdict }) => verdict === 'passed' || verdict === 'failed')
+    const found = counterexamples.describe();
+    const failures = found.map(({ failure }) => withHint(failure, judge.hintForEntries));
+    const tested = new Set([...judge.results.values()]
+      .filter(({ verdict }) => verdict === 'passed' || verdict === 'failed')
       // A known failure of a crash state may be among the shapes that the budget has left out.
       .filter(({ id }) => !CRASH_CASES.has(id) || judge.crashCoverage?.isComplete === true)
-      .flatMap(({ id }) => checks.ofCase(id));
+      .flatMap(({ id }) => checks.ofCase(id)));
     const stderr = events.flatMap((event) =>
       event.type === 'stop' && event.stderr ? join(out ?? '', event.stderr) : []);
     const report: SafetyReport = {
       schema: 1, profile: 'safety', suite: { version: packageVersion() }, started,
       duration_ms: Math.round(performance.now() - begun), command, implementation, problem,
       ...end instanceof AdapterFault && end.trace !== undefined && { stack: end.trace },
-      ...statementOf(judge, problem, failures), failures,
+      ...statementOf(judge, problem, failures, notes.save()), failures,
       ...badReplies.length > 0 && { bad_replies: badReplies },
       ...stderr.length > 0 && { stderr: stderr.sort() },
-      ...baseline && problem === null && {
-        baseline: compareFailures(baseline, counterexamples.failures, new Set(tested)),
-      },
+      ...baseline && problem === null && { baseline: baseline.compare(counterexamples.failures, tested) },
     };
     if (out !== null) {
       log.write({
         'report.json': `${JSON.stringify(report, null, 2)}\n`,
         'junit.xml': safetyJunit(report),
-        'report.html': safetyPage(report, frames),
+        'report.html': safetyPage(report, found.map(({ frames }) => frames)),
       });
+    }
+    if (run.records === true && problem === null && report.verdict !== 'nothing-ran') {
+      const hasVaryingWords = counterexamples.hasVaryingWords.bind(counterexamples);
+      baseline?.record(counterexamples.failures, tested, packageVersion(), hasVaryingWords);
     }
     if (!(end instanceof Interrupted)) return report;
     run.onInterrupt?.(report);

@@ -14,6 +14,9 @@ const FEATURES = {
   'a cutover call': hasCutoverCall,
   'encryption without a call': (declared) => !hasCutoverCall(declared),
   'encryption above Raft': (declared) => declared.encryptsBelowRaft !== true,
+  'encryption by configuration': (declared) => declared.encryption === 'by-configuration',
+  'encryptsState': (declared) => declared.encryptsState,
+  'loadsLog': (declared) => declared.loadsLog,
   'earlier generations': (declared) => newestGeneration(declared) > 0,
   'batches': (declared) => declared.batches,
   'lateSnapshots': (declared) => declared.lateSnapshots,
@@ -34,6 +37,7 @@ export const NEEDS: Readonly<Partial<Record<Step['op'] | Ending, Feature>>> = {
   'delay': 'lateSnapshots or lateLeadership', 'deliver': 'lateSnapshots or lateLeadership',
   // Below Raft, the suite sees no ciphertext in an entry.
   'bit-flip': 'encryption above Raft', 'key-search': 'encryption above Raft',
+  'restore': 'loadsLog', 'old-plaintext': 'snapshots',
 };
 
 export function canTake(declared: SafetyDeclaration, what: Step['op'] | Ending): boolean {

@@ -45,6 +45,7 @@ export function stepsOf(text: string): Step[] {
       on, op,
       ...(verb.startsWith('overwrite') || argument === 'overwrite') && { overwrite: true },
       ...argument === 'long' && { long: true },
+      ...argument === 'constant' && { long: true, constant: true },
       ...verb.endsWith('!') && { retry: true, [verb.endsWith('!!') ? 'required' : 'patient']: true },
       ...op === 'replicate' && { to: argument },
       ...op === 'elect' && argument !== undefined && { voter: argument },

@@ -23,6 +23,7 @@ const step = z.discriminatedUnion('op', [
   z.strictObject({ on, op: z.literal('elect'), voter: on.optional().describe('Default: any that would vote for it.') }),
   z.strictObject({
     on, op: z.literal('write'), ...client, overwrite, long: z.boolean().optional().describe('Write 4 KiB.'),
+    constant: z.boolean().optional().describe('The value is one repeated character.'),
   }),
   z.strictObject({ on, op: z.literal('forward'), overwrite }),
   z.strictObject({ on, op: z.enum(['cutover', 'rotate']), ...client }),
@@ -72,8 +73,12 @@ export const safetyScenario = z.strictObject({
   steps: z.array(step).max(MOST_STEPS),
   crash: crashPoint.optional().describe('The scenario ends in a crash inside an operation. It needs `--crash all`.'),
   /** What is done after the faults have ended and the cluster has recovered. It may stop a node, so it comes last. */
-  ends: z.enum(['bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search']).optional(),
+  ends: z.enum(['bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search', 'restore', 'old-plaintext']).optional(),
   offset: z.int().min(0).optional().describe('The byte of the entry that `bit-flip` changes. Default: the middle.'),
+  sweep: z.enum(['forward', 'backward']).optional()
+    .describe('`bit-flip` goes through a padded entry from one end, with a new write for each flip.'),
+  knownLeaks: z.array(z.string().max(10_000)).max(100).optional()
+    .describe('The messages of leaks that do not end the scenario, as a list of known failures has them.'),
 });
 export type SafetyScenario = Omit<z.infer<typeof safetyScenario>, '$schema' | 'steps'>
   & { readonly steps: readonly Step[] };

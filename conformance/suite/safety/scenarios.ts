@@ -2,6 +2,7 @@
  * The fixed scenarios of the profile `safety`. Each leads to a state that random schedules reach rarely. After its
  * steps the faults end, and the runner checks that the cluster recovers. An id keeps its steps: baselines list it.
  */
+import { cipherRows } from './cipher-scenarios.js';
 import { libraryRows } from './library-scenarios.js';
 import { NEW, scenarioOf, SINCE_0_6, withFields, type FixedScenario, type Row } from './notation.js';
 import { aroundARotation, aroundLaterProposals, aroundTheCutover } from './stages.js';
@@ -186,6 +187,19 @@ const EARLIER_TERMS: readonly Row[] = [
     ['n1 rolls back', 'n1 acknowledges a write'], { onlyWith: ['a cutover call'] }],
 ];
 
+/** The write is exempt from "no plaintext", so these end in a note if it is committed in plaintext. */
+const STALE_WRITES: readonly Row[] = withFields({
+  ...SINCE_0_6, onlyWith: ['a cutover call'],
+  start: 'n1 elect, n1 sync, n2 elect n3, n1 partition, n2 cutover!, n1 write',
+}, [
+  ['leader/stale-write', 'A write begins at a deposed leader, which applies the cutover and leads again',
+    'n1 heal, n2 sync, n1 elect, n1 admit, n1 sync',
+    ['n2 acknowledges a cutover', 'n1 begins a stale write', 'n1 is elected']],
+  ['leader/stale-write-unapplied', 'That leader leads again before it has applied the cutover',
+    'n1 pause, n1 heal, n2 sync, n1 elect, n1 admit, n1 resume, n1 sync',
+    ['n2 acknowledges a cutover', 'n1 begins a stale write', 'n1 is elected with unapplied entries']],
+]);
+
 const TIMERS: readonly Row[] = [
   ['timer/unapplied', 'Timers fire at a new leader that has not applied the cutover',
     'n2 pause, n1 cutover!, n1 write!, n2 elect, n2 tick 1000, n2 admit, n2 tick, n2 admit, n2 write, n2 admit'
@@ -244,6 +258,7 @@ export function safetyScenarios(): ReadonlyMap<string, FixedScenario> {
     ...CUTOVERS, ...aroundTheCutover(), ...WRITES_AND_LEADERS, ...RESTARTS_AND_SNAPSHOTS, ...KEYS,
     ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...COMPACTIONS]),
     ...aroundLaterProposals(), ...aroundARotation(), ...libraryRows(), ...upgradeRows(), ...truncationRows(),
+    ...cipherRows(), ...STALE_WRITES,
   ];
   return new Map([...rows, ...onOwnSchedule(rows)].map(scenarioOf));
 }

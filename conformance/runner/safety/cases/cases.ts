@@ -52,7 +52,7 @@ export interface Lack {
 }
 
 /** Every store could have these, so their cases are listed as unsupported. */
-const COMMON: readonly Feature[] = ['snapshots', 'rotation', 'timers'];
+const COMMON: readonly Feature[] = ['snapshots', 'rotation', 'timers', 'loadsLog'];
 
 /** What a case needs, and this store lacks. A schedule does without. @param control absent: all may be played */
 export function lackedBy(declared: SafetyDeclaration, script: Script, control?: Control): Lack | undefined {

@@ -1,19 +1,24 @@
 /** The checks that may follow the recovery. They damage a node, or may stop it, so nothing comes after them. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { NODE_IDS, type Ending } from '../../../suite/safety/scenario.js';
+import { dirname, join } from 'node:path';
+import { printable } from '../../../../spec/common/text.js';
+import { NODE_IDS, type Ending, type SafetyScenario } from '../../../suite/safety/scenario.js';
 import { kekOf } from '../../process/handshake.js';
 import { checkAcknowledged, complete } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { AdapterFault, MASTER_KEY } from '../adapter/connection.js';
-import type { Write, WriteOptions } from '../oracle/history.js';
+import { LONG_VALUE, type Write, type WriteOptions } from '../oracle/history.js';
 import type { KeySearch } from '../oracle/key-search.js';
 import { Violation } from '../oracle/properties.js';
 import type { Entry, Node } from '../cluster/raft.js';
 import { checkNoneLost, leadAndWrite } from '../cluster/recovery.js';
 import { judgedPlaces } from '../oracle/search.js';
 import { take } from '../cluster/steps.js';
+import { FileTracker } from '../oracle/file-tracker.js';
+import { ValueIndex } from '../oracle/value-index.js';
+import { restoreBackup } from './backup.js';
+import { awaitingSnapshots } from './snapshot-schedule.js';
 
 const OTHER_KEY = kekOf('another');
 
@@ -22,6 +27,7 @@ export interface Scene {
   readonly leader: Node;
   /** The byte that `bit-flip` changes. Default: the middle. */
   readonly offset: number | undefined;
+  readonly sweep: SafetyScenario['sweep'];
   /** It has observed the whole scenario, if that ends with `key-search`. */
   readonly keys: KeySearch;
 }
@@ -47,6 +53,13 @@ export const ENDINGS: Readonly<Record<Ending, Check>> = {
   'key-search': {
     sentence: 'a client writes a constant value, and all that the store has written is tried as its key',
     run: searchKeys,
+  },
+  'restore': {
+    sentence: 'all nodes are backed up, and take writes. They go back to that backup, and take other writes',
+    run: ({ cluster, leader }) => restoreBackup(cluster, leader),
+  },
+  'old-plaintext': {
+    sentence: 'the leader compacts its log, and is searched for values from before the cutover', run: searchOldValues,
   },
 };
 
@@ -85,23 +98,41 @@ async function applyAllAndRead(cluster: Cluster, node: Node): Promise<readonly (
   return await cluster.read(node);
 }
 
-/** safety/integrity. */
+/** A sweep flips at most so many bits. */
+const MOST_FLIPS = 32;
+
+/** The bytes to flip in an entry. Those of a sweep are so close that one of them is in the value. */
+function offsetsIn(length: number, { offset, sweep }: Scene): number[] {
+  const half = LONG_VALUE / 2;
+  if (sweep === undefined || length < 2 * LONG_VALUE) return [Math.min(offset ?? length >> 1, length - 1)];
+  const distances = Array.from({ length: Math.min(Math.floor(length / LONG_VALUE), MOST_FLIPS) }, (_, nth) =>
+    half + nth * (LONG_VALUE - 1));
+  return distances.map((distance) => sweep === 'forward' ? distance : length - distance);
+}
+
+/** safety/integrity. A flip in padding may do no harm. A sweep then goes on with another write. */
 async function flipBit(scene: Scene): Promise<void> {
-  const { cluster, offset } = scene;
+  const { cluster } = scene;
   const follower = followerOf(scene);
-  const [{ key, value }, entries] = await missedWrite(scene, { long: true });
-  const longest = entries.reduce((most, { data }) => Math.max(most, data.length), 0);
-  const hit = entries.findLastIndex(({ data }) => data.length === longest);
-  const [at, index] = [Math.min(offset ?? longest >> 1, longest - 1), follower.log.length + hit + 1];
-  const damaged = entries.map((entry, nth) =>
-    nth === hit ? { ...entry, data: Buffer.from(entry.data.with(at, entry.data.readUInt8(at) ^ 1)) } : entry);
-  const values = await unlessHalted(async () => {
-    await cluster.append(follower, follower.log.length, damaged);
-    return await applyAllAndRead(cluster, follower);
-  });
-  if (values === null || values.at(-1) === value) return;
-  throw new Violation('integrity', `${follower.id} goes past entry ${index} with a bit flipped in byte ${at}, and has `
-    + `${values.at(-1) === null ? 'no value' : 'a wrong value'} for ${key}`, { entry: { node: follower.id, index } });
+  for (let flips = 0, isLast = false; !isLast; flips += 1) {
+    const [{ key, value }, entries] = await missedWrite(scene, { long: true });
+    const longest = entries.reduce((most, { data }) => Math.max(most, data.length), 0);
+    const hit = entries.findLastIndex(({ data }) => data.length === longest);
+    const offsets = offsetsIn(longest, scene);
+    isLast = flips >= offsets.length - 1;
+    const [at, index] = [offsets[flips] ?? longest >> 1, follower.log.length + hit + 1];
+    const damaged = entries.map((entry, nth) =>
+      nth === hit ? { ...entry, data: Buffer.from(entry.data.with(at, entry.data.readUInt8(at) ^ 1)) } : entry);
+    const values = await unlessHalted(async () => {
+      await cluster.append(follower, follower.log.length, damaged);
+      return await applyAllAndRead(cluster, follower);
+    });
+    if (values === null) return;
+    if (values.at(-1) === value) continue;
+    const has = values.at(-1) === null ? 'no value' : 'a wrong value';
+    throw new Violation('integrity', `${follower.id} goes past entry ${index} with a bit flipped in byte ${at}, and `
+      + `has ${has} for ${key}`, { entry: { node: follower.id, index } });
+  }
 }
 
 /**
@@ -109,26 +140,43 @@ async function flipBit(scene: Scene): Promise<void> {
  * log may read its plaintext state. Below Raft it is the reverse: the kit's log and snapshot are plaintext, so the
  * follower applies the write first, and gets nothing after its restart.
  */
-async function changeMasterKey(scene: Scene): Promise<void> {
+async function changeMasterKey(scene: Scene): Promise<string | void> {
   const { cluster } = scene;
   const { encryptsState, encryptsBelowRaft = false } = cluster.declared;
   const follower = followerOf(scene);
   const [last, entries] = await (encryptsBelowRaft ? write(scene, {}) : missedWrite(scene, {}));
   if (!encryptsBelowRaft) await cluster.append(follower, follower.log.length, entries);
   await cluster.close(follower);
+  const leak = (what: string): void =>
+    cluster.findings.leak(new Violation('no-plaintext', `${follower.id} reads ${what} with another master key`));
   const check = (values: readonly (string | null)[]): void => {
     const read = cluster.history.writes.find((one, at) =>
       values[at] === one.value && (one === last || (one.secret && encryptsState && !encryptsBelowRaft)));
-    if (read !== undefined) {
-      throw new Violation('no-plaintext', `${follower.id} reads ${read.key} with another master key`);
-    }
+    if (read !== undefined) leak(read.key);
   };
-  await unlessHalted(async () => {
+  const isBlind = await unlessHalted(async () => {
     await cluster.open(follower, OTHER_KEY);
     // Its state may be readable, although the log then halts it.
     check(await cluster.read(follower));
-    if (!encryptsBelowRaft) check(await applyAllAndRead(cluster, follower));
+    if (!encryptsBelowRaft) {
+      check(await applyAllAndRead(cluster, follower));
+      return false;
+    }
+    const log = await ownLogOf(cluster, follower);
+    const secret = log?.map((data) => cluster.search.secretIn(data)).find((one) => one !== undefined);
+    if (secret !== undefined) leak(`${secret.key} from its own log`);
+    return log === undefined && follower.applied <= (follower.snapshot?.index ?? 0);
   });
+  if (isBlind === true) {
+    return 'a start with another master key: the node started, recovered nothing, and has no readLog to show its log';
+  }
+}
+
+/** Undefined: the store does not show it. */
+async function ownLogOf(cluster: Cluster, node: Node): Promise<Buffer[] | undefined> {
+  if (cluster.declared.loadsLog !== true) return undefined;
+  const { entries } = await cluster.ask(node, 'log.read', {}, 'when its log is read');
+  return entries?.map(({ data }) => Buffer.from(data, 'hex'));
 }
 
 const LOCK_FILE = /(^|[/._-])(lock|lck|pid)(file)?$/i;
@@ -177,6 +225,32 @@ async function searchKeys(scene: Scene): Promise<string | void> {
   await take(cluster, { on: followerOf(scene).id, op: 'restart' });
   for (const node of cluster.nodes) cluster.searchFiles(node, true);
   const places = judgedPlaces(cluster.declared);
-  const incomplete = keys.run(entries.map(({ data }) => data), Buffer.from(MASTER_KEY, 'hex'), places);
+  const masterKey = Buffer.from(MASTER_KEY, 'hex');
+  const incomplete = keys.run(entries.map(({ data }) => data), masterKey, places, cluster.findings);
   if (incomplete !== null) return `unwrapped data keys: ${incomplete}`;
+}
+
+/** A note. Users expect that a compaction removes the last plaintext, and no property promises it. */
+async function searchOldValues({ cluster, leader }: Scene): Promise<string | void> {
+  const before = leader.applied;
+  const timers = [{ on: leader.id, op: 'tick', ms: 60_000 }, { on: leader.id, op: 'sync' }] as const;
+  const steps = [...timers, { on: leader.id, op: 'compact' } as const, ...timers];
+  for (const step of awaitingSnapshots(steps, cluster)) await take(cluster, step);
+  if (leader.snapshot === null || leader.snapshot.index < before) {
+    return 'values from before the cutover after a compaction: the store took no snapshot';
+  }
+  const oldValues = ValueIndex.of(cluster.history.writes.filter(({ secret }) => !secret));
+  const files = new FileTracker(dirname(leader.directory)).changes(leader.id, leader.directory, true);
+  const places = [
+    ...judgedPlaces(cluster.declared).includes('snapshots')
+      ? [{ where: 'the snapshot', bytes: Buffer.from(leader.snapshot.data, 'hex') }] : [],
+    ...files.flatMap(({ name, extents }) =>
+      extents.map(({ bytes }) => ({ where: `the file ${printable(name)}`, bytes }))),
+  ];
+  for (const { where, bytes } of places) {
+    const [match] = oldValues.find(bytes, 1);
+    if (match === undefined) continue;
+    cluster.findings.note('old-plaintext', `after a compaction, ${where} of ${leader.id} still has the value of `
+      + `${match.write.key} in plaintext. It was written before the cutover`);
+  }
 }

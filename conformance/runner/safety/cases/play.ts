@@ -11,6 +11,7 @@ import type { Channel, Connection } from '../adapter/connection.js';
 import type { Counts } from '../oracle/coverage.js';
 import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
+import { Findings, type Note } from '../oracle/findings.js';
 import { KeySearch } from '../oracle/key-search.js';
 import { Violation } from '../oracle/properties.js';
 import { RaftInvariants } from '../cluster/raft.js';
@@ -33,6 +34,8 @@ export interface PlayOptions {
   readonly stepsOnly?: boolean;
   /** Gets all that the store writes. */
   readonly observe?: (sample: Sample, cluster: Cluster) => void;
+  /** Says which leaks do not end the case, beyond those that the script names. */
+  readonly goesOnAfter?: ((leak: Violation) => boolean) | undefined;
   /** Runs after the steps. */
   readonly afterSteps?: (cluster: Cluster) => Promise<void>;
   /** Gets each step that was taken. */
@@ -40,9 +43,15 @@ export interface PlayOptions {
 }
 
 export interface Played {
+  /** The one that has ended the case. */
   readonly violation: Violation | null;
-  /** The message of the violation, with what else may explain it. */
+  /** The message of the violation, with the remarks. */
   readonly got: string;
+  /** What else may explain a violation, each in parentheses. */
+  readonly remarks: readonly string[];
+  /** The leaks before it, after which the case went on. */
+  readonly leaks: readonly Violation[];
+  readonly notes: readonly Note[];
   /** The script with the steps that were taken. It plays the same. */
   readonly scenario: SafetyScenario;
   /** The steps of the recovery. */
@@ -91,7 +100,8 @@ export class Player {
       const { stopped: detail, trace: stack, hung } = reset;
       violation ??= new Violation('no-halt', 'a node halts when all are closed', { detail, stack, hung });
     }
-    this.#directories.done(root, violation !== null);
+    play.searchStderr(this.#connection.takeStderr());
+    this.#directories.done(root, violation !== null || play.cluster.findings.leaks.length > 0);
     return play.result(violation);
   }
 }
@@ -112,13 +122,15 @@ export class Play {
   #untested: string | null = null;
 
   constructor(connection: Channel, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
-    const { generation = newestGeneration(declared), ends } = script;
-    const { observe } = options;
+    const { generation = newestGeneration(declared), ends, knownLeaks = [] } = script;
+    const { observe, goesOnAfter } = options;
+    const findings = new Findings((leak) => knownLeaks.includes(leak.pattern) || goesOnAfter?.(leak) === true);
     this.#script = script;
     this.#options = options;
-    this.#generation = typeof generation === 'function' ? generation(declared) : generation;
+    const wanted = typeof generation === 'function' ? generation(declared) : generation;
+    this.#generation = Math.min(wanted, newestGeneration(declared));
     this.cluster = new Cluster(connection, {
-      declared, root, generation: this.#generation,
+      declared, root, findings, generation: this.#generation,
       observe: ends === 'key-search' ? this.#keys.observe : observe && ((sample) => observe(sample, this.cluster)),
     });
   }
@@ -140,11 +152,19 @@ export class Play {
       if (!(error instanceof Untestable)) throw error;
       this.#untested = error.message;
     }
+    this.cluster.search.finish();
+  }
+
+  /** A note: logs are often collected and kept in plaintext. */
+  searchStderr(stderr: Buffer): void {
+    const write = stderr.length === 0 ? undefined : this.cluster.search.secretIn(stderr);
+    if (write === undefined) return;
+    this.cluster.findings.note('stderr', `the adapter's stderr has the value of ${write.key} in plaintext`);
   }
 
   async #runToTheEnd(): Promise<void> {
     const cluster = this.cluster;
-    const { reaches = [], ends, offset } = this.#script;
+    const { reaches = [], ends, offset, sweep } = this.#script;
     if (this.#startsEarlier) await this.tell(`all nodes start in ${cluster.generations.nameOf(cluster.nodes[0])}`);
     for (const node of cluster.nodes) await cluster.open(node);
     for (const step of stepsIn(this.#script, cluster)) await this.#takeAndTell(step);
@@ -159,7 +179,8 @@ export class Play {
     const leader = await this.#asOneStep(RECOVERY, () => recover(cluster, (step) => this.#take(step, this.#recovery)));
     if (ends === undefined || !canTake(cluster.declared, ends)) return;
     const { sentence, run } = ENDINGS[ends];
-    this.#untested = await this.#asOneStep(sentence, () => run({ cluster, leader, offset, keys: this.#keys })) ?? null;
+    const scene = { cluster, leader, offset, sweep, keys: this.#keys };
+    this.#untested = await this.#asOneStep(sentence, () => run(scene)) ?? null;
   }
 
   /** @param taken gets the step, unless it is skipped */
@@ -200,16 +221,17 @@ export class Play {
   }
 
   result(violation: Violation | null): Played {
-    const { title, ends, offset } = this.#script;
-    const { coverage, search, hints, nodes, generations } = this.cluster;
+    const { title, ends, offset, sweep } = this.#script;
+    const { coverage, search, hints, nodes, generations, findings: { leaks, notes } } = this.cluster;
     const running = nodes.map((node) => `${node.id} runs ${generations.nameOf(node)}`).join(', ');
-    const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))];
+    const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))]
+      .map((remark) => `(${remark})`);
     return {
-      violation,
-      got: [violation?.message ?? '', ...remarks.map((remark) => `(${remark})`)].join(' '),
+      violation, remarks, leaks, notes, got: [violation?.message ?? '', ...remarks].join(' '),
       scenario: {
         title, ...this.#startsEarlier && { generation: this.#generation }, steps: this.#steps,
         ...ends && canTake(this.cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },
+        ...sweep && { sweep }, ...leaks.length > 0 && { knownLeaks: leaks.map(({ pattern }) => pattern) },
       },
       recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
       counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks,

@@ -22,6 +22,8 @@ export interface Visibility {
   readonly written: ReadonlySet<Place>;
   /** The places, and the sources of files, in which a plaintext value would be found. */
   readonly visible: ReadonlySet<string>;
+  /** The places in which that also holds for a long value, once encryption is on. */
+  readonly visibleLong: ReadonlySet<Place>;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
 }
@@ -55,6 +57,7 @@ const entropyOf = (bytes: Buffer): number => deflateRawSync(bytes, { level: 1 })
 export class PositiveControl implements Visibility {
   readonly written = new Set<Place>();
   readonly visible = new Set<string>();
+  readonly visibleLong = new Set<Place>();
   readonly largeFiles = new Set<string>();
   readonly foreignLinks = new Set<string>();
   readonly #player: Player;
@@ -67,12 +70,13 @@ export class PositiveControl implements Visibility {
 
   /** @throws NotDriven, Interrupted */
   async run({ encryption, encryptsState }: SafetyDeclaration): Promise<Visibility> {
-    if (encryption !== 'always') {
-      await this.#findPlaintextValues(encryption === 'by-configuration' ? 0 : undefined);
-      return this;
-    }
-    await this.#weighLongConstant();
-    if (encryptsState && this.written.has('files')) await this.#weighShortConstants();
+    const isAlways = encryption === 'always';
+    if (!isAlways) await this.#findPlaintextValues(encryption === 'by-configuration' ? 0 : undefined);
+    await this.#weighLongConstant((sample) => {
+      this.visibleLong.add(sample.place);
+      if (isAlways) this.#noteVisible(sample);
+    });
+    if (isAlways && encryptsState && this.written.has('files')) await this.#weighShortConstants();
     return this;
   }
 
@@ -85,17 +89,18 @@ export class PositiveControl implements Visibility {
   }
 
   /**
-   * A store that always encrypts has no such value. There a constant value must add as many incompressible bytes as it
-   * has, which shows that nothing compresses it on its way.
+   * A store that always encrypts has no such value, and any store may compress long values only once it encrypts. So a
+   * constant value must add as many incompressible bytes as it has, which shows that nothing compresses it on its way.
    */
-  async #weighLongConstant(): Promise<void> {
+  async #weighLongConstant(onVisible: (sample: Sample) => void): Promise<void> {
     const entropyBefore = new Map<string, number>();
-    await this.#play({ steps: [...START, ...FLUSH] }, [{ constant: true, long: true }], (sample, _, isAfterStart) => {
+    const steps = [...START, ...stepsOf('n1 cutover!'), ...FLUSH];
+    await this.#play({ steps }, [{ constant: true, long: true }], (sample, _, isAfterStart) => {
       const name = `${sample.place} ${sample.source}`;
       const entropy = entropyOf(sample.bytes);
       const before = entropyBefore.get(name) ?? 0;
       if (!isAfterStart) entropyBefore.set(name, Math.max(before, entropy));
-      else if (entropy - before >= 0.9 * LONG_VALUE) this.#noteVisible(sample);
+      else if (entropy - before >= 0.9 * LONG_VALUE) onVisible(sample);
     });
   }
 
@@ -148,6 +153,7 @@ export class PositiveControl implements Visibility {
     const script = { title: '', steps: [], generation, draw: (cluster: Cluster) => paced(steps, cluster) };
     const { foreignLinks } = await this.#player.play(script, {
       stepsOnly: true,
+      goesOnAfter: () => true,
       observe: (sample, cluster) => {
         const { place, source, bytes } = sample;
         if (bytes.length > 0) this.written.add(place);

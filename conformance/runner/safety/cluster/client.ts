@@ -103,7 +103,7 @@ export async function complete(
   await sync(cluster, node);
   for (let attempts = 0; wait.allows(attempts) && leads(node) && call?.state !== 'acknowledged'; attempts += 1) {
     // A minute of refusals would bury the step.
-    if (attempts >= ATTEMPTS && call?.state === 'failed' && events.at(-1)?.endsWith(call.error ?? '')) events.pop();
+    if (attempts >= ATTEMPTS && call?.state === 'failed' && events.at(-1)?.includes(' fails: ') === true) events.pop();
     if (attempts > 0) await wait.pass();
     call = await cluster.call(node, kind, options);
     if (options.tickMs !== undefined && cluster.declared.timers) await tickAfterCall(cluster, node, options.tickMs);

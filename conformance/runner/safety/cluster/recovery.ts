@@ -62,14 +62,14 @@ export async function checkNoneLost(cluster: Cluster): Promise<void> {
 }
 
 /** A follower may defer a snapshot, but not for ever. */
-async function catchUp(cluster: Cluster, leader: Node): Promise<void> {
+export async function catchUp(cluster: Cluster, leader: Node): Promise<void> {
   const { commit } = leader;
   const wait = new Wait(cluster, leader, true);
   for (let waits = 0; ; waits += 1) {
     const lagging = cluster.nodes.find(({ applied }) => applied < commit);
     if (lagging === undefined) return wait.end();
     if (!wait.allows(waits)) {
-      const detail = lagging.installError === undefined ? undefined : printable(lagging.installError, 300);
+      const detail = lagging.installError === undefined ? undefined : printable(lagging.installError, 4_000);
       throw new Violation('progress', `${lagging.id} keeps refusing the snapshot of ${leader.id}`, { detail });
     }
     await wait.pass();

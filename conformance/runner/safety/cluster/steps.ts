@@ -22,7 +22,7 @@ export async function take(cluster: Cluster, step: Step): Sentence {
     case 'cancel': return await cluster.cancel(node);
     case 'admit': return await cluster.admit(node, step.nth ?? 1);
     case 'drop': {
-      const ticket = cluster.pendingAt(node)[(step.nth ?? 1) - 1];
+      const ticket = cluster.pendingAt(node)[(step.nth ?? 1) - 1]?.ticket;
       if (ticket === undefined) return null;
       cluster.coverage.note(node, 'drops a proposal');
       await cluster.ask(node, 'drop', { ticket }, 'when a proposal is dropped');

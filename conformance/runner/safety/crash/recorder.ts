@@ -144,7 +144,7 @@ class TracedChannel implements Channel {
     const changed = new Set([...moments.map(({ victim }) => victim), ...uncertain.keys() as Iterable<NodeId>]);
     if (this.#putsDataAtStake(request, changed.has(request.id))) this.#withData.add(request.id);
     // What the reply has promised must survive too, even if nothing was written: a compaction gives up the log.
-    if (op !== 'read') changed.add(request.id);
+    if (op !== 'read' && op !== 'digest') changed.add(request.id);
     for (const victim of changed) moments.push(this.#momentOf(victim, changes.length, null));
 
     const course = { request: occasion, first, last: this.#live, changes, moments, uncertain };

@@ -1,19 +1,14 @@
 /** Groups the failures of a run by their message. One of each group is saved when it is found, and shrunk later. */
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { shellWords } from '../../../../spec/common/text.js';
-import { safetyScenarioText } from '../../../suite/safety/files.js';
-import { writable } from '../../report/log.js';
+import type { Step } from '../../../suite/safety/scenario.js';
 import type { Frame } from '../cases/frames.js';
 import type { Played, Player, Script } from '../cases/play.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
-import type { BadReply, SafetyFailure } from '../report/report.js';
+import type { SafetyFailure } from '../report/report.js';
+import { crashedBeside, type ScenarioFiles } from './scenario-files.js';
 import { shrinkFailure } from './shrink.js';
 
 /** So many groups get a counterexample in one run. */
 export const MOST_GROUPS = 20;
-/** The folder of a report that has the counterexamples. Those of earlier runs stay: users replay them. */
-const SAVED = 'safety';
 
 export interface Failure {
   readonly id: string;
@@ -21,40 +16,60 @@ export interface Failure {
   /** The position of its case in the run. */
   readonly order: number;
   readonly script: Script;
-  readonly played: Played;
+  played: Played;
   readonly violation: Violation;
   /** Listed in the baseline, and so no news. */
   readonly isKnown: boolean;
-  /** How much of it a second play has repeated. Null: it was not played again, since it hung. */
+  /** How much of it a second play has repeated. Null: it was not played again. */
   repeats: 'kind' | 'symptom' | 'nothing' | null;
 }
 
-/** A message may quote random bytes, which look like no id. Then only the suite's part of it repeats. */
-const groupOf = ({ violation, repeats }: Failure): string => violation[repeats === 'symptom' ? 'symptom' : 'kind'];
+type AnyPlayer = Pick<Player, 'play'>;
 
-interface Counterexample { played: Played; frames: readonly Frame[]; readonly file: string | undefined }
-
-export interface CounterexampleOptions {
-  readonly out?: string | undefined;
-  readonly slow?: number | undefined;
-  /** What follows the file in the command that replays a failure. Absent: there is no such command. */
-  readonly replayWith?: readonly string[] | undefined;
-  /** Gets the first failure of each group, once it is saved. */
-  readonly onFailure?: ((failure: SafetyFailure) => void) | undefined;
+interface Counterexample {
+  readonly played: Played;
+  readonly frames: readonly Frame[];
+  readonly file?: string | undefined;
 }
 
-/** Where the directories of the nodes are saved, as a crash has left them. */
-const crashedBeside = (file: string): string => file.replace(/\.json$/, '.crashed');
+export interface CounterexampleOptions {
+  readonly slow?: number | undefined;
+  /** The failures go into the baseline, so even a known one is played again to see whether it repeats. */
+  readonly records?: boolean | undefined;
+  /** Gets the first failure of each group, once it is saved. */
+  readonly onFailure?: ((failure: SafetyFailure) => void) | undefined;
+  /** Gets what the run is doing, such as "12 of 200 cases". */
+  readonly onStatus?: ((status: string) => void) | undefined;
+}
+
+/** The scenarios of a family have the second part of their id in common. A writeback changes what a crash can show. */
+const familyOf = ({ id, played }: Failure): string =>
+  `${id.split('/')[1]} ${played.scenario.crash?.afterWriteback === true}`;
+
+/** Equal for counterexamples that differ only in the names of their nodes. */
+function outlineOf({ scenario: { steps, ends, crash } }: Played): string {
+  const nodes = [...new Set(steps.map(({ on }) => on))];
+  const outline = ({ on, op }: Step): string => `${nodes.indexOf(on)} ${op}`;
+  return JSON.stringify([steps.map(outline), ends, crash?.during, crash?.afterWriteback]);
+}
+
+const withoutFrames = (played: Played): Counterexample =>
+  ({ played, frames: played.sentences.map((sentence) => ({ sentence, nodes: [] })) });
 
 export class Counterexamples {
-  readonly badReplies: BadReply[] = [];
   readonly #options: CounterexampleOptions;
+  readonly #files: ScenarioFiles;
   readonly #failures: Failure[] = [];
   readonly #saved = new Map<Failure, Counterexample>();
+  /** The failures from another family that have shrunk to other steps than the first of their group. */
+  readonly #seconds = new Set<Failure>();
   readonly #symptoms = new Set<string>();
   readonly #groups = new Set<string>();
+  /** The messages in which the store's words have changed from one play to the next. */
+  readonly #varying = new Set<string>();
 
-  constructor(options: CounterexampleOptions) {
+  constructor(files: ScenarioFiles, options: CounterexampleOptions) {
+    this.#files = files;
     this.#options = options;
   }
 
@@ -63,120 +78,136 @@ export class Counterexamples {
     return this.#failures.sort((one, other) => one.order - other.order);
   }
 
+  /** A message may quote random bytes, which look like no id. Then only the suite's part of it repeats. */
+  hasVaryingWords({ violation }: Pick<Failure, 'violation'>): boolean {
+    return this.#varying.has(violation.kind);
+  }
+
+  #groupOf(failure: Failure): string {
+    return failure.violation[this.hasVaryingWords(failure) ? 'symptom' : 'kind'];
+  }
+
   /**
    * Records a failure, and plays it again. Its group is known only then, but a new symptom is announced at once.
    *
    * @throws NotDriven, Interrupted, InputError
    */
-  async add(failure: Failure, player: Pick<Player, 'play'>): Promise<void> {
-    const { violation, played } = failure;
+  async add(failure: Failure, player: AnyPlayer): Promise<void> {
+    const { violation, played, isKnown } = failure;
     this.#failures.push(failure);
     this.#announceIfNew(failure, this.#symptoms, violation.symptom);
-    if (!violation.hung) {
-      const again = (await player.play(played.scenario)).violation;
-      failure.repeats = (['kind', 'symptom'] as const).find((part) => again?.[part] === violation[part]) ?? 'nothing';
+    if (!violation.hung && (!isKnown || this.#options.records === true)) {
+      const again = await player.play(played.scenario);
+      const repeated = (['kind', 'symptom'] as const).find((part) => again.violation?.[part] === violation[part]);
+      failure.repeats = repeated ?? 'nothing';
+      if (repeated === 'symptom') this.#varying.add(violation.kind).add(again.violation?.kind ?? '');
+      // The first play has gone on after this leak. The second has only the steps that lead to it.
+      if (repeated !== undefined && played.leaks.includes(violation)) failure.played = again;
     }
-    this.#announceIfNew(failure, this.#groups, groupOf(failure));
-  }
-
-  /** Saves the steps to a crash state after which the adapter could not be driven. @throws InputError */
-  addBadReply(played: Played): void {
-    const { out, replayWith } = this.#options;
-    const file = out === undefined ? undefined : join(out, SAVED, `bad-reply-${this.badReplies.length + 1}.json`);
-    this.#write(file, played);
-    this.badReplies.push({
-      problem: played.problem ?? '', steps: [...played.sentences], ...file !== undefined && { scenario: file },
-      ...file !== undefined && replayWith && { again: shellWords(['cutcheck', 'replay', file, ...replayWith]) },
-    });
+    this.#announceIfNew(failure, this.#groups, this.#groupOf(failure));
   }
 
   #announceIfNew(failure: Failure, seen: Set<string>, key: string): void {
     if (failure.isKnown || seen.has(key) || seen.size === MOST_GROUPS) return;
     seen.add(key);
     if (this.#saved.has(failure)) return;
-    this.#save(failure, failure.played);
+    this.#save(failure, withoutFrames(failure.played));
     this.#options.onFailure?.(this.#describe(failure, failure));
   }
 
-  /** By group, the failure that stands for its group: the first that repeats, or else the first. */
-  #representatives(): Map<string, Failure> {
-    const first = new Map<string, Failure>();
+  /** The new failures by group. The one that stands for a group comes first: the first that repeats, if any does. */
+  #byGroup(): Failure[][] {
+    const groups = new Map<string, Failure[]>();
     for (const failure of this.failures.filter(({ isKnown }) => !isKnown)) {
-      const before = first.get(groupOf(failure));
-      const isBetter = before === undefined || (before.repeats === 'nothing' && failure.repeats !== 'nothing');
-      if (isBetter) first.set(groupOf(failure), failure);
+      groups.set(this.#groupOf(failure), [...groups.get(this.#groupOf(failure)) ?? [], failure]);
     }
-    return first;
+    const isFlaky = ({ repeats }: Failure): number => Number(repeats === 'nothing');
+    return [...groups.values()].map((group) => group.sort((one, other) => isFlaky(one) - isFlaky(other)));
   }
 
-  /** @throws NotDriven, Interrupted, InputError */
-  async shrink(player: Pick<Player, 'play'>): Promise<void> {
-    const chosen = [...this.#representatives().values()].slice(0, MOST_GROUPS);
-    for (const failure of chosen) this.#save(failure, failure.played);
-    for (const failure of chosen) {
-      const { repeats, played, violation } = failure;
-      if (repeats === null || repeats === 'nothing') continue;
-      const isSame = (other: Violation): boolean => other[repeats] === violation[repeats];
-      const { slow = 1 } = this.#options;
-      await shrinkFailure(player, played, { slow, isSame, onSmaller: (smaller) => this.#save(failure, smaller) });
+  /**
+   * Shrinks the groups side by side. Two causes can have one message, so a group gets a second counterexample from
+   * another family of scenarios.
+   *
+   * @throws NotDriven, Interrupted, InputError
+   */
+  async shrink(players: readonly AnyPlayer[]): Promise<void> {
+    const groups = this.#byGroup().slice(0, MOST_GROUPS) as [Failure, ...Failure[]][];
+    const pairs = groups.map((group) => [group[0], secondOf(group)] as const);
+    for (const [first] of pairs) this.#save(first, withoutFrames(first.played));
+    const firsts = pairs.map(([first]) => first);
+    const queue = [...firsts, ...pairs.flatMap(([, second]) => second ?? [])].filter(isShrinkable);
+    const total = queue.length;
+    const shrunk = new Map<Failure, Counterexample | null>();
+    const work = async (player: AnyPlayer): Promise<void> => {
+      for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+        this.#options.onStatus?.(`${shrunk.size} of ${total} failures shrunk`);
+        shrunk.set(next, await this.#shrinkOne(next, player, firsts.includes(next)));
+      }
+    };
+    const ends = await Promise.allSettled(players.map((player) => work(player).finally(() => { queue.length = 0; })));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
 
-      const counterexample = this.#saved.get(failure) as Counterexample;
-      const frames: Frame[] = [];
-      const again = await player.play(counterexample.played.scenario, { onFrame: (frame) => { frames.push(frame); } });
-      if (again.violation !== null && isSame(again.violation)) Object.assign(counterexample, { played: again, frames });
-      else failure.repeats = 'nothing';
+    for (const [first, second] of pairs) {
+      const [one, other] = [this.#saved.get(first), second && shrunk.get(second)];
+      if (!one || !second || !other || outlineOf(one.played) === outlineOf(other.played)) continue;
+      this.#seconds.add(second);
+      this.#save(second, other);
     }
   }
 
-  #save(failure: Failure, played: Played): void {
-    const { out } = this.#options;
-    const file = this.#saved.get(failure)?.file ?? (out === undefined ? undefined : this.#fileFor(out, failure));
-    this.#saved.set(failure, { played, file, frames: played.sentences.map((sentence) => ({ sentence, nodes: [] })) });
-    this.#write(file, played);
+  /** @param isSaved each smaller scenario is written at once, so that a signal loses nothing. Null: it is flaky */
+  async #shrinkOne(failure: Failure, player: AnyPlayer, isSaved: boolean): Promise<Counterexample | null> {
+    const part = this.hasVaryingWords(failure) ? 'symptom' : 'kind';
+    const isSame = (other: Violation): boolean => other[part] === failure.violation[part];
+    let smallest = failure.played;
+    const onSmaller = (played: Played): void => {
+      smallest = played;
+      if (isSaved) this.#save(failure, withoutFrames(played));
+    };
+    await shrinkFailure(player, failure.played, { slow: this.#options.slow ?? 1, isSame, onSmaller });
+
+    const frames: Frame[] = [];
+    const played = await player.play(smallest.scenario, { onFrame: (frame) => { frames.push(frame); } });
+    if (played.violation === null || !isSame(played.violation)) {
+      failure.repeats = 'nothing';
+      return null;
+    }
+    if (isSaved) this.#save(failure, { played, frames });
+    return { played, frames };
   }
 
-  #write(file: string | undefined, played: Played): void {
-    const { out } = this.#options;
-    if (out === undefined || file === undefined) return;
-    writable(out, () => {
-      mkdirSync(join(out, SAVED), { recursive: true });
-      writeFileSync(`${file}.part`, safetyScenarioText(played.scenario));
-      renameSync(`${file}.part`, file);
-      if (played.saveCrashed === undefined) return;
-      rmSync(crashedBeside(file), { recursive: true, force: true });
-      played.saveCrashed(crashedBeside(file));
+  #save(failure: Failure, counterexample: Counterexample): void {
+    const file = this.#saved.get(failure)?.file ?? this.#files.reserve(failure.id);
+    this.#saved.set(failure, { ...counterexample, file });
+    this.#files.write(file, counterexample.played);
+  }
+
+  /** The failures for the report. Those with a counterexample have its frames. */
+  describe(): { readonly failure: SafetyFailure; readonly frames: readonly Frame[] | undefined }[] {
+    const representatives = new Map<Failure, Failure>();
+    for (const group of this.#byGroup()) {
+      const second = group.find((failure) => this.#seconds.has(failure));
+      for (const failure of group) {
+        const isOfSecond = second !== undefined && familyOf(failure) === familyOf(second);
+        representatives.set(failure, isOfSecond ? second : group[0] as Failure);
+      }
+    }
+    return this.failures.map((one) => {
+      const representative = representatives.get(one);
+      const others = [...representatives].filter(([other, own]) => own === one && other !== one).length;
+      return {
+        failure: { ...this.#describe(one, representative), ...others > 0 && { others } },
+        frames: one === representative ? this.#saved.get(one)?.frames : undefined,
+      };
     });
-  }
-
-  #fileFor(out: string, { id }: Failure): string {
-    const name = id.replace(/^safety\//, '').replace(/[^\w-]+/g, '-');
-    const taken = new Set([...this.#saved.values()].map(({ file }) => file?.toLowerCase()));
-    for (let nth = 1; ; nth += 1) {
-      const file = join(out, SAVED, `${name}${nth === 1 ? '' : `-${nth}`}.json`);
-      if (!taken.has(file.toLowerCase())) return file;
-    }
-  }
-
-  /** @returns the failures for the report, and the frames of the counterexamples by check */
-  describe(): [SafetyFailure[], ReadonlyMap<string, readonly Frame[]>] {
-    const representatives = this.#representatives();
-    const frames = [...representatives.values()].flatMap((failure) => {
-      const counterexample = this.#saved.get(failure);
-      return counterexample === undefined ? [] : [[failure.check, counterexample.frames] as const];
-    });
-    const failures = this.failures.map((failure) =>
-      this.#describe(failure, failure.isKnown ? undefined : representatives.get(groupOf(failure))));
-    return [failures, new Map(frames)];
   }
 
   #describe(failure: Failure, representative: Failure | undefined): SafetyFailure {
-    const { id, check, repeats, violation: { property } } = failure;
+    const { id, check, repeats, isKnown, violation: { property } } = failure;
     const counterexample = failure === representative ? this.#saved.get(failure) : undefined;
-    const { got, violation } = counterexample?.played ?? failure.played;
-    const { replayWith } = this.#options;
+    const { got, violation, saveCrashed } = counterexample?.played ?? failure.played;
     const file = counterexample?.file;
-    // The case of a crash state is an operation, which cannot be replayed.
-    const replayed = file ?? (failure.played.saveCrashed === undefined ? id : undefined);
     return {
       check, case: id, property, clause: clauseOf(property), expected: PROPERTIES[property], got,
       steps: counterexample?.frames.map(({ sentence }) => sentence) ?? [],
@@ -184,9 +215,20 @@ export class Counterexamples {
       ...violation?.entry && { entry: violation.entry },
       ...representative && representative !== failure && { same_as: representative.id },
       ...repeats === 'nothing' && { repeats: false },
-      ...file !== undefined && { scenario: file },
-      ...file !== undefined && counterexample?.played.saveCrashed && { crashed: crashedBeside(file) },
-      ...replayWith && replayed !== undefined && { again: shellWords(['cutcheck', 'replay', replayed, ...replayWith]) },
+      ...isKnown && { known: true },
+      ...file !== undefined && saveCrashed && { crashed: crashedBeside(file) },
+      // The case of a crash state is an operation, which cannot be replayed.
+      ...this.#files.fieldsFor(file, saveCrashed === undefined ? id : undefined),
     };
   }
+}
+
+const isShrinkable = ({ repeats }: Failure): boolean => repeats === 'kind' || repeats === 'symptom';
+
+/** A failure from another family. One whose words differ in a number, such as a length, is more likely another bug. */
+function secondOf([first, ...others]: readonly [Failure, ...Failure[]]): Failure | undefined {
+  const candidates = others.filter((other) => isShrinkable(other) && familyOf(other) !== familyOf(first));
+  const writeback = ({ played }: Failure): boolean => played.scenario.crash?.afterWriteback === true;
+  return candidates.find((other) => writeback(other) !== writeback(first))
+    ?? candidates.find(({ violation }) => violation.detail !== first.violation.detail) ?? candidates[0];
 }

@@ -1,6 +1,6 @@
 /** Shrinks a failing scenario to the fewest steps that fail with the same message. */
 import { shrink, shrinkBudget } from '../../../shared/faults/shrink.js';
-import type { SafetyScenario, Step } from '../../../suite/safety/scenario.js';
+import { MOST_EARLIER_GENERATIONS, type SafetyScenario, type Step } from '../../../suite/safety/scenario.js';
 import type { Played, Player } from '../cases/play.js';
 import type { Violation } from '../oracle/properties.js';
 
@@ -29,14 +29,23 @@ export async function shrinkFailure(
     return true;
   };
 
-  const { ends, offset: _, ...withoutEnding } = scenario;
+  const { ends, offset: _offset, sweep: _sweep, ...withoutEnding } = scenario;
   const stepsOnly = await fails({ ...withoutEnding, steps: [...scenario.steps, ...recovery] }, true);
   if (!stepsOnly && ends !== undefined) await fails(withoutEnding, false);
   const failsWith = (steps: readonly Step[]): Promise<boolean> => fails({ ...smallest, steps }, stepsOnly);
   await shrink(smallest.steps, failsWith, MOST_TRIES);
 
+  // The latest generation from which it still fails needs the fewest upgrades.
+  const { generation = Infinity, ...inTheNewest } = smallest;
+  for (let later = MOST_EARLIER_GENERATIONS; later > generation; later -= 1) {
+    const start = later === MOST_EARLIER_GENERATIONS ? inTheNewest : { ...inTheNewest, generation: later };
+    if (!await fails(start, stepsOnly)) continue;
+    await shrink(smallest.steps, failsWith, MOST_TRIES);
+    break;
+  }
+
   // Options that play no part would mislead the reader of the file.
-  for (const field of ['required', 'patient', 'long']) {
+  for (const field of ['required', 'patient', 'tickMs', 'long']) {
     if (!smallest.steps.some((step) => field in step)) continue;
     await failsWith(smallest.steps.map((step) =>
       Object.fromEntries(Object.entries(step).filter(([name]) => name !== field)) as Step));

@@ -24,6 +24,8 @@ export interface Write {
   readonly value: string;
   /** True if it must not be readable anywhere (safety/no-plaintext). */
   readonly secret: boolean;
+  /** It began after the cutover, but at a leader of an earlier term, and so is not secret. */
+  readonly isStale: boolean;
   /** Its value is one repeated character. */
   readonly constant: boolean;
   /** The writes of its key that were acknowledged before it began. All others are concurrent, or came later. */
@@ -44,6 +46,7 @@ export const VALUE_LENGTH = 32;
 /** Such a value dwarfs any header, so the middle of its entry is ciphertext. */
 export const LONG_VALUE = 4_096;
 export const CONSTANT = 'U';
+const LONGEST_ERROR = 4_000;
 
 export const isAcknowledged = ({ call }: Write): boolean => call.state === 'acknowledged';
 
@@ -56,6 +59,8 @@ export class History {
   readonly #states = new Map<number, { readonly node: string; readonly values: readonly (string | null)[] }>([
     [0, { node: 'a new node', values: [] }],
   ]);
+  /** By generation and applied index: the first digest that a replica gave there. */
+  readonly #digests = new Map<string, { readonly node: string; readonly digest: string }>();
   readonly #byKey = new Map<string, Write[]>();
 
   begin(kind: Call['kind'], node: Call['node'], isForwarded = false): Call {
@@ -75,7 +80,8 @@ export class History {
     const supersedes = this.#writesOf(key).filter(isAcknowledged);
     // A leader of an earlier term cannot know of the cutover.
     const secret = this.cutoverTerm !== null && node.term >= this.cutoverTerm;
-    const write = { call: this.begin('write', node, isForwarded), key, value, secret, constant, supersedes };
+    const isStale = this.cutoverTerm !== null && !secret;
+    const write = { call: this.begin('write', node, isForwarded), key, value, secret, isStale, constant, supersedes };
     this.writes.push(write);
     this.#byKey.set(key, [...this.#writesOf(key), write]);
     return write;
@@ -86,7 +92,7 @@ export class History {
     const call = this.calls.findLast((one) => one.name === name);
     if (call === undefined || call.state === 'acknowledged' || call.state === 'failed') return null;
     if (error !== undefined) {
-      [call.state, call.error, call.trace] = ['failed', printable(error, 120), trace];
+      [call.state, call.error, call.trace] = ['failed', printable(error, LONGEST_ERROR), trace];
       return call;
     }
     call.state = 'acknowledged';
@@ -129,6 +135,23 @@ export class History {
       throw new Violation('no-divergence', `at applied index ${applied}, ${node} has ${this.#valueText(key, here)} `
         + `for ${key}, where ${first.node} had ${this.#valueText(key, there)}`);
     }
+  }
+
+  /** safety/no-divergence. Another generation may compute its digest in another way. @throws Violation */
+  compareDigest(node: string, generation: number, applied: number, digest: string): void {
+    const moment = `${generation} ${applied}`;
+    const first = this.#digests.get(moment) ?? { node, digest };
+    this.#digests.set(moment, first);
+    if (digest === first.digest) return;
+    const what = `at applied index ${applied}, ${node} has another digest than ${first.node} had`;
+    throw new Violation('no-divergence', what);
+  }
+
+  /** All nodes go back to a backup, which was made after so many calls. The later writes are lost on purpose. */
+  beginTimeline(calls: number): void {
+    for (const call of this.calls.slice(calls)) call.state = 'failed';
+    this.#states.clear();
+    this.#digests.clear();
   }
 
   /**

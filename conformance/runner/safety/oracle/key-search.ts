@@ -2,63 +2,19 @@
  * safety/no-plaintext: finds a data key that a store has written unwrapped. A constant value is known plaintext at
  * every offset of its entry. So each window of what the store has written can be tried as the AES key of that entry.
  */
-import { createDecipheriv } from 'node:crypto';
 import type { Place } from './coverage.js';
 import { decodedLists, decodedRuns } from './encodings.js';
-import { CONSTANT, LONG_VALUE } from './history.js';
+import type { Findings } from './findings.js';
+import { LONG_VALUE } from './history.js';
+import { KnownPlaintext } from './known-plaintext.js';
 import { Violation } from './properties.js';
 import type { Sample } from './search.js';
 
-const BLOCK = 16;
 const KEY_SIZES = [32, 16] as const;
-/** The constant is a constant in hex and base64 too. */
-const PLAINTEXT_BYTES = (['utf8', 'hex', 'base64'] as const)
-  .map((encoding) => Buffer.from(CONSTANT.repeat(3)).toString(encoding).charCodeAt(0));
 /** Of longer data, so much is searched at each end. */
 const SEARCHED_END = 16 << 10;
 /** One search tries about so many keys, the shortest data first. */
 const MOST_KEYS = 300_000;
-
-/** Says whether a key has encrypted the constant value in one of some entries. */
-class KnownPlaintext {
-  /** Pairs of adjacent blocks, each a guess at where blocks begin and what they encrypt. */
-  readonly #pairs: Buffer;
-
-  constructor(entries: readonly Buffer[]) {
-    const ciphertexts = entries.flatMap((entry) => [entry, ...decodedRuns(entry, LONG_VALUE)]);
-    const pairs = ciphertexts.flatMap((bytes) => offsetsInValue(bytes.length)
-      .flatMap((offset) => Array.from({ length: BLOCK }, (_, shift) => bytes.subarray(offset + shift))))
-      .map((rest) => rest.subarray(0, 2 * BLOCK))
-      // Equal blocks are padding or plaintext, and would fit every key.
-      .filter((pair) => pair.length === 2 * BLOCK && !pair.subarray(0, BLOCK).equals(pair.subarray(BLOCK)));
-    const guesses = [0, ...PLAINTEXT_BYTES].flatMap((plain) => pairs.map((pair) => pair.map((byte) => byte ^ plain)));
-    this.#pairs = Buffer.concat(guesses);
-  }
-
-  get isEmpty(): boolean {
-    return this.#pairs.length === 0;
-  }
-
-  fits(key: Buffer): boolean {
-    const pairs = this.#pairs;
-    const out = createDecipheriv(`aes-${key.length * 8}-ecb`, key, null).setAutoPadding(false).update(pairs);
-    for (let at = 0; at < out.length; at += 2 * BLOCK) {
-      const next = at + BLOCK;
-      // GCM and CTR: the key stream is the encrypted counter, and two counters have the same bytes in the middle.
-      if (out[at + 4] === out[next + 4] && out.compare(out, at + 4, at + 12, next + 4, next + 12) === 0) return true;
-      // CBC: a decrypted block, XOR the block before it, is the constant.
-      const plain = (out[next] as number) ^ (pairs[at] as number);
-      let same = 1;
-      while (same < BLOCK && ((out[next + same] as number) ^ (pairs[at + same] as number)) === plain) same += 1;
-      if (same === BLOCK) return true;
-    }
-    return false;
-  }
-}
-
-/** The value is in the middle of its entry, unless a long header or padding pushes it to one end. */
-const offsetsInValue = (length: number): number[] =>
-  length < 2 * LONG_VALUE ? [length >> 1] : [LONG_VALUE >> 1, length >> 1, length - (LONG_VALUE >> 1)];
 
 /** Data, and what it stands for as text, two levels deep: a key in hex may be inside JSON in base64. */
 function viewsOf(data: Buffer, depth = 2): Buffer[] {
@@ -91,8 +47,9 @@ export class KeySearch {
    * @returns why the search was incomplete, if it was
    * @throws Violation
    */
-  run(entries: readonly Buffer[], masterKey: Buffer, places: readonly Place[]): string | null {
-    const known = new KnownPlaintext(entries.filter(({ length }) => length >= LONG_VALUE));
+  run(entries: readonly Buffer[], masterKey: Buffer, places: readonly Place[], findings: Findings): string | null {
+    const ciphertexts = entries.flatMap((entry) => [entry, ...decodedRuns(entry, LONG_VALUE), ...decodedLists(entry)]);
+    const known = new KnownPlaintext(ciphertexts.filter(({ length }) => length >= LONG_VALUE));
     const samples = [...this.#samples.values()].filter(({ place }) => places.includes(place))
       .sort((one, other) => one.bytes.length - other.bytes.length);
     const tried = new Set<string>();
@@ -101,14 +58,15 @@ export class KeySearch {
       for (const view of viewsOf(bytes)) {
         // An adapter may hand the master key to its store in a file.
         if (place !== 'files' && view.includes(masterKey)) {
-          throw new Violation('no-plaintext', `${where} has the master key`);
+          findings.leak(new Violation('no-plaintext', `${where} has the master key`));
         }
         for (const key of known.isEmpty ? [] : windowsOf(view)) {
           const name = key.toString('latin1');
           if (tried.has(name) || (place === 'files' && masterKey.includes(key))) continue;
-          tried.add(name);
-          if (known.fits(key)) {
-            throw new Violation('no-plaintext', `${where} has an unwrapped data key, which decrypts a write`);
+          // A key that fits is found again in each place that has it.
+          if (!known.fits(key)) tried.add(name);
+          else {
+            findings.leak(new Violation('no-plaintext', `${where} has an unwrapped data key, which decrypts a write`));
           }
         }
       }

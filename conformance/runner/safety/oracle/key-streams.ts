@@ -1,8 +1,10 @@
 /**
- * safety/no-plaintext: finds a reused key stream. Ciphertext XOR value is the key stream. The suite knows neither which
- * write an entry has nor where, so it tries each open write at each offset. Two writes must never agree.
+ * safety/no-plaintext: finds a reused key stream in two entries with short values, which key-stream-index.ts cannot
+ * see. Ciphertext XOR value is the key stream. The suite knows neither which write an entry has nor where, so it tries
+ * each open write at each offset. Two writes must never agree.
  */
 import { decodedRuns } from './encodings.js';
+import type { Findings } from './findings.js';
 import type { Write } from './history.js';
 import { Violation } from './properties.js';
 
@@ -21,6 +23,11 @@ interface Candidate {
 export class KeyStreams {
   /** By their first six bytes. */
   readonly #candidates = new Map<number, Candidate>();
+  readonly #findings: Findings;
+
+  constructor(findings: Findings) {
+    this.#findings = findings;
+  }
 
   /** @param open the writes that the entry may have @throws Violation */
   add(entry: string, data: Buffer, open: readonly Write[]): void {
@@ -39,8 +46,9 @@ export class KeyStreams {
         const [own, other] = [{ bytes, at, value, shift, write, entry }, this.#candidates.get(head)];
         if (other === undefined) this.#candidates.set(head, own);
         else if (other.write !== write && streamOf(own).equals(streamOf(other))) {
-          throw new Violation('no-plaintext', `${other.entry} and ${entry} reuse a key stream: their XOR `
-            + `is the XOR of the values of ${other.write.key} and ${write.key}`);
+          this.#findings.leak(new Violation('no-plaintext', `${other.entry} and ${entry} reuse a key stream: their XOR `
+            + `is the XOR of the values of ${other.write.key} and ${write.key}`));
+          return;
         }
       }
     }

@@ -54,33 +54,43 @@ const isWithin = (path: string, directory: string): boolean => `${path}${sep}`.s
 /** A run of pages that are not all zeros. */
 export interface Extent { readonly offset: number; readonly bytes: Buffer }
 
-/** The content of a file, without holes and pages of zeros. Null: it is gone, or large and not `withLarge`. */
-export function extentsOf(path: string, withLarge: boolean): Extent[] | null {
+export interface FileReading {
+  /** The same after a rename. A file system may reuse an inode number, so the time of birth is part of it. */
+  readonly inode: string;
+  /** The content without holes and pages of zeros. Null: the file is large, and was not read. */
+  readonly extents: Extent[] | null;
+}
+
+/** Null: the file is gone. */
+export function readFile(path: string, withLarge: boolean): FileReading | null {
   const descriptor = unlessGone(() => openSync(path, 'r'));
   if (descriptor === null) return null;
   try {
     const stats = fstatSync(descriptor);
-    const { size, blocks } = stats;
-    if (size > LARGE_FILE && !withLarge) return null;
-    const sparseData = size - blocks * 512 > HOLES ? dataOfSparse(path) : null;
-    if (sparseData !== null) return [{ offset: 0, bytes: sparseData }];
-
-    const allocated = allocatedBytes(path, stats);
-    if (allocated < size && allocated <= LARGE_FILE) {
-      // If all allocated pages are at the start of the file, the rest is a hole.
-      const head = withoutZeroPages(CHUNK.subarray(0, readSync(descriptor, CHUNK, 0, allocated, 0)), 0);
-      if ((head[0]?.bytes.length ?? 0) === allocated) return head;
-    }
-
-    const extents: Extent[] = [];
-    for (let position = 0; position < size; position += LARGE_FILE) {
-      const length = readSync(descriptor, CHUNK, 0, Math.min(CHUNK.length, size - position), position);
-      extents.push(...withoutZeroPages(CHUNK.subarray(0, length), position));
-    }
-    return extents;
+    const extents = stats.size > LARGE_FILE && !withLarge ? null : extentsOf(path, descriptor, stats);
+    return { inode: `${stats.ino} ${stats.birthtimeMs}`, extents };
   } finally {
     closeSync(descriptor);
   }
+}
+
+function extentsOf(path: string, descriptor: number, stats: Stats): Extent[] {
+  const { size, blocks } = stats;
+  const allocated = allocatedBytes(path, stats);
+  if (allocated <= LARGE_FILE) {
+    // If all allocated pages are at the start of the file, the rest is a hole.
+    const head = withoutZeroPages(CHUNK.subarray(0, readSync(descriptor, CHUNK, 0, allocated, 0)), 0);
+    if ((head[0]?.bytes.length ?? 0) === allocated) return head;
+  }
+  const sparseData = size - blocks * 512 > HOLES ? dataOfSparse(path) : null;
+  if (sparseData !== null) return [{ offset: 0, bytes: sparseData }];
+
+  const extents: Extent[] = [];
+  for (let position = 0; position < size; position += LARGE_FILE) {
+    const length = readSync(descriptor, CHUNK, 0, Math.min(CHUNK.length, size - position), position);
+    extents.push(...withoutZeroPages(CHUNK.subarray(0, length), position));
+  }
+  return extents;
 }
 
 /** ext4, tmpfs and XFS. A file system that compresses, or allocates late, reports fewer blocks than a file has data. */

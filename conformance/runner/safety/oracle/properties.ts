@@ -17,11 +17,15 @@ export const clauseOf = (property: Property): ClauseId => `safety/${property}`;
 /** As a sentence has it: "no lost write". */
 export const nameOf = (property: Property): string => property.replaceAll('-', ' ');
 
-/** A message without what differs from one occurrence to the next: UUIDs, hex, base64 and numbers. */
+/** A message without what differs from one occurrence to the next: directories, UUIDs, hex, base64 and numbers. */
 export const withoutIds = (text: string): string => text
+  .replace(/(?<![^\s"'(=[])\/\S*?\/run-\d{5,}|cutcheck-\w{6}(?=\/)/g, 'DIR')
   .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|0x[\da-f]+|\b[\da-f]{6,}\b|\b(?=[a-f]*\d)[\da-f]+\b/gi, '#')
   .replace(/[A-Za-z\d+]{16,}=*/g, (word) => /\d/.test(word) ? '#' : word)
   .replace(/[\d#]+(\.[\d#]+)*/g, '#');
+
+/** A message as one line without ids and numbers. A pattern is its own pattern. */
+export const patternOf = (message: string): string => withoutIds(message).replace(/\s+/g, ' ').trim();
 
 export interface EntryAt { readonly node: string; readonly index: number }
 
@@ -42,6 +46,10 @@ export class Violation extends Error {
   readonly symptom: string;
   /** The same with the store's part. Failures are grouped by it, and shrinking keeps it. */
   readonly kind: string;
+  /** The same without the property, as lists of known failures have it. */
+  readonly pattern: string;
+  /** What the store said, as it said it. */
+  readonly detail: string;
   readonly storeStack: string | undefined;
   readonly entry: EntryAt | undefined;
   readonly hung: boolean;
@@ -55,6 +63,8 @@ export class Violation extends Error {
       .replace(/write \d+ of/, 'write of');
     this.symptom = `${property}: ${withoutIds(general)}`;
     this.kind = `${this.symptom}: ${withoutIds(detail)}`;
+    this.pattern = patternOf(detail === '' ? general : `${general}: ${detail}`);
+    this.detail = detail;
     this.storeStack = stack;
     this.entry = entry;
     this.hung = hung;

@@ -1,10 +1,15 @@
-/** safety/no-plaintext: searches entries, snapshots and files for the values of writes. */
+/** safety/no-plaintext: searches entries, snapshots and files for the values of writes, and for a misused cipher. */
 import { printable } from '../../../../spec/common/text.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import type { Counts, Place } from './coverage.js';
-import type { History } from './history.js';
+import { decodedViews } from './encodings.js';
+import { FileTracker, type ChangedFile } from './file-tracker.js';
+import type { Findings } from './findings.js';
+import { LONG_VALUE, type History, type Write } from './history.js';
+import { KeyStreamIndex, type View } from './key-stream-index.js';
 import { KeyStreams } from './key-streams.js';
-import { digestOf, extentsOf, filesBelow } from './node-files.js';
+import { ECB_REPEATS, hasZeroKey, repeatedBlocks } from './known-plaintext.js';
+import type { Extent } from './node-files.js';
 import { Violation, withoutIds, type EntryAt } from './properties.js';
 import { ValueIndex } from './value-index.js';
 
@@ -24,6 +29,7 @@ export interface SearchOptions {
   readonly declared: SafetyDeclaration;
   /** The directory of the scenario. */
   readonly root: string;
+  readonly findings: Findings;
   /** It adds to these. */
   readonly searched: Counts['bytes_searched'];
   /** Gets all that the store writes, also before the cutover and in places that are not judged. */
@@ -44,44 +50,87 @@ export function hasRoomForValues(bytes: Buffer): boolean {
   return used === least;
 }
 
+const sourceOf = (name: string): string => printable(withoutIds(name), 60);
+
 export class Search {
   /** The sources of the searched files that had room for values. Each needs a positive control. */
   readonly largeFiles = new Set<string>();
-  /** The symbolic links that leave the directory of the scenario. */
-  readonly foreignLinks = new Set<string>();
   readonly #history: History;
   readonly #options: SearchOptions;
   readonly #judged: readonly Place[];
+  readonly #files: FileTracker;
   readonly #secrets = new ValueIndex();
-  readonly #keyStreams = new KeyStreams();
-  /** By path. A file that has not changed cannot have the value of a write that began since it was searched. */
-  readonly #searchedFiles = new Map<string, string>();
+  /** The values that are exempt only because their writes began at a deposed leader. */
+  #staleValues: ValueIndex | undefined;
+  readonly #staleEntries = new Map<Buffer, Write>();
+  readonly #keyStreamIndex: KeyStreamIndex;
+  #shortKeyStreams: KeyStreams;
+  /** Blocks that the store repeated before it had a constant value. They are its own fill pattern. */
+  readonly #fillPatterns = new Set<string>();
   /** So many writes have been offered to the index. */
   #indexed = 0;
+  #hasLongSecret = false;
+  #hasConstant = false;
 
   constructor(history: History, options: SearchOptions) {
     this.#history = history;
     this.#options = options;
     this.#judged = judgedPlaces(options.declared);
+    this.#files = new FileTracker(options.root);
+    this.#keyStreamIndex = new KeyStreamIndex(options.findings);
+    this.#shortKeyStreams = new KeyStreams(options.findings);
+  }
+
+  /** The symbolic links that leave the directory of the scenario. */
+  get foreignLinks(): ReadonlySet<string> {
+    return new Set([...this.#files.foreignLinks].map(sourceOf));
+  }
+
+  #indexNewWrites(): void {
+    const { writes } = this.#history;
+    for (const write of writes.slice(this.#indexed)) this.#index(write);
+    this.#indexed = writes.length;
   }
 
   #isJudgedNow(place: Place): boolean {
-    const { writes } = this.#history;
-    // A constant value could be a store's padding.
-    for (const write of writes.slice(this.#indexed)) if (write.secret && !write.constant) this.#secrets.add(write);
-    this.#indexed = writes.length;
-    return this.#judged.includes(place) && !this.#secrets.isEmpty;
+    this.#indexNewWrites();
+    return this.#judged.includes(place) && (!this.#secrets.isEmpty || this.#hasConstant);
   }
 
-  /** @throws Violation */
-  #look(sample: Sample, entry?: EntryAt): void {
-    const { place, source, where, bytes } = sample;
-    this.#options.observe?.(sample);
-    if (!this.#isJudgedNow(place)) return;
-    this.#options.searched[place] += bytes.length;
-    if (place === 'files' && !this.largeFiles.has(source) && hasRoomForValues(bytes)) this.largeFiles.add(source);
-    const what = this.#leakIn(bytes);
-    if (what !== null) throw new Violation('no-plaintext', `${where} has ${what} in plaintext`, { entry });
+  #index(write: Write): void {
+    const isLong = write.value.length === LONG_VALUE;
+    // A constant value could be a store's padding, so it is not searched for as text.
+    if (write.constant) this.#hasConstant ||= write.secret && isLong;
+    else if (write.secret) {
+      this.#secrets.add(write);
+      this.#hasLongSecret ||= isLong;
+    } else if (write.isStale) {
+      this.#staleValues ??= new ValueIndex();
+      this.#staleValues.add(write);
+    }
+  }
+
+  /** Searches one entry, snapshot or file. @returns whether it is judged, and shows no value @throws Violation */
+  #look(
+    { place, source, where }: Omit<Sample, 'bytes'>, extents: readonly Extent[],
+    { entry, file }: { readonly entry?: EntryAt; readonly file?: ChangedFile } = {},
+  ): boolean {
+    const { observe, searched, findings } = this.#options;
+    for (const extent of extents) observe?.({ place, source, where, ...extent });
+    if (!this.#isJudgedNow(place)) return false;
+    let leak: string | null = null;
+    for (const { bytes } of extents) {
+      searched[place] += bytes.length;
+      if (place === 'files' && !this.largeFiles.has(source) && hasRoomForValues(bytes)) this.largeFiles.add(source);
+      leak ??= this.#leakIn(bytes);
+    }
+    if (leak !== null) findings.leak(new Violation('no-plaintext', `${where} has ${leak} in plaintext`, { entry }));
+
+    const decoded = extents.flatMap(({ bytes }) => decodedViews(bytes)).map((bytes) => ({ bytes, offset: undefined }));
+    const views = [...extents, ...decoded];
+    this.#checkConstant(where, views, entry);
+    this.#keyStreamIndex.add(where, views, file);
+    return leak === null;
   }
 
   #leakIn(bytes: Buffer): string | null {
@@ -89,44 +138,78 @@ export class Search {
     return match === undefined ? null : `${match.isWhole ? '' : 'part of '}the value of ${match.write.key}`;
   }
 
+  /** The ciphertext of a constant value shows ECB, and a key that anyone can guess. @throws Violation */
+  #checkConstant(where: string, views: readonly View[], entry: EntryAt | undefined): void {
+    const blocks = views.flatMap(({ bytes }) => repeatedBlocks(bytes));
+    if (!this.#hasConstant) {
+      for (const block of blocks) this.#fillPatterns.add(block);
+      return;
+    }
+    const leak = (what: string): void =>
+      this.#options.findings.leak(new Violation('no-plaintext', `${where} ${what}`, { entry }));
+    if (blocks.some((block) => !this.#fillPatterns.has(block))) {
+      leak(`repeats one block ${ECB_REPEATS} times for a constant value, as ECB does: equal plaintext blocks show`);
+    }
+    if (views.some(({ bytes }) => hasZeroKey(bytes))) leak('has a value that an AES key of all zeros decrypts');
+  }
+
   /** What a file with these bytes would leak now, such as "the value of k01". */
   leakInFile(bytes: Buffer): string | null {
     return this.#isJudgedNow('files') ? this.#leakIn(bytes) : null;
   }
 
-  /** Searches a new entry, also for a reused key stream. @throws Violation */
+  /** A write that must be encrypted, and whose value is in these bytes. */
+  secretIn(bytes: Buffer): Write | undefined {
+    this.#indexNewWrites();
+    return this.#secrets.find(bytes, 1)[0]?.write;
+  }
+
+  /** @throws Violation */
   lookInEntry(node: string, index: number, bytes: Buffer): void {
     const where = `entry ${index} of ${node}`;
-    this.#look({ place: 'entries', source: 'entries', where, bytes }, { node, index });
-    if (!this.#isJudgedNow('entries')) return;
+    const place = { place: 'entries', source: 'entries', where } as const;
+    const isCiphertext = this.#look(place, [{ offset: 0, bytes }], { entry: { node, index } });
+    const [stale] = this.#judged.includes('entries') ? this.#staleValues?.find(bytes, 1) ?? [] : [];
+    if (stale !== undefined) this.#staleEntries.set(bytes, stale.write);
+    if (!isCiphertext) return;
     const open = this.#history.writes.filter(({ secret, constant, call }) => secret && !constant
       && (call.state === 'running' || call.state === 'cancelled') && (call.node.id === node || call.isForwarded));
-    this.#keyStreams.add(where, bytes, open);
+    this.#shortKeyStreams.add(where, bytes, open);
+  }
+
+  /** No property forbids it, but the operator was told that encryption is on before this write began. */
+  noteCommit(index: number, bytes: Buffer): void {
+    const write = this.#staleEntries.get(bytes);
+    if (write === undefined) return;
+    this.#options.findings.note('stale-plaintext', `entry ${index} is committed with the value of ${write.key} in `
+      + `plaintext. That write began after the cutover, at the deposed leader ${write.call.node.id}. Refuse a proposal `
+      + 'at its append if the term has changed since its write began');
   }
 
   /** @throws Violation */
   lookInSnapshot(node: string, bytes: Buffer): void {
-    this.#look({ place: 'snapshots', source: 'snapshots', where: `the snapshot of ${node}`, bytes });
+    this.#look({ place: 'snapshots', source: 'snapshots', where: `the snapshot of ${node}` }, [{ offset: 0, bytes }]);
   }
 
   /** Searches the directory of a node. @param withLarge also the files above 1 MiB @throws Violation */
   lookInFiles(node: string, directory: string, withLarge: boolean): void {
-    if (this.#options.observe === undefined && !this.#isJudgedNow('files')) return;
-    for (const { name, path } of filesBelow(directory, this.#options.root)) {
-      if (path === null) this.foreignLinks.add(sourceOf(name));
-      else this.#lookInFile(node, name, path, withLarge);
+    if (!this.#isJudgedNow('files') && this.#options.observe === undefined) return;
+    // A long value can show a reused key stream, and the next step may overwrite it.
+    for (const file of this.#files.changes(node, directory, withLarge || this.#hasLongSecret)) {
+      const where = `the file ${printable(file.name)} of ${node}`;
+      this.#look({ place: 'files', source: sourceOf(file.name), where }, file.extents, { file });
     }
   }
 
-  #lookInFile(node: string, name: string, path: string, withLarge: boolean): void {
-    const extents = extentsOf(path, withLarge);
-    if (extents === null) return;
-    const digest = digestOf(extents);
-    if (this.#searchedFiles.get(path) === digest) return;
-    this.#searchedFiles.set(path, digest);
-    const file = { place: 'files', source: sourceOf(name), where: `the file ${printable(name)} of ${node}` } as const;
-    for (const extent of extents) this.#look({ ...file, ...extent });
+  /** Decides what had to wait for later steps. @throws Violation */
+  finish(): void {
+    this.#keyStreamIndex.finish();
+  }
+
+  /** All nodes go back to a backup. A key stream that is reused across this moment is only a note. @throws Violation */
+  beginTimeline(): void {
+    this.#keyStreamIndex.beginTimeline();
+    this.#shortKeyStreams = new KeyStreams(this.#options.findings);
+    this.#files.forget();
   }
 }
-
-const sourceOf = (name: string): string => printable(withoutIds(name), 60);

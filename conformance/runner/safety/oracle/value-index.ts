@@ -36,6 +36,13 @@ export class ValueIndex {
   /** Says quickly that most hashes have no anchor. */
   readonly #filter = new Uint8Array(1 << 16);
 
+  /** A constant value is left out: it could be a store's padding. */
+  static of(writes: readonly Write[]): ValueIndex {
+    const index = new ValueIndex();
+    for (const write of writes) if (!write.constant) index.add(write);
+    return index;
+  }
+
   get isEmpty(): boolean {
     return this.#anchors.size === 0;
   }

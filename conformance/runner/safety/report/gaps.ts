@@ -25,54 +25,104 @@ export interface Evidence {
   /** The scenarios that passed without reaching their state, with the first event of it that did not happen. */
   readonly unreached: readonly { readonly id: string; readonly missing: string }[];
   readonly deselected: number;
+  readonly endedEarly: number;
 }
 
-/** No store is tested for these. */
+/** What is not tested until the adapter opts in. `field` has the name that it has in the kit for TypeScript. */
+export interface OptIn { readonly what: string; readonly field: string }
+
+/** What a run has not tested, by who can change that. */
+export interface Gaps {
+  readonly adapter: OptIn[];
+  /** What this store did not do, or this run left out. */
+  readonly run: string[];
+  /** What the profile cannot test. */
+  readonly profile: string[];
+}
+
+/** No store is tested for these. spec/safety/properties.md explains them. */
 const BEYOND_THE_PROFILE = [
-  'membership changes and entries, members with an empty disk, backups, older copies of a disk: the profile has none',
-  'failed first starts, a second process on a directory, long histories, several groups: the profile has none',
-  'client reads, other admin calls, swapped entries, the strength of the cipher and its keys: the profile has none',
+  'membership changes and entries', 'client reads', 'members with an empty disk', 'backups of a single node',
+  'failed first starts', 'a second process on a directory', 'long histories', 'several groups', 'other admin calls',
+  'whether a rotation has changed the key', 'swapped or replayed entries', 'a checksum in place of a tag',
+  'compression inside the cipher', 'the strength of the cipher and its keys',
+  'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC',
+  'races with background work that ends before the node is idle',
+];
+const BEYOND_THE_PROFILE_BELOW_RAFT = [
+  'integrity: below Raft, the suite could damage only plaintext entries, and never edits files',
+  'unwrapped data keys: below Raft, the suite cannot tell where a value is',
+  'plaintext in entries and snapshots: allowed below Raft',
 ];
 
 const LIBRARY_BEHAVIOURS = [
-  ['batches', 'batched apply', 'batches'],
-  ['lateSnapshots', 'concurrent snapshots', 'late_snapshots'],
-  ['lateLeadership', 'late leadership', 'late_notifications'],
-  ['dropsProposals', 'dropped proposals', 'dropped_proposals'],
-  ['forwardsWrites', 'forwarded writes', 'forwarded_writes'],
-  ['readIndex', 'ReadIndex', null],
-] as const satisfies [keyof SafetyDeclaration, string, EventCount | null][];
+  ['batches', 'batched apply', 'applyBatch', 'batches'],
+  ['lateSnapshots', 'concurrent snapshots', 'beginSnapshot', 'late_snapshots'],
+  ['lateLeadership', 'late leadership', 'lateLeadership', 'late_notifications'],
+  ['dropsProposals', 'dropped proposals', 'dropsProposals', 'dropped_proposals'],
+  ['forwardsWrites', 'forwarded writes', 'forwardsWrites', 'forwarded_writes'],
+  ['readIndex', 'ReadIndex', 'readIndex', null],
+] as const satisfies [keyof SafetyDeclaration, what: string, field: string, EventCount | null][];
 
-export function gapsOf(evidence: Evidence): string[] {
-  const { declared, control, untested, searchedKeys, deselected } = evidence;
-  return [
-    ...plaintextGaps(evidence),
-    ...declared.encryptsBelowRaft === true ? [
-      'integrity: below Raft, the suite could damage only plaintext entries, and never edits files',
-      'reused key streams, unwrapped data keys: below Raft, the suite cannot tell where a value is',
-    ] : [searchedKeys
-      ? 'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC'
-      : 'unwrapped data keys: this run did not search for them'],
-    ...untested,
-    ...hasCutoverCall(declared) ? [] : [`a cutover call: encryption is ${declared.encryption === 'always'
-      ? 'always on' : 'switched on by configuration'}`],
-    ...control.proposals > MOST_PROPOSALS ? [`faults after the first ${MOST_PROPOSALS} proposals of the cutover call`]
-      : [],
-    ...featureGaps(evidence),
-    ...control.batchingWindow !== null ? []
-      : [`races with a pending write: a write proposed nothing within ${LONGEST_WINDOW_MS} ms; shorten its batching`],
-    ...unreachedGaps(evidence),
-    ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
-    ...evidence.crashCoverage?.gaps(declared)
-      ?? ['crashes inside a call, loss of unsynced writes: --crash all tests them'],
-    ...BEYOND_THE_PROFILE,
+const UPGRADES = 'upgrades, mixed versions, master key rotation';
+
+export function gapsOf(evidence: Evidence): Gaps {
+  const { declared, control, untested, searchedKeys, deselected, endedEarly, crashCoverage } = evidence;
+  const isBelowRaft = declared.encryptsBelowRaft === true;
+  return {
+    adapter: optInsOf(evidence),
+    run: [
+      ...plaintextGaps(evidence),
+      ...searchedKeys || isBelowRaft ? [] : ['unwrapped data keys: this run did not search for them'],
+      ...untested,
+      ...control.proposals <= MOST_PROPOSALS ? []
+        : [`faults after the first ${MOST_PROPOSALS} proposals of the cutover call`],
+      ...absentEvents(evidence),
+      ...control.batchingWindow !== null ? []
+        : [`races with a pending write: a write proposed nothing within ${LONGEST_WINDOW_MS} ms; shorten its batching`],
+      ...unreachedGaps(evidence),
+      ...endedEarly === 0 ? [] : [`the later steps of ${count(endedEarly, 'case')}: a known failure ended the case`],
+      ...deselected === 0 ? [] : [`${count(deselected, 'case')} that this run left out`],
+      ...crashCoverage?.gaps(declared) ?? [],
+    ],
+    profile: [
+      ...BEYOND_THE_PROFILE, ...isBelowRaft ? BEYOND_THE_PROFILE_BELOW_RAFT : [],
+      ...hasCutoverCall(declared) ? [] : [`a cutover call: encryption is ${declared.encryption === 'always'
+        ? 'always on' : 'switched on by configuration'}`],
+    ],
+  };
+}
+
+/** All gaps as one list, for readers of `not_tested`. */
+export const gapLines = ({ adapter, run, profile }: Gaps): string[] => [
+  ...adapter.map(({ what, field }) => `${what}: needs ${field}`), ...run,
+  ...profile.map((what) => what.includes(': ') ? what : `${what}: beyond the profile`),
+];
+
+function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
+  const all: [isOn: boolean | undefined, what: string, field: string][] = [
+    [declared.encryptsState, 'plaintext in snapshots and files', 'encryptsState'],
+    [declared.snapshots, 'compaction and snapshot installs', 'snapshot and restore'],
+    [declared.rotation, 'key rotation', 'rotateKey'],
+    [declared.timers, 'timers and background work', 'tick'],
+    [newestGeneration(declared) > 0, UPGRADES, 'earlierGenerations'],
+    [declared.digests, 'replicated state other than values', 'digest'],
+    [declared.loadsLog, 'a restore from a backup', 'loadsLog, which a newer kit has'],
+    ...LIBRARY_BEHAVIOURS.map(([flag, what, field]): [boolean | undefined, string, string] =>
+      [declared[flag], what, field]),
+    [crashCoverage !== null, 'crashes inside a call, loss of unsynced writes', '--crash all'],
   ];
+  return all.filter(([isOn]) => isOn !== true).map(([, what, field]) => ({ what, field }));
 }
 
 /** Why the search proves nothing in a place; null if it does. */
 export function blindness({ declared, control, counts }: Evidence, place: Place): string | null {
   const isSearched = counts !== null && counts.bytes_searched[place] > 0;
-  if (control.visible.has(place)) return counts === null || isSearched ? null : 'none was written with encryption on';
+  if (control.visible.has(place)) {
+    if (counts !== null && !isSearched) return 'none was written with encryption on';
+    return control.visibleLong.has(place) ? null
+      : 'a long constant value added too few incompressible bytes (are long values compressed?)';
+  }
   if (!control.written.has(place)) {
     return isSearched ? 'the positive control saw none, so a compressed one would pass' : 'the store wrote none';
   }
@@ -112,10 +162,7 @@ function plaintextGaps(evidence: Evidence): string[] {
     const why = blindness(evidence, place);
     return why === null ? [] : `plaintext in ${place}: ${why}`;
   });
-  if (!declared.encryptsState) {
-    return [...gaps, 'plaintext in snapshots and files: the store does not claim to encrypt them'];
-  }
-  if (declared.encryptsBelowRaft === true) gaps.push('plaintext in entries and snapshots: allowed below Raft');
+  if (!declared.encryptsState) return gaps;
 
   const of = (field: 'largeFiles' | 'foreignLinks'): string[] =>
     [...new Set([...control[field], ...evidence[field]])].sort();
@@ -134,24 +181,19 @@ function plaintextGaps(evidence: Evidence): string[] {
   return gaps;
 }
 
-/** What the store lacks, and what it declares and never did. */
-function featureGaps({ declared, counts }: Evidence): string[] {
-  const ifNone = (name: EventCount, gap: string): string[] => counts?.[name] === 0 ? [gap] : [];
-  const snapshots = ifNone('snapshots_taken', 'compaction and snapshot installs: no snapshot was taken');
-  const upgrades = 'upgrades, mixed versions, master key rotation';
-  const leftOut = LIBRARY_BEHAVIOURS.filter(([field]) => declared[field] !== true).map(([, words]) => words);
+/** What the store declares, and never did. */
+function absentEvents({ declared, counts }: Evidence): string[] {
+  const ifNone = (isDeclared: boolean | undefined, name: EventCount | null, gap: string): string[] =>
+    isDeclared === true && name !== null && counts?.[name] === 0 ? [gap] : [];
+  const snapshots =
+    ifNone(declared.snapshots, 'snapshots_taken', 'compaction and snapshot installs: no snapshot was taken');
   return [
-    ...hasCutoverCall(declared) ? ifNone('cutovers', 'the cutover: none was acknowledged') : [],
-    ...!declared.snapshots ? ['compaction and snapshot installs: the store has no snapshots']
-      : snapshots.length > 0 ? snapshots : ifNone('snapshots_installed', 'snapshot installs: none happened'),
-    ...declared.rotation ? ifNone('rotations', 'key rotation: none was acknowledged')
-      : ['key rotation: the store has none'],
-    ...declared.timers ? ifNone('timer_entries', 'entries from timers: no timer proposed one')
-      : ['timers: the store has no tick'],
-    ...newestGeneration(declared) > 0 ? ifNone('upgrades', `${upgrades}: no node was upgraded`)
-      : [`${upgrades}: the adapter names no earlier generations`],
-    ...leftOut.length === 0 ? [] : [`${leftOut.join(', ')}: no opt-in`],
-    ...LIBRARY_BEHAVIOURS.flatMap(([field, words, name]) =>
-      declared[field] === true && name !== null ? ifNone(name, `${words}: none happened`) : []),
+    ...ifNone(hasCutoverCall(declared), 'cutovers', 'the cutover: none was acknowledged'),
+    ...snapshots,
+    ...ifNone(declared.snapshots && snapshots.length === 0, 'snapshots_installed', 'snapshot installs: none happened'),
+    ...ifNone(declared.rotation, 'rotations', 'key rotation: none was acknowledged'),
+    ...ifNone(declared.timers, 'timer_entries', 'entries from timers: no timer proposed one'),
+    ...ifNone(newestGeneration(declared) > 0, 'upgrades', `${UPGRADES}: no node was upgraded`),
+    ...LIBRARY_BEHAVIOURS.flatMap(([flag, what, , name]) => ifNone(declared[flag], name, `${what}: none happened`)),
   ];
 }

@@ -1,10 +1,12 @@
 /** report.html and junit.xml of the profile `safety`. The page is one file, and plays each counterexample. */
 import { createHash } from 'node:crypto';
+import { count } from '../../../../spec/common/text.js';
 import { pageHead, text } from '../../../shared/html.js';
 import { newJunit } from '../../../shared/junit-builder.js';
 import type { Frame, NodeView } from '../cases/frames.js';
 import { nameOf } from '../oracle/properties.js';
-import { countRows, failureLines, propertyRow, stackLines, type SafetyFailure, type SafetyReport } from './report.js';
+import { countRows, failureLines, noteText, propertyRow, shortMessage, stackLines } from './report.js';
+import type { SafetyFailure, SafetyReport } from './report.js';
 
 /** Without the script, a counterexample shows its last step. */
 const SCRIPT = `for (const player of document.querySelectorAll('.player')) {
@@ -37,7 +39,12 @@ ol button { border: 0; text-align: left; vertical-align: top; padding: 0 .4rem .
 .log .committed { border-style: solid } .log .applied { border: 2px solid var(--ink); background: var(--line) }
 .log b { display: block; font-weight: 600 } .log i { display: block }
 .log .violating { border: 2px solid var(--bad); outline: 2px solid var(--bad); color: var(--bad) }
-pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .8rem } summary { cursor: pointer; padding: .5rem 0 }`;
+pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: .8rem } summary { cursor: pointer; padding: .5rem 0 }
+li, h1 { overflow-wrap: anywhere } section > h3 { font-size: 1rem; margin-bottom: .2rem }
+@media (max-width: 40rem) {
+  table, tbody, tr, th, td { display: block } th, td { padding: 0; border: 0; overflow-wrap: anywhere }
+  tr { padding: .5rem 0; border-bottom: 1px solid var(--line) } ul { padding-left: 1.2rem }
+}`;
 
 /** A long log is shown from this many entries before its end. */
 const SHOWN_ENTRIES = 16;
@@ -100,11 +107,34 @@ function runHtml(report: SafetyReport): string {
   return `<section><h2>This run</h2>${table([
     ['date', `${started.slice(0, 16).replace('T', ' ')} UTC`], ['cutcheck', suite.version], ['store', store.join(', ')],
     ...counts === undefined ? [] : countRows(counts, crashes),
-  ])}<details><summary>${summary.total} cases: ${summary.passed} passed</summary>${table(rows)}</details></section>`;
+  ])}<details><summary>${casesSummary(summary)}</summary>${table(rows)}</details></section>`;
 }
 
-/** @param frames of the counterexamples, by their check */
-export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, readonly Frame[]>): string {
+function casesSummary({ passed, failed, unsupported, deselected }: SafetyReport['summary']): string {
+  const others = [
+    ...unsupported > 0 ? [`${unsupported} could not be tested on this store`] : [],
+    ...deselected > 0 ? [`${deselected} left out`] : [],
+  ];
+  return [`${count(passed, 'case')} passed, ${failed} failed`, ...others].join('; ');
+}
+
+function gapsHtml({ not_tested_by_cause: gaps }: SafetyReport): string {
+  if (gaps === undefined) return '';
+  const part = (title: string, items: readonly string[]): string =>
+    items.length === 0 ? '' : `<h3>${title}</h3><ul>${items.map((item) => `<li>${item}</li>`).join('')}</ul>`;
+  const optIns = gaps.adapter.map(({ what, field }) => `${text(what)}: <code>${text(field)}</code>`);
+  return `<section><h2>Not tested</h2>${part('Until you switch it on', optIns)}`
+    + `${part('In this run', gaps.run.map(text))}${part('Ever, by this profile', gaps.profile.map(text))}</section>`;
+}
+
+/** The notes of cases have the command that replays them. */
+function notesOf({ notes, case_notes: caseNotes = [] }: SafetyReport): string[] {
+  const commands = new Map(caseNotes.map((note) => [noteText(note), note.again]));
+  return notes.map((note) => commands.get(note) === undefined ? note : `${note} Again: ${commands.get(note)}`);
+}
+
+/** @param frames for each failure, those of its counterexample if it has one */
+export function safetyPage(report: SafetyReport, frames: readonly (readonly Frame[] | undefined)[]): string {
   const { verdict, headline, problem, failures, properties } = report;
   const rows = properties.map((one) => {
     const [name, result, meaning] = propertyRow(one);
@@ -114,19 +144,19 @@ export function safetyPage(report: SafetyReport, frames: ReadonlyMap<string, rea
     ...pageHead(verdict, STYLE, `'sha256-${createHash('sha256').update(SCRIPT).digest('base64')}'`),
     `<body><main><h1 class="${verdict}">${text(headline)}</h1>`,
     problem === null ? '' : `<p class="problem">${text(problem)}</p>${stackHtml(report.stack)}`,
-    ...failures.filter((one) => frames.has(one.check)).map((one) => failureHtml(one, frames.get(one.check) ?? [])),
+    ...failures.flatMap((one, at) => frames[at] === undefined ? [] : failureHtml(one, frames[at])),
     ...(report.bad_replies ?? []).map((one) => list('A bad reply after a crash', [...one.steps, one.problem])),
     `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
-    list('More failures', failures.filter((one) => !frames.has(one.check)).map((one) => `${one.case}: ${one.got}`)),
-    list('Not tested', report.not_tested),
-    list('Notes', report.notes),
+    list('More failures', failures.flatMap((one, at) => frames[at] ? [] : `${one.case}: ${shortMessage(one)}`)),
+    list('Notes', notesOf(report)),
+    gapsHtml(report),
     runHtml(report),
     `</main><script>${SCRIPT}</script></body></html>`, '',
   ].join('\n');
 }
 
 export function safetyJunit(report: SafetyReport): string {
-  const { cases, failures, problem, baseline } = report;
+  const { cases, failures, problem, case_notes: notes = [] } = report;
   const root = newJunit();
   const suite = root.testSuite().name('safety');
   if (problem !== null) suite.testCase().className('adapter').name('can be driven').failure(problem, 'not-driven');
@@ -136,8 +166,9 @@ export function safetyJunit(report: SafetyReport): string {
   }
   for (const { id, verdict, ms, reached } of cases) {
     const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
-    const failure = failures
-      .find((one) => one.case === id && baseline?.differing.every(({ check }) => check !== one.check) !== true);
+    const failure = failures.find((one) => one.case === id && one.known !== true);
+    const ownNotes = notes.filter((note) => note.case === id).map(noteText);
+    if (ownNotes.length > 0) testCase.standardOutput(ownNotes.join('\n'));
     if (failure !== undefined) {
       testCase.failure(failure.got, failure.property).stacktrace(failureLines(failure).join('\n'));
     } else if (verdict !== 'passed' || reached === false) testCase.skipped();

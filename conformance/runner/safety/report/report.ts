@@ -2,9 +2,7 @@
 import { z } from 'zod';
 import { count, printable, visible } from '../../../../spec/common/text.js';
 import { safetyDeclaration, safetyHello, type SafetyHello } from '../../../protocol/safety.js';
-import { fitLine } from '../../../shared/fit-line.js';
 import { pagePath } from '../../../shared/manual.js';
-import { hasCutoverCall } from '../../../suite/safety/features.js';
 import type { Ending } from '../../../suite/safety/scenario.js';
 import { ownScheduleId } from '../../../suite/safety/scenarios.js';
 import { exitCodeOf } from '../../report/report-json.js';
@@ -12,7 +10,8 @@ import { report, verdict } from '../../report/schema.js';
 import { isSchedule } from '../cases/cases.js';
 import { counts, type Counts } from '../oracle/coverage.js';
 import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/coverage.js';
-import { blindness, gapsOf, type Evidence } from './gaps.js';
+import { NOTE_TOPICS } from '../oracle/findings.js';
+import { blindness, gapLines, gapsOf, type Evidence } from './gaps.js';
 import { nameOf, PROPERTIES, PROPERTY_IDS } from '../oracle/properties.js';
 import { judgedPlaces } from '../oracle/search.js';
 
@@ -41,7 +40,17 @@ export const safetyReport = z.object({
   counts: counts.optional().describe('What happened in the cases, without control runs and shrinking.'),
   crash_states: crashCounts.optional().describe('With `--crash all`.'),
   not_tested: z.array(z.string()),
+  not_tested_by_cause: z.object({
+    adapter: z.array(z.object({ what: z.string(), field: z.string() })).describe('What it could still switch on.'),
+    run: z.array(z.string()).describe('What this store did not do, or this run left out.'),
+    profile: z.array(z.string()).describe('What the profile cannot test.'),
+  }).optional().describe('The same as `not_tested`, by who can change it.'),
   notes: z.array(z.string()),
+  case_notes: z.array(z.object({
+    topic: z.enum(NOTE_TOPICS), message: z.string(),
+    case: z.string().describe('The first case that has it.'), cases: n,
+    scenario: z.string().optional(), again: z.string().optional(),
+  })).optional().describe('Weaknesses that no property forbids. `notes` has them as text too.'),
   cases: z.array(z.object({
     id: z.string(), title: z.string(), ms: z.number().min(0),
     verdict: z.enum(['passed', 'failed', 'unsupported', 'deselected']),
@@ -55,6 +64,8 @@ export const safetyReport = z.object({
     case: z.string(), property, clause: z.string(), expected: z.string(), got: z.string(),
     steps: z.array(z.string()).describe('The shrunk counterexample. Only one failure of each message has it.'),
     same_as: z.string().optional().describe('The case that stands for all failures with this message.'),
+    others: n.optional().describe('The number of other failures that this one stands for.'),
+    known: z.boolean().optional().describe('True: the list of known failures has it.'),
     repeats: z.boolean().optional().describe('False: a second play of the same steps did not fail in the same way.'),
     stack: z.string().optional().describe("Of the store's exception or panic."),
     entry: z.object({ node: z.string(), index: n }).optional().describe('The entry that violates the property.'),
@@ -71,6 +82,7 @@ export const safetyReport = z.object({
 /** The result of a run of the profile `safety`. */
 export type SafetyReport = z.infer<typeof safetyReport>;
 export type SafetyFailure = SafetyReport['failures'][number];
+export type CaseNote = NonNullable<SafetyReport['case_notes']>[number];
 export type BadReply = NonNullable<SafetyReport['bad_replies']>[number];
 
 export type CaseResult = SafetyReport['cases'][number] & {
@@ -79,7 +91,7 @@ export type CaseResult = SafetyReport['cases'][number] & {
 };
 
 /** What a run has learnt, before it is put into words. */
-interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCoverage'> {
+interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCoverage' | 'endedEarly'> {
   readonly hello: SafetyHello | null;
   readonly control: Evidence['control'] | null;
   readonly results: ReadonlyMap<string, CaseResult>;
@@ -100,9 +112,13 @@ export function safetyExitCode({ verdict, baseline, crash_states: crashes }: Saf
   return code === 0 && crashes?.checked === 0 ? exitCodeOf('nothing-ran') : code;
 }
 
-export function statementOf(outcome: Outcome, problem: string | null, failures: readonly SafetyFailure[]):
-Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'crash_states' | 'not_tested'
-| 'notes' | 'cases'> {
+/** The headline has so much of the store's name, however long the rest of it is. */
+const LONGEST_NAME = 60;
+
+export function statementOf(
+  outcome: Outcome, problem: string | null, failures: readonly SafetyFailure[], caseNotes: CaseNote[],
+): Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' | 'crash_states' | 'not_tested'
+| 'not_tested_by_cause' | 'notes' | 'case_notes' | 'cases'> {
   const { hello, control, crashCoverage } = outcome;
   const crashes = hello && crashCoverage?.counts(hello.safety);
   const results = [...outcome.results.values()];
@@ -146,25 +162,28 @@ Pick<SafetyReport, 'verdict' | 'headline' | 'summary' | 'properties' | 'counts' 
   const held = `, ${casesText(split(passed))}${crashedInPart ? '; crash states: in part' : ''}`
     + (untested === '' ? '' : `; ${untested}: not tested`);
   const says = verdict === 'nonconformant' ? violated : verdict === 'conformant' ? held : '';
-  const name = visible(hello?.implementation.name ?? 'the adapter');
+  const letters = [...visible(hello?.implementation.name ?? 'the adapter')];
+  const name = letters.slice(0, LONGEST_NAME).join('') + (letters.length > LONGEST_NAME ? '…' : '');
+  const gaps = evidence && gapsOf(evidence);
   const part = verdict === 'conformant' && !isWhole ? 'in part, ' : '';
   return {
     verdict, summary, properties,
-    headline: fitLine(`${verdict}: ${part}`, name, `, profile safety${says}`),
+    headline: `${verdict}: ${part}${name}, profile safety${says}`,
     counts: outcome.counts, ...crashes && { crash_states: crashes },
-    not_tested: evidence === null ? [] : gapsOf(evidence),
-    notes: hello === null ? []
-      : [...proposalsNote(hello.safety), ...flakyNote(flaky), ...crashCoverage?.notes ?? []],
+    not_tested: gaps === null ? [] : gapLines(gaps), ...gaps && { not_tested_by_cause: gaps },
+    notes: [
+      ...hello?.safety.proposalsOutliveTerm === false ? [FENCED] : [], ...flakyNote(flaky),
+      ...crashCoverage?.notes ?? [], ...caseNotes.map(noteText),
+    ],
+    ...caseNotes.length > 0 && { case_notes: caseNotes },
     cases: results.map(({ ending: _ending, ...listed }) => listed),
   };
 }
 
-const OUTLIVING = 'Proposals can outlive their term: a write begun at a deposed leader may still commit in plaintext.';
 const FENCED = 'Assumed, as the adapter declares: a pending proposal is dropped when its node loses the term.';
 
-/** Without a cutover call, no proposal from before encryption was on survives. */
-const proposalsNote = (declared: SafetyHello['safety']): string[] =>
-  !declared.proposalsOutliveTerm ? [FENCED] : hasCutoverCall(declared) ? [OUTLIVING] : [];
+export const noteText = ({ message, case: id, cases }: CaseNote): string =>
+  `Note, in ${id}${cases > 1 ? ` and ${count(cases - 1, 'more case')}` : ''}: ${message}.`;
 
 const flakyNote = (failures: number): string[] => failures === 0 ? [] : [
   `The store is not deterministic under the suite: ${count(failures, 'failure')} did not repeat. `
@@ -189,6 +208,8 @@ export function countRows(all: Counts, crashes?: CrashCounts): [string, string][
   return [
     ['calls', `${count(all.writes, 'write')}, ${count(all.cutovers, 'cutover')} and `
       + `${count(all.rotations, 'rotation')} acknowledged`],
+    ...all.rotations === 0 ? []
+      : [['rotations', 'the suite cannot see whether they have changed the key'] satisfies [string, string]],
     ['Raft', `${count(all.elections, 'election')}, ${count(all.restarts, 'restart')}, `
       + `${count(all.snapshots_taken, 'snapshot')} taken, ${all.snapshots_installed} installed, `
       + `${count(all.timer_entries, 'entry', 'entries')} from timers`],
@@ -228,3 +249,7 @@ const MOST_STACK_LINES = 30;
 /** Text from the store, indented, in which a terminal obeys nothing. */
 export const stackLines = (stack: string | undefined): string[] => (stack?.trimEnd().split(/\r?\n/) ?? [])
   .slice(0, MOST_STACK_LINES).map((line) => `    ${printable(line.replaceAll('\t', '    '))}`);
+
+/** A long message stands whole once, in its counterexample. */
+export const shortMessage = ({ got }: Pick<SafetyFailure, 'got'>): string =>
+  got.length <= 200 ? got : `${got.slice(0, 200).toWellFormed()}…`;
