@@ -61,7 +61,7 @@ test.serial('a message is matched whole, and a repaired scenario gives 3, also f
   const byHand = `\ufeff${read('halts.txt')}#Nondeterministic\n`.replaceAll('\n', '\r\n');
   writeFileSync(join(home, 'halts.txt'), Buffer.from(byHand, 'utf16le'));
   t.is(await codeOf(run(withBugs())), 3);
-  t.is(await codeOf(against('halts.txt', 'restart/twice')(withBugs('halts'))), 1);
+  t.is(await codeOf(against('halts.txt', 'cutover/twice')(withBugs('halts'))), 1);
   t.is(await codeOf(against('halts.txt', 'random/seed-?')(withBugs('halts'))), 0);
 });
 
