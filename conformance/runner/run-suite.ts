@@ -79,6 +79,8 @@ export async function runSuite(options: OptionsOfAnyKind = {}): Promise<Report |
 export interface CommandOptions extends ReferenceFlags, Pick<RunOptions, 'traced' | 'crashMs' | 'onCrashProgress'> {
   /** Under the profile `safety`: for printing failures and progress before the run ends. */
   readonly watch?: Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'>;
+  /** Under the profile `safety`: the number of crash states to check, in place of the default. */
+  readonly crashBudget?: number;
   readonly onCrashStates?: CrashOptions['onProgress'];
   readonly onEvent?: (event: RunEvent) => void;
   /** Write the failures into the list of known failures, if the run has a verdict. */
@@ -126,7 +128,8 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
     throw new UsageError(`--crash: expected "all" or "none" under the profile safety, got "${crash}"`);
   }
   if (crash === 'none' && more.crashMs !== undefined) throw new UsageError('--crash-time: expected --crash all too');
-  const crashStates = crash === 'all' ? { ms: more.crashMs, onProgress: more.onCrashStates } : undefined;
+  const crashStates = crash === 'none' ? undefined
+    : { ms: more.crashMs, states: more.crashBudget, onProgress: more.onCrashStates };
   const cases = safetyCases(options.scenarios);
   const ids = [...cases.keys()];
   const allIds = [...ids, ...CRASH_CASES.keys()];

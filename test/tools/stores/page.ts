@@ -2,6 +2,7 @@
 import { count, shellWords, visible } from '../../../spec/common/text.js';
 import { isUnexplained, readDigest, readReplay, type Digest, type FailureGroup } from './digest.js';
 import { STORES, type Finding, type Run, type Store } from './manifest.js';
+import { CRASH_BUDGET } from './run.js';
 
 const WIDTH = 140;
 
@@ -159,6 +160,7 @@ that product.`;
 const LIMITS = [
   'This project has reported none of the findings to the maintainers. The linked issues were filed by others.',
   'No real power loss was tried. [Crash states](crash-states.md) come from traced system calls and a modelled disk.',
+  `Each run checks ${CRASH_BUDGET} of them, which is fewer than \`cutcheck run --crash all\` does by default.`,
   `Badger v2.2007.4 has neither bug of v2.0.0: [both scenarios pass there](../${STORES}/badger/README.md).`,
 ];
 

@@ -27,6 +27,9 @@ export interface Outcome {
   readonly code: number;
 }
 
+/** Less than the default, to keep all runs within half an hour. Unlike a time limit, it picks the same states again. */
+export const CRASH_BUDGET = 250;
+
 const STAT = '/proc/self/stat';
 const TICKS_PER_SECOND = 100;
 
@@ -48,8 +51,10 @@ export async function play(store: Store, run: Run, command: readonly string[], o
     profile: 'safety', command, run: only, slow, jobs, out, signal: new AbortController().signal,
     crash: run.crash && only.length === 0 ? 'all' : 'none',
     baseline: record || existsSync(list) ? list : undefined,
-    onProgress: ({ done, total }) => onProgress(`${done} of ${total} cases`),
-  }, { record, onCrashStates: ({ done, total, phase }) => onProgress(`${done} of ${total} ${phase}`) });
+  }, {
+    record, crashBudget: CRASH_BUDGET, watch: { onStatus: onProgress },
+    onCrashStates: ({ done, total, phase }) => onProgress(`${done} of ${total} ${phase}`),
+  });
   const after = clocks();
   if (report.profile !== 'safety') throw new Error(`expected a report of the profile safety, got ${report.profile}`);
 

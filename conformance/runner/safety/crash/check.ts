@@ -9,7 +9,7 @@ import { crashWords, lossWords, type CrashState, type Recording } from './state.
 import { NotModelled } from './trace.js';
 
 /** A state costs about as much as a case, and a recording a few times as much. */
-const [STATES_PER_CASE, RECORDINGS_PER_CASE] = [3, 0.4];
+const [STATES_PER_CASE, STATES_PER_RECORDING] = [3, 7.5];
 /** A run of a few cases gets at least these. */
 const [LEAST_STATES, LEAST_RECORDINGS] = [100, 20];
 /** With a time limit, memory bounds the states, and recording may take this part of the time. */
@@ -78,7 +78,7 @@ export class CrashCheck {
   async run(players: readonly CrashPlayer[]): Promise<void> {
     const { coverage } = this;
     const planned = this.#limitMs < Infinity ? this.#cases.length
-      : Math.min(this.#cases.length, Math.max(LEAST_RECORDINGS, Math.floor(RECORDINGS_PER_CASE * this.#cases.length)));
+      : Math.min(this.#cases.length, Math.max(LEAST_RECORDINGS, Math.round(this.#budget / STATES_PER_RECORDING)));
     // Another scenario takes the place of one that cannot be modelled.
     const queue = this.#cases.slice(0, 2 * planned);
     let [recordingMs, bytes, share] = [0, 0, 0];
