@@ -306,3 +306,9 @@ test('the comparison finds a changed byte, a missing file and a further file', (
   writeFileSync(join(directory, 'more'), '');
   t.is(firstDifference(directory, image), 'more');
 });
+
+test('a file is written even if the image lacks its directory', (t) => {
+  const [directory, content] = [newDirectory(), new Content().written(0, Buffer.from('x'))];
+  writeImage(directory, new Map([['d/f', content]]));
+  t.is(readFileSync(join(directory, 'd/f'), 'utf8'), 'x');
+});

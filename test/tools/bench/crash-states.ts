@@ -1,11 +1,11 @@
 /** The time and the memory that `--crash all` takes under the profile `safety`. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { pythonStore } from '../../runner/crash-states/check.js';
 import { aim, costRow, table } from './figures.js';
 
 const CUTCHECK = join(packageRoot(), 'dist/conformance/cli/main.js');
@@ -45,29 +45,17 @@ export async function benchCrashStates(): Promise<void> {
   }
 }
 
-/** Makes a Node process write its peak resident memory, in KiB, into a file. Its child processes do not count. */
-const memoryProbe = (file: string): string => `data:text/javascript,${encodeURIComponent(`
-  import { writeFileSync } from 'node:fs';
-  process.on('exit', () => writeFileSync(${JSON.stringify(file)}, String(process.resourceUsage().maxRSS)));`)}`;
+const MEMORY_PROBE = fileURLToPath(new URL('crash-memory.js', import.meta.url));
 
-/** The runner's peak memory in one scenario, with a file of 64 MiB on each node. Needs Python and strace. */
+/** The runner's peak memory, with a file of 64 MiB on each node. Needs Python and strace. */
 export function benchCrashMemory(): Promise<void> {
-  const home = mkdtempSync(join(tmpdir(), 'cutcheck-bench-'));
-  try {
-    const file = join(home, 'peak');
-    const rows = [['sparse'], ['written in full', 'filled']].map(([name = '', ...variants]) => {
-      const args = [
-        '--import', memoryProbe(file), CUTCHECK, 'run', '--json', '--jobs', '1', '--slow', '10', '--crash', 'all',
-        '--run', 'safety/rotation/no-faults', '--', ...pythonStore('preallocated', '64-mib', ...variants),
-      ];
-      const report = safetyReport.parse(JSON.parse(execFileSync(process.execPath, args, { cwd: home }).toString()));
-      const megabytes = Math.round(Number(readFileSync(file, 'utf8')) * 1_024 / 1e6);
-      return [name, `${report.crash_states?.checked}`, `${megabytes}`, aim(megabytes, 1_000)];
-    });
-    console.log('\nOne scenario with --crash all, and a file of 64 MiB on each node');
-    table(['the file is', 'states checked', "the runner's peak memory, MB", ''], rows);
-    return Promise.resolve();
-  } finally {
-    rmSync(home, { recursive: true, force: true });
-  }
+  // Searching 192 MiB for plaintext takes seconds, so the full files get few states.
+  const rows = [['sparse', '2', '100'], ['written in full', '2', '4', 'filled']].map(([name = '', ...args]) => {
+    const output = execFileSync(process.execPath, [MEMORY_PROBE, ...args], { encoding: 'utf8' });
+    const [scenarios = '', found = '', checked = '', megabytes = ''] = output.trim().split(' ');
+    return [name, scenarios, found, checked, megabytes, aim(Number(megabytes), 1_000)];
+  });
+  console.log('\nCrash states with a file of 64 MiB on each node');
+  table(['the file is', 'scenarios', 'states found', 'checked', 'peak memory, MB', ''], rows);
+  return Promise.resolve();
 }

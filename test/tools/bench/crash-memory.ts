@@ -1,0 +1,11 @@
+/**
+ * `node crash-memory.js SCENARIOS STATES [VARIANT]` checks crash states of a store with files of 64 MiB. It is a process
+ * of its own, so that its peak memory is the runner's. It prints: scenarios, states found, states checked, megabytes.
+ */
+import { checkStates, pythonStore } from '../../runner/crash-states/check.js';
+
+const [scenarios, states, ...variants] = process.argv.slice(2);
+const { counts, failures } = await checkStates(pythonStore('preallocated', '64-mib', ...variants),
+  Array.from({ length: Number(scenarios) }, () => 'rotation/no-faults'), { states: Number(states) });
+if (failures.length > 0 || counts.checked === 0) throw new Error(`expected states that pass, got: ${failures.join()}`);
+console.log(counts.scenarios, counts.found, counts.checked, Math.round(process.resourceUsage().maxRSS * 1_024 / 1e6));
