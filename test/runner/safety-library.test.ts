@@ -12,15 +12,17 @@ test.serial('a correct store passes with all behaviours, and each of them happen
   t.is(outcomeOf(report), 'conformant');
   const { batches, late_snapshots, late_notifications, dropped_proposals, forwarded_writes } = report.counts!;
   t.true(Math.min(batches, late_snapshots, late_notifications, dropped_proposals, forwarded_writes) > 3);
-  t.notRegex(gapsOf(report), /opt-in|none happened/);
+  t.notRegex(gapsOf(report), /needs (applyBatch|beginSnapshot|late|drops|forwards|readIndex)|none happened/);
   // This store proposes one entry at a time.
   t.deepEqual(unreachedIn(report).filter((one) => !/out of order|at-the-leader/.test(one)), []);
 });
 
 test.serial('the verdict lists what a store has left out, and it gets none of those cases', async (t) => {
   const report = await runCases(onLibrary(['batches', 'readIndex']), 'cutover/no-faults');
-  t.regex(gapsOf(report), /^concurrent snapshots, late leadership, dropped proposals, forwarded writes: no opt-in$/m);
-  t.deepEqual(report.cases.filter(({ id }) => /late-|drop|forward/.test(id)), []);
+  t.deepEqual(report.not_tested_by_cause?.adapter.map(({ field }) => field).slice(-5, -1),
+    ['beginSnapshot', 'lateLeadership', 'dropsProposals', 'forwardsWrites']);
+  t.notRegex(gapsOf(report), /applyBatch|readIndex/);
+  t.deepEqual(report.cases.filter(({ id }) => /late-|drop|forward\//.test(id)), []);
 });
 
 const FOUND: Record<Behaviour, [string, RegExp]> = {

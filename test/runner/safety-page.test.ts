@@ -21,6 +21,9 @@ withBrowser('the report plays a counterexample step by step, on a phone and on a
     await page.getByRole('button', { name: 'Back' }).click();
     t.notRegex(await shown(), /k01/);
     t.deepEqual([errors, await page.locator('img').count(), await overhang(page) <= 0], [[], 0, true]);
+    // On a phone the cells of a row stand below each other, each as wide as the page.
+    const cell = await page.locator('td.violated').boundingBox();
+    t.is(cell!.width > width / 2, width === 360);
     await page.close();
   }
 });

@@ -17,7 +17,7 @@ for (const adapter of [byIndex(), byTag(), byLock()]) {
   test.serial(`a default run passes the design ${adapter.name}`, async (t) => {
     const { headline, failures, properties } = await runSuite({ adapter });
     t.deepEqual(failures, []);
-    t.is(headline, `conformant: ${adapter.name}, profile safety, 91 scenarios and 100 schedules`);
+    t.is(headline, `conformant: ${adapter.name}, profile safety, 101 scenarios and 100 schedules`);
     t.true(properties.every(({ verdict }) => verdict === 'held'));
   });
 }
@@ -126,11 +126,11 @@ test.serial('with compression the positive control fails, so a leak is not repor
   }
 });
 
-test.serial('a stale leader may write plaintext, and the verdict says when such a write can commit', async (t) => {
+test.serial('a stale leader may write plaintext, and a note says when such a write is committed', async (t) => {
   const run = ['safety/leader/stale*'];
   const { verdict, notes } = await runSuite({ adapter: byTag(), run });
   t.is(verdict, 'conformant');
-  t.regex(notes.join(), /can outlive their term/);
+  t.regex(notes.join(), /^Note, in safety\/leader\/stale-write .* is committed with the value of k01 in plaintext/);
   const { failures } = await runSuite({ adapter: { ...byIndex(), proposalsOutliveTerm: true }, run });
   t.is(failures[0]?.property, 'no-halt');
 });
