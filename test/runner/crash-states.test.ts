@@ -126,12 +126,12 @@ withStrace('the verdict says what it could not see', async (t) => {
   const gaps = ({ not_tested: lines }: SafetyReport): string => lines.join('\n');
   const withoutSyncs = await judged(store('claims-no-syncs'), CUTOVER, 4);
   passes(t, withoutSyncs);
-  t.regex(gaps(withoutSyncs), /^power loss: the adapter does not declare syncs$/m);
+  t.regex(gaps(withoutSyncs), /^power loss: needs syncs$/m);
   t.false(withoutSyncs.cases.some(({ id }) => id.startsWith('safety/power-loss/')));
 
   const unseen = await judged(store('own-unseen'), CUTOVER, 3);
   t.regex(gaps(unseen),
-    /of \d+ shapes of crash states: --crash-time[^]*has no readLog[^]*does not declare ownSnapshot/);
+    /needs readLog[^]*needs ownSnapshot[^]*of \d+ shapes of crash states: --crash-time/);
 
   for (const [variant, reason] of [
     ['in-memory', 'no node wrote to its directory'], ['symbolic-link', 'n1 makes a symbolic link'],

@@ -69,6 +69,16 @@ const FAULTY: Record<string, [Adapter, string, RegExp]> = {
   'the index as nonce': [logFile(perEntry(({ index }) => hash(index))), 'key-stream/conflict', REUSE],
   'one nonce within a file':
     [logFile(perEntry((_, id) => hash(id))), 'key-stream/restart', /one key stream twice near byte \d+ and near/],
+  'one nonce in two distant parts of a file': [store({ encryptsBelowRaft: true }, ({ directory, id, masterKey }) => ({
+    onAppend(entries) {
+      const descriptor = fs.openSync(join(directory, 'slots'), fs.constants.O_RDWR | fs.constants.O_CREAT);
+      for (const { index, data } of entries.filter((entry) => entry.data.length > 1_024)) {
+        const bytes = createCipheriv('aes-256-ctr', masterKey, hash(id).subarray(0, 16)).update(data);
+        fs.writeSync(descriptor, bytes, 0, bytes.length, index << 16);
+      }
+      fs.closeSync(descriptor);
+    },
+  })), 'key-stream/restart', /slots of n1 uses one key stream twice/],
   'an overwritten log, whose old copy stays':
     [logFile(stream(fresh), { truncates: true, save: keepsOldCopy }), 'key-stream/conflict', /log-1.old of n1.* reuse/],
   'a data key in the log, lists inside': [logsKey({ inner: list }), 'keys/unwrapped', /unwrapped data key/],
@@ -153,7 +163,7 @@ const varint = (number: bigint): number[] =>
 const reported = (maker: () => () => Buffer) => many(20, () => {
   const [make, findings] = [maker(), new Findings(() => true)];
   const index = new KeyStreamIndex(findings);
-  for (const where of ['one', 'other']) index.add(where, [{ bytes: make(), offset: 0 }]);
+  for (const where of ['one', 'other']) index.add(where, [{ bytes: make(), offset: 0, isDecoded: false }]);
   return findings.leaks.length;
 }).filter(Boolean).length;
 

@@ -240,7 +240,7 @@ async function searchOldValues({ cluster, leader }: Scene): Promise<string | voi
     return 'values from before the cutover after a compaction: the store took no snapshot';
   }
   const oldValues = ValueIndex.of(cluster.history.writes.filter(({ secret }) => !secret));
-  const files = new FileTracker(dirname(leader.directory)).changes(leader.id, leader.directory, true);
+  const files = new FileTracker(dirname(leader.directory)).changes(leader.id, leader.directory);
   const places = [
     ...judgedPlaces(cluster.declared).includes('snapshots')
       ? [{ where: 'the snapshot', bytes: Buffer.from(leader.snapshot.data, 'hex') }] : [],

@@ -41,6 +41,8 @@ export class CrashCoverage {
   hasFiles = false;
   /** A failure has ended the check before its budget was used. */
   wasEnded = false;
+  /** A node keeps its own log, and does not show it. */
+  hidesLog = false;
   readonly #selection: Pick<Selection, 'found' | 'shapes'>;
   readonly #checkedShapes = new Set<string>();
   readonly #crashed = new Set<CrashOperation>();
@@ -49,7 +51,6 @@ export class CrashCoverage {
   readonly #firstStartFailures: string[] = [];
   #checked = 0;
   #hidden = 0;
-  #hidesLog = false;
   #hasAssumedOrder = false;
 
   constructor(selection: Pick<Selection, 'found' | 'shapes'>) {
@@ -73,7 +74,7 @@ export class CrashCoverage {
     this.#checked += 1;
     this.#checkedShapes.add(shape);
     this.#crashed.add(request.operation);
-    this.#hidesLog ||= hidesLog;
+    this.hidesLog ||= hidesLog;
   }
 
   noteFirstStartFailure(words: string): void {
@@ -101,7 +102,7 @@ export class CrashCoverage {
 
   /** What it has not tested, and why. */
   gaps(declared: SafetyDeclaration): string[] {
-    const { syncs = false, snapshots, ownSnapshot = false } = declared;
+    const { syncs = false } = declared;
     const { scenarios, shapes, shapes_checked: shapesChecked, hidden = 0, not_crashed: notCrashed = [] } =
       this.counts(declared);
     const reasons = [...this.#unmodelled.values()];
@@ -121,16 +122,12 @@ export class CrashCoverage {
     return [
       ...unmodelled,
       ...notCrashed.map((operation) => `a crash in the operation ${operation}: no state of it was checked`),
-      ...syncs ? [] : ['power loss: the adapter does not declare syncs'],
       ...shapes === shapesChecked ? []
         : [`${shapes - shapesChecked} of ${count(shapes, 'shape')} of crash states: ${why}`],
       ...hidden === 0 ? []
         : [`crashes after ${count(hidden, 'system call')}: their requests wrote to a memory map, at an unknown moment`],
       ...this.#hasAssumedOrder && syncs
         ? ['a write through a memory map after its sync, within one request: the suite counts it as synced'] : [],
-      ...this.#hidesLog ? ["entries that a crash loses from the store's own log: the node has no readLog"] : [],
-      ...snapshots && !ownSnapshot
-        ? ['a snapshot that a crash loses, if the store saves its own: the adapter does not declare ownSnapshot'] : [],
       ...syncs ? ['a new file that is synced while its directory is not: safe on ext4, and not under POSIX'] : [],
       'a second crash in the recovery, power loss on several nodes, reordered names: the model of the disk has none',
     ];

@@ -9,10 +9,18 @@ export interface ChangedFile {
   readonly identity: FileIdentity;
   /** The file that had this name before, if it is gone now: a rename has replaced it. */
   readonly replaced: FileIdentity | undefined;
+  /** Those that have changed. */
   readonly extents: readonly Extent[];
+  /** The offsets of the others. */
+  readonly unchanged: ReadonlySet<number>;
 }
 
-interface Tracked { readonly inode: string; readonly identity: FileIdentity; readonly digest: string | undefined }
+interface Tracked {
+  readonly inode: string;
+  readonly identity: FileIdentity;
+  /** Of its extents, by offset. */
+  readonly digests: ReadonlyMap<number, string>;
+}
 
 export class FileTracker {
   /** The symbolic links that leave the directory of the scenario. */
@@ -27,15 +35,15 @@ export class FileTracker {
   }
 
   /**
-   * The files that differ from their last reading. Any other cannot have the value of a write that began since.
+   * The parts of files that differ from their last reading. No other can have the value of a write that began since.
    *
-   * @param withLarge also the files above 1 MiB
+   * @param mostBytes a larger file is not read
    */
-  changes(node: string, directory: string, withLarge: boolean): ChangedFile[] {
+  changes(node: string, directory: string, mostBytes = Infinity): ChangedFile[] {
     const before = this.#tracked.get(node) ?? new Map<string, Tracked>();
     const files = filesBelow(directory, this.#root).flatMap(({ name, path }) => {
       if (path === null) this.foreignLinks.add(name);
-      const file = path === null ? null : readFile(path, withLarge);
+      const file = path === null ? null : readFile(path, mostBytes);
       return file === null ? [] : { name, ...file };
     });
     const identities = new Map([...before.values()].map(({ inode, identity }) => [inode, identity]));
@@ -47,11 +55,12 @@ export class FileTracker {
       const last = before.get(name);
       const replaced = last !== undefined && !present.has(last.inode) ? last.identity : undefined;
       const identity = identities.get(inode) ?? replaced ?? { node };
-      const digest = extents === null ? last?.digest : digestOf(extents);
-      now.set(name, { inode, identity, digest });
-      if (extents !== null && (digest !== last?.digest || identity !== last?.identity)) {
-        changed.push({ name, identity, replaced, extents });
-      }
+      const known = identity === last?.identity ? last.digests : new Map<number, string>();
+      const digests = extents === null ? known : new Map(extents.map((extent) => [extent.offset, digestOf(extent)]));
+      now.set(name, { inode, identity, digests });
+      const unchanged = new Set([...digests.keys()].filter((offset) => digests.get(offset) === known.get(offset)));
+      const own = extents?.filter(({ offset }) => !unchanged.has(offset)) ?? [];
+      if (own.length > 0) changed.push({ name, identity, replaced, extents: own, unchanged });
     }
     this.#tracked.set(node, now);
     return changed;

@@ -1,17 +1,21 @@
 /** safety/no-plaintext: finds a key stream that is used twice, in any two places and at any offsets. */
 import type { ChangedFile, FileIdentity } from './file-tracker.js';
 import type { Findings } from './findings.js';
+import type { Extent } from './node-files.js';
 import { shareKeyStream, windowsOf } from './noise-windows.js';
 import { Violation } from './properties.js';
 
-/** Bytes to index. @param offset where they begin in their file; undefined if they were decoded from text */
-export interface View { readonly bytes: Buffer; readonly offset: number | undefined }
+/** An extent, or what a run of text in that extent stands for. */
+export interface View extends Extent { readonly isDecoded: boolean }
 
 /** A place that has a ciphertext, or has had it without another one taking its place. */
 interface Origin {
   /** In words: "entry 4 of n2". */
   readonly where: string;
+  /** Undefined if it was decoded from text. */
   readonly offset: number | undefined;
+  /** The offset of its extent. */
+  readonly extent: number;
   readonly file: FileIdentity | undefined;
   /** The number of restores from a backup before it. */
   readonly timeline: number;
@@ -52,14 +56,14 @@ export class KeyStreamIndex {
     this.#findings = findings;
   }
 
-  /** Indexes an entry, a snapshot, or the whole content of a file. @throws Violation */
-  add(where: string, views: readonly View[], file?: Pick<ChangedFile, 'identity' | 'replaced'>): void {
+  /** Indexes an entry, a snapshot, or what has changed in a file. @throws Violation */
+  add(where: string, views: readonly View[], file?: ChangedFile): void {
     const present = new Map<Ciphertext, Origin>();
-    for (const { bytes, offset } of views) {
+    for (const { bytes, offset, isDecoded } of views) {
       for (const window of windowsOf(bytes)) {
         const ciphertext = this.#ciphertextOf(window.stream, window.bytes);
-        const origin = { where, file: file?.identity, timeline: this.#timeline };
-        present.set(ciphertext, { ...origin, offset: offset === undefined ? undefined : offset + window.at });
+        const origin = { where, extent: offset, file: file?.identity, timeline: this.#timeline };
+        present.set(ciphertext, { ...origin, offset: isDecoded ? undefined : offset + window.at });
       }
     }
     if (file !== undefined) this.#forgetOverwritten(file, present);
@@ -84,15 +88,16 @@ export class KeyStreamIndex {
   }
 
   /** A ciphertext that a rival has replaced in the same file is on no single image of the disk together with it. */
-  #forgetOverwritten(
-    { identity, replaced }: Pick<ChangedFile, 'identity' | 'replaced'>, present: ReadonlyMap<Ciphertext, Origin>,
-  ): void {
+  #forgetOverwritten({ identity, replaced, unchanged }: ChangedFile, present: ReadonlyMap<Ciphertext, Origin>): void {
     const held = this.#byFile.get(identity) ?? new Set();
     this.#byFile.set(identity, held);
     if (replaced !== undefined && replaced !== identity) this.#inherit(identity, replaced, held);
     for (const old of held) {
-      const successor = present.has(old) ? undefined : [...old.rivals].find((rival) => present.has(rival));
-      if (successor === undefined || !old.origins.delete(identity)) continue;
+      const origin = old.rivals.size === 0 ? undefined : old.origins.get(identity);
+      if (origin === undefined || present.has(old) || unchanged.has(origin.extent)) continue;
+      const successor = [...old.rivals].find((rival) => present.has(rival));
+      if (successor === undefined) continue;
+      old.origins.delete(identity);
       this.#findings.note('key-stream-overwritten', `${present.get(successor)?.where} is overwritten under the same `
         + 'key stream. Someone with two images of the disk learns the XOR of the two plaintexts');
     }

@@ -5,8 +5,8 @@ import { closeSync, fstatSync, openSync, readdirSync, readSync, realpathSync, st
 import type { Stats } from 'node:fs';
 import { join, sep } from 'node:path';
 
-/** A larger file, such as a preallocated log, is read only on request, and in chunks of this size. */
-const LARGE_FILE = 1 << 20;
+/** A larger file, such as a preallocated log, is read in chunks of this size, and not after every request. */
+export const LARGE_FILE = 1 << 20;
 /** Chunks overlap by more than any leak is long. */
 const OVERLAP = 256;
 const PAGE = 4_096;
@@ -61,13 +61,13 @@ export interface FileReading {
   readonly extents: Extent[] | null;
 }
 
-/** Null: the file is gone. */
-export function readFile(path: string, withLarge: boolean): FileReading | null {
+/** Null: the file is gone. @param mostBytes a larger file is not read */
+export function readFile(path: string, mostBytes: number): FileReading | null {
   const descriptor = unlessGone(() => openSync(path, 'r'));
   if (descriptor === null) return null;
   try {
     const stats = fstatSync(descriptor);
-    const extents = stats.size > LARGE_FILE && !withLarge ? null : extentsOf(path, descriptor, stats);
+    const extents = stats.size > mostBytes ? null : extentsOf(path, descriptor, stats);
     return { inode: `${stats.ino} ${stats.birthtimeMs}`, extents };
   } finally {
     closeSync(descriptor);
@@ -121,11 +121,7 @@ function withoutZeroPages(chunk: Buffer, position: number): Extent[] {
 }
 
 /** Equal for equal contents. A checksum would not do: files that end in their own CRC all have the same one. */
-export function digestOf(extents: readonly Extent[]): string {
-  const hash = createHash('sha1');
-  for (const { offset, bytes } of extents) hash.update(`${offset} `).update(bytes);
-  return hash.digest('base64');
-}
+export const digestOf = ({ bytes }: Extent): string => createHash('sha1').update(bytes).digest('base64');
 
 /** Node cannot seek to data, and tar can: its archive has the data without the holes. Null: it has failed. */
 function dataOfSparse(path: string): Buffer | null {

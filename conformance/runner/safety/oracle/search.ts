@@ -9,7 +9,7 @@ import { LONG_VALUE, type History, type Write } from './history.js';
 import { KeyStreamIndex, type View } from './key-stream-index.js';
 import { KeyStreams } from './key-streams.js';
 import { ECB_REPEATS, hasZeroKey, repeatedBlocks } from './known-plaintext.js';
-import type { Extent } from './node-files.js';
+import { LARGE_FILE, type Extent } from './node-files.js';
 import { Violation, withoutIds, type EntryAt } from './properties.js';
 import { ValueIndex } from './value-index.js';
 
@@ -49,6 +49,25 @@ export function hasRoomForValues(bytes: Buffer): boolean {
   for (let at = 0; at < bytes.length && used < least; at += 1) if (bytes[at] !== 0) used += 1;
   return used === least;
 }
+
+/** Once a long value is written, files up to this size are read after each request. */
+const MEDIUM_FILE = 16 * LARGE_FILE;
+
+/** The index of key streams needs memory for all that it sees. So of a large change it gets the first and last MiB. */
+function endsOf(extents: readonly Extent[]): Extent[] {
+  const total = extents.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  let before = 0;
+  return extents.filter(({ bytes }) => {
+    const isAtAnEnd = before < LARGE_FILE || total - before - bytes.length < LARGE_FILE;
+    before += bytes.length;
+    return isAtAnEnd;
+  });
+}
+
+const viewsOf = (extent: Extent): View[] => [
+  { ...extent, isDecoded: false },
+  ...decodedViews(extent.bytes).map((bytes) => ({ bytes, offset: extent.offset, isDecoded: true })),
+];
 
 const sourceOf = (name: string): string => printable(withoutIds(name), 60);
 
@@ -126,8 +145,7 @@ export class Search {
     }
     if (leak !== null) findings.leak(new Violation('no-plaintext', `${where} has ${leak} in plaintext`, { entry }));
 
-    const decoded = extents.flatMap(({ bytes }) => decodedViews(bytes)).map((bytes) => ({ bytes, offset: undefined }));
-    const views = [...extents, ...decoded];
+    const views = endsOf(extents).flatMap(viewsOf);
     this.#checkConstant(where, views, entry);
     this.#keyStreamIndex.add(where, views, file);
     return leak === null;
@@ -195,7 +213,8 @@ export class Search {
   lookInFiles(node: string, directory: string, withLarge: boolean): void {
     if (!this.#isJudgedNow('files') && this.#options.observe === undefined) return;
     // A long value can show a reused key stream, and the next step may overwrite it.
-    for (const file of this.#files.changes(node, directory, withLarge || this.#hasLongSecret)) {
+    const mostBytes = withLarge ? Infinity : this.#hasLongSecret ? MEDIUM_FILE : LARGE_FILE;
+    for (const file of this.#files.changes(node, directory, mostBytes)) {
       const where = `the file ${printable(file.name)} of ${node}`;
       this.#look({ place: 'files', source: sourceOf(file.name), where }, file.extents, { file });
     }

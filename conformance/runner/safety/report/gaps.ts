@@ -100,6 +100,7 @@ export const gapLines = ({ adapter, run, profile }: Gaps): string[] => [
 ];
 
 function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
+  const hasCrashed = (crashCoverage?.taken ?? 0) > 0;
   const all: [isOn: boolean | undefined, what: string, field: string][] = [
     [declared.encryptsState, 'plaintext in snapshots and files', 'encryptsState'],
     [declared.snapshots, 'compaction and snapshot installs', 'snapshot and restore'],
@@ -111,6 +112,10 @@ function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
     ...LIBRARY_BEHAVIOURS.map(([flag, what, field]): [boolean | undefined, string, string] =>
       [declared[flag], what, field]),
     [crashCoverage !== null, 'crashes inside a call, loss of unsynced writes', '--crash all'],
+    [!hasCrashed || declared.syncs, 'power loss', 'syncs'],
+    [crashCoverage?.hidesLog !== true, "entries that a crash loses from the store's own log", 'readLog'],
+    [!hasCrashed || !declared.snapshots || declared.ownSnapshot, "a crash that loses the store's own snapshot",
+      'ownSnapshot'],
   ];
   return all.filter(([isOn]) => isOn !== true).map(([, what, field]) => ({ what, field }));
 }
