@@ -85,10 +85,12 @@ async function violated(target: readonly string[], ids: RegExp) {
   return [...new Set(failures.map(({ property }) => property))];
 }
 
+const STALE_WRITE = /is committed with the value of \w+ in plaintext/;
+
 const subtestsOf = (output: string) => Object.fromEntries([...output.matchAll(/--- (\w+): Test\w+\/(\S+)/g)]
   .map(([, result = '', name = '']) => [name, result]));
 
-withGo(hasGo, 'go test passes the example with a subtest for each case, and fails it without its barrier', (t) => {
+withGo(hasGo, 'go test passes the example with a subtest for each case, and fails it with no read barrier', (t) => {
   const folder = project(t, 'example', INIT);
   done(t, folder, 'go', 'vet', './...');
   const output = done(t, folder, 'go', 'test', '-v', '.');
@@ -96,12 +98,23 @@ withGo(hasGo, 'go test passes the example with a subtest for each case, and fail
   t.deepEqual(Object.keys(subtests).map((name) => `safety/${name}`).sort(), [...safetyCases().keys()].sort());
   t.like(subtests, { 'leader/unapplied': 'PASS', 'random/seed-100': 'PASS', 'rotation/missed': 'SKIP' });
   t.regex(output, /conformant: go-example, profile safety, \d+ scenarios and \d+ schedules\n/);
+  t.like(subtests, { 'leader/stale-write': 'PASS', 'leader/stale-write-unapplied': 'PASS' });
+  t.notRegex(output, STALE_WRITE);
 
   plant(t, join(folder, 'store.go'), 's.raft.Barrier(ctx)', 'ctx.Err()');
   const wrong = run(folder, 'go', 'test', '-v', '-run', 'TestSafety/^leader$/^(change|unapplied)$', '.');
   t.is(wrong.status, 1);
   t.deepEqual(subtestsOf(wrong.stdout), { 'leader/unapplied': 'FAIL', 'leader/change': 'PASS' });
   t.regex(wrong.stdout, / 1\. [^]*Violated "no-plaintext"/);
+});
+
+withGo(hasGo, 'the example needs its check of the term, or it commits a stale write', (t) => {
+  const folder = project(t, 'example', INIT);
+  const staleWrites = () =>
+    done(t, folder, 'go', 'test', '-vet=off', '-v', '-run', 'TestSafety/^leader$/^stale-write', '.');
+  t.notRegex(staleWrites(), STALE_WRITE);
+  plant(t, join(folder, 'store.go'), 's.term != termAtStart', 's.term < termAtStart');
+  t.regex(staleWrites(), STALE_WRITE);
 });
 
 /** Puts a script in the place of cutcheck. It lists the cases a to d, and then runs these commands. */
@@ -293,6 +306,12 @@ withGo(hasHashicorp, 'the store on hashicorp/raft passes on the library and unde
   t.regex(stdout, /--- PASS: TestCutoverOnTheRealLibrary/);
   await passes(t, storeIn(folder), /^safety\/(late-\w+\/(installed|unapplied)|keys\/.*|random\/seed-[1-3])$/);
   t.deepEqual(await violated(storeIn(folder, 'VARIANT=returns-error'), /keys\/bit-flip/), ['integrity']);
+});
+
+withGo(hasHashicorp, 'the Barrier of hashicorp/raft keeps a stale write from committing in plaintext', async (t) => {
+  const report = await passes(t, storeIn(hashicorp(t)), /^safety\/leader\/stale-write/);
+  t.deepEqual(report.cases.map(({ verdict, reached }) => verdict === 'passed' && reached !== false), [true, true]);
+  t.is(report.case_notes, undefined);
 });
 
 withGo(hasHashicorp, 'after an error from Restore the leader tries again, and at a start it is a halt', async (t) => {

@@ -8,6 +8,7 @@ import { binary, CRATES_IO, Project, withCargo } from './safety-rust/cargo.js';
 
 const FIXTURES = join(root, 'test/adapters/safety-rust');
 const project = new Project('rust');
+const noteTopics = () => (project.report().case_notes ?? []).map(({ topic }) => topic);
 
 withCargo('cargo test passes in a new project, and every property is tested', (t) => {
   const init = run('cutcheck', ['init', 'rust', project.folder, '--profile', 'safety']);
@@ -17,6 +18,7 @@ withCargo('cargo test passes in a new project, and every property is tested', (t
   t.is(status, 0, `${stdout}${stderr}`);
   t.regex(stdout, /conformant: my-store, profile safety/);
   t.is(project.having('held').length, 6);
+  t.false(noteTopics().includes('stale-plaintext'));
   t.deepEqual(project.sources(), [CRATES_IO]);
 });
 
@@ -133,7 +135,14 @@ withCargo('a bad request is a fault, and an operation of another profile is unsu
   ]);
 });
 
-withCargo('without its barrier, the example fails cargo test with "no plaintext"', (t) => {
+withCargo('without its check of the term, the example commits a stale write', (t) => {
+  project.edit('src/store.rs', '!= term_at_start', '< term_at_start');
+  t.is(project.cargo(['build', '--bin', 'my-store']).status, 0);
+  t.is(project.suite(['leader/stale-write*'], [binary('my-store')]).status, 0);
+  t.deepEqual(noteTopics(), ['stale-plaintext']);
+});
+
+withCargo('without its read barrier, the example fails cargo test with "no plaintext"', (t) => {
   project.edit('src/store.rs', 'self.raft.barrier().await?;', '');
   project.edit('tests/safety.rs', '&[]', '&["--run", "safety/leader/unapplied"]');
   rmSync(join(project.folder, 'src/bin'), { recursive: true });

@@ -37,8 +37,11 @@ test.before('init writes a project that compiles', async (t) => {
 test.serial('the example passes without the option, and prints what the guide shows', async (t) => {
   const { code, text } = await cutcheck('run', ...GOOD);
   t.is(code, 0, text);
-  t.true(text.includes(shownInGuide('conformant: my-store')), text);
-  t.is(safetyReport.parse(JSON.parse(read('cutcheck-report/report.json'))).summary.passed, 184);
+  // The guide abridges the path of the installation.
+  t.true(text.replace(join(root, 'spec'), '…/spec').includes(shownInGuide('conformant: my-store')), text);
+  const report = safetyReport.parse(JSON.parse(read('cutcheck-report/report.json')));
+  t.is(report.summary.passed, 201);
+  t.is(report.case_notes, undefined);
   t.regex((await cutcheck('explore', '--histories', '3', ...GOOD)).text, /3 schedules[^]*Seeds 101 to 103/);
 });
 

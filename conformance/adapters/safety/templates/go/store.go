@@ -28,6 +28,7 @@ type store struct {
 	mutex   sync.Mutex // guards the rest, and is never held while Raft waits
 	state   state
 	applied uint64
+	term    uint64
 }
 
 func open(node cutcheck.NodeContext) (cutcheck.Node, error) {
@@ -66,30 +67,44 @@ func (s *store) decode(data []byte) (change state, err error) {
 	return change, err
 }
 
-func (s *store) propose(ctx context.Context, change state) error {
-	data, err := s.encode(change)
+func (s *store) Write(ctx context.Context, key, value string) error {
+	s.mutex.Lock()
+	termAtStart := s.term
+	s.mutex.Unlock()
+	// The read barrier: a new leader may have a cutover in its log that it has not applied yet.
+	// Remove this statement to see a failure.
+	if err := s.raft.Barrier(ctx); err != nil {
+		return err
+	}
+	// This function runs atomically with the append. The read barrier holds for one term only: if the node has
+	// been deposed and elected again since, another leader may have committed the cutover.
+	entry, err := s.raft.Append(ctx, func(uint64) ([]byte, error) {
+		s.mutex.Lock()
+		defer s.mutex.Unlock()
+		if s.term != termAtStart {
+			return nil, errors.New("the term has changed")
+		}
+		return s.encode(state{s.state.Encrypted, map[string]string{key: value}})
+	})
+	if err != nil {
+		return err
+	}
+	return s.raft.Applied(ctx, entry)
+}
+
+func (s *store) EnableEncryption(ctx context.Context) error {
+	data, err := s.encode(state{Encrypted: true})
 	if err != nil {
 		return err
 	}
 	return s.raft.Propose(ctx, data)
 }
 
-func (s *store) Write(ctx context.Context, key, value string) error {
-	// A new leader may have the cutover in its log, and not have applied it yet.
-	if err := s.raft.Barrier(ctx); err != nil {
-		return err
-	}
+func (s *store) OnLeadership(_ bool, term uint64) {
 	s.mutex.Lock()
-	encrypted := s.state.Encrypted
-	s.mutex.Unlock()
-	return s.propose(ctx, state{encrypted, map[string]string{key: value}})
+	defer s.mutex.Unlock()
+	s.term = term
 }
-
-func (s *store) EnableEncryption(ctx context.Context) error {
-	return s.propose(ctx, state{Encrypted: true})
-}
-
-func (s *store) OnLeadership(bool, uint64) {}
 
 func (s *store) Apply(index uint64, data []byte) error {
 	change, err := s.decode(data)

@@ -1,4 +1,4 @@
-/** An example store. The first byte of an entry says whether the rest is encrypted, so it needs no barrier. */
+/** An example store. The first byte of an entry says whether the rest is encrypted. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import type { NodeAdapter } from 'cutcheck';
 
@@ -27,6 +27,7 @@ export const adapter: NodeAdapter = {
   encryptsState: true,
   open({ masterKey, raft }) {
     let state: State = { encrypted: false, values: {} };
+    let term = 0;
     const keyInUse = (): Uint8Array | null => state.encrypted ? masterKey : null;
     return {
       apply(_index, data) {
@@ -34,11 +35,20 @@ export const adapter: NodeAdapter = {
         if (command === 'cutover') state.encrypted = true;
         else state.values[command.key] = command.value;
       },
-      onLeadership() {},
+      onLeadership(_leads, newTerm) {
+        term = newTerm;
+      },
       async write(key, value) {
-        // A new leader may have a cutover in its log that it has not applied yet. Remove this line to see a failure.
+        const termAtStart = term;
+        // The read barrier: a new leader may have a cutover in its log that it has not applied yet.
+        // Remove the next line to see a failure.
         await raft.barrier();
-        await raft.propose(encode(keyInUse(), { key, value }));
+        // This function runs atomically with the append. The read barrier holds for one term only: if the node has
+        // been deposed and elected again since, another leader may have committed the cutover.
+        await raft.propose(() => {
+          if (term !== termAtStart) throw new Error('the term has changed');
+          return encode(keyInUse(), { key, value });
+        });
       },
       read: (key) => state.values[key],
       enableEncryption: () => raft.propose(encode(null, 'cutover')),

@@ -1,5 +1,6 @@
 //! An example store. The first byte of an entry says whether the rest is encrypted.
-use std::{cell::RefCell, collections::BTreeMap};
+use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
+use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
 
 use aes_gcm::aead::{Aead, AeadCore, KeyInit, OsRng};
 use aes_gcm::Aes256Gcm;
@@ -13,6 +14,8 @@ pub struct Store {
     raft: Raft,
     cipher: Aes256Gcm,
     state: RefCell<State>,
+    /// Shared with the pending proposals.
+    term: Arc<AtomicU64>,
 }
 
 #[derive(Default)]
@@ -54,7 +57,7 @@ impl NodeAdapter for Store {
 
     fn open(context: Context) -> Result<Self> {
         let cipher = Aes256Gcm::new(&context.master_key.into());
-        Ok(Store { raft: context.raft, cipher, state: RefCell::default() })
+        Ok(Store { raft: context.raft, cipher, state: RefCell::default(), term: Arc::default() })
     }
 
     fn apply(&self, _index: u64, data: &[u8]) -> Result<()> {
@@ -69,12 +72,27 @@ impl NodeAdapter for Store {
         Ok(())
     }
 
-    fn on_leadership(&self, _leads: bool, _term: u64) {}
+    fn on_leadership(&self, _leads: bool, term: u64) {
+        self.term.store(term, SeqCst);
+    }
 
     async fn write(&self, key: String, value: String) -> Result<()> {
-        // A new leader may have a cutover in its log that it has not applied yet. Remove this line to see a failure.
+        let term = Arc::clone(&self.term);
+        let term_at_start = term.load(SeqCst);
+        // The read barrier: a new leader may have a cutover in its log that it has not applied yet.
+        // Remove the next line to see a failure.
         self.raft.barrier().await?;
-        Ok(self.raft.propose(self.encode(json!([key, value]))?).await?)
+        let data = self.encode(json!([key, value]))?;
+        // This closure runs atomically with the append. The read barrier holds for one term only: if the node has
+        // been deposed and elected again since, another leader may have committed the cutover.
+        let at_append = move |_index: u64| -> Result<Vec<u8>> {
+            if term.load(SeqCst) != term_at_start {
+                return Err("the term has changed".into());
+            }
+            Ok(data)
+        };
+        let entry = self.raft.append_with(at_append).await?;
+        Ok(self.raft.applied(&entry).await?)
     }
 
     fn read(&self, key: &str) -> Result<Option<String>> {
