@@ -1,7 +1,7 @@
 /** `cutcheck book [NAME]`: opens the book of the package, which is files on this disk. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
@@ -20,24 +20,37 @@ function build(book: string): void {
   for (const step of steps) execFileSync(process.execPath, [step], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
-/** The page of the book for a milestone, guide, finding or clause; without a name, its first page. The heading of a clause has its id as anchor, without the slash. */
-function placeOf(name: string | undefined, book: string): string {
-  if (name === undefined) return 'index.html';
-  const milestone = milestoneNamed(name);
-  if (milestone !== undefined) return `docs/design-map.html#milestone-${milestone.toLowerCase()}`;
-  const guide = /^[a-z-]+$/i.test(name) && [`docs/${name.toLowerCase()}.html`, `${name.toLowerCase()}.html`].find((page) => existsSync(join(book, page)));
-  if (guide) return guide;
-  const findings = join(book, 'spec', 'findings');
-  const finding = existsSync(findings) && readdirSync(findings).find((page) => page.startsWith(`${name.toLowerCase()}-`));
-  if (finding) return `spec/findings/${finding}`;
-  const id = clauseNamed(name);
-  return `spec/${clauses[id].page.replace(/\.md$/, '.html')}#${id.toLowerCase().replace('/', '')}`;
+/** The pages with exactly this file name, or else those whose names contain it, ignoring case and hyphens. */
+function pagesNamed(name: string, book: string): string[] {
+  const folded = (text: string): string => text.toLowerCase().replaceAll(/[-_ ]/g, '');
+  if (folded(name) === '') return [];
+  const pages = readdirSync(book, { recursive: true, encoding: 'utf8' }).filter((page) => page.endsWith('.html'));
+  const exact = pages.filter((page) => basename(page, '.html') === name);
+  const similar = pages.filter((page) => folded(basename(page, '.html')).includes(folded(name)));
+  return (exact.length > 0 ? exact : similar).sort();
 }
 
-function addressOf(name: string | undefined): string {
-  const book = join(packageRoot(), 'dist', 'book');
-  if (!existsSync(join(book, 'index.html'))) build(book);
-  const [page = '', anchor] = placeOf(name, book).split('#');
+/**
+ * The page of the book for a milestone, guide, finding or clause, or else the pages with such a name; without a name,
+ * its first page. The heading of a clause has its id as anchor, without the slash.
+ */
+export function placesOf(name: string | undefined, book: string): string[] {
+  if (name === undefined) return ['index.html'];
+  const milestone = milestoneNamed(name);
+  if (milestone !== undefined) return [`docs/design-map.html#milestone-${milestone.toLowerCase()}`];
+  const guide = /^[a-z-]+$/i.test(name) && [`docs/${name.toLowerCase()}.html`, `${name.toLowerCase()}.html`].find((page) => existsSync(join(book, page)));
+  if (guide) return [guide];
+  const findings = join(book, 'spec', 'findings');
+  const finding = existsSync(findings) && readdirSync(findings).find((page) => page.startsWith(`${name.toLowerCase()}-`));
+  if (finding) return [`spec/findings/${finding}`];
+  const pages = pagesNamed(name, book);
+  if (pages.length > 0) return pages;
+  const id = clauseNamed(name);
+  return [`spec/${clauses[id].page.replace(/\.md$/, '.html')}#${id.toLowerCase().replace('/', '')}`];
+}
+
+function addressOf(place: string, book: string): string {
+  const [page = '', anchor] = place.split('#');
   if (!existsSync(join(book, page))) throw new InputError(`expected the page ${page} in the book, and it is not there: in a clone, "npm run book" builds the book again`);
   return pathToFileURL(join(book, page)).href + (anchor === undefined ? '' : `#${anchor}`);
 }
@@ -57,9 +70,13 @@ const opens = (command: string, address: string): Promise<boolean> => new Promis
 });
 
 export function register(program: Command): void {
-  program.command('book').argument('[name]', 'a milestone such as 6E-2, a clause, a finding, a guide such as backup, or "guides"').description('open the book in a browser: the spec beside the reference implementation, the models, and the guides')
+  program.command('book').argument('[name]', 'a milestone such as 6E-2, a clause, a finding, a guide such as backup, "guides", or a part of the name of any page').description('open the book in a browser: the spec beside the reference implementation, the models, and the guides')
     .action(async (name?: string) => {
-      const address = addressOf(name);
+      const book = join(packageRoot(), 'dist', 'book');
+      if (!existsSync(join(book, 'index.html'))) build(book);
+      const addresses = placesOf(name, book).map((place) => addressOf(place, book));
+      if (addresses.length > 1) return printLines([`${addresses.length} pages match "${name}":`, ...addresses]);
+      const [address = ''] = addresses;
       const command = opener(process.env);
       const opened = command !== null && await opens(command, address);
       printLines([address, ...opened ? [] : ['No browser was found here. Open this address in one.']]);

@@ -35,14 +35,15 @@ export const SUMMARIES: Readonly<Record<CommandName, readonly [group: string, su
 };
 
 export const DESCRIPTION = 'A conformance suite, TLA+ models and a literate reference implementation for switching a '
-  + "running Raft store's log to encrypted entries (Stage 6E).";
+  + "running Raft store's log to encrypted entries (Stage 6E). The profile safety tests stores of any design.";
 
 export const helpFooter = (): string => `
 Examples:
-  $ cutcheck run                 test the reference
-  $ cutcheck run -- ./adapter    test your store
-  $ cutcheck model barrier       model-check the quiescence barrier
-  $ cutcheck book 6E-2           read milestone 6E-2
+  $ cutcheck run                                 test the reference
+  $ cutcheck run --profile safety -- ./adapter   test a store of any design
+  $ cutcheck run -- ./adapter                    test a store of Stage 6E
+  $ cutcheck model barrier                       model-check the barrier
+  $ cutcheck book 6E-2                           read milestone 6E-2
 ${EXIT_CODES}
 
 Learn more:

@@ -34,6 +34,16 @@ const isObject = (of: unknown): of is Readonly<Record<string, unknown>> => typeo
 const wordsIn = (of: unknown): string[] => isObject(of) ? WORDS.flatMap((name) => typeof of[name] === 'string' ? [of[name]] : []) : [];
 const withoutWords = (of: unknown): unknown => isObject(of) ? Object.fromEntries(Object.entries(of).filter(([name, inner]) => !WORDS.includes(name) || typeof inner !== 'string')) : of;
 
+export const requestLine = ({ op, args, node }: EventOf<'request'>): string =>
+  `${INDENT}→ ${node === undefined ? '' : `${node} `}${op} ${value(args)}`;
+
+export function replyLines({ ms, reply, malformed }: EventOf<'reply'>, { dim, red }: Palette): string[] {
+  if (malformed !== undefined) return [`${INDENT}← ${red('no reply of the protocol')}: ${printable(malformed)}`];
+  const members = Object.entries(reply ?? {}).filter(([name]) => name !== 'id');
+  const outcome = members.map(([name, of]) => `${name} ${value(withoutWords(of))}`).join(' ');
+  return [`${INDENT}← ${printable(outcome, 2 * WIDTH)} ${dim(`${ms} ms`)}`, ...members.flatMap(([, of]) => wordsIn(of)).map((words) => `${INDENT}  ${printable(words, MOST_WORDS)}`)];
+}
+
 /** Of a change: what came, what went, or what became what. */
 function changeWords({ member, ...change }: Change): string {
   const [before, after] = ['before' in change ? value(change.before) : null, 'after' in change ? value(change.after) : null];
@@ -112,23 +122,21 @@ class View {
     ];
   }
 
-  #request({ process, id, op, args, node, case: of }: EventOf<'request'>): string[] {
+  #request(event: EventOf<'request'>): string[] {
+    const { process, id, op, case: of } = event;
     if (of === undefined || op === 'reset' || (op === 'state' && this.#stepAsked > 0)) {
       this.#hidden.add(`${process} ${id}`);
       return [];
     }
     this.#stepAsked += 1;
-    return [`${INDENT}→ ${node === undefined ? '' : `${node} `}${op} ${value(args)}`];
+    return [requestLine(event)];
   }
 
-  #reply({ process, id, ms, reply, malformed }: EventOf<'reply'>): string[] {
+  #reply(event: EventOf<'reply'>): string[] {
+    const { process, id } = event;
     this.#answers += 1;
     if (this.#hidden.has(`${process} ${id}`)) return [];
-    const { dim, red } = this.#colors;
-    if (malformed !== undefined) return [`${INDENT}← ${red('no reply of the protocol')}: ${printable(malformed)}`];
-    const members = Object.entries(reply ?? {}).filter(([name]) => name !== 'id');
-    const outcome = members.map(([name, of]) => `${name} ${value(withoutWords(of))}`).join(' ');
-    return [`${INDENT}← ${printable(outcome, 2 * WIDTH)} ${dim(`${ms} ms`)}`, ...members.flatMap(([, of]) => wordsIn(of)).map((words) => `${INDENT}  ${printable(words, MOST_WORDS)}`)];
+    return replyLines(event, this.#colors);
   }
 
   #judged({ check, clause, says, required, failure }: Told<'judged'>): string[] {

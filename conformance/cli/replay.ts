@@ -23,9 +23,9 @@ import { tell } from '../shared/exit.js';
 import { replayView } from './replay-view.js';
 import { scenarioIds } from './show-scenario.js';
 import { PROFILES } from '../runner/options.js';
-import { isSafetyCase, replaySafety } from './safety.js';
+import { isSafetyCase, replaySafety } from './replay-safety.js';
 
-interface Flags extends ReferenceFlags { readonly profile?: Profile | 'safety'; readonly slow?: number; readonly step?: boolean; readonly json?: boolean }
+interface Flags extends ReferenceFlags { readonly profile?: Profile | 'safety'; readonly slow?: number; readonly step?: boolean; readonly json?: boolean; readonly requests?: boolean }
 
 const NOT_DRIVEN = 4;
 const NOTHING_RAN = 5;
@@ -52,6 +52,7 @@ export function register(program: Command): void {
     .argument('<file>', 'a scenario, a transcript of a failing case, or the id of a scenario')
     .argument('[command...]', 'the adapter and its arguments; no shell is used')
     .option('--step', 'wait before each step')
+    .option('--requests', 'print each request and reply under the profile safety; the other profiles always do')
     .addOption(new Option('--profile <profile>', 'which rules the implementation must follow (default: repaired, or as in the transcript)').choices(PROFILES))
     .option('--slow <n>', 'multiply the timeouts by n; the start-up timeout never shrinks', slowOf)
     .option('--json', 'print only the events to stdout, one JSON object on each line')

@@ -1,30 +1,20 @@
-/** The profile `safety` on the command line: its console summary, and its part of `explore` and `replay`. */
-import { existsSync } from 'node:fs';
+/** The profile `safety` on the command line: its console summary, and its part of `explore`. */
 import { join } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import { UsageError } from '../../spec/common/errors.js';
 import { count } from '../../spec/common/text.js';
 import { referenceFlags, safetyReferenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
-import { NotDriven } from '../runner/process/sessions.js';
 import { comparedLines } from '../runner/report/baseline.js';
 import { exitCodeOf } from '../runner/report/report-json.js';
-import { batchingControl, withBatchingTicks } from '../runner/safety/cases/batching.js';
-import { lackedBy, safetyCases, schedules, seedOf } from '../runner/safety/cases/cases.js';
-import { AdapterFault, Connection, type Connect } from '../runner/safety/adapter/connection.js';
+import { schedules } from '../runner/safety/cases/cases.js';
 import { MOST_GROUPS } from '../runner/safety/failures/counterexamples.js';
-import { CrashPlayer, requireLogLoad, requireTracing } from '../runner/safety/crash/player.js';
-import type { Script } from '../runner/safety/cases/play.js';
 import { nameOf } from '../runner/safety/oracle/properties.js';
 import { countRows, failureLines, noteText, numbered, propertyRow } from '../runner/safety/report/report.js';
 import { shortMessage, stackLines, type SafetyReport } from '../runner/safety/report/report.js';
 import { runSafety, type SafetyRun } from '../runner/safety/run.js';
-import { Directories } from '../runner/scenarios/directories.js';
 import { tell } from '../shared/exit.js';
 import { pagePath } from '../shared/manual.js';
-import { didYouMean } from '../shared/nearest.js';
-import { palette, printJsonLine, printLines, tellText } from '../shared/print.js';
-import { removeAtExit, withSignals } from '../shared/processes.js';
-import { isOfSafety, readSafetyScenario } from '../suite/safety/files.js';
+import { palette, printLines, tellText } from '../shared/print.js';
+import { withSignals } from '../shared/processes.js';
 import { heartbeat, progressBar } from './progress.js';
 
 /** One failure of each message, with its counterexample. */
@@ -130,111 +120,4 @@ export async function exploreSafety(
   printSafety(report, out);
   printLines([`Seeds ${from} to ${from + histories - 1}; --seed ${from + histories} goes on.`]);
   return exitCodeOf(report.verdict);
-}
-
-export const isSafetyCase = (what: string): boolean => existsSync(what) ? isOfSafety(what) : what.startsWith('safety/');
-
-/** @throws UsageError, InputError */
-function scriptOf(what: string): Script {
-  if (existsSync(what)) return readSafetyScenario(what);
-  const seed = seedOf(what);
-  const cases = seed === null ? safetyCases() : schedules(seed, 1);
-  const script = cases.get(what);
-  if (script !== undefined) return script;
-  throw new UsageError(`expected a scenario file or the id of a case of the profile safety, got "${what}"`
-    + didYouMean(what, [...cases.keys()]));
-}
-
-interface ReplayFlags extends ReferenceFlags { readonly slow?: number; readonly json?: boolean }
-
-const CRASH_FIELD = 'the field crash of the scenario';
-
-class Quit extends Error {}
-
-/** Prints the adapter's stderr between the steps, in whole lines. */
-class StderrEcho {
-  readonly #decoder = new StringDecoder();
-  #rest = '';
-
-  readonly push = (chunk: Buffer): void => {
-    const lines = `${this.#rest}${this.#decoder.write(chunk)}`.split(/\r?\n/);
-    this.#rest = lines.pop() ?? '';
-    for (const line of lines) tellText(`     stderr: ${line.replaceAll('\t', '    ')}`);
-  };
-
-  end(): void {
-    if (this.#rest !== '') this.push(Buffer.from('\n'));
-  }
-}
-
-/**
- * Plays one case, and prints its steps.
- *
- * @param pace awaited after each step; false ends the replay
- * @returns the exit code
- * @throws NotDriven, Interrupted
- */
-export async function replaySafety(
-  what: string, command: readonly string[] | null, flags: ReplayFlags, signal: AbortSignal,
-  pace: () => Promise<boolean>,
-): Promise<number> {
-  const script = scriptOf(what);
-  const crashes = script.crash !== undefined;
-  if (crashes) requireTracing(CRASH_FIELD);
-  const directories = Directories.below(null);
-  const stderr = new StderrEcho();
-  const { slow = 1 } = flags;
-  const target = command ?? safetyReferenceCommand(flags, crashes);
-  const connect: Connect = (changed) => new Connection({
-    target, slow, signal, dataRoot: directories.root, nextNumber: () => 1, onStderr: stderr.push, ...changed,
-  });
-  const connection = connect();
-  const player = new CrashPlayer(connection, { command: target, connect, directories, slow });
-  const endWatch = removeAtExit(directories.root);
-  const show = (event: object, ...lines: string[]): void =>
-    flags.json === true ? printJsonLine(event) : printLines(lines);
-  try {
-    const { safety } = await connection.hello();
-    if (crashes) requireLogLoad(CRASH_FIELD, safety);
-    const lacked = lackedBy(safety, script);
-    if (lacked !== undefined) {
-      tell(`the scenario needs ${lacked.what}, which the adapter does not declare`);
-      return exitCodeOf('nothing-ran');
-    }
-    const window = existsSync(what) ? 0 : await batchingControl(player, safety);
-    show({ type: 'replay', title: script.title }, script.title);
-    let step = 0;
-    const played = await player.play(withBatchingTicks(script, window), {
-      onFrame: async (frame) => {
-        step += 1;
-        show({ type: 'step', step, ...frame }, `${String(step).padStart(3)}. ${frame.sentence}`);
-        if (!await pace()) throw new Quit();
-      },
-    });
-    const { violation, got, missing, untested, problem, crashStates = 0 } = played;
-    if (problem !== undefined) throw new NotDriven(problem);
-    for (const { message } of played.leaks) show({ type: 'known', message }, `Known, so the steps went on: ${message}`);
-    for (const note of played.notes) show({ type: 'note', ...note }, `Note: ${note.message}.`);
-    if (violation !== null) {
-      const { property, storeStack: stack } = violation;
-      show({ type: 'replayed', failed: true, property, got, stack }, `Violated "${nameOf(property)}": ${got}`,
-        ...stackLines(stack));
-      return 1;
-    }
-    const gaps = { ...missing && { missing }, ...untested && { untested } };
-    show({ type: 'replayed', failed: false, ...gaps, ...crashes && { crash_states: crashStates } },
-      `nothing failed${crashStates > 0 ? ` in ${count(crashStates, 'crash state')}` : ''}`,
-      ...missing === null ? [] : [`The scenario did not reach its state: it never happened that ${missing}.`],
-      ...untested === null ? [] : [`Not tested: ${untested}`]);
-    return crashes && untested !== null ? exitCodeOf('nothing-ran') : 0;
-  } catch (error) {
-    if (error instanceof Quit) return 0;
-    if (error instanceof AdapterFault) stackLines(error.trace).forEach(tellText);
-    throw error;
-  } finally {
-    await Promise.all([connection.close(), player.recorder.close()]);
-    stderr.end();
-    await directories.end();
-    await endWatch();
-  }
 }

@@ -11,6 +11,7 @@ import { loadSuite } from '../suite/scenarios/library.js';
 import { directoryOf } from './directory.js';
 import { meaningOf } from './lookup.js';
 import { printJson, printLines } from '../shared/print.js';
+import { safetyCasePage, shownSafetyCase } from './show-safety.js';
 import { scenarioIds, scenarioPage, shownScenario } from './show-scenario.js';
 
 interface Place { /** `extra/` for added files. */ readonly prefix: string; readonly format: string; readonly group: VectorGroup; readonly one: VectorCase }
@@ -68,7 +69,7 @@ export function shown(id: string, extra?: string, others: readonly string[] = []
 }
 
 export function register(program: Command): void {
-  program.command('show').argument('<id>', 'a check, a scenario, a group <format>/<group>, a case <format>/<group>/<slug>, or a verification item of the proposal (Test…)')
+  program.command('show').argument('<id>', 'a check, a scenario, a case of the profile safety, a group <format>/<group>, a case <format>/<group>/<slug>, or a verification item of the proposal (Test…)')
     .option('--json', 'print everything, long values too, as JSON').option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--scenarios <dir>', 'add scenarios of your own', directoryOf('--scenarios'))
     .description('show the clause, the cases or steps with their expectations, and how to run them')
@@ -80,6 +81,8 @@ interface Added { readonly vectors?: string; readonly scenarios?: string }
 
 /** Prints what an id stands for. @throws UsageError with the nearest ids */
 export function show(id: string, json: boolean, { vectors, scenarios }: Added = {}): void {
+  const ofSafety = shownSafetyCase(id, scenarios);
+  if (ofSafety !== null) return json ? printJson(ofSafety) : printLines(safetyCasePage(ofSafety));
   const suite = loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) });
   const found = shownScenario(id, suite, scenarios) ?? shown(id, vectors, scenarioIds(suite));
   if (json) printJson(found);

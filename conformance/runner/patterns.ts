@@ -3,6 +3,7 @@
  * in a file, one a line, `#` before a comment. `clause:` before a pattern stands for the checks of the clauses that it matches.
  * A pattern that matches nothing is a mistake of the user, and throws. It is never an empty selection.
  */
+import { existsSync, statSync } from 'node:fs';
 import picomatch from 'picomatch';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { readText } from '../shared/read-text.js';
@@ -22,6 +23,13 @@ export function selectIds(ids: readonly string[], run: readonly string[], skip: 
   const meant = matching(ids, '--run', run, clauses);
   const left = matching(ids, '--skip', skip, clauses);
   return new Set(ids.filter((id) => (run.length === 0 || meant.has(id)) && !left.has(id)));
+}
+
+/** The patterns of a flag, with those in its files. It skips a pipe, which can be read only once. @throws InputError */
+export function peekPatterns(flag: string, given: readonly string[]): string[] {
+  const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+  return given.filter((each) => !each.startsWith('@') || isFile(each.slice(1)))
+    .flatMap((each) => expand(flag, each)).map(({ text }) => text);
 }
 
 function matching(ids: readonly string[], flag: string, given: readonly string[], clauses: Clauses): ReadonlySet<string> {

@@ -9,7 +9,7 @@ import { isOfSafety } from '../suite/safety/files.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { tellFirst } from './explore/first.js';
 import { checkAdapter, checkOptions, type SuiteOptions } from './options.js';
-import { selectIds } from './patterns.js';
+import { peekPatterns, selectIds } from './patterns.js';
 import { checkIds } from './plan.js';
 import { referenceCommand, referenceFlags, safetyReferenceCommand, type ReferenceFlags } from './process/bundled.js';
 import { SafetyOnly } from './process/handshake.js';
@@ -93,13 +93,18 @@ type Deciding = 'command' | 'adapter' | 'profile';
 type OptionsOfAnyKind = Omit<SuiteOptions, 'adapter'> & { readonly adapter?: AdapterOfAnyKind | undefined };
 type Options = OptionsOfAnyKind & { readonly signal: AbortSignal };
 
+/** Do the options select cases of the profile `safety`, or add some? @throws InputError */
+function namesSafety({ scenarios, run: only = [], skip = [] }: Options): boolean {
+  const patterns = [...peekPatterns('--run', only), ...peekPatterns('--skip', skip)];
+  return patterns.some((pattern) => pattern.startsWith('safety/'))
+    || (scenarios !== undefined && isOfSafety(scenarios));
+}
+
 /** Runs the profile that the options name, or that the adapter declares. @throws UsageError, InputError, Interrupted */
 export async function judgeAdapter(options: Options, more: CommandOptions): Promise<Report | SafetyReport> {
-  const { adapter, profile, scenarios, run: only = [], skip = [] } = options;
-  const namesSafety = [...only, ...skip].some((pattern) => pattern.startsWith('safety/'))
-    || (scenarios !== undefined && isOfSafety(scenarios));
+  const { adapter, profile } = options;
   const isOpen = profile === undefined && options.command !== undefined;
-  if (profile === 'safety' || adapter !== undefined || (isOpen && namesSafety)) {
+  if (profile === 'safety' || adapter !== undefined || (isOpen && namesSafety(options))) {
     return await judgeSafety(options, more);
   }
   try {
