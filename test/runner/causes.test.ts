@@ -68,7 +68,6 @@ test('a guess at the fault is right more often than not on mutants that the reco
     said += 1;
     if (guess.clause === one.clause) right += 1;
   }
-  t.log(`"looks like" names a known fault for ${said} of ${known.length} mutants; ${right} times it has the right clause`);
   t.true(said > 100);
   t.true(right / said > 0.75, `${right} of ${said}`);
   t.is(looksLike(new Set(['a/b valid', 'a/c valid', 'a/d valid']), known), null);

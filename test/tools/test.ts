@@ -2,7 +2,7 @@
  * Runs the tests and counts them: failures as they come, and as the last line the plain count `N passed, N failed` (`, N skipped` behind it when
  * something was not run). Before it stand the ten slowest files; dist/test-times.txt has all.
  *
- * Without arguments it runs what belongs before a commit, and names what it leaves out (test/long.ts). With `--all` it runs everything; what belongs
+ * Without arguments it runs what belongs before a commit, and counts what it leaves out (test/long.ts). With `--all` it runs everything; what belongs
  * before a commit then runs under c8 with some of the longer ones (COUNTED), and they have to hold the floor of coverage. With names of test files it runs those (`node dist/test/tools/test.js runner vectors`).
  * The list is made from the sources, so that the output of a deleted test is never run again.
  * Fails on a failed test, on a run that did not finish its plan, on coverage below the floor, and when no test ran at all.
@@ -90,7 +90,7 @@ if (all) {
 } else {
   process.env['CUTCHECK_FEWER_CASES'] = '1';
   await runJobs(batchesOf(short).map((names) => jobOf(names)));
-  console.log(`left out, and run by "npm run test:all":\n  ${'four fifths'.padEnd(18)} of the random cases of most properties\n${Object.entries(LONG).map(([name, shows]) => `  ${name.padEnd(18)} ${shows}`).join('\n')}`);
+  console.log(`left out: ${long.length} long test files, and most random cases; "npm run test:all" runs them`);
 }
 if (results.passed + results.failed === 0) results.fail('no test ran');
 
