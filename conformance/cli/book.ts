@@ -20,12 +20,14 @@ function build(book: string): void {
   for (const step of steps) execFileSync(process.execPath, [step], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
-/** The pages with exactly this file name, or else those whose names contain it, ignoring case and hyphens. */
+/** The pages with exactly this name, or else those whose names contain it, ignoring case and hyphens. */
 function pagesNamed(name: string, book: string): string[] {
   const folded = (text: string): string => text.toLowerCase().replaceAll(/[-_ ]/g, '');
   if (folded(name) === '') return [];
   const pages = readdirSync(book, { recursive: true, encoding: 'utf8' }).filter((page) => page.endsWith('.html'));
-  const exact = pages.filter((page) => basename(page, '.html') === name);
+  // The name of a TLA+ module begins with a capital letter.
+  const file = /^[A-Z]/.test(name) ? `model-${name.toLowerCase()}.html` : `${name}.html`;
+  const exact = pages.filter((page) => basename(page) === file);
   const similar = pages.filter((page) => folded(basename(page, '.html')).includes(folded(name)));
   return (exact.length > 0 ? exact : similar).sort();
 }

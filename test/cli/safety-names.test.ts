@@ -52,10 +52,10 @@ test('show takes a case, a check of a list of known failures, a seed, and a scen
 });
 
 test('book finds a page by its name, and all pages by a part of it', (t) => {
-  const pages = ['spec/6E-2/quiescence-barrier.html', 'tla/QuiescenceBarrier.html'];
+  const pages = ['model-quiescencebarrier.html', 'spec/6E-2/quiescence-barrier.html'];
   for (const page of [...pages, 'docs/backup.html']) written(join('book', page), '');
   const book = join(home, 'book');
-  t.deepEqual(placesOf('QuiescenceBarrier', book), pages.slice(1));
+  t.deepEqual(placesOf('QuiescenceBarrier', book), pages.slice(0, 1));
   t.deepEqual(placesOf('barrier', book), pages);
   for (const name of ['nowhere', '-']) t.throws(() => placesOf(name, book), { message: /expected a clause/ });
 });
