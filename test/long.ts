@@ -11,6 +11,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
+  'walk-through': 'the walk-through from hashicorp/raft to a CI job: its commands, and their output',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
   'operate': 'members of a group come, go and come back while clients write',
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',

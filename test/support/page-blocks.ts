@@ -34,6 +34,7 @@ const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] =
   [/^docs\/first-cutover\.md$/, 'sh', 'guide'],
   [/^tla\/README\.md$/, 'console', 'questions'],
   [/^docs\/ci\.md$/, 'sh', 'baseline'],
+  [/^docs\/walk-through\.md$/, 'sh', 'walk-through'],
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
   [/^conformance\/adapters\/safety\/templates\/go\//, 'sh', 'safety-go'],
   [/^conformance\/adapters\/safety\/templates\/rust\//, 'sh', 'safety-rust'],

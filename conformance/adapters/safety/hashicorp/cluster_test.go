@@ -15,6 +15,7 @@ import (
 type member struct {
 	Store
 	id        string
+	directory string // of its state file, if it has one
 	raft      *raft.Raft
 	log       *raft.InmemStore
 	snapshots *raft.InmemSnapshotStore
@@ -59,7 +60,12 @@ func (c *cluster) start(m *member) {
 	}
 	fsm, err := NewFSM(bytes.Repeat([]byte{7}, 32))
 	c.must(err)
-	m.raft, err = raft.NewRaft(config, fsm, m.log, m.log, m.snapshots, m.transport)
+	var driven raft.FSM = fsm
+	if m.directory != "" {
+		driven, err = OpenDurableFSM(fsm, m.directory)
+		c.must(err)
+	}
+	m.raft, err = raft.NewRaft(config, driven, m.log, m.log, m.snapshots, m.transport)
 	c.must(err)
 	m.Store = Store{fsm, m.raft}
 }
@@ -179,5 +185,37 @@ func TestCutoverOnTheRealLibrary(t *testing.T) {
 	for _, m := range c.members {
 		c.awaitValues(m)
 		c.checkNoSecret(m)
+	}
+}
+
+func TestStateFileOnTheRealLibrary(t *testing.T) {
+	directories := []string{t.TempDir(), t.TempDir(), t.TempDir()}
+	c := newCluster(t)
+	for i, m := range c.members {
+		c.stop(m)
+		m.directory = directories[i]
+		c.start(m)
+	}
+	c.onLeader(Store.EnableEncryption)
+	c.put("first", "secret 1")
+	for _, m := range c.members {
+		c.awaitValues(m)
+	}
+	c.must(c.members[0].raft.Snapshot().Error())
+	for _, m := range c.members {
+		c.stop(m)
+	}
+	keys := len(c.members[0].FSM.keys)
+
+	// Alone, a node has no quorum and replays nothing. This one has no snapshot either.
+	c.start(c.members[1])
+	c.awaitValues(c.members[1])
+	c.start(c.members[0])
+	c.start(c.members[2])
+	c.put("second", "secret 2")
+	for _, m := range c.members {
+		if c.awaitValues(m); len(m.FSM.keys) != keys {
+			t.Fatalf("%s: expected %d keys after the replay, got %d", m.id, keys, len(m.FSM.keys))
+		}
 	}
 }

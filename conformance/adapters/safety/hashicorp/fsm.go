@@ -106,8 +106,10 @@ func (f *FSM) apply(data []byte) error {
 // snapshot is a list of entries that rebuild the state: the keys, then all values.
 type snapshot [][]byte
 
-func (s snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := json.NewEncoder(sink).Encode(s); err != nil {
+func (s snapshot) Persist(sink raft.SnapshotSink) error { return persist(sink, s) }
+
+func persist(sink raft.SnapshotSink, content any) error {
+	if err := json.NewEncoder(sink).Encode(content); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	return sink.Close()
@@ -116,7 +118,9 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 func (snapshot) Release() {}
 
 // Snapshot copies the state, so that Persist may run beside Apply.
-func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
+func (f *FSM) Snapshot() (raft.FSMSnapshot, error) { return f.entries() }
+
+func (f *FSM) entries() (snapshot, error) {
 	f.mutex.RLock()
 	defer f.mutex.RUnlock()
 	values, err := f.encode(f.values)
@@ -130,6 +134,10 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 	if err := json.NewDecoder(source).Decode(&entries); err != nil {
 		return err
 	}
+	return f.replace(entries)
+}
+
+func (f *FSM) replace(entries snapshot) error {
 	restored := FSM{master: f.master, values: map[string]string{}}
 	for _, data := range entries {
 		if err := restored.apply(data); err != nil {
@@ -138,6 +146,7 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 	}
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	f.values, f.keys, f.wrapped = restored.values, restored.keys, restored.wrapped
+	f.values = restored.values
+	f.keys, f.wrapped = restored.keys, restored.wrapped
 	return nil
 }

@@ -30,7 +30,8 @@ func (s Store) Put(key, value string) error {
 	if !utf8.ValidString(key) || !utf8.ValidString(value) {
 		return errors.New("key and value: expected UTF-8, got other bytes")
 	}
-	// A new leader may have the cutover in its log, and not have applied it yet.
+	// The read barrier: this node may not have applied a cutover yet, or may be deposed and not know of it. Barrier
+	// commits a log entry, which follows every cutover that was acknowledged before, so the term needs no check.
 	if !s.FSM.encrypts() {
 		if err := s.Raft.Barrier(timeout).Error(); err != nil {
 			return err

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"flag"
 
 	"example.com/store"
 	"example.com/store/cutcheck"
@@ -10,8 +11,14 @@ import (
 )
 
 func main() {
+	stateFile := flag.Bool("state-file", false, "keep the state in a file")
+	flag.Parse()
 	adapter := glue.Adapter("hashicorp-store", open)
 	adapter.EncryptsState = true
+	if *stateFile {
+		adapter.Open = openDurable
+		adapter.Syncs = true
+	}
 	cutcheck.Main(adapter)
 }
 
@@ -33,4 +40,25 @@ func (n node) RotateKey(context.Context) error                  { return n.store
 func (n node) Read(key string) (string, bool, error) {
 	value, found := n.store.FSM.Get(key)
 	return value, found, nil
+}
+
+// durableNode also tells the kit which index it has recovered from its state file.
+type durableNode struct {
+	node
+	durable *store.DurableFSM
+}
+
+func (n durableNode) Applied() uint64 { return n.durable.Applied() }
+
+func openDurable(start cutcheck.NodeContext) (cutcheck.Node, error) {
+	fsm, err := store.NewFSM(start.MasterKey)
+	if err != nil {
+		return nil, err
+	}
+	durable, err := store.OpenDurableFSM(fsm, start.Directory)
+	if err != nil {
+		return nil, err
+	}
+	library := glue.NewRaft(start)
+	return durableNode{node{library.Node(durable), store.Store{FSM: fsm, Raft: library}}, durable}, nil
 }
