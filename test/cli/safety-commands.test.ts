@@ -92,7 +92,7 @@ test.serial('the profile and the adapter must fit', async (t) => {
 test.serial('the reference passes, and the published design and elastickv do not', async (t) => {
   const some =
     ['run', '--profile', 'safety', '--run', 'safety/{appended,rotation,keys}/*', '--run', 'safety/random/seed-1'];
-  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 26 scenarios/m);
+  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 31 scenarios/m);
   for (const [composition, id] of [['proposal', 'cutover/no-faults'], ['upstream', 'snapshot/at-the-cutover']]) {
     const args = ['--profile', 'safety', '--composition', composition!];
     t.regex((await cutcheck('replay', `safety/${id}`, ...args)).text, /^Violated "no (halt|plaintext)"/m);
