@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { runSuite } from '../../conformance/index.js';
+import { runSuite, type NodeAdapter } from '../../conformance/index.js';
 import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { byTag } from '../support/safety-designs.js';
@@ -59,6 +59,12 @@ test.serial('a threshold beyond the limit is named, and other stores do not get 
   for (const { cases } of [report, await runCases(byTag(), 'snapshot/own')]) {
     t.false(cases.some(({ id }) => id.includes('own-schedule')));
   }
+});
+
+test.serial('a rotation without an entry is the reason why its scenarios are not reached', async (t) => {
+  const open: NodeAdapter['open'] = async (context) => ({ ...await byTag().open(context), async rotateKey() {} });
+  t.regex(gapsOf(await runCases({ ...byTag(), open }, 'rotation/{rollback,concurrent}')),
+    /^the state of 2 scenarios \(.*\): a rotation proposes no entry in this store$/m);
 });
 
 test.serial('a store that batches its writes gets a tick after each call, which the saved scenario has', async (t) => {

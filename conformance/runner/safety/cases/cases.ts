@@ -9,7 +9,7 @@ import type { Script } from './play.js';
 import { CONTROL_CASE } from './positive-control.js';
 import { atProposal } from '../cluster/proposals.js';
 import { drawSchedule, endingOf, generationOf } from './schedule.js';
-import { awaitingSnapshots, MOST_WRITES } from './snapshot-schedule.js';
+import { awaitingSnapshots, MOST_WRITES } from '../cluster/own-schedule.js';
 
 /** The seeds of a run are 1 to this. `cutcheck explore` goes on from there. */
 export const SCHEDULES = 100;

@@ -16,6 +16,8 @@ export interface Control extends Visibility {
   readonly proposals: number;
   /** A write after the cutover is plaintext in its entry, and in none of the store's files. */
   readonly suggestsBelowRaft: boolean;
+  /** A rotation is acknowledged without any proposal, so no fault of Raft can meet it. */
+  readonly rotatesLocally: boolean;
 }
 
 /** @throws NotDriven, Interrupted */
@@ -26,8 +28,10 @@ export async function runControls(player: Player, declared: SafetyDeclaration): 
   return { batchingWindow, snapshotSchedule, ...visibility, ...await cutoverControl(player) };
 }
 
-async function cutoverControl(player: Player): Promise<Pick<Control, 'proposals' | 'suggestsBelowRaft'>> {
+async function cutoverControl(player: Player):
+Promise<Pick<Control, 'proposals' | 'suggestsBelowRaft' | 'rotatesLocally'>> {
   let proposals = 1;
+  let rotatesLocally = false;
   function* draw(cluster: Cluster): Generator<Step> {
     yield* START;
     yield { on: 'n1', op: 'cutover' };
@@ -35,6 +39,9 @@ async function cutoverControl(player: Player): Promise<Pick<Control, 'proposals'
     if (cluster.history.cutoverTerm === null) yield { on: 'n1', op: 'cutover', retry: true, patient: true };
     if (cluster.history.cutoverTerm !== null) proposals = committed;
     yield { on: 'n1', op: 'write', retry: true, patient: true };
+    yield { on: 'n1', op: 'rotate' };
+    const last = cluster.history.calls.at(-1);
+    rotatesLocally = last?.kind === 'rotate' && last.state === 'acknowledged';
   }
   const valuesIn = valueFinder();
   const filesWithSecrets: boolean[] = [];
@@ -46,5 +53,5 @@ async function cutoverControl(player: Player): Promise<Pick<Control, 'proposals'
   });
   const leaksInEntry = violation?.property === 'no-plaintext' && violation.entry !== undefined;
   const hasCleanFiles = filesWithSecrets.length > 0 && !filesWithSecrets.includes(true);
-  return { proposals, suggestsBelowRaft: leaksInEntry && hasCleanFiles };
+  return { proposals, rotatesLocally, suggestsBelowRaft: leaksInEntry && hasCleanFiles };
 }

@@ -18,7 +18,7 @@ import { take } from '../cluster/steps.js';
 import { FileTracker } from '../oracle/file-tracker.js';
 import { ValueIndex } from '../oracle/value-index.js';
 import { restoreBackup } from './backup.js';
-import { awaitingSnapshots } from './snapshot-schedule.js';
+import { awaitingSnapshots } from '../cluster/own-schedule.js';
 
 const OTHER_KEY = kekOf('another');
 

@@ -8,13 +8,14 @@ import { stepsOf } from '../../../suite/safety/notation.js';
 import type { Step } from '../../../suite/safety/scenario.js';
 import { complete } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
+import { awaitingSnapshots } from '../cluster/own-schedule.js';
 import { take } from '../cluster/steps.js';
 import type { Place } from '../oracle/coverage.js';
 import { LONG_VALUE, VALUE_LENGTH, type Write, type WriteOptions } from '../oracle/history.js';
 import { hasRoomForValues, type Sample } from '../oracle/search.js';
 import { ValueIndex } from '../oracle/value-index.js';
 import type { Player, Script } from './play.js';
-import { awaitingSnapshots, type SnapshotSchedule } from './snapshot-schedule.js';
+import type { SnapshotSchedule } from './snapshot-schedule.js';
 
 /** What the positive control has shown. */
 export interface Visibility {

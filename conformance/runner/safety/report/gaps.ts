@@ -4,7 +4,7 @@ import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { hasCutoverCall, newestGeneration } from '../../../suite/safety/features.js';
 import { MOST_PROPOSALS } from '../../../suite/safety/stages.js';
 import { LONGEST_WINDOW_MS } from '../cases/batching.js';
-import { MOST_WRITES } from '../cases/snapshot-schedule.js';
+import { MOST_WRITES } from '../cluster/own-schedule.js';
 import type { Control } from '../cases/control.js';
 import type { Counts, EventCount, Place } from '../oracle/coverage.js';
 import type { CrashCoverage } from '../crash/coverage.js';
@@ -142,7 +142,8 @@ const listOf = (names: readonly string[]): string =>
 function unreachedGaps({ unreached, control }: Evidence): string[] {
   const idsByReason = new Map<string, string[]>();
   for (const { id, missing } of unreached) {
-    const reason = whyNot(missing.replace(/^n\d /, ''), control);
+    const reason = id.includes('rotat') && control.rotatesLocally ? 'a rotation proposes no entry in this store'
+      : whyNot(missing.replace(/^n\d /, ''), control);
     idsByReason.set(reason, [...idsByReason.get(reason) ?? [], id.replace(/^safety\//, '')]);
   }
   return [...idsByReason].map(([reason, ids]) =>
