@@ -94,7 +94,9 @@ test('the records belong to the pinned versions, and to the findings of the mani
 });
 
 test('the README counts the bugs as the manifests do', (t) => {
-  const bugs = readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug').length;
+  // One bug in two versions of a store has two findings, and one witness.
+  const bugs = new Set(readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug')
+    .map(({ witness }) => witness)).size;
   const word = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][bugs] ?? bugs;
   t.regex(readFileSync(join(root, 'README.md'), 'utf8'), new RegExp(`\\[found ${word} bugs [^\\]]*\\]\\(docs/results`));
 });

@@ -44,13 +44,16 @@ const digest = z.strictObject({
 });
 export type Digest = z.infer<typeof digest>;
 
+/** The remark that says which generation each node runs. */
+const GENERATIONS = / \(n# runs .*\)$/;
+
 /** Every failure of the report is in one group. */
 export function failureGroups(store: Store, run: Run, { failures }: Pick<SafetyReport, 'failures'>): FailureGroup[] {
   const groups = new Map<string, FailureGroup>();
   for (const failure of failures) {
     const findings = findingsOf(store, run, { case: failure.case, message: failure.got });
     const message = withoutPaths(failure.got);
-    const key = JSON.stringify([findings, CRASH_CASES.has(failure.case), withoutIds(message)]);
+    const key = JSON.stringify([findings, CRASH_CASES.has(failure.case), withoutIds(message).replace(GENERATIONS, '')]);
     const group = groups.get(key) ?? { case: failure.case, cases: 0, message, findings };
     groups.set(key, { ...group, cases: group.cases + 1 });
   }

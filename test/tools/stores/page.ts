@@ -147,7 +147,7 @@ function runBlocks({ store, run, digest }: Result): string[] {
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** A limit of the profile is the same in every report, so the page has it once. */
-const isOfProfile = (gap: string): boolean => /: the (profile|model of the disk) has none$/.test(gap);
+const isOfProfile = (gap: string): boolean => /: (beyond the profile|the model of the disk has none)$/.test(gap);
 const ownGaps = ({ not_tested: gaps }: Digest): string[] => gaps.filter((gap) => !isOfProfile(gap));
 
 const INTRODUCTION = `<!-- Made by "npm run generate" from store.json and recorded/ in ${STORES}. -->
@@ -160,8 +160,8 @@ that product.`;
 const LIMITS = [
   'This project has reported none of the findings to the maintainers. The linked issues were filed by others.',
   'No real power loss was tried. [Crash states](crash-states.md) come from traced system calls and a modelled disk.',
-  `Each run checks ${CRASH_BUDGET} of them, which is fewer than \`cutcheck run --crash all\` does by default.`,
-  `Badger v2.2007.4 has neither bug of v2.0.0: [both scenarios pass there](../${STORES}/badger/README.md).`,
+  `A run on a store with files checks ${CRASH_BUDGET} of them, fewer than \`--crash all\` does by default.`,
+  `Badger v2.2007.4 has neither bug B1 nor B2 of v2.0.0: [both pass there](../${STORES}/badger/README.md).`,
 ];
 
 const COMMANDS = [
