@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { deflateRawSync, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
 import test from 'ava';
 import { runSuite, type Entry, type NodeAdapter, type SafetyReport } from '../../conformance/index.js';
+import { decodedViews } from '../../conformance/runner/safety/oracle/encodings.js';
 import { Findings } from '../../conformance/runner/safety/oracle/findings.js';
 import { KeyStreamIndex } from '../../conformance/runner/safety/oracle/key-stream-index.js';
 import { manyCommands } from '../support/many-commands.js';
@@ -188,6 +189,18 @@ test('data that looks like a reused key stream is not reported, and a reuse of 2
     createCipheriv('aes-256-ctr', key, zeros()).update(randomBytes(1_536).toString('base64'))])), 20);
 });
 
+test('nor is ciphertext as text, compressed once alone and once in a snapshot in base64', (t) => {
+  for (const padding of many(200, (nth) => randomBytes(nth).toString('base64'))) {
+    const findings = new Findings(() => true);
+    const index = new KeyStreamIndex(findings);
+    const ciphertext = randomBytes(3_072).toString('base64').replace(/[+/]/g, 'x');
+    const snapshot = Buffer.from(gzipSync(JSON.stringify([padding.slice(0, 40), ciphertext])).toString('base64'));
+    index.add('entry', [{ bytes: gzipSync(JSON.stringify([ciphertext])), offset: 0, isDecoded: false }]);
+    index.add('snapshot', decodedViews(snapshot).map((bytes) => ({ bytes, offset: 0, isDecoded: true })));
+    t.deepEqual(findings.leaks.map(({ message }) => message), []);
+  }
+});
+
 test.serial('a reuse across a restore is a note with a scenario, and so is a refusal', async (t) => {
   const out = join(home, 'restore');
   const report = await runSuite({ adapter: sealed(counted), run: ['safety/key-stream/restore'], out, slow: 10 });
@@ -195,6 +208,20 @@ test.serial('a reuse across a restore is a note with a scenario, and so is a ref
   const replayed = await runSuite({ adapter: sealed(counted), scenarios: join(out, 'safety'), run: ['extra/*'] });
   t.deepEqual(topicsOf(replayed), ['key-stream-after-restore']);
   for (const file of ['report.html', 'junit.xml']) t.regex(fs.readFileSync(join(out, file), 'utf8'), /from a backup/);
+
+  // One IV for the life of the file, and each record continues its key stream.
+  const continues = store({ encryptsBelowRaft: true }, ({ directory, masterKey }) => ({
+    onAppend(entries) {
+      const file = join(directory, 'log');
+      if (!fs.existsSync(file)) fs.writeFileSync(file, fresh());
+      const old = fs.readFileSync(file);
+      const cipher = createCipheriv('aes-256-ctr', masterKey, old.subarray(0, 16));
+      cipher.update(old.subarray(16));
+      fs.appendFileSync(file, cipher.update(Buffer.concat(entries.map(({ data }) => data))));
+    },
+  }));
+  const inFile = await runCases(continues, 'key-stream/restore');
+  t.deepEqual([outcomeOf(inFile), topicsOf(inFile)], ['conformant', ['key-stream-after-restore']]);
 
   for (const adapter of [sealed(fresh), byIndex(), reEncrypting({ dates: 'from the log' })]) {
     const clean = await runCases(adapter as Adapter, 'key-stream/restore');

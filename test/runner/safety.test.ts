@@ -122,7 +122,7 @@ test.serial('with compression the positive control fails, so a leak is not repor
   for (const trait of ['compresses', 'compresses, and a new leader does not wait']) {
     const { verdict, headline } = await runSuite({ adapter: withTrait(trait), ...FEW });
     t.is(verdict, 'conformant');
-    t.regex(headline, /^.{1,94}; no plaintext: not tested$/);
+    t.regex(headline, new RegExp(`^conformant: in part, ${trait}, .*; no plaintext: not tested$`));
   }
 });
 

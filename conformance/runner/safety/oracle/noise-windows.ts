@@ -46,7 +46,7 @@ export function shareKeyStream(one: Buffer, other: Buffer): boolean {
     && !xor.includes(COPY)
     // A copy under a mask of up to eight bytes.
     && varietyOf(xor) > 8
-    && !isUniform(xor)
+    && !isUniform(xor) && !isShiftedCopy(one, other)
     && isNoise(one) && isNoise(other);
 }
 
@@ -55,6 +55,17 @@ function isNoise(window: Buffer): boolean {
   const groups = new Uint8Array(WINDOW);
   for (const [at, byte] of window.entries()) groups[at] = (groups[at - 1] ?? 0) << 1 | byte >> 7;
   return varietyOf(window) >= LEAST_VARIETY && varietyOf(groups) >= LEAST_VARIETY;
+}
+
+/**
+ * Compression may shift the same data by some bits, filling each byte from its low end. Base64 that is decoded from the
+ * wrong character shifts it from the high end. The two results have the same high bits, and the same low bits two bytes
+ * apart.
+ */
+function isShiftedCopy(one: Buffer, other: Buffer): boolean {
+  const follows = (first: Buffer, second: Buffer): boolean =>
+    first.subarray(2).every((byte, at) => (byte & 1) === ((second[at] as number) & 1));
+  return follows(one, other) || follows(other, one);
 }
 
 /**
