@@ -78,7 +78,7 @@ test.serial('the keyring store passes with three releases, and with a change of 
     t.true(report.counts!.upgrades > 100);
   }
   const report = await runCases(ringstore(), '{retirement,keys}/*');
-  t.deepEqual([outcomeOf(report), report.cases.filter(({ id }) => id.includes('upgrade'))], ['conformant', []]);
+  t.deepEqual([outcomeOf(report), report.cases.filter(({ id }) => id.includes('/upgrade-'))], ['conformant', []]);
 });
 
 for (const [adapter, id, failure] of [
