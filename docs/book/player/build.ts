@@ -18,7 +18,8 @@ const here = (path: string): string => join(root, 'dist/docs/book/player', path)
 
 /** A namespace import lets the bundler drop the unused parts of zod. Only the manual reads a schema's descriptions. */
 const forBundle = (source: string): string => source.replace("import { z } from 'zod'", "import * as z from 'zod'")
-  .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '');
+  .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '')
+  .replace(/(?<=\.meta\(\{\s*id: '\w+'),\s*description: '(?:[^'\\]|\\.)*'/g, '');
 
 const platform: Plugin = {
   name: 'platform',
