@@ -27,7 +27,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety-kinds': 'stores without a cutover call or below Raft, and upgrades',
   'safety-ciphers': 'a misused cipher is found in any place, and notes name what no property forbids',
   'safety-known-failures': 'a list of known failures is stable and hides nothing, and each cause gets its steps',
-  'safety-habits': 'stores that batch, or take snapshots on their own schedule; the cases of a release keep their steps',
+  'safety-habits': 'stores that batch, or take snapshots on their own schedule; released cases keep their steps',
   'replay-requests': 'replay prints the requests and replies of the profile safety',
   'safety-library': 'what real Raft libraries do, under the profile safety',
   'walk-cutover': 'the reference does what the model of the cutover does, step by step',

@@ -1,6 +1,7 @@
 /**
- * `node crash-memory.js SCENARIOS STATES [VARIANT]` checks crash states of a store with files of 64 MiB. It is a process
- * of its own, so that its peak memory is the runner's. It prints: scenarios, states found, states checked, megabytes.
+ * `node crash-memory.js SCENARIOS STATES [VARIANT]` checks crash states of a store with files of 64 MiB. It is a
+ * process of its own, so that its peak memory is the runner's. It prints the numbers of scenarios, of states found and
+ * of states checked, and the megabytes.
  */
 import { checkStates, pythonStore } from '../../runner/crash-states/check.js';
 

@@ -29,7 +29,8 @@ export class Notes {
   addBadReply(played: Played): void {
     const file = this.#files.reserve(`bad-reply-${this.badReplies.length + 1}`);
     this.#files.write(file, played);
-    this.badReplies.push({ problem: played.problem ?? '', steps: [...played.sentences], ...this.#files.fieldsFor(file) });
+    const { problem = '', sentences } = played;
+    this.badReplies.push({ problem, steps: [...sentences], ...this.#files.fieldsFor(file) });
   }
 
   /** Saves the scenario of each note. @throws InputError */
