@@ -190,14 +190,17 @@ test('data that looks like a reused key stream is not reported, and a reuse of 2
 });
 
 test('nor is ciphertext as text, compressed once alone and once in a snapshot in base64', (t) => {
-  for (const padding of many(200, (nth) => randomBytes(nth).toString('base64'))) {
+  // About one in 200 has a window that reaches beyond the shifted copy.
+  for (let seed = 0; seed < 1_000; seed += 1) {
+    const noise = createCipheriv('aes-128-ctr', Buffer.alloc(16, hash(seed)), zeros());
+    const text = (length: number) => noise.update(Buffer.alloc(length)).toString('base64').replace(/[+/]/g, 'x');
     const findings = new Findings(() => true);
     const index = new KeyStreamIndex(findings);
-    const ciphertext = randomBytes(3_072).toString('base64').replace(/[+/]/g, 'x');
-    const snapshot = Buffer.from(gzipSync(JSON.stringify([padding.slice(0, 40), ciphertext])).toString('base64'));
+    const ciphertext = text(3_072);
+    const snapshot = Buffer.from(gzipSync(JSON.stringify([text(seed % 30), ciphertext])).toString('base64'));
     index.add('entry', [{ bytes: gzipSync(JSON.stringify([ciphertext])), offset: 0, isDecoded: false }]);
     index.add('snapshot', decodedViews(snapshot).map((bytes) => ({ bytes, offset: 0, isDecoded: true })));
-    t.deepEqual(findings.leaks.map(({ message }) => message), []);
+    t.deepEqual(findings.leaks.map(({ message }) => message), [], `seed ${seed}`);
   }
 });
 

@@ -60,11 +60,12 @@ function isNoise(window: Buffer): boolean {
 /**
  * Compression may shift the same data by some bits, filling each byte from its low end. Base64 that is decoded from the
  * wrong character shifts it from the high end. The two results have the same high bits, and the same low bits two bytes
- * apart.
+ * apart. A window may reach a few bytes beyond the copy, so three quarters of it suffice. Under a reused key stream
+ * half of those bits agree, and three quarters with a chance below 2^-45.
  */
 function isShiftedCopy(one: Buffer, other: Buffer): boolean {
   const follows = (first: Buffer, second: Buffer): boolean =>
-    first.subarray(2).every((byte, at) => (byte & 1) === ((second[at] as number) & 1));
+    first.subarray(2).filter((byte, at) => (byte & 1) === ((second[at] as number) & 1)).length >= WINDOW * 3 / 4;
   return follows(one, other) || follows(other, one);
 }
 
