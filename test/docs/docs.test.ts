@@ -227,6 +227,13 @@ test('a test runs every block of commands, except those that say why not', (t) =
   t.deepEqual(blocks.filter(({ page, block }) => isRun(block) && testOf(page, block) === null).map(({ page }) => page), []);
   t.deepEqual(blocks.filter(({ block }) => /^(bash|shell|zsh)$/.test(block.kind)).map(({ page }) => page), [], 'write "sh"');
   t.deepEqual(blocks.filter(({ block }) => hasCommands(block) && !isRun(block)).map(({ page, block }) => `${page}: ${block.mark}`), [
+    ...[
+      ...Array.from({ length: 2 }, () =>
+        'badger/README.md: not run: npm run stores replays these findings and runs their witnesses, also in CI'),
+      'badger/README.md: not run: the test real-stores replays both on this version',
+      'swarmkit/README.md: not run: it takes minutes; npm run stores builds the same, and CI runs a part of that',
+    ].map((line) => `conformance/adapters/stores/${line}`),
+    'docs/crash-states.md: not run: COMMAND stands for your adapter; the walk-through runs it on an example',
     'docs/explore.md: not run: needs a store of your own, and takes many minutes',
     'docs/explore.md: not run: needs a finding in a store of your own',
     'docs/go.md: not run: needs the functions of your own store',
