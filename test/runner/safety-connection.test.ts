@@ -5,6 +5,8 @@ import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
 import { served } from '../support/safety-command.js';
 import { connect } from '../support/safety-connection.js';
+import { byIndex } from '../support/safety-designs.js';
+import { runCases } from '../support/safety-run.js';
 import { inertStore } from '../support/safety-small-stores.js';
 
 const IDLE = { pending: [], answers: [] };
@@ -38,6 +40,24 @@ test('a digest of a wrong type or length is a fault of the adapter', async (t) =
   const { digest } = await connect(t, inertStore({ digest: () => digests.shift() }));
   await t.throwsAsync(digest, { message: /digest: expected a string, null or undefined, got bytes/ });
   await t.throwsAsync(digest, { message: /digest: expected at most 4096 characters, got 4097/ });
+});
+
+test('a fault of the adapter names the case in which it came', async (t) => {
+  const store = byIndex();
+  const { problem } = await runCases({ ...store, async open(context) {
+    const node = await store.open(context);
+    let hasLed = false;
+    return {
+      ...node,
+      onLeadership(leads, term) {
+        hasLed ||= leads;
+        return node.onLeadership(leads, term);
+      },
+      // In the control runs, only n1 leads.
+      digest: () => hasLed && context.id === 'n2' ? 'x'.repeat(4097) : null,
+    };
+  } }, 'leader/change');
+  t.regex(problem ?? '', /^in the case safety\/leader\/change, the adapter failed at "digest"/);
 });
 
 test('takeStderr returns what is new, up to 1 MiB, and nothing in this process', async (t) => {

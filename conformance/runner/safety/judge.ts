@@ -1,5 +1,7 @@
 /** Plays the control runs and the cases of a run, on as many adapter processes as there are jobs. */
+import { printable } from '../../../spec/common/text.js';
 import type { SafetyHello } from '../../protocol/safety.js';
+import { NotDriven } from '../process/sessions.js';
 import type { Progress } from '../progress.js';
 import type { Directories } from '../scenarios/directories.js';
 import { withBatchingTicks } from './cases/batching.js';
@@ -169,7 +171,11 @@ export class Judge {
     const goesOnAfter = (violation: Violation): boolean =>
       records || baseline?.hasMessageOf({ id, check: checks.of(id, violation.property), violation }) === true;
     const begun = performance.now();
-    const played = await player.play(script, { goesOnAfter });
+    const played = await player.play(script, { goesOnAfter }).catch((error: unknown) => {
+      // A bad reply has no counterexample, so the user needs its case to see the requests before it.
+      if (error instanceof NotDriven) error.message = `in the case ${printable(id)}, ${error.message}`;
+      throw error;
+    });
     this.#count(id, script, played, Math.round(performance.now() - begun));
     notes.add(id, order, played);
     if (played.problem !== undefined) notes.addBadReply(played);
