@@ -21,21 +21,26 @@ const [HEX, BASE64, LIST] = ['[\\da-fA-F]', '[\\w+/-]', '[\\d,\\s]']
 
 const isText = (byte = 0): boolean => byte >= 0x09 && byte < 0x7f;
 
-/** Every long run covers eight bytes in a row at some multiple of half its length. */
-function mayHaveLongRun(data: Buffer): boolean {
-  for (let at = 0; at < data.length; at += LONG_RUN / 2) {
-    let length = 0;
-    while (length < 8 && isText(data[at + length])) length += 1;
-    if (length === 8) return true;
+/** The long stretches of text in binary data. Each covers a multiple of `LONG_RUN`, so most bytes are never read. */
+function longTextsIn(data: Buffer): string[] {
+  const texts: string[] = [];
+  let end = 0;
+  for (let at = 0; at < data.length; at += LONG_RUN) {
+    if (at < end || !isText(data[at])) continue;
+    let start = at;
+    while (start > 0 && isText(data[start - 1])) start -= 1;
+    end = at;
+    while (end < data.length && isText(data[end])) end += 1;
+    if (end - start >= LONG_RUN) texts.push(data.toString('latin1', start, end));
   }
-  return false;
+  return texts;
 }
 
 /** What long runs of text in the data stand for, two levels deep. A byte before a run may look like a part of it. */
 export function decodedViews(data: Buffer, depth = 2): Buffer[] {
-  if (depth === 0 || data.length < LONG_RUN || !mayHaveLongRun(data)) return [];
-  const text = data.toString('latin1');
-  const runsOf = (pattern: RegExp): string[] => text.match(pattern) ?? [];
+  if (depth === 0 || data.length < LONG_RUN) return [];
+  const texts = longTextsIn(data);
+  const runsOf = (pattern: RegExp): string[] => texts.flatMap((text) => text.match(pattern) ?? []);
   const decoded = [
     ...runsOf(HEX).flatMap((run) => [0, 1].map((shift) => Buffer.from(run.slice(shift), 'hex'))),
     ...runsOf(BASE64).flatMap((run) => [0, 1, 2, 3].map((shift) => Buffer.from(run.slice(shift), 'base64'))),

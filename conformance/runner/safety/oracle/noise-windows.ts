@@ -40,10 +40,10 @@ export function windowsOf(bytes: Buffer): Window[] {
 
 /** Do two windows have different texts under one key stream? */
 export function shareKeyStream(one: Buffer, other: Buffer): boolean {
+  for (let at = WINDOW - 1; at >= 0; at -= 1) if (((one[at] as number) ^ (other[at] as number)) >= 0x80) return false;
   const xor = Buffer.from(one.map((byte, at) => byte ^ (other[at] as number)));
-  return xor.every((byte) => byte < 0x80)
-    // Copies of short ciphertexts, between fields that each node writes for itself.
-    && !xor.includes(COPY)
+  // Copies of short ciphertexts, between fields that each node writes for itself.
+  return !xor.includes(COPY)
     // A copy under a mask of up to eight bytes.
     && varietyOf(xor) > 8
     && !isUniform(xor) && !isShiftedCopy(one, other)
