@@ -4,6 +4,8 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
+import { chacha20poly1305, xchacha20poly1305 } from '@noble/ciphers/chacha.js';
+import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import test from 'ava';
 import { runSuite, type Entry, type NodeAdapter, type SafetyReport } from '../../conformance/index.js';
 import { decodedViews } from '../../conformance/runner/safety/oracle/encodings.js';
@@ -13,7 +15,7 @@ import { manyCommands } from '../support/many-commands.js';
 import { reEncrypting } from '../support/safety-background.js';
 import { adjacent, as, both, counted, countedInMemory, fresh, hash, header, list } from '../support/safety-ciphers.js';
 import { logFile, padded, paddedAt, pages, perEntry, sealed, store, stream } from '../support/safety-ciphers.js';
-import { synthetic, utf16, zeros, type Adapter } from '../support/safety-ciphers.js';
+import { boxed, synthetic, utf16, zeros, type Adapter } from '../support/safety-ciphers.js';
 import { served } from '../support/safety-command.js';
 import { byIndex, byTag, open, seal } from '../support/safety-designs.js';
 import { gapsOf, outcomeOf, runCases, unreachedIn } from '../support/safety-run.js';
@@ -91,6 +93,11 @@ const FAULTY: Record<string, [Adapter, string, RegExp]> = {
     [sealed(fresh, { algorithm: 'aes-256-ecb', inner: list, outer: as('hex') }), 'keys/constant-value', ECB],
   'ECB below Raft': [logFile(pages('aes-256-ecb', 32)), 'keys/constant-value', ECB],
   'a key of zeros': [sealed(fresh, { key: Buffer.alloc(32) }), 'keys/constant-value', ZERO_KEY],
+  'a key of zeros for ChaCha20': [boxed(chacha20poly1305, { key: Buffer.alloc(32) }), 'keys/constant-value', ZERO_KEY],
+  'a key of zeros for XChaCha20, over lists':
+    [boxed(xchacha20poly1305, { key: Buffer.alloc(32), inner: list }), 'keys/constant-value', ZERO_KEY],
+  'a key of zeros for secretbox, in base64':
+    [boxed(xsalsa20poly1305, { key: Buffer.alloc(32), outer: as('base64') }), 'keys/constant-value', ZERO_KEY],
   'a key of zeros below Raft':
     [logFile(perEntry((entry) => hash(entry.term, entry.index), Buffer.alloc(32))), 'keys/constant-value', ZERO_KEY],
   ...Object.fromEntries([8, 9_000, 28_000].map((offset) => [`CTR without a tag, the value at byte ${offset}`,
@@ -111,6 +118,7 @@ const CORRECT: Record<string, Adapter> = {
   'term and index as the nonce on all nodes': logFile(perEntry(({ term, index }) => hash(term, index))),
   'a synthetic IV': sealed(synthetic),
   'CBC': sealed(fresh, { algorithm: 'aes-256-cbc' }),
+  'ChaCha20 behind a header of zeros': boxed(chacha20poly1305, { outer: header(() => Buffer.alloc(64)) }),
   'a counter in a file': sealed(counted),
   'lists inside and outside': sealed(fresh, { inner: list, outer: list }),
   'padding under a tag': sealed(fresh, { inner: paddedAt(9_000) }),

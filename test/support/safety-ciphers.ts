@@ -3,6 +3,7 @@ import { createCipheriv, createDecipheriv, createHash, createHmac, randomBytes, 
 import type { Cipher, Decipher } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import type { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import type { Entry, NodeAdapter, NodeContext, NodeWithoutCutover } from '../../conformance/index.js';
 
 export type Adapter = NodeAdapter<NodeWithoutCutover>;
@@ -128,6 +129,20 @@ export const sealed = (ivOf: IvOf, options: SealOptions = {}, more = (_: NodeCon
       ...more(context),
     };
   });
+
+/** An AEAD of @noble/ciphers, with a version byte and a random nonce before the ciphertext. */
+export const boxed = (aead: typeof xsalsa20poly1305, { inner = asIs, outer = asIs, key }: SealOptions = {}) =>
+  store({}, ({ masterKey }) => ({
+    seal(text) {
+      const nonce = randomBytes(aead.nonceLength);
+      return outer[0](Buffer.concat([Buffer.of(1), nonce, aead(key ?? masterKey, nonce).encrypt(inner[0](text))]));
+    },
+    unseal(data) {
+      const bytes = Uint8Array.from(outer[1](data).subarray(1));
+      const nonce = bytes.subarray(0, aead.nonceLength);
+      return inner[1](Buffer.from(aead(key ?? masterKey, nonce).decrypt(bytes.subarray(nonce.length))));
+    },
+  }));
 
 export const zeros = () => Buffer.alloc(16);
 export const synthetic: IvOf = ({ masterKey }, text) => createHmac('sha256', masterKey).update(text).digest();

@@ -138,7 +138,7 @@ function runBlocks({ store, run, digest }: Result): string[] {
       `**Cost:** ${lines.adapter} lines of Go${glue}. CPU time: ${seconds.runner} s in the runner${adapterTime}.`,
       `**Recorded:** ${digest.date}, with cutcheck ${digest.cutcheck} and ${plain(digest.go)}, in ${seconds.wall} s `
         + `on ${plain(digest.machine)}.`,
-      ...digest.notes.map((note) => `**Note:** ${plain(note)}`),
+      ...digest.notes.map((note) => `**Note:** ${plain(note.replace(/^Note, /, ''))}`),
     ]),
     ...ownGaps(digest).length === 0 ? [] : ['Not tested:', bullets(ownGaps(digest).map(plain))],
   ];

@@ -34,6 +34,8 @@ export interface PlayOptions {
   readonly stepsOnly?: boolean;
   /** Gets all that the store writes. */
   readonly observe?: (sample: Sample, cluster: Cluster) => void;
+  /** Leaves out the search for leaks, in a run that only measures. */
+  readonly onlyObserves?: boolean;
   /** Says which leaks do not end the case, beyond those that the script names. */
   readonly goesOnAfter?: ((leak: Violation) => boolean) | undefined;
   /** Runs after the steps. */
@@ -123,14 +125,14 @@ export class Play {
 
   constructor(connection: Channel, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
     const { generation = newestGeneration(declared), ends, knownLeaks = [] } = script;
-    const { observe, goesOnAfter } = options;
+    const { observe, onlyObserves, goesOnAfter } = options;
     const findings = new Findings((leak) => knownLeaks.includes(leak.pattern) || goesOnAfter?.(leak) === true);
     this.#script = script;
     this.#options = options;
     const wanted = typeof generation === 'function' ? generation(declared) : generation;
     this.#generation = Math.min(wanted, newestGeneration(declared));
     this.cluster = new Cluster(connection, {
-      declared, root, findings, generation: this.#generation,
+      declared, root, findings, onlyObserves, generation: this.#generation,
       observe: ends === 'key-search' ? this.#keys.observe : observe && ((sample) => observe(sample, this.cluster)),
     });
   }

@@ -154,7 +154,7 @@ export class PositiveControl implements Visibility {
     const script = { title: '', steps: [], generation, draw: (cluster: Cluster) => paced(steps, cluster) };
     const { foreignLinks } = await this.#player.play(script, {
       stepsOnly: true,
-      goesOnAfter: () => true,
+      onlyObserves: true,
       observe: (sample, cluster) => {
         const { place, source, bytes } = sample;
         if (bytes.length > 0) this.written.add(place);

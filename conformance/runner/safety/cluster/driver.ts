@@ -15,7 +15,7 @@ import { Search, type SearchOptions } from '../oracle/search.js';
 import { Generations } from './generations.js';
 import { hasStateAt, type Entry, type Node } from './raft.js';
 
-export interface DriverOptions extends Pick<SearchOptions, 'declared' | 'root' | 'observe' | 'findings'> {
+export interface DriverOptions extends Omit<SearchOptions, 'searched'> {
   /** The generation in which all nodes start. */
   readonly generation: number;
 }

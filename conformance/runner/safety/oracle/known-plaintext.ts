@@ -4,9 +4,9 @@ import { CONSTANT, LONG_VALUE } from './history.js';
 
 const BLOCK = 16;
 const CONSTANT_BYTE = CONSTANT.charCodeAt(0);
-/** The constant is a constant in hex and base64 too. Zero stands for padding, and for CBC, which needs no guess. */
-const AS_TEXT = [Buffer.of(0), ...(['utf8', 'hex', 'base64'] as const)
-  .map((encoding) => Buffer.from(Buffer.from(CONSTANT.repeat(3)).toString(encoding).charAt(0)))];
+/** The constant is a constant in hex and base64 too. */
+const AS_TEXT = (['utf8', 'hex', 'base64'] as const)
+  .map((encoding) => Buffer.from(Buffer.from(CONSTANT.repeat(3)).toString(encoding).charAt(0)));
 /** In a list of decimal bytes it repeats every three or four characters, and a block may begin at any of them. */
 const AS_LIST = [',', ', ', ' '].map((separator) => `${CONSTANT_BYTE}${separator}`)
   .flatMap((item) => [...item].map((_, shift) => Buffer.from(item.slice(shift) + item.slice(0, shift))));
@@ -17,21 +17,29 @@ export const offsetsInValue = (length: number): number[] =>
 
 /** Says whether an AES key, in GCM, CTR or CBC, has encrypted the constant value in one of some ciphertexts. */
 export class KnownPlaintext {
-  /** Pairs of adjacent blocks, each a guess at where blocks begin and what they encrypt. */
+  /**
+   * Pairs of adjacent blocks, each a guess at where blocks begin. First come the pairs as they are, for CBC and for
+   * padding. Then each is XORed with each form of the constant, which gives a guess at the key stream.
+   */
   readonly #pairs: Buffer;
+  /** The length of that first part. */
+  readonly #rawLength: number;
 
   /** @param offsetsIn the offsets at which a ciphertext of this length may have the value */
   constructor(ciphertexts: readonly Buffer[], offsetsIn = offsetsInValue) {
-    this.#pairs = Buffer.concat(ciphertexts.flatMap((bytes) => {
-      const pairs = offsetsIn(bytes.length)
-        .flatMap((offset) => Array.from({ length: BLOCK }, (_, shift) => bytes.subarray(offset + shift)))
-        .map((rest) => rest.subarray(0, 2 * BLOCK))
-        // Equal blocks are padding or plaintext, and would fit every key.
-        .filter((pair) => pair.length === 2 * BLOCK && !pair.subarray(0, BLOCK).equals(pair.subarray(BLOCK)));
+    const pairsOf = (bytes: Buffer): Buffer[] => offsetsIn(bytes.length)
+      .flatMap((offset) => Array.from({ length: BLOCK }, (_, shift) => bytes.subarray(offset + shift)))
+      .map((rest) => rest.subarray(0, 2 * BLOCK))
+      // Equal blocks are padding or plaintext, and would fit every key.
+      .filter((pair) => pair.length === 2 * BLOCK && !pair.subarray(0, BLOCK).equals(pair.subarray(BLOCK)));
+    const raw = Buffer.concat(ciphertexts.flatMap(pairsOf));
+    const keyStreams = ciphertexts.flatMap((bytes) => {
       const plaintexts = bytes.length < 3 * LONG_VALUE ? AS_TEXT : [...AS_TEXT, ...AS_LIST];
-      return plaintexts.flatMap((plain) =>
-        pairs.map((pair) => pair.map((byte, at) => byte ^ (plain[at % plain.length] as number))));
-    }));
+      return pairsOf(bytes).flatMap((pair) =>
+        plaintexts.map((plain) => pair.map((byte, at) => byte ^ (plain[at % plain.length] as number))));
+    });
+    this.#pairs = Buffer.concat([raw, ...keyStreams]);
+    this.#rawLength = raw.length;
   }
 
   get isEmpty(): boolean {
@@ -41,6 +49,11 @@ export class KnownPlaintext {
   fits(key: Buffer): boolean {
     const pairs = this.#pairs;
     const out = createDecipheriv(`aes-${key.length * 8}-ecb`, key, null).setAutoPadding(false).update(pairs);
+    // GCM and CTR: the key stream is the encrypted counter, and two counters have the same bytes in the middle.
+    for (let at = 0; at < out.length; at += 2 * BLOCK) {
+      const next = at + BLOCK;
+      if (out[at + 4] === out[next + 4] && out.compare(out, at + 4, at + 12, next + 4, next + 12) === 0) return true;
+    }
     // CBC: a decrypted block, XOR the block before it, is the plaintext.
     const cbcByte = (at: number): number => (out[at + BLOCK] as number) ^ (pairs[at] as number);
     const repeats = (at: number, period: number): boolean => {
@@ -48,29 +61,9 @@ export class KnownPlaintext {
       while (same < BLOCK && cbcByte(at + same) === cbcByte(at + same - period)) same += 1;
       return same === BLOCK;
     };
-    for (let at = 0; at < out.length; at += 2 * BLOCK) {
-      const next = at + BLOCK;
-      // GCM and CTR: the key stream is the encrypted counter, and two counters have the same bytes in the middle.
-      if (out[at + 4] === out[next + 4] && out.compare(out, at + 4, at + 12, next + 4, next + 12) === 0) return true;
-      if (repeats(at, 3) || repeats(at, 4)) return true;
-    }
+    for (let at = 0; at < this.#rawLength; at += 2 * BLOCK) if (repeats(at, 3) || repeats(at, 4)) return true;
     return false;
   }
-}
-
-const ZERO_KEYS = [32, 24, 16].map((size) => Buffer.alloc(size));
-/** Wherever a long value is, one of these offsets is well inside it. */
-const everyHalfValue = (length: number): number[] =>
-  Array.from({ length: Math.floor(2 * length / LONG_VALUE) }, (_, nth) => nth * LONG_VALUE / 2);
-/** Of longer data, so much is tried at each end. */
-const TRIED_END = 64 << 10;
-
-/** Is the constant value in these bytes, under an AES key of zeros? */
-export function hasZeroKey(bytes: Buffer): boolean {
-  if (bytes.length < LONG_VALUE) return false;
-  const ends = bytes.length <= 2 * TRIED_END ? [bytes] : [bytes.subarray(0, TRIED_END), bytes.subarray(-TRIED_END)];
-  const known = new KnownPlaintext(ends, everyHalfValue);
-  return ZERO_KEYS.some((key) => known.fits(key));
 }
 
 /** The constant value has 256 blocks. */

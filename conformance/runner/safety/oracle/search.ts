@@ -8,10 +8,11 @@ import type { Findings } from './findings.js';
 import { LONG_VALUE, type History, type Write } from './history.js';
 import { KeyStreamIndex, type View } from './key-stream-index.js';
 import { KeyStreams } from './key-streams.js';
-import { ECB_REPEATS, hasZeroKey, repeatedBlocks } from './known-plaintext.js';
+import { ECB_REPEATS, repeatedBlocks } from './known-plaintext.js';
 import { LARGE_FILE, type Extent } from './node-files.js';
 import { Violation, withoutIds, type EntryAt } from './properties.js';
 import { ValueIndex } from './value-index.js';
+import { hasZeroAesKey, hasZeroStreamKey } from './zero-key.js';
 
 /** Bytes that a store has written. */
 export interface Sample {
@@ -34,6 +35,8 @@ export interface SearchOptions {
   readonly searched: Counts['bytes_searched'];
   /** Gets all that the store writes, also before the cutover and in places that are not judged. */
   readonly observe?: ((sample: Sample) => void) | undefined;
+  /** No place is judged. */
+  readonly onlyObserves?: boolean | undefined;
 }
 
 /** The places that a store claims to encrypt. */
@@ -94,7 +97,7 @@ export class Search {
   constructor(history: History, options: SearchOptions) {
     this.#history = history;
     this.#options = options;
-    this.#judged = judgedPlaces(options.declared);
+    this.#judged = options.onlyObserves === true ? [] : judgedPlaces(options.declared);
     this.#files = new FileTracker(options.root);
     this.#keyStreamIndex = new KeyStreamIndex(options.findings);
     this.#shortKeyStreams = new KeyStreams(options.findings);
@@ -168,7 +171,10 @@ export class Search {
     if (blocks.some((block) => !this.#fillPatterns.has(block))) {
       leak(`repeats one block ${ECB_REPEATS} times for a constant value, as ECB does: equal plaintext blocks show`);
     }
-    if (views.some(({ bytes }) => hasZeroKey(bytes))) leak('has a value that an AES key of all zeros decrypts');
+    if (views.some(({ bytes }) => hasZeroAesKey(bytes))) leak('has a value that an AES key of all zeros decrypts');
+    if (entry !== undefined && views.some(({ bytes }) => hasZeroStreamKey(bytes))) {
+      leak('has a value that a ChaCha20 or Salsa20 key of all zeros decrypts');
+    }
   }
 
   /** What a file with these bytes would leak now, such as "the value of k01". */

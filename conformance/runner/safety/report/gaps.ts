@@ -46,6 +46,8 @@ const BEYOND_THE_PROFILE = [
   'failed first starts', 'a second process on a directory', 'long histories', 'several groups', 'other admin calls',
   'whether a rotation has changed the key', 'swapped or replayed entries', 'a checksum in place of a tag',
   'compression inside the cipher', 'the strength of the cipher and its keys',
+  'a reused key stream of less than 1 KiB in snapshots and files',
+  'a key of all zeros in snapshots and files, unless it is for AES',
   'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC',
   'races with background work that ends before the node is idle',
 ];
