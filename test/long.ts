@@ -55,6 +55,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'guide': 'the commands of the guides to a first cutover and to backups',
   'go-store': 'the example store in Go survives a rehearsal, and a wrong copy does not',
   'player-scenarios': 'the player tells every scenario as the suite does in Node',
+  'released': 'the programs of the releases compile and run, and their data opens',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'released-safety': 'counterexamples, reports and known failures that a release wrote under the profile safety',
   'misbehaving': 'every way in which an adapter can misbehave',
@@ -99,7 +100,7 @@ export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
-  'safety-ciphers', 'safety-known-failures',
+  'safety-ciphers', 'safety-known-failures', 'released',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */
