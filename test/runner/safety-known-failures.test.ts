@@ -47,6 +47,34 @@ test.serial('a store with a race passes ten runs against one list, and fails wit
   t.regex(read('race.txt'), /renewed twice\n[^]*#nondeterministic/);
 });
 
+test.serial('--record finds a race that repeats several times, and keeps a deterministic list strict', async (t) => {
+  const haltsAtMost = (times: number): NodeAdapter => {
+    let halts = 0;
+    return {
+      ...byTag(),
+      async open(context) {
+        const node = await withBugs('second bug').open(context);
+        const apply: typeof node.apply = async (index, data) => {
+          try {
+            await node.apply(index, data);
+          } catch (error) {
+            halts += 1;
+            if (halts <= times) throw error;
+          }
+        };
+        return { ...node, apply };
+      },
+    };
+  };
+  // Once it is listed, the failure is not shrunk, so only the replays can find the race.
+  const run = against('frequent.txt', 'random/seed-5');
+  await run(haltsAtMost(Infinity), true);
+  t.regex(read('frequent.txt'), /the term is stale/);
+  t.notRegex(read('frequent.txt'), /#nondeterministic/);
+  await run(haltsAtMost(10), true);
+  t.regex(read('frequent.txt'), /^#nondeterministic$/m);
+});
+
 test.serial('a message is matched whole, and a repaired scenario gives 3, also for a flaky store', async (t) => {
   const run = against('halts.txt', 'leader/change', 'restart/all');
   await run(withBugs('halts'), true);

@@ -79,6 +79,7 @@ export class Judge {
   /** @returns how an adapter broke down at its end, if one did @throws NotDriven, Interrupted */
   async all(): Promise<string | null> {
     const { jobs = 2, failFast = false, memo = {}, crashStates, onProgress, onStatus } = this.#options;
+    const { records = false, baseline } = this.#options;
     const { connect, directories, counterexamples } = this.#tools;
     const first = connect();
     const player = new Player(first, directories);
@@ -110,6 +111,7 @@ export class Judge {
       await this.#checkCrashStates(crashStates, planned, players.filter((one) => one instanceof CrashPlayer));
     }
     await counterexamples.shrink(players);
+    if (records && baseline?.isNondeterministic !== true) await counterexamples.searchForRace(player);
     for (const one of players) if (one instanceof CrashPlayer) await one.recorder.close();
     const breakdowns = await Promise.all(connections.map((connection) => connection.close()));
     return breakdowns.map((one) => one && `${one}, at "bye".`).find((one) => one !== null) ?? null;

@@ -1,5 +1,6 @@
 /** Groups the failures of a run by their message. One of each group is saved when it is found, and shrunk later. */
 import type { Step } from '../../../suite/safety/scenario.js';
+import { isSchedule } from '../cases/cases.js';
 import type { Frame } from '../cases/frames.js';
 import type { Played, Player, Script } from '../cases/play.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
@@ -9,6 +10,8 @@ import { shrinkFailure } from './shrink.js';
 
 /** So many groups get a counterexample in one run. */
 export const MOST_GROUPS = 20;
+/** The budget of the search for a race. In all it costs about as much as the schedules of a default run. */
+const RACE_REPLAYS = { inAll: 100, perFailure: 20 };
 
 export interface Failure {
   readonly id: string;
@@ -115,10 +118,31 @@ export class Counterexamples {
     this.#options.onFailure?.(this.#describe(failure, failure));
   }
 
-  /** The new failures by group. The one that stands for a group comes first: the first that repeats, if any does. */
-  #byGroup(): Failure[][] {
+  /**
+   * Replays the failed schedules until one does not repeat. A frequent race survives a single replay, and would get a
+   * strict list of known failures. The groups share the budget equally, so a common bug cannot use it up.
+   *
+   * @throws NotDriven, Interrupted
+   */
+  async searchForRace(player: AnyPlayer): Promise<void> {
+    if (this.#failures.some(({ repeats }) => repeats === 'nothing')) return;
+    const groups = this.#byGroup(this.failures.filter((failure) => isSchedule(failure.id) && isShrinkable(failure)));
+    const share = Math.ceil(RACE_REPLAYS.inAll / groups.length);
+    const replays = groups.flatMap((group) =>
+      Array.from({ length: RACE_REPLAYS.perFailure }, () => group).flat().slice(0, share));
+    for (const [done, failure] of replays.entries()) {
+      this.#options.onStatus?.(`${done} of ${replays.length} replays of failed schedules`);
+      const { violation } = await player.play(failure.played.scenario);
+      if (violation?.symptom === failure.violation.symptom) continue;
+      failure.repeats = 'nothing';
+      return;
+    }
+  }
+
+  /** By default the new failures. The one that stands for a group comes first: the first that repeats, if any does. */
+  #byGroup(failures = this.failures.filter(({ isKnown }) => !isKnown)): Failure[][] {
     const groups = new Map<string, Failure[]>();
-    for (const failure of this.failures.filter(({ isKnown }) => !isKnown)) {
+    for (const failure of failures) {
       groups.set(this.#groupOf(failure), [...groups.get(this.#groupOf(failure)) ?? [], failure]);
     }
     const isFlaky = ({ repeats }: Failure): number => Number(repeats === 'nothing');

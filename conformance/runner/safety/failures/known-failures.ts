@@ -57,7 +57,7 @@ export class KnownFailures {
   readonly #file: BaselineFile;
   /** By listed check. A check without messages accepts any, as in the lists of earlier versions. */
   readonly #messages: ReadonlyMap<string, string[]>;
-  readonly #isNondeterministic: boolean;
+  readonly isNondeterministic: boolean;
 
   constructor(file: BaselineFile) {
     this.#file = file;
@@ -66,12 +66,12 @@ export class KnownFailures {
       const [, check = '', message = ''] = MESSAGE.exec(text) ?? [];
       this.#messages.get(check.toLowerCase())?.push(patternOf(message));
     }
-    this.#isNondeterministic = file.lines.some(({ text }) => NONDETERMINISTIC.test(text));
+    this.isNondeterministic = file.lines.some(({ text }) => NONDETERMINISTIC.test(text));
   }
 
   /** A race decides which schedules and which crash states fail. A fixed scenario must always fail alike. */
   #isLoose(id: string): boolean {
-    return this.#isNondeterministic && (isSchedule(id) || CRASH_CASES.has(id));
+    return this.isNondeterministic && (isSchedule(id) || CRASH_CASES.has(id));
   }
 
   #acceptsAny(check: string): boolean {
@@ -122,7 +122,7 @@ export class KnownFailures {
     failures: readonly Failure[], tested: ReadonlySet<string>, version: string,
     hasVaryingWords: (failure: Failure) => boolean,
   ): void {
-    const isNondeterministic = this.#isNondeterministic || failures.some(({ repeats }) => repeats === 'nothing');
+    const isNondeterministic = this.isNondeterministic || failures.some(({ repeats }) => repeats === 'nothing');
     const messages = new Map<string, Set<string>>();
     for (const { check, gone = false } of knownIn(this.#file)) {
       const listed = this.#messages.get(check) ?? [];
@@ -146,7 +146,7 @@ export class KnownFailures {
       known === null ? [text] : messages.has(known.check) ? [text, ...messageLines(known.check)] : []);
     const added = [...messages.keys()].filter((check) => !this.#messages.has(check))
       .flatMap((check) => [`${check} answer`, ...messageLines(check)]);
-    const flag = isNondeterministic && !this.#isNondeterministic ? ['#nondeterministic'] : [];
+    const flag = isNondeterministic && !this.isNondeterministic ? ['#nondeterministic'] : [];
     writeBaselineText(this.#file, [...kept, ...added, ...flag].map((line) => `${line}${end}`).join(''));
   }
 }
