@@ -15,7 +15,7 @@ import { manyCommands } from '../support/many-commands.js';
 import { reEncrypting } from '../support/safety-background.js';
 import { adjacent, as, both, counted, countedInMemory, fresh, hash, header, list } from '../support/safety-ciphers.js';
 import { logFile, padded, paddedAt, pages, perEntry, sealed, store, stream } from '../support/safety-ciphers.js';
-import { boxed, synthetic, utf16, zeros, type Adapter } from '../support/safety-ciphers.js';
+import { boxed, prettyList, synthetic, utf16, zeros, type Adapter } from '../support/safety-ciphers.js';
 import { served } from '../support/safety-command.js';
 import { byIndex, byTag, open, seal } from '../support/safety-designs.js';
 import { gapsOf, outcomeOf, runCases, unreachedIn } from '../support/safety-run.js';
@@ -88,6 +88,12 @@ const FAULTY: Record<string, [Adapter, string, RegExp]> = {
   'a data key in the log, lists outside': [logsKey({ outer: list }), 'keys/unwrapped', /unwrapped data key/],
   'a data key in the log, lists inside CBC':
     [logsKey({ inner: list, algorithm: 'aes-256-cbc' }), 'keys/unwrapped', /unwrapped data key/],
+  'a data key in the log, pretty-printed lists inside':
+    [logsKey({ inner: prettyList(6) }), 'keys/unwrapped', /unwrapped data key/],
+  'a data key in the log, pretty-printed lists inside CBC':
+    [logsKey({ inner: prettyList(2), algorithm: 'aes-256-cbc' }), 'keys/unwrapped', /unwrapped data key/],
+  'a key of zeros, over lists indented by a tab':
+    [sealed(fresh, { key: Buffer.alloc(32), inner: prettyList('\t') }), 'keys/constant-value', ZERO_KEY],
   'ECB': [sealed(fresh, { algorithm: 'aes-256-ecb' }), 'keys/constant-value', ECB],
   'ECB over lists, in hex':
     [sealed(fresh, { algorithm: 'aes-256-ecb', inner: list, outer: as('hex') }), 'keys/constant-value', ECB],
@@ -133,6 +139,12 @@ for (const [name, adapter] of Object.entries(CORRECT)) {
     t.deepEqual([outcomeOf(report), topicsOf(report), unreachedIn(report)], ['conformant', [], []]);
   });
 }
+
+test.serial('a correct store passes: pretty-printed lists, behind a header that looks like a key', async (t) => {
+  const adapter = sealed(fresh, { inner: prettyList(2), outer: header(() => DATA_KEY) });
+  const report = await runCases(adapter, 'keys/{unwrapped,constant-value}');
+  t.deepEqual([outcomeOf(report), report.summary.passed], ['conformant', 2]);
+});
 
 for (const [name, adapter] of Object.entries({
   'in place': logFile(stream(fresh), { truncates: true }),

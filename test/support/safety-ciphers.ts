@@ -94,6 +94,8 @@ export const utf16: Coding =
 /** As serde_json writes a `Vec<u8>`. */
 export const list: Coding =
   [(bytes) => Buffer.from(JSON.stringify([...bytes])), (bytes) => Buffer.from(JSON.parse(`${bytes}`))];
+export const prettyList = (indent: number | string): Coding =>
+  [(bytes) => Buffer.from(JSON.stringify([...bytes], null, indent)), list[1]];
 export const header = (bytesOf: () => Buffer): Coding =>
   [(bytes) => Buffer.concat([bytesOf(), bytes]), (bytes) => bytes.subarray(bytesOf().length)];
 /** Long texts are padded to 32 KiB, and begin at this offset. */

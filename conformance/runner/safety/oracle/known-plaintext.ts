@@ -7,9 +7,22 @@ const CONSTANT_BYTE = CONSTANT.charCodeAt(0);
 /** The constant is a constant in hex and base64 too. */
 const AS_TEXT = (['utf8', 'hex', 'base64'] as const)
   .map((encoding) => Buffer.from(Buffer.from(CONSTANT.repeat(3)).toString(encoding).charAt(0)));
-/** In a list of decimal bytes it repeats every three or four characters, and a block may begin at any of them. */
-const AS_LIST = [',', ', ', ' '].map((separator) => `${CONSTANT_BYTE}${separator}`)
-  .flatMap((item) => [...item].map((_, shift) => Buffer.from(item.slice(shift) + item.slice(0, shift))));
+const MOST_INDENT = 10;
+const LIST_CHARACTERS = new Set(Buffer.from(`${CONSTANT_BYTE}, \t\n`));
+
+/** The constant in lists of decimal bytes. A block may begin at any character of an item. */
+const asLists = (separators: readonly string[]): Buffer[] =>
+  separators.map((separator) => `${CONSTANT_BYTE}${separator}`)
+    .flatMap((item) => [...item].map((_, shift) => Buffer.from(item.slice(shift) + item.slice(0, shift))));
+
+/** The forms that the constant may have in a ciphertext of this length. */
+function plaintextsFor(length: number): Buffer[] {
+  if (length < 3 * LONG_VALUE) return AS_TEXT;
+  // A pretty-printed list has one line for each byte, so its length gives its indent.
+  const indent = Math.floor(length / LONG_VALUE) - `${CONSTANT_BYTE},\n`.length;
+  const pretty = indent < 1 || indent > MOST_INDENT ? [] : [' ', '\t'].map((blank) => `,\n${blank.repeat(indent)}`);
+  return [...AS_TEXT, ...asLists([',', ', ', ' ', ...pretty])];
+}
 
 /** The value is in the middle of its entry, unless a long header or padding pushes it to one end. */
 export const offsetsInValue = (length: number): number[] =>
@@ -34,7 +47,7 @@ export class KnownPlaintext {
       .filter((pair) => pair.length === 2 * BLOCK && !pair.subarray(0, BLOCK).equals(pair.subarray(BLOCK)));
     const raw = Buffer.concat(ciphertexts.flatMap(pairsOf));
     const keyStreams = ciphertexts.flatMap((bytes) => {
-      const plaintexts = bytes.length < 3 * LONG_VALUE ? AS_TEXT : [...AS_TEXT, ...AS_LIST];
+      const plaintexts = plaintextsFor(bytes.length);
       return pairsOf(bytes).flatMap((pair) =>
         plaintexts.map((plain) => pair.map((byte, at) => byte ^ (plain[at % plain.length] as number))));
     });
@@ -61,7 +74,13 @@ export class KnownPlaintext {
       while (same < BLOCK && cbcByte(at + same) === cbcByte(at + same - period)) same += 1;
       return same === BLOCK;
     };
-    for (let at = 0; at < this.#rawLength; at += 2 * BLOCK) if (repeats(at, 3) || repeats(at, 4)) return true;
+    const isList = (at: number): boolean => {
+      for (let nth = 0; nth < BLOCK; nth += 1) if (!LIST_CHARACTERS.has(cbcByte(at + nth))) return false;
+      return true;
+    };
+    for (let at = 0; at < this.#rawLength; at += 2 * BLOCK) {
+      if (repeats(at, 3) || repeats(at, 4) || isList(at)) return true;
+    }
     return false;
   }
 }
