@@ -7,6 +7,7 @@ const CONSTANT_BYTE = CONSTANT.charCodeAt(0);
 /** The constant is a constant in hex and base64 too. */
 const AS_TEXT = (['utf8', 'hex', 'base64'] as const)
   .map((encoding) => Buffer.from(Buffer.from(CONSTANT.repeat(3)).toString(encoding).charAt(0)));
+/** Five levels of serde_json's pretty form. The limit keeps the search of long, padded entries from getting slower. */
 const MOST_INDENT = 10;
 const LIST_CHARACTERS = new Set(Buffer.from(`${CONSTANT_BYTE}, \t\n`));
 
