@@ -30,6 +30,8 @@ export const ADMIN_REQUESTS = {
 } as const;
 export type AdminRpc = keyof typeof ADMIN_REQUESTS;
 export const ADMIN_RPCS = Object.keys(ADMIN_REQUESTS) as [AdminRpc, ...AdminRpc[]];
+/** The calls that the capability `admin.enable` covers. */
+export const ENABLE_RPCS: readonly AdminRpc[] = ['EnableRaftEnvelope', 'GetCapability'];
 
 export const capabilityReport = z.object({
   encryption_capable: z.boolean(), build_sha: z.string(), sidecar_present: z.boolean(), full_node_id: u64, local_epoch: u32,
@@ -97,11 +99,11 @@ const done = z.object({ crashed: z.string().optional() }).meta({ id: 'AdminDone'
 
 /** By name, as those of the levels. */
 export const adminOperations = {
-  'admin': { args: adminArgs, ok: began, needs: 'admin', about: 'Take a call of the service, and return what it needs next, or its answer. A refusal of the call is an answer too.' },
-  'capability': { args: capabilityArgs, ok: goesOn, needs: 'admin', about: 'Pass on the capability report of a member.' },
-  'admin.poll': { args: adminCallArgs, ok: goesOn, needs: 'admin', about: 'Ask what a call needs next. An answer never changes.' },
-  'admin.expire': { args: adminCallArgs, ok: goesOn, needs: 'admin', about: 'The caller leaves. What was not appended never will be. What was appended continues.' },
-  'members': { args: membersArgs, ok: done, needs: 'admin', about: 'Tell the node the members of its group.' },
+  'admin': { args: adminArgs, ok: began, needs: 'admin.enable', about: 'Take a call of the service, and return what it needs next, or its answer. A refusal of the call is an answer too. Calls other than `EnableRaftEnvelope` and `GetCapability` need the capability `admin`.' },
+  'capability': { args: capabilityArgs, ok: goesOn, needs: 'admin.enable', about: 'Pass on the capability report of a member.' },
+  'admin.poll': { args: adminCallArgs, ok: goesOn, needs: 'admin.enable', about: 'Ask what a call needs next. An answer never changes.' },
+  'admin.expire': { args: adminCallArgs, ok: goesOn, needs: 'admin.enable', about: 'The caller cancels. What was not appended never will be. What was appended continues.' },
+  'members': { args: membersArgs, ok: done, needs: 'admin.enable', about: 'Tell the node the members of its group.' },
   'members.add': { args: addMemberArgs, ok: began, needs: 'admin', about: 'Ask the leader whether a node may join, or a learner become a voter. It may if the answer is `OK`.' },
   'sidecar.resync': { args: resyncArgs, ok: done, needs: 'admin', about: 'Give a node the keys that the leader returned to `ResyncSidecar`. They are durable when the node answers.' },
 } as const;

@@ -77,6 +77,13 @@ export const helloReply = z.object({
     .describe('True: the store encrypts its state too, from the cutover of the log on. The search for plaintext then needs no `sidecar` in `state`.'),
   exits: z.record(z.string().regex(/^[0-9]{1,3}$/), reason).optional()
     .describe('Exit statuses with which the process refuses to start a node, each with the reason. Any other exit is a crash.'),
+  kit: z.object({
+    name: z.string().min(1),
+    reasons: z.array(z.string()).optional().describe('The kit refuses with these reasons, without asking the store.'),
+    clauses: z.array(z.string()).optional().describe('The kit implements these clauses.'),
+    operations: z.array(z.string()).optional().describe('The kit answers these operations.'),
+  }).optional()
+    .describe('What a kit answers in place of the store. The report marks those checks, since they test only the kit.'),
 }).meta({ id: 'HelloReply' });
 export type HelloReply = z.infer<typeof helloReply>;
 /** The same as an adapter writes it: what is optional may be left out. */

@@ -24,11 +24,19 @@ export const CAPABILITIES = {
   'snapshot.header': 'Nodes return the header of a snapshot taken now.',
   'snapshot': 'Nodes take and install snapshots: `snapshot.take` and `snapshot.install`.',
   'compact': 'Nodes remove the applied part of their log: `compact`.',
-  'admin': 'Nodes take the calls of an operator.',
+  'admin.enable': 'Nodes serve the admin RPCs `EnableRaftEnvelope` and `GetCapability`.',
+  'admin': 'Nodes serve all eight admin RPCs, `members.add` and `sidecar.resync`. It implies `admin.enable`.',
   'disk.failures': 'Writes of a node that runs can fail: `disk.fail` and `disk.heal`.',
   'groups': 'A node runs several Raft groups in one process, each with its own log, keys and cutover: `open` with `group`.',
 } as const;
 export type Capability = keyof typeof CAPABILITIES;
+
+/** For a capability, the wider one that can stand in for it. */
+const IMPLIED_BY: Partial<Record<Capability, Capability>> = { 'admin.enable': 'admin', 'disk.dir': 'disk.virtual' };
+
+/** Do the declared capabilities include this one, or one that implies it? */
+export const hasCapability = (declared: readonly string[], capability: Capability): boolean =>
+  declared.some((name) => name === capability || name === IMPLIED_BY[capability]);
 
 /** Honest designs that differ from the usual one. An adapter declares them among its capabilities. No scenario needs them. */
 export const WAYS = {

@@ -9,7 +9,7 @@
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { isReason } from '../../spec/reasons.js';
 import { level as levels, type HelloReply, type Level, type Profile } from '../protocol/messages.js';
-import type { Capability, FileRole } from '../protocol/operations.js';
+import { hasCapability, type Capability, type FileRole } from '../protocol/operations.js';
 import type { EventOf, PlannedCheck } from './report/events.js';
 import { printable } from '../../spec/common/text.js';
 import type { LoadedScenario } from '../suite/scenarios/load.js';
@@ -151,7 +151,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
 /** What of level and capabilities was not declared: where the level is a lower one, that says enough. */
 export function lacks(hello: HelloReply, level: Level, needs: readonly Capability[]): string[] {
   if (rank(hello.level) < rank(level)) return [`level ${level}`];
-  return needs.filter((need) => !hello.caps.includes(need) && !(need === 'disk.dir' && hello.caps.includes('disk.virtual')));
+  return needs.filter((need) => !hasCapability(hello.caps, need));
 }
 
 /** The roles whose files a scenario edits or searches. */

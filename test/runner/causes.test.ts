@@ -1,6 +1,6 @@
 /** What a run says of a store: one cause for all that it has failed, and the capabilities that a scenario really needs. */
 import test from 'ava';
-import { CAPABILITIES, operations } from '../../conformance/protocol/operations.js';
+import { CAPABILITIES, hasCapability, operations, type Capability } from '../../conformance/protocol/operations.js';
 import { causesOf, sizeOf } from '../../conformance/runner/report/causes.js';
 import type { Failure } from '../../conformance/runner/report/events.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
@@ -53,7 +53,7 @@ test('a scenario needs the capability of every operation in its steps', (t) => {
       const { needs: need } = operations[step.op];
       if (!Object.hasOwn(CAPABILITIES, need)) continue;
       asked.add(step.op);
-      t.true(needs.has(need), `${scenario.id} has ${step.op}, and does not need ${need}`);
+      t.true(hasCapability([...needs], need as Capability), `${scenario.id} has ${step.op}, and does not need ${need}`);
     }
   }
   for (const op of ['admin', 'members', 'members.add', 'capability', 'admin.poll', 'admin.expire', 'sidecar.resync', 'snapshot.take', 'compact']) t.true(asked.has(op), op);

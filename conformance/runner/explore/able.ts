@@ -1,4 +1,6 @@
 /** Which steps an adapter can be asked for: one that declares less gets other histories. */
+import { ENABLE_RPCS } from '../../protocol/admin-operations.js';
+import { hasCapability } from '../../protocol/operations.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Cluster } from '../scenarios/cluster.js';
 import { needsOf } from '../../suite/scenarios/library.js';
@@ -26,10 +28,11 @@ export class Able {
     if ('file' in step && !Object.hasOwn(files, step.file)) return false;
     // On real files a node that dies takes its process with it, and what the others lead lives in memory.
     if ('op' in step && step.op === 'crash.now' && !caps.includes('disk.virtual') && othersRun(cluster, step.on)) return false;
+    if ('op' in step && step.op === 'admin' && !ENABLE_RPCS.includes(step.rpc)) return hasCapability(caps, 'admin');
     const kind = 'op' in step ? `${step.op}${step.op === 'open' && step.as !== undefined ? ' as' : ''}` : 'file' in step ? 'file' : 'find';
     const known = this.#known.get(kind);
     if (known !== undefined) return known;
-    const can = needsOf(scenarioOf({ steps: [step], level: this.level })).every((need) => caps.includes(need) || (need === 'disk.dir' && caps.includes('disk.virtual')));
+    const can = needsOf(scenarioOf({ steps: [step], level: this.level })).every((need) => hasCapability(caps, need));
     this.#known.set(kind, can);
     return can;
   }

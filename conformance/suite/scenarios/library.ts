@@ -10,6 +10,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
+import { ENABLE_RPCS } from '../../protocol/admin-operations.js';
 import type { Level } from '../../protocol/messages.js';
 import { CAPABILITIES, isOperation, operations, type Capability } from '../../protocol/operations.js';
 import { FOLDERS, loadLibrary, vectorsDirectory, type Library } from '../vectors/library.js';
@@ -110,9 +111,11 @@ export function needsOf(scenario: Scenario): readonly Capability[] {
     else if (isOperation(step.op)) {
       const { needs: of } = operations[step.op];
       if (isCapability(of)) asked.add(of);
+      if (step.op === 'admin' && !ENABLE_RPCS.includes(step.rpc)) asked.add('admin');
       if (step.op === 'open' && step.as !== undefined) asked.add('start.options');
     }
   }
+  if (asked.has('admin')) asked.delete('admin.enable');
   if (virtual) asked.add('disk.virtual');
   if (faulty) asked.add('disk.faults');
   return (Object.keys(CAPABILITIES) as Capability[]).filter((name) => asked.has(name));
