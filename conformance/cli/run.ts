@@ -41,6 +41,7 @@ interface Flags extends ReferenceFlags {
   readonly failFast?: boolean;
   readonly baseline?: string;
   readonly record?: boolean;
+  readonly strict?: boolean;
 }
 
 const seedOf = (text: string): string => {
@@ -90,6 +91,9 @@ export function register(program: Command): void {
     .option('--crash <points>', 'also crash nodes inside calls: all or none; under the profile safety this needs strace, and for Stage 6E it may be one point that the adapter declares', crashOf, 'none')
     .option('--crash-time <time>', 'stop crashing nodes after this time, such as 90s, 5m or 1h; for Stage 6E the seed decides which scenarios come first', timeOf)
     .helpOption('-h, --help')
+    .optionsGroup('Options for the profile safety:')
+    .addOption(new Option('--strict', 'exit with 1 also if a note shows a leak, or if "no plaintext" was not tested')
+      .implies({ profile: 'safety' }))
     .optionsGroup('Options for the profiles proposal and repaired (Stage 6E):')
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log before it acknowledges an append (needs strace)')
@@ -105,6 +109,9 @@ export function register(program: Command): void {
 async function judge(command: readonly string[] | null, flags: Flags): Promise<number> {
   const { baseline, record = false, crashTime, aead, composition } = flags;
   if (baseline === '') throw new UsageError('--baseline: expected a file, got nothing');
+  if (flags.strict === true && flags.profile !== 'safety') {
+    throw new UsageError(`--strict is no option of the profile ${flags.profile}; leave it out`);
+  }
   if (record) {
     if (baseline === undefined) throw new UsageError('--record: expected --baseline FILE too, the list to write');
     checkOutputFile('--baseline', baseline);

@@ -40,6 +40,8 @@ export interface SuiteOptions {
   readonly jobs?: number | undefined;
   /** Stop after the first vector group or scenario that fails. */
   readonly failFast?: boolean | undefined;
+  /** Under the profile `safety`: `strict_failures` in the report lists what `--strict` does not accept. */
+  readonly strict?: boolean | undefined;
   /** Stops the adapter. The run then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
   /** Called when the run is planned, and when each case begins. If it throws, the run stops and rejects. */
@@ -72,6 +74,7 @@ const shape = {
   slow: z.number().positive().max(MOST_SLOW).describe(`a number above 0 and up to ${MOST_SLOW}`),
   jobs: z.int().min(1).max(MOST_JOBS).describe(`a number from 1 to ${MOST_JOBS}`),
   failFast: z.boolean().describe('true or false'),
+  strict: z.boolean().describe('true or false'),
   signal: z.instanceof(AbortSignal).describe('an AbortSignal'),
   onProgress: z.function().describe('a function'),
 } satisfies Record<keyof SuiteOptions, z.ZodType>;
@@ -96,6 +99,10 @@ export function checkOptions(options: unknown): void {
     if (value !== undefined && !schema.safeParse(value).success) {
       throw new UsageError(`${name}: expected ${schema.description}, got ${shown(value)}`);
     }
+  }
+  const { strict, adapter, profile: named } = options as SuiteOptions;
+  if (strict === true && adapter === undefined && named !== 'safety') {
+    throw new UsageError(`strict: expected the profile "safety" too, got ${shown(named)}`);
   }
 }
 
