@@ -58,6 +58,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'released': 'the programs of the releases compile and run, and their data opens',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'released-safety': 'counterexamples, reports and known failures that a release wrote under the profile safety',
+  'released-stage-6e': 'kits, scenarios, reports and known failures that a release wrote for Stage 6E',
   'misbehaving': 'every way in which an adapter can misbehave',
   'rehearse-examples': 'the examples for NATS, etcd and ZooKeeper, on real nodes',
   'rehearse-inputs': 'correct stores pass however they are started, and a failure names its cause',
