@@ -63,6 +63,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'rehearse-examples': 'the examples for NATS, etcd and ZooKeeper, on real nodes',
   'rehearse-inputs': 'correct stores pass however they are started, and a failure names its cause',
   'rehearse-restarts': 'changes in rounds, and mistakes that keep a node or the clients out',
+  'milestones': 'what each milestone requires, on the variants of the reference that stop there',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'kept-cases': 'failing cases that are kept, and sent again',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
@@ -99,7 +100,7 @@ export const LONG: Readonly<Record<string, string>> = {
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
-  'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
+  'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
   'safety-ciphers', 'safety-known-failures', 'released',
 ];

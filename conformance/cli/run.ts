@@ -1,5 +1,6 @@
 /** `cutcheck run`: judges an adapter, or the bundled reference. */
 import { Option, type Command } from 'commander';
+import { MILESTONES, milestoneNamed, type Milestone } from '../../spec/milestones.js';
 import type { Profile } from '../protocol/messages.js';
 import { consoleOf } from '../runner/report/console.js';
 import { isTranscript, type RunEvent } from '../runner/report/events.js';
@@ -24,6 +25,7 @@ import { printSafety, watchFailures } from './safety.js';
 
 interface Flags extends ReferenceFlags {
   readonly profile?: Profile | 'safety';
+  readonly milestone?: Milestone;
   readonly run: readonly string[];
   readonly skip: readonly string[];
   readonly vectors?: string;
@@ -48,6 +50,12 @@ const seedOf = (text: string): string => {
   if (!SEED.test(text)) throw new UsageError(`--seed: expected 1 to 64 bytes in hex, got "${text}"`);
   return text.toLowerCase();
 };
+
+function milestoneOf(text: string): Milestone {
+  const milestone = milestoneNamed(text);
+  if (milestone !== undefined) return milestone;
+  throw new UsageError(`--milestone: expected one of ${MILESTONES.join(', ')}, got "${text}"`);
+}
 
 const jobsOf = (text: string): number => {
   const jobs = /^[1-9]\d?$/.test(text) ? Number(text) : 0;
@@ -95,6 +103,8 @@ export function register(program: Command): void {
     .addOption(new Option('--strict', 'exit with 1 also if a note shows a leak, or if "no plaintext" was not tested')
       .implies({ profile: 'safety' }))
     .optionsGroup('Options for the profiles proposal and repaired (Stage 6E):')
+    .option('--milestone <name>', 'run what a store must pass once it has shipped 6E-1, 6E-2 or 6E-3, '
+      + 'including the earlier milestones', milestoneOf)
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log before it acknowledges an append (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../spec/common/errors.js';
 import { printable } from '../../spec/common/text.js';
+import { MILESTONES, type Milestone } from '../../spec/milestones.js';
 import type { AdapterOfAnyKind, NodeAdapter } from '../adapters/safety/node-adapter.js';
 import { profile, type Profile } from '../protocol/messages.js';
 import { safetyDeclaration } from '../protocol/safety.js';
@@ -16,6 +17,8 @@ export interface SuiteOptions {
   readonly adapter?: NodeAdapter | undefined;
   /** What the store must conform to. Default: `safety` if the adapter declares only that, and otherwise `repaired`. */
   readonly profile?: Profile | 'safety' | undefined;
+  /** For Stage 6E: run what a store must pass once it has shipped this milestone. Default: all checks. */
+  readonly milestone?: Milestone | undefined;
   /** Patterns over check ids: run only these. Default: all. */
   readonly run?: readonly string[] | undefined;
   /** Patterns over check ids: leave these out. */
@@ -62,6 +65,7 @@ const shape = {
   command: z.array(z.string()).min(1).describe('an array with a program and its arguments'),
   adapter: z.object({}).describe('a NodeAdapter'),
   profile: z.enum(PROFILES).describe(PROFILES.map((name) => `"${name}"`).join(' or ')),
+  milestone: z.enum(MILESTONES).describe(MILESTONES.map((name) => `"${name}"`).join(' or ')),
   run: patterns,
   skip: patterns,
   vectors: directory,

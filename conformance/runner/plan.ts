@@ -7,14 +7,17 @@
  * run: of vectors one a group, of scenarios one a scenario.
  */
 import { clauses, type ClauseId } from '../../spec/clauses.js';
+import type { Milestone } from '../../spec/milestones.js';
 import { isReason } from '../../spec/reasons.js';
 import { level as levels, type HelloReply, type Level, type Profile } from '../protocol/messages.js';
 import { hasCapability, type Capability, type FileRole } from '../protocol/operations.js';
 import type { EventOf, PlannedCheck } from './report/events.js';
+import { isKitCheck, isKitClause } from './kit-checks.js';
 import { printable } from '../../spec/common/text.js';
 import type { LoadedScenario } from '../suite/scenarios/load.js';
 import { needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../suite/scenarios/library.js';
 import { comparesWrapped } from '../suite/scenarios/match.js';
+import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../suite/scenarios/milestones.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
 import type { Check, JudgedCase, Library } from '../suite/vectors/library.js';
 
@@ -61,10 +64,41 @@ const rank = (level: Level): number => levels.options.indexOf(level);
 export const checkIds = ({ checks, scenarioChecks = [], invariantChecks = [] }: Judged): string[] =>
   [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id);
 
+/**
+ * The part of the library that a store must pass at a milestone. A scenario ends before its first step that needs a
+ * later one. Invariants are watched only in the scenarios that stay whole.
+ */
+export function libraryUpTo(library: Judged, milestone: Milestone, profile: Profile): Judged {
+  const { scenarios = [], scenarioChecks = [], invariantChecks = [] } = library;
+  const fits = (stage: Stage | undefined): boolean => stage !== undefined && !isLater(stage, milestone);
+  const stages = new Map(scenarios.map(({ scenario }) => [scenario.id, stagesOf(scenario, profile)]));
+  const checks = scenarioChecks.filter(({ scenario, spec }) => fits(stages.get(scenario)?.checks.get(spec.check)));
+  const isWhole = (id: string): boolean => fits(stages.get(id)?.steps.at(-1));
+  const shortened = (loaded: LoadedScenario): LoadedScenario => {
+    const { id, steps } = loaded.scenario;
+    if (isWhole(id)) return loaded;
+    const last = checks.findLast(({ scenario }) => scenario === id)?.step ?? 0;
+    return { ...loaded, scenario: { ...loaded.scenario, steps: steps.slice(0, last) } };
+  };
+  return {
+    ...library,
+    checks: library.checks.filter(({ format, clause }) => fits(stageOfVectors(format, clause))),
+    scenarios: scenarios.map(shortened).filter(({ scenario }) => scenario.steps.length > 0),
+    scenarioChecks: checks,
+    invariantChecks: invariantChecks.filter(({ clause }) => fits(stageOfClause(clause)))
+      .map((check) => ({ ...check, scenarios: check.scenarios.filter(isWhole) })),
+  };
+}
+
 /** `crash`: the points that are asked for; `none`: no crash runs, and nothing that is judged of them. */
 export function planFor(library: Judged, hello: HelloReply, profile: Profile, selected: ReadonlySet<string>, crash = 'none'): Plan {
   const { scenarios = [], scenarioChecks = [] } = library;
   const invariantChecks = (library.invariantChecks ?? []).filter(({ crashes }) => !crashes || crash !== 'none');
+  const rowOf = (of: 'both' | Profile, stage: Stage, missing: readonly string[] = []): Pick<PlannedCheck, 'row'> => {
+    // A store with one Raft group lacks nothing.
+    if (missing.includes('groups') || (of === 'proposal' && profile !== 'proposal')) return {};
+    return { row: of === 'repaired' ? 'repairs' : stage };
+  };
   const demanded = (of: 'both' | Profile): boolean => of === 'both' || of === profile;
   const run = (id: string, can: boolean): PlannedCheck['run'] => !selected.has(id) ? 'deselected' : can ? 'sent' : 'unsupported';
 
@@ -75,7 +109,11 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
     const { id, clause, format, group } = check;
     return {
       check,
-      entry: { id, clause, format, group, class: check.class, cases: check.cases.length, required: can && demanded(check.profile), run: run(id, can), ...(tooHigh && { lacks: [`level ${check.level}`] }) },
+      entry: {
+        id, clause, format, group, class: check.class, cases: check.cases.length,
+        required: can && demanded(check.profile), run: run(id, can),
+        ...(tooHigh && { lacks: [`level ${check.level}`] }), ...rowOf(check.profile, stageOfVectors(format, clause)),
+      },
     };
   });
 
@@ -97,11 +135,16 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
   const leftOut = new Set(hello.wire === 'own' ? scenarioChecks.filter(({ spec, scenario }) => comparesWrapped(spec) && lacking(scenario).length === 0) : []);
   const missed = [...leftOut].filter(({ id, profile: of }) => selected.has(id) && demanded(of)).map(({ id }) => id);
 
+  const staged = new Map(scenarios.map(({ scenario }) => [scenario.id, { scenario, ...stagesOf(scenario, profile) }]));
   const ofScenarios = scenarioChecks.map((check): PlannedCheck => {
+    const { scenario, checks: stages } = staged.get(check.scenario) ?? {};
+    const undeclared = check.needs.filter((need) => !hasCapability(hello.caps, need));
     const missing = [...lacking(check.scenario), ...leftOut.has(check) ? [SUITE_LAYOUT] : []];
     return {
       id: check.id, clause: check.clause, kind: 'scenario', scenario: check.scenario, cases: 1,
       required: missing.length === 0 && demanded(check.profile), run: run(check.id, missing.length === 0), ...(missing.length > 0 && { lacks: missing }),
+      ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
+      ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1]) && { kit: true }),
     };
   });
   const cannot = (check: InvariantCheck): string[] => [...lacks(hello, check.level, []), ...check.crashes ? unableToCrash(hello) : []];
@@ -111,6 +154,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
     return {
       id: check.id, clause: check.clause, kind: 'invariant', cases: where.length,
       required: where.length > 0 && demanded(check.profile), run: run(check.id, where.length > 0), ...(missing.length > 0 && { lacks: missing }),
+      ...rowOf(check.profile, stageOfClause(check.clause)), ...(isKitClause(hello.kit, check.clause) && { kit: true }),
     };
   });
 

@@ -123,7 +123,7 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
     if (profile !== 'safety') throw new UsageError(`profile: expected "safety" for a NodeAdapter, got "${profile}"`);
   }
   const [foreign] = Object.entries({
-    vectors: options.vectors, strace: more.traced, seed: options.seed,
+    vectors: options.vectors, strace: more.traced, seed: options.seed, milestone: options.milestone,
   }).filter(([, value]) => value !== undefined).map(([name]) => name);
   if (foreign !== undefined) {
     const hint = foreign === 'seed' ? '; its seeds are fixed, and "cutcheck explore" takes others' : '; leave it out';
@@ -156,13 +156,13 @@ async function judgeStage6E(
   options: Options & { readonly profile: Profile }, { record = false, cache = false, ...more }: CommandOptions,
 ): Promise<Report> {
   const track = trackProgress(options.onProgress ?? (() => {}));
-  const { command, vectors, scenarios, signal } = options;
+  const { command, vectors, scenarios, signal, milestone } = options;
   const { profile, run: only = [], skip = [], crash = 'none', slow = 1, failFast = false } = options;
   const library = loadSuite({ vectors, scenarios, cache });
   const baseline = baselineOf(options, record, checkIds(library));
-  const isWhole = only.length + skip.length === 0 && !failFast;
+  const isWhole = only.length + skip.length === 0 && !failFast && (milestone ?? '6E-3') === '6E-3';
   const report = await run({
-    ...more, library, signal, profile, run: only, skip, crash, slow, failFast,
+    ...more, library, signal, profile, milestone, run: only, skip, crash, slow, failFast,
     command: command ?? referenceCommand(more, profile),
     onEvent: (event) => {
       track(event);
@@ -208,7 +208,7 @@ function flagsOf(options: Options, { aead, composition, traced }: CommandOptions
     value === undefined || value === usual ? [] : [`--${name}`, String(value)];
   return [
     ...flag('profile', options.profile, 'repaired'), ...flag('aead', aead), ...flag('composition', composition),
-    ...flag('vectors', options.vectors), ...flag('scenarios', options.scenarios),
+    ...flag('milestone', options.milestone), ...flag('vectors', options.vectors), ...flag('scenarios', options.scenarios),
     ...flag('crash', options.crash, 'none'), ...traced === undefined ? [] : ['--strace'],
     ...flag('seed', options.seed), ...flag('slow', options.slow, 1),
   ];

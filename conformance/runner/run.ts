@@ -8,6 +8,7 @@
 import { join } from 'node:path';
 import { UsageError } from '../../spec/common/errors.js';
 import { packageVersion } from '../../spec/common/package-root.js';
+import type { Milestone } from '../../spec/milestones.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
 import { REPORT_SCHEMA, SYNCS_CHECK, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
 import { junitOf } from './report/junit.js';
@@ -26,7 +27,7 @@ import { PartWatch } from './design-parts.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
 import { selectIds } from './patterns.js';
-import { checkIds, planFor, type Judged, type Plan } from './plan.js';
+import { checkIds, libraryUpTo, planFor, type Judged, type Plan } from './plan.js';
 import { SpawnError, type StartAdapter } from './process/process.js';
 import { recordingOf } from './scenarios/recording.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
@@ -46,6 +47,8 @@ export interface RunOptions {
   readonly library: Judged;
   /** The profile that is judged. */
   readonly profile: Profile;
+  /** Only what a store must pass once it has shipped this milestone. */
+  readonly milestone?: Milestone | undefined;
   /** Patterns over check ids; none: all. */
   readonly run: readonly string[];
   readonly skip: readonly string[];
@@ -124,6 +127,7 @@ export async function run(options: RunOptions): Promise<Report> {
         command: [...options.command],
         again: { options: [...options.again?.options ?? []], command: options.again?.command === null ? null : [...options.again?.command ?? options.command] },
         selection: { run: [...options.run], skip: [...options.skip], fail_fast: options.failFast === true },
+        ...(options.milestone !== undefined && { milestone: options.milestone }),
         ...(options.baseline !== undefined && { baseline: options.baseline }),
       });
       try {
@@ -203,7 +207,7 @@ async function throwUnlessDeclared(point: string, options: RunOptions): Promise<
 const MOST_RECORDED = 100;
 
 /** Judged of the system calls alone. */
-const SYNCS: PlannedCheck = { id: SYNCS_CHECK, clause: 'base/log-append', kind: 'invariant', cases: 1, required: true, run: 'sent' };
+const SYNCS: PlannedCheck = { id: SYNCS_CHECK, clause: 'base/log-append', kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' };
 
 class Judging {
   readonly #options: RunOptions;
@@ -254,7 +258,9 @@ class Judging {
   async all(): Promise<boolean> {
     const { hello } = await this.#sessions.current();
     this.#log.add({ type: 'hello', declared: hello });
-    const plan = planFor(this.#options.library, hello, this.#options.profile, this.#selected, this.#options.crash);
+    const { library, milestone, profile, crash } = this.#options;
+    const judged = milestone === undefined ? library : libraryUpTo(library, milestone, profile);
+    const plan = planFor(judged, hello, profile, this.#selected, crash);
     const watchesSyncs = this.#options.traced !== undefined && hello.caps.includes('disk.dir') && hello.files['log'] !== undefined;
     const blind = this.#options.traced === undefined || watchesSyncs ? [] : ['--strace has nothing to watch: the adapter declares no real files of the role log'];
     this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...watchesSyncs ? [SYNCS] : []], notes: [...blind, ...plan.event.notes] });

@@ -4,6 +4,7 @@ import { comparedLines, listNotes, newsOf } from './baseline.js';
 import { causesOf, isOfAbsent, sizeOf, type Cause } from './causes.js';
 import { verdictDetails, verdictLine } from './headline.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
+import { milestoneTable } from './milestones.js';
 import { again, caseWords, replay } from './report-json.js';
 import type { Report } from './schema.js';
 import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
@@ -80,9 +81,10 @@ function block({ check, verdict, cases }: TalliedCheck, { run, kept }: Tally, co
 }
 
 /** What the verdict means, for a user who sees it for the first time. */
-function meaning({ verdict, partial, summary: { passed, failed, unsupported } }: Report): string {
+function meaning({ verdict, milestone, summary: { passed, failed, unsupported, deselected } }: Report): string {
   if (verdict !== 'conformant') return failed + unsupported === 0 ? 'No required check has passed, so this run says nothing about your store.' : `${count(failed + unsupported, 'required check')} did not pass. Begin with the first one above.`;
-  return partial === null ? `All ${count(passed, 'required check')} passed.` : `${count(passed, 'required check')} passed, and none failed. The others were left out of this run.`;
+  const scope = milestone === undefined ? '' : ` up to ${milestone}`;
+  return deselected === 0 ? `All ${count(passed, 'required check')}${scope} passed.` : `${count(passed, 'required check')} passed, and none failed. The others were left out of this run.`;
 }
 
 /** The verdict, what it means, and how much was tested. */
@@ -93,6 +95,7 @@ function closing(tallied: Tally, report: Report, out: string | null, colors: Pal
   if (report.baseline !== undefined && !records) lines.push(...comparedLines(report.baseline));
   else if (report.problem === null) lines.push(meaning(report));
   if (hello !== null) {
+    lines.push(...milestoneTable(report.milestones ?? [], tallied.run));
     const verdicts = (['passed', 'failed', 'unsupported', 'deselected'] as const)
       .filter((each) => each === 'passed' || summary[each] > 0).map((each) => `${summary[each]} ${each}`);
     lines.push([

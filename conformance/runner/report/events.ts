@@ -3,6 +3,7 @@
  * report.json, junit.xml and the console summary are made from them and from nothing else.
  */
 import { z } from 'zod';
+import { MILESTONES } from '../../../spec/milestones.js';
 import { helloReply, level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
 
@@ -42,6 +43,9 @@ export const failure = z.object({
 });
 export type Failure = z.infer<typeof failure>;
 
+/** The rows of the verdict. */
+export const ROWS = ['base', ...MILESTONES, 'repairs'] as const;
+
 const plannedCheck = z.object({
   id: z.string(), clause: z.string(),
   kind: z.enum(['scenario', 'invariant']).optional().describe('Absent: cases of a group of vectors, and then format, group and class are there.'),
@@ -51,6 +55,9 @@ const plannedCheck = z.object({
   required: z.boolean().describe('Profile, declared level, formats and capabilities require it.'),
   run: z.enum(['sent', 'unsupported', 'deselected']).describe('`unsupported`: the handshake does not declare what it needs, so that it is not sent.'),
   lacks: z.array(z.string()).optional().describe('What the handshake does not declare.'),
+  row: z.enum(ROWS).optional()
+    .describe('Where the verdict counts it. Absent: it is for another profile, a later milestone or several groups.'),
+  kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
 });
 export type PlannedCheck = z.infer<typeof plannedCheck>;
 
@@ -71,6 +78,7 @@ export const events = z.discriminatedUnion('type', [
     command: z.array(z.string()),
     again: z.object({ options: z.array(z.string()), command: z.array(z.string()).nullable() }).describe('How the run was asked for, to ask for a part of it again.'),
     selection: z.object({ run: z.array(z.string()), skip: z.array(z.string()), fail_fast: z.boolean() }),
+    milestone: z.enum(MILESTONES).optional().describe('Only the checks up to this milestone are required.'),
     crash: z.string().optional().describe('Crash points that were asked for: `all`, `none` or one by its name. Absent: none.'),
     baseline: z.object({ file: z.string(), known: z.array(knownFailure) }).optional().describe('The list of known failures that the run is compared with.'),
   }),

@@ -1,6 +1,7 @@
 /** The verdict and what it covers: as one sentence for report.json, and as a short line with details for the console. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import { DISKS_CHECK, SYNCS_CHECK } from './events.js';
+import { milestoneRows, partlyTested } from './milestones.js';
 import type { Report, Verdict } from './schema.js';
 import { shelfOf, type Tally } from './tally.js';
 import { COLUMNS, fitLine } from '../../shared/fit-line.js';
@@ -71,6 +72,8 @@ const unsearched = (tallied: Tally): string => isUnsearched(tallied) ? 'disks no
 /** A text between two others; nothing if the text is empty. */
 const around = (before: string, text: string, after = ''): string => text === '' ? '' : `${before}${text}${after}`;
 
+const upTo = ({ milestone }: Tally['run']): string => around('up to ', milestone ?? '', ', ');
+
 /** `headline` of report.json: one sentence of any length. */
 export function headline(tallied: Tally, verdict: Verdict, { total, deselected }: Report['summary']): string {
   const { run, hello, end } = tallied;
@@ -80,11 +83,11 @@ export function headline(tallied: Tally, verdict: Verdict, { total, deselected }
   const scope = scopeOf(tallied, hello);
   const part = `, in part: ${total - deselected} of ${total} required checks were run${around(' (', scope.selection, ')')}`;
   return [
-    `${verdict}: ${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
+    `${verdict}: ${upTo(run)}${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
     `, profile ${run.profile}`, around(' (', scope.claimedProfile, ')'),
     around(', ', scope.formatCount), around(': ', scope.formats), around(', not tested: ', scope.untestedClasses),
     around(', without ', scope.lacking), around(', ', scope.durability), around(', ', unsearched(tallied)),
-    deselected === 0 ? '' : part, ending,
+    deselected === 0 ? '' : part, ending, around('; ', partlyTested(milestoneRows(tallied))),
   ].join('');
 }
 
@@ -97,10 +100,12 @@ export function verdictLine(tallied: Tally, report: Report): string {
   const { run, hello } = tallied;
   const { total, deselected } = report.summary;
   const share = deselected === 0 ? '' : ` (${total - deselected} of ${count(total, 'check')})`;
-  const start = `${report.verdict}: ${isPartial(tallied, report) ? `in part${share}, ` : ''}`;
+  const start = `${report.verdict}: ${upTo(run)}${isPartial(tallied, report) ? `in part${share}, ` : ''}`;
   const scope = hello === null ? null : scopeOf(tallied, hello);
   const end = scope === null ? '' : `, level ${scope.level}, profile ${run.profile}${around(', ', scope.formatCount)}`;
-  return fitLine(start, scope?.name ?? shellWords(run.command), end);
+  // A filtered run has said already that it is partial.
+  const inPart = isPartial(tallied, report) ? '' : around('; ', partlyTested(report.milestones ?? []));
+  return fitLine(start, scope?.name ?? shellWords(run.command), end + inPart);
 }
 
 /** What the verdict line has no room for, as indented lines. */
@@ -116,7 +121,7 @@ export function verdictDetails(tallied: Tally, { summary }: Report): string[] {
     end.stopped === 'interrupted' ? 'interrupted' : '',
     end.crashes_left === undefined ? '' : 'only some of the crashes were run',
     around('level: ', scope.claimedLevel), around('profile: ', scope.claimedProfile),
-    ...list('formats', scope.formats), ...list('not tested', scope.untestedClasses), ...list('without', scope.lacking),
+    ...list('formats', scope.formats), ...list('not tested', scope.untestedClasses),
     scope.durability, unsearched(tallied),
   ].filter((line) => line !== '').map((line) => `  ${line}`);
 }

@@ -5,6 +5,7 @@ import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, listNotes } from './baseline.js';
 import { DEATHS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
 import { headline, isUnsearched } from './headline.js';
+import { milestoneRows } from './milestones.js';
 import type { Report, Verdict } from './schema.js';
 import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
@@ -29,7 +30,8 @@ export function reportOf(tallied: Tally): Report {
 
   const isRepair = ({ check }: TalliedCheck): boolean => check.clause.startsWith('repair/');
   const chapter = (of: readonly TalliedCheck[]) => ({ passed: counted(of, 'passed'), run: counted(of, 'passed', 'failed', 'unsupported') });
-  const partial = summary.deselected > 0 ? run.selection : null;
+  const partial = summary.deselected > 0 || (run.milestone ?? '6E-3') !== '6E-3' ? run.selection : null;
+  const byKit = checks.filter(({ check, cases }) => check.kit === true && cases.length > 0).map(({ check }) => check.id);
   const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary);
   const baseline = comparedWith(tallied);
 
@@ -47,6 +49,9 @@ export function reportOf(tallied: Tally): Report {
     problem: end.problem,
     partial,
     summary,
+    ...(run.milestone !== undefined && { milestone: run.milestone }),
+    milestones: milestoneRows(tallied),
+    ...(hello?.kit !== undefined && { kit: { name: hello.kit.name, checks: byKit } }),
     notRequired: {
       held: counted(others, 'passed'), exposed: counted(others, 'failed', 'unsupported') - others.filter(notTried).length,
       unsupported: counted(others, 'not-declared'), not_tried: others.filter(notTried).length,
@@ -136,11 +141,17 @@ export const caseWords = (id: string, { member, step }: Failure): string =>
 /** The holes whose rule names this check, and this answer to it, as what shows them. */
 const shownBy = ({ id }: PlannedCheck, { answer }: Failure): readonly string[] => Object.values(rules).flatMap(({ check, holes: of }) => check.id === id && check.outcome === answer?.result ? of : []);
 
+/** A repair's findings show in their own scenarios. That of H25 needs a guard, so at 6E-1 its rule's check shows it. */
+function findingsOf(check: PlannedCheck, failure: Failure): readonly string[] {
+  if (!check.clause.startsWith('repair/')) return shownBy(check, failure);
+  return failure.holes ?? (check.clause === 'repair/no-early-index' ? shownBy(check, failure) : []);
+}
+
 /** The holes that a failed check shows: of scenarios those whose own scenario it is, of vectors those that its clause closes. A no by another name is a no. */
 function holes(exposed: readonly TalliedCheck[], absent: readonly string[] = []): string[] {
   const shown = ({ check, cases }: TalliedCheck): readonly string[] => {
     const answered = cases.flatMap(({ failure }) => failure === undefined || failure.other_reasons === true || comparesAbsent(failure, absent) ? [] : [failure]);
-    if (check.kind !== undefined) return answered.flatMap((failure) => failure.kind !== 'answer' ? [] : check.clause.startsWith('repair/') ? failure.holes ?? [] : shownBy(check, failure));
+    if (check.kind !== undefined) return answered.flatMap((failure) => failure.kind !== 'answer' ? [] : findingsOf(check, failure));
     const source = Object.hasOwn(clauses, check.clause) ? clauses[check.clause as ClauseId].source : '';
     return answered.length === 0 ? [] : [...source.matchAll(/\bfinding ([A-Z]\d+[a-z]?)/g)].map(([, hole]) => hole ?? '');
   };

@@ -1,8 +1,9 @@
 /** Shape of report.json: what a run found, made from its events. */
 import { z } from 'zod';
+import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { failureKind, REPORT_SCHEMA, unjudgedGroup } from './events.js';
+import { failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
 
 export { events } from './events.js';
 
@@ -25,6 +26,18 @@ export const reportFailure = z.object({
   replay: z.string().optional().describe('The command that replays the case step by step, where its transcript was kept.'),
 });
 
+const milestoneRow = z.object({
+  name: z.enum(ROWS),
+  required: z.boolean().describe('False: its failures do not change the verdict.'),
+  passed: n,
+  failed: n,
+  not_run: n,
+  undeclared: n.describe('Of `not_run`: the adapter does not declare what they need. The rest was not selected.'),
+  needs: z.array(z.string()).describe('The levels, capabilities, file roles and formats that would run them.'),
+  by_kit: n.describe('Of `passed`: answered by the kit, not by the store.'),
+});
+export type MilestoneRow = z.infer<typeof milestoneRow>;
+
 export const report = z.object({
   schema: z.literal(REPORT_SCHEMA),
   suite: z.object({ version: z.string(), digest: z.string().describe('Over the vectors and the spec.') }),
@@ -45,6 +58,10 @@ export const report = z.object({
     .describe('What left checks out; null when all that is required was run.'),
   summary: z.object({ total: n, passed: n, failed: n, unsupported: n, deselected: n })
     .describe('Over the checks that profile, declared level and declared formats require; the other members add up to `total`.'),
+  milestone: z.enum(MILESTONES).optional().describe('Only the checks up to this milestone were required.'),
+  milestones: z.array(milestoneRow).optional().describe('The verdict for base, each milestone, and the repairs.'),
+  kit: z.object({ name: z.string(), checks: z.array(z.string()) }).optional()
+    .describe('The kit of the adapter, and the checks that it answered in place of the store.'),
   notRequired: z.object({ held: n, exposed: n, unsupported: n, not_tried: n.describe('The scenario did not reach them, because an earlier step had another outcome.') }).describe('Over all other checks.'),
   undeclared: z.array(z.object({ what: z.string().describe('A level, a capability, or the files of a role.'), checks: n })).describe('What the unsupported checks of scenarios would need.'),
   chapters: z.object({ proposal: z.object({ passed: n, run: n }), repair: z.object({ passed: n, run: n }) })

@@ -92,6 +92,7 @@ function unreportedDeaths(breakdowns: readonly EventOf<'breakdown'>[], checks: r
   }
   const check: PlannedCheck = {
     id: DEATHS_CHECK, clause: 'protocol', kind: 'invariant', cases: deaths.size, required: true, run: 'sent',
+    row: 'base',
   };
   return deaths.size === 0 ? [] : [{ check, verdict: 'failed', cases: [...deaths.values()], exercised: false }];
 }

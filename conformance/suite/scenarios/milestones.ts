@@ -1,0 +1,120 @@
+/**
+ * Assigns each check to the earliest milestone at which a store can pass it.
+ *
+ * The clause alone does not decide this: a check of 6E-1 may follow a wrapped entry, which only 6E-2 can apply. So a
+ * check needs the milestone of its clause, of what it expects, and of every step up to its own.
+ */
+import { MILESTONES, type Milestone } from '../../../spec/milestones.js';
+import { isReason, reasons } from '../../../spec/reasons.js';
+import type { Profile } from '../../protocol/messages.js';
+import { kindExpected, outcomesOf } from './follow.js';
+import { profileOf } from './library.js';
+import { checksOf } from './lint.js';
+import type { Expected, Scenario, ScenarioCheckSpec, ScenarioEntry, WrittenStep } from './schema.js';
+
+/** `base` is what a store has before 6E-1: keys, sidecar, registry and envelopes. */
+export type Stage = 'base' | Milestone;
+export const STAGES = ['base', ...MILESTONES] as const;
+
+export const isLater = (stage: Stage, than: Stage): boolean => STAGES.indexOf(stage) > STAGES.indexOf(than);
+
+const latest = (stages: readonly Stage[]): Stage =>
+  stages.reduce((last, stage) => isLater(stage, last) ? stage : last, 'base');
+
+/** The repairs ship with 6E-2, apart from the one that makes 6E-1 safe alone. */
+export function stageOfClause(clause: string): Stage {
+  if (clause === 'repair/no-early-index') return '6E-1';
+  if (clause.startsWith('repair/')) return '6E-2';
+  return MILESTONES.find((milestone) => clause.startsWith(`${milestone}/`)) ?? 'base';
+}
+
+/** The vectors of the apply hook and of the guards call those functions, whatever their clause is. */
+export function stageOfVectors(format: string, clause: string): Stage {
+  if (format === 'startup-guards') return '6E-3';
+  return latest([stageOfClause(clause), format === 'raft-dispatch' ? '6E-2' : 'base']);
+}
+
+export interface ScenarioStages {
+  /** For each step, what a store needs to get through it and all steps before it. */
+  readonly steps: readonly Stage[];
+  /** By the name of a check. */
+  readonly checks: ReadonlyMap<string, Stage>;
+}
+
+export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
+  const steps: Stage[] = [];
+  const checks = new Map<string, Stage>();
+  let reached: Stage = 'base';
+  for (const step of scenario.steps) {
+    reached = latest([reached, stageOfStep(step, scenario, profile)]);
+    const before = reached;
+    for (const check of checksOf(step)) {
+      const stage = latest([before, stageOfCheck(check, step)]);
+      checks.set(check.check, stage);
+      // Later steps rely on a refusal or a halt that the profile demands.
+      const isDemanded = ['both', profile].includes(profileOf(check));
+      if (isDemanded && !allowsSuccess(check)) reached = latest([reached, stage]);
+    }
+    steps.push(reached);
+  }
+  return { steps, checks };
+}
+
+/** The phases of the cutover call that only the barrier has. */
+const BARRIER_PHASES: ReadonlySet<unknown> = new Set(['gated', 'drained', 'switched']);
+
+function stageOfStep(step: WrittenStep, { entries }: Scenario, profile: Profile): Stage {
+  if (!('op' in step)) return 'base';
+  // A repaired store refuses the cutover call until it can wrap.
+  const acceptedCall = profile === 'repaired' ? '6E-2' : '6E-1';
+  switch (step.op) {
+    case 'append':
+      return latest(step.entries.flatMap((name) => entries[name] === undefined ? [] : stageOfEntry(entries[name])));
+    case 'cutover.begin':
+      return outcomesOf(step).has('refused') ? '6E-1' : acceptedCall;
+    case 'cutover.step':
+      if (step.until === undefined || BARRIER_PHASES.has(step.until)) return '6E-2';
+      return step.if !== undefined && step.checks === undefined ? '6E-1' : acceptedCall;
+    case 'admin':
+      return step.rpc === 'EnableRaftEnvelope' ? acceptedCall : '6E-1';
+    case 'members.add': case 'sidecar.resync':
+      return '6E-1';
+    default:
+      return 'base';
+  }
+}
+
+function stageOfEntry(entry: ScenarioEntry): Stage {
+  if ('sealed' in entry) return '6E-2';
+  return 'plain' in entry && 'cutover' in entry.plain ? '6E-1' : 'base';
+}
+
+const allowed = ({ expect, any_of: anyOf = [] }: ScenarioCheckSpec): readonly Expected[] =>
+  expect === undefined ? anyOf : [expect, ...anyOf];
+
+const allowsSuccess = (check: ScenarioCheckSpec): boolean =>
+  allowed(check).length === 0 || allowed(check).some((expected) => kindExpected(expected) === 'ok');
+
+function stageOfCheck(check: ScenarioCheckSpec, step: WrittenStep): Stage {
+  const isRepair = profileOf(check) === 'repaired';
+  const isStart = 'op' in step && step.op === 'open';
+  // A start that only the repaired design refuses needs a guard.
+  if (isRepair && isStart && !allowsSuccess(check)) return '6E-3';
+  const stage = stageOfClause(check.clause);
+  if (check.clause === 'repair/no-early-index') return stage;
+  return latest([stage, isRepair ? '6E-2' : 'base', stageOfPattern(check.expect)]);
+}
+
+/** The fields of answers that a store has only from a milestone on. */
+const FIELDS: ReadonlyMap<string, Stage> = new Map([
+  ['cutover', '6E-1'], ['wrap', '6E-2'], ['gate', '6E-2'], ['in_flight', '6E-2'], ['nonce', '6E-2'],
+]);
+
+/** What the fields, reasons, phases and entry forms in an expectation need. */
+function stageOfPattern(pattern: unknown): Stage {
+  if (pattern === 'sealed' || BARRIER_PHASES.has(pattern)) return '6E-2';
+  if (typeof pattern === 'string') return isReason(pattern) ? stageOfClause(reasons[pattern].clause) : 'base';
+  if (typeof pattern !== 'object' || pattern === null) return 'base';
+  const fields = Object.keys(pattern).map((field) => FIELDS.get(field) ?? 'base');
+  return latest([...fields, ...Object.values(pattern).map(stageOfPattern)]);
+}

@@ -1,0 +1,100 @@
+/** The verdict by milestone: what `--milestone` requires, and what the five rows say. */
+import test from 'ava';
+import { helloReply } from '../../conformance/protocol/messages.js';
+import { checkIds, libraryUpTo, planFor } from '../../conformance/runner/plan.js';
+import { verdictLine } from '../../conformance/runner/report/headline.js';
+import { milestoneTable } from '../../conformance/runner/report/milestones.js';
+import { reportOf } from '../../conformance/runner/report/report-json.js';
+import { tally } from '../../conformance/runner/report/tally.js';
+import { runSuite } from '../../conformance/index.js';
+import { runReference, suite } from '../support/reference-run.js';
+
+const atMilestone = async (composition: string, profile: 'proposal' | 'repaired', milestone: '6E-1' | '6E-2') => {
+  const options = { profile, milestone, failFast: milestone === '6E-2' };
+  return (await runReference(['--composition', composition], options)).report;
+};
+
+test('under proposal, 6E-1 alone passes its milestone', async (t) => {
+  const report = await atMilestone('6e-1', 'proposal', '6E-1');
+  t.regex(report.headline, /^conformant: up to 6E-1, /);
+  t.not(report.partial, null);
+  t.deepEqual(report.milestones?.map(({ name, required }) => required && name), ['base', '6E-1', false, false, false]);
+});
+
+for (const composition of ['6e-1', '6e-2-unwrap', '6e-2-wrap']) {
+  test(`under proposal, ${composition} fails 6E-2, and no earlier row`, async (t) => {
+    const report = await atMilestone(composition, 'proposal', '6E-2');
+    t.is(report.verdict, 'nonconformant');
+    t.deepEqual(report.milestones?.filter((row) => row.required && row.failed > 0).map(({ name }) => name), ['6E-2']);
+  });
+}
+
+test('under repaired, 6E-1 must refuse the cutover or wrap', async (t) => {
+  t.is((await atMilestone('6e-1-repaired', 'repaired', '6E-1')).verdict, 'conformant');
+  t.is((await atMilestone('repaired', 'repaired', '6E-1')).verdict, 'conformant');
+  t.like(await atMilestone('6e-1', 'repaired', '6E-1'), { verdict: 'nonconformant', holesExposed: ['H25'] });
+});
+
+test('a check belongs to the milestone of its steps, and the milestones are cumulative', (t) => {
+  const upTo = (milestone: '6E-1' | '6E-2' | '6E-3') => new Set(checkIds(libraryUpTo(suite, milestone, 'proposal')));
+  const [first, second, third] = [upTo('6E-1'), upTo('6E-2'), upTo('6E-3')];
+  t.true([...first].every((id) => second.has(id)));
+  t.deepEqual([...third], checkIds(suite));
+  // Its clause is of 6E-1, and its log has a wrapped entry.
+  const wrapped = suite.scenarioChecks.find(({ id }) => id === 'cutover/first-wins/index-stays');
+  t.regex(wrapped?.clause ?? '', /^6E-1\//);
+  t.deepEqual([first, second].map((ids) => ids.has(wrapped?.id ?? '')), [false, true]);
+  t.deepEqual(suite.scenarioChecks.filter(({ id, clause }) => clause.startsWith('6E-3/') && second.has(id)), []);
+});
+
+/** The report of an adapter that declares this, and passes every check that it can run. */
+async function passingWith(declared: object) {
+  const hello = helloReply.parse({
+    protocol: 1, implementation: { name: 'store' }, level: 'L2', profile: 'proposal', formats: {}, ...declared,
+  });
+  const { events } = await runReference([], { profile: 'proposal', run: ['cutover/first-wins/index-stays'] });
+  const { event: plan } = planFor(suite, hello, 'proposal', new Set(checkIds(suite)));
+  const verdicts = plan.checks.filter(({ run }) => run === 'sent')
+    .map(({ id }) => ({ type: 'verdict', check: id, case: id, verdict: 'passed' } as const));
+  const ends = events.filter(({ type }) => type === 'run' || type === 'end');
+  const tallied = tally([...ends, { type: 'hello', declared: hello }, plan, ...verdicts]);
+  return { tallied, report: reportOf(tallied), plan };
+}
+
+test('a store that declares no capability is told that its guards were tested only in part', async (t) => {
+  const { tallied, report } = await passingWith({});
+  const guards = report.milestones?.find(({ name }) => name === '6E-3');
+  t.true(guards !== undefined && guards.not_run > guards.passed);
+  for (const need of ['disk.dir', 'start.options', 'format startup-guards']) t.true(guards?.needs.includes(need), need);
+  t.regex(report.headline, /^conformant: .*; every milestone tested in part$/);
+  t.regex(verdictLine(tallied, report), /; every milestone tested in part$/);
+  const table = milestoneTable(report.milestones ?? [], tallied.run);
+  t.regex(table.join('\n'), /^ {2}6E-3 +\d+ +0 +\d+ {3}needs .*disk\.dir/m);
+  t.true(table.every((line) => line.length <= 120));
+});
+
+test('admin.enable runs the checks of the cutover call, and admin implies it', async (t) => {
+  const runs = async (caps: string[]) => {
+    const { plan } = await passingWith({ caps });
+    const ids = ['admin/stale-member/incapable-learner', 'admin/first-keys-and-rotation/first-keys-applied'];
+    return ids.map((id) => plan.checks.find((check) => check.id === id)?.run);
+  };
+  t.deepEqual(await runs([]), ['unsupported', 'unsupported']);
+  t.deepEqual(await runs(['admin.enable']), ['sent', 'unsupported']);
+  t.deepEqual(await runs(['admin']), ['sent', 'sent']);
+});
+
+test('the report marks the checks that the kit answers', async (t) => {
+  t.is((await passingWith({})).report.kit, undefined);
+  const kit = { name: 'kit', reasons: ['log-gap'], clauses: ['base/halted-replica'], operations: ['transfer'] };
+  const { report } = await passingWith({ kit, caps: ['disk.dir'], files: { log: 'log' } });
+  const marked = suite.scenarioChecks.filter(({ id }) => report.kit?.checks.includes(id));
+  const isAbout = (text: string) => marked.some(({ spec }) => JSON.stringify(spec).includes(text));
+  t.deepEqual(['log-gap', 'base/halted-replica', '6E-2/dispatch-is-strict'].map(isAbout), [true, true, false]);
+  t.is(report.milestones?.reduce((sum, row) => sum + row.by_kit, 0), report.kit?.checks.length);
+});
+
+test('a milestone that does not exist is refused, and so is one under safety', async (t) => {
+  await t.throwsAsync(runSuite({ milestone: '6E-4' as '6E-1' }), { message: /milestone: expected "6E-1" or / });
+  await t.throwsAsync(runSuite({ milestone: '6E-1', profile: 'safety' }), { message: /no option of the profile safety/ });
+});
