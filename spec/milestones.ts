@@ -111,3 +111,14 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
     ],
   },
 };
+
+/** The sections that specify some of these clauses, or that they repair. Lists of tests do not count. */
+export function sectionsOf(ids: readonly string[]): { milestone: Milestone; repairs: boolean; numbers: string[] }[] {
+  return [false, true].flatMap((repairs) => MILESTONES.map((milestone) => {
+    const numbers = milestones[milestone].sections
+      .filter((section) => section.listsTests !== true)
+      .filter((section) => (repairs ? section.repairs ?? [] : section.clauses).some((id) => ids.includes(id)))
+      .map(({ number }) => number);
+    return { milestone, repairs, numbers };
+  })).filter(({ numbers }) => numbers.length > 0);
+}

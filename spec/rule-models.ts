@@ -19,10 +19,10 @@ export const FOLLOWS = { entries: 4, terms: 0, deaths: 2, forms: ['bootstrap', '
 /** Of a design without such a rule, a member halts or misreads an entry: one thing alone is asked. */
 export const members = (property: Property): ModelEvidence => ({ model: 'members', property, alone: true });
 
-export const ONE_LOG = 'a model has one log and one disk for each node, and nobody exchanges them';
-export const ONE_START = 'a model starts its nodes with what they had; what a guard compares was changed by hand, or by an operator';
+export const ONE_LOG = 'in a model, the log and the sidecar of a node are never replaced by other copies';
+export const ONE_START = 'a model restarts a node with its own files; this rule matters only after an operator has changed them';
 export const OTHER_EPOCH = 'a model of keys has one KEK, no row of another node, and epochs enough';
-export const NO_REQUEST = 'a model has no requests: nothing of an entry is named by an operator';
+export const NO_REQUEST = 'the models have no admin requests, so no entry has an invalid field';
 export const ONE_CALL = 'in the model of members the first keys are there, and one call asks for the cutover';
 export const OTHER_MODEL = 'these models have one Raft group; that of several has this rule as a constant, `cutcheck model groups/one-index-for-all`';
-export const REFUSED_LATER = 'without it a proposal is refused later, at the append: nothing breaks but patience';
+export const REFUSED_LATER = 'without it a proposal is refused later, at the append, which violates no property';

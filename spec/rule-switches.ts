@@ -17,27 +17,39 @@ export const OF_KEYS = [
 /** Those that decide something in the model of members alone. */
 export const OF_MEMBERS = ['yes-attests', 'yes-is-kept', 'asked-when-they-join', 'bound-to-the-configuration', 'flag-fits-sidecar'] as const satisfies readonly RuleId[];
 
-/** The rules that the models know. */
-export const MODELLED = [
-  // The apply hook, the cutover entry, cold start, and what is durable before what
-  'decode-first', 'unwraps-above', 'strict-greater', 'unset-is-infinity', 'unwrap-failure-halts', 'undecodable-skipped', 'ordinary-error-advances',
-  'first-cutover-wins', 'stale-key-no-op', 'duplicates-dropped', 'volatile-reapplied', 'sidecar-before-store', 'sidecar-in-place',
-  // The wrap switch
-  'apply-installs-wrap', 'startup-init',
-  // Intake
-  'wraps-above', 'leader-waits-applied', 'pend-term-check', 'exempt-none-but-cutover', 'lease-is-user-traffic', 'seals-after-own-term',
-  // The barrier and its gate
-  'gate-users', 'source-exempt', 'drain', 'count-at-accept', 'cutover-entry-plain', 'waits-for-apply', 'barrier-switches', 'barrier-opens',
-  'retry-finds-cutover', 'barrier-waits-applied', 'recheck', 'no-early-cutover', 'no-early-index',
-  'hold-owned', 'one-call-at-a-time', 'gate-follows-log', 'timeout-keeps-hold', 'abort-on-loss', 'honest-outcomes',
-  // The append rule
-  'append-behind-none', 'one-cutover-entry', 'sealed-when-applied',
-  // Snapshots
-  'snap-carries-cutover', 'snap-waits-for-cutover', 'snap-adopts-cutover', 'snap-installs-wrap', 'snap-refuses-divergence', 'start-compares-snapshot',
-  // Keys and epochs
-  ...OF_KEYS,
-  ...OF_MEMBERS,
-] as const satisfies readonly RuleId[];
+/** The rules that the models know, by subject. Their order is part of the hashes in tla/record.json. */
+export const RULE_GROUPS = {
+  'the apply hook': [
+    'decode-first', 'unwraps-above', 'strict-greater', 'unset-is-infinity', 'unwrap-failure-halts',
+    'undecodable-skipped', 'ordinary-error-advances',
+  ],
+  'the cutover entry, replay, and the order of durable writes': [
+    'first-cutover-wins', 'stale-key-no-op', 'duplicates-dropped', 'volatile-reapplied', 'sidecar-before-store',
+    'sidecar-in-place',
+  ],
+  'the wrap switch': ['apply-installs-wrap', 'startup-init'],
+  'accepting a proposal': [
+    'wraps-above', 'leader-waits-applied', 'pend-term-check', 'exempt-none-but-cutover', 'lease-is-user-traffic',
+    'seals-after-own-term',
+  ],
+  'the barrier': [
+    'gate-users', 'source-exempt', 'drain', 'count-at-accept', 'cutover-entry-plain', 'waits-for-apply',
+    'barrier-switches', 'barrier-opens', 'retry-finds-cutover', 'barrier-waits-applied', 'recheck', 'no-early-cutover',
+    'no-early-index',
+  ],
+  'the gate': [
+    'hold-owned', 'one-call-at-a-time', 'gate-follows-log', 'timeout-keeps-hold', 'abort-on-loss', 'honest-outcomes',
+  ],
+  'the append rule': ['append-behind-none', 'one-cutover-entry', 'sealed-when-applied'],
+  'snapshots': [
+    'snap-carries-cutover', 'snap-waits-for-cutover', 'snap-adopts-cutover', 'snap-installs-wrap',
+    'snap-refuses-divergence', 'start-compares-snapshot',
+  ],
+  'keys and epochs': OF_KEYS,
+  'membership': OF_MEMBERS,
+} as const satisfies Record<string, readonly RuleId[]>;
+
+export const MODELLED = Object.values(RULE_GROUPS).flat();
 export type ModelledRule = (typeof MODELLED)[number];
 
 /** Decisions that no row drops, since each composition has one of them. */

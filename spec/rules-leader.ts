@@ -41,7 +41,7 @@ export const leaderRules = {
     wrong: 'names the Raft key of the beginning of the call in the cutover entry, not the active one',
     clause: '6E-2/barrier-3-propose', holes: [], seam: 'cutoverKey', base: 'repaired', level: 'L2', property: null,
     check: { id: 'barrier/rotation-inside-the-call/key-of-the-append', outcome: 'ok', reasons: [] },
-    models: 'without it a cutover entry whose key was rotated inside the call has no effect: nothing breaks but patience',
+    models: 'without it a cutover entry whose key was rotated inside the call has no effect, which violates no property',
   },
   'waits-for-apply': {
     wrong: 'sets the wrap switch before it has applied the cutover entry',
@@ -169,7 +169,7 @@ export const leaderRules = {
     wrong: 'installs a snapshot that names another cutover than the recorded one',
     clause: 'repair/snapshot-adoption', holes: [], seam: 'checkSnapshotCutover', base: 'repaired', level: 'L2', property: 'I6',
     check: { id: 'snapshot/refused/another-cutover', outcome: 'ok', reasons: [] },
-    models: 'no sound node sends a snapshot that names another cutover',
+    models: 'no correct node sends a snapshot that names another cutover',
   },
   'snap-needs-keys': {
     wrong: 'installs a snapshot without the keys for later entries',
@@ -181,7 +181,7 @@ export const leaderRules = {
     wrong: 'updates only the cutover in its sidecar when it installs a snapshot',
     clause: 'repair/snapshot-adoption', holes: ['H3'], seam: 'sidecarAfterInstall', base: 'repaired', level: 'L2', property: null,
     check: { id: 'snapshot/behind-the-storage-cutover/in-its-sidecar', outcome: 'ok', reasons: [] },
-    models: 'repair/watermark masks it: cutting the log off after a snapshot also raises the index of the sidecar',
+    models: 'repair/watermark masks it: compacting the log after a snapshot also raises the index of the sidecar',
   },
 
   // The gate
@@ -207,7 +207,7 @@ export const leaderRules = {
     wrong: 'keeps the gate closed without a time limit',
     clause: 'repair/bounded-hold', holes: ['H17'], seam: 'holdRunsOut', base: 'repaired', level: 'L2', property: null,
     check: { id: 'gate/bounded-hold/opens-within-the-lease-window', outcome: 'ok', reasons: [] },
-    models: 'a model has no clock: a caller may go at any moment',
+    models: 'a model has no clock: a caller may cancel at any moment',
   },
   'bounded-wait': {
     wrong: 'lets an accepted proposal wait for its append forever, so that no drain can end',

@@ -79,9 +79,14 @@ Step2Drain ==
     /\ inFlight = NoWrites
     /\ UNCHANGED <<log, applied, gate, wrap, inFlight>>
 
+\* The cutover entry is a proposal too, and step 1 has closed the gate.  Its source tag exempts it.
+\* NoExemption.cfg overrides this: step 3 then waits for step 6, and TLC finds the deadlock.
+CutoverExempt == TRUE
+
 \* Step 3: propose the cutover entry.  It is not encrypted.
 Step3Propose ==
     /\ phase = "drained" /\ phase' = "proposed"
+    /\ gate = "closed" => CutoverExempt
     /\ log' = Append(log, "cutover")
     /\ UNCHANGED <<applied, gate, wrap, inFlight>>
 

@@ -1,6 +1,4 @@
 /** `cutcheck explain CLAUSE`: what a clause says, and everything that is tied to it: reasons, checks, mutants, source, models. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Command } from 'commander';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { reasons } from '../../spec/reasons.js';
@@ -11,7 +9,6 @@ import { OF_CLAUSE } from '../runner/patterns.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
-import { referenceFiles } from '../../spec/common/reference-files.js';
 import { didYouMean } from '../shared/nearest.js';
 import { knownFaults } from './known-faults.js';
 import { meaningOf, meanings } from './lookup.js';
@@ -19,9 +16,7 @@ import { milestoneLines, milestoneSummary } from './milestone.js';
 import { pagePath } from '../shared/manual.js';
 import { printJson, printLines } from '../shared/print.js';
 import { show } from './show.js';
-
-/** A place in the reference that implements a clause. */
-export interface SourceSymbol { readonly name: string; readonly file: string; readonly line: number }
+import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
 interface Explained {
   readonly id: string;
@@ -84,27 +79,9 @@ const isCheck = (id: string): boolean => {
   return [...checks, ...scenarioChecks, ...invariantChecks, ...scenarios.map(({ scenario }) => scenario)].some((one) => one.id === id);
 };
 
-const TAG = /^\s*\*?.*@clause\s+(.+?)\s*(?:\*\/)?$/;
-const EXPORT = /^export (?:abstract )?(?:async )?(?:function\*?|const|class|interface|type) ([A-Za-z0-9_$]+)/;
-
-/** The exports of the reference that carry the clause in a `@clause` tag, found in its source. */
-export function symbolsOf(id: ClauseId): SourceSymbol[] {
-  const root = packageRoot();
-  return referenceFiles(root).flatMap((file) => {
-    let tagged = false;
-    return readFileSync(join(root, file), 'utf8').split('\n').flatMap((line, at): SourceSymbol[] => {
-      if (TAG.exec(line)?.[1]?.split(/\s+/).includes(id) === true) tagged = true;
-      const symbol = EXPORT.exec(line)?.[1];
-      if (symbol === undefined) return [];
-      const found = tagged ? [{ name: symbol, file, line: at + 1 }] : [];
-      tagged = false;
-      return found;
-    });
-  });
-}
-
 export function register(program: Command): void {
-  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, or a check, finding, invariant, reason or mutant')
+  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, a name of the design '
+    + 'such as wrapOnPropose, or a check, finding, invariant, reason, rule or mutant')
     .option('--json', 'print it as JSON')
     .description('explain a milestone, or a name that a run printed; for a clause: its text, code, TLA+ models, reasons, checks and mutants')
     .action((id: string, { json = false }: { json?: boolean }) => {
@@ -141,10 +118,12 @@ function page(found: Explained): string[] {
   ];
 }
 
-const modelLines = ({ model, module, definitions, properties }: ClauseModel): string[] => [
-  `${pagePath(module)} (cutcheck model ${model})`,
+const modelLines = ({ module, definitions, properties, commands }: ClauseModel): string[] => [
+  pagePath(module),
   ...definitions.length === 0 ? [] : [`  modelled by ${definitions.join(', ')}`],
   ...properties.length === 0 ? [] : [`  checked by ${properties.join(', ')}`],
+  ...commands.map(({ command, fails }) => `  ${fails ? 'fails without the clause' : 'to check it'}: ${command}`),
+  ...commands.length === 0 ? ['  no property of this model is known to fail without the clause'] : [],
 ];
 
 /** Add `--` and the command of an adapter to test that. */

@@ -5,13 +5,21 @@ import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { pagePath } from '../shared/manual.js';
 import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
+import { designMeaningOf, designMeanings, ruleLines } from './design-lookup.js';
 import { knownFaults } from './known-faults.js';
 
 /** Null: it is none of them. */
-export const meaningOf = (name: string): readonly string[] | null => hole(name) ?? invariant(name) ?? reason(name) ?? fault(name);
+export function meaningOf(name: string): readonly string[] | null {
+  const meaning = hole(name) ?? invariant(name) ?? reason(name) ?? fault(name);
+  if (meaning === null) return designMeaningOf(name);
+  // A rule may have the name of a reason or a mutant.
+  const rule = ruleLines(name);
+  return rule === null ? meaning : [...meaning, '', ...rule];
+}
 
 /** All names that `meaningOf` knows, beside the known faults. */
-export const meanings = (): readonly string[] => [...findings().map(({ id }) => id), ...Object.keys(INVARIANTS), ...Object.keys(reasons)];
+export const meanings = (): readonly string[] =>
+  [...findings().map(({ id }) => id), ...Object.keys(INVARIANTS), ...Object.keys(reasons), ...designMeanings()];
 
 function findings(): readonly { readonly id: string; readonly page: string }[] {
   const folder = join(packageRoot(), 'spec', 'findings');
@@ -51,8 +59,11 @@ function reason(name: string): readonly string[] | null {
   return [`reason ${name}`, '', what, ...remedy === undefined ? [] : [`What to do: ${remedy}.`], '', ...error === null ? [] : [`elastickv: ${error}`], `cutcheck explain ${clause}`];
 }
 
+let faults: ReturnType<typeof knownFaults> | undefined;
+
 function fault(name: string): readonly string[] | null {
-  const found = knownFaults().find(({ id }) => id === name);
+  faults ??= knownFaults();
+  const found = faults.find(({ id }) => id === name);
   return found === undefined ? null : [`known fault ${found.id}`, '', found.wrong, '', `cutcheck explain ${found.clause}`, 'Caught by:', ...[...found.caught].map((one) => `  ${one}`)];
 }
 

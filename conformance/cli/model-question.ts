@@ -5,7 +5,8 @@ import { designs, MODELLED, type ModelledRule } from '../../spec/rule-switches.j
 import { UsageError } from '../../spec/common/errors.js';
 import type { Configuration } from '../models/configuration.js';
 import { configurations } from '../models/configurations.js';
-import { INVARIANTS, LIVENESS, MODEL_NAMES, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
+import { boundWord, INVARIANTS, LIVENESS, MODEL_NAMES, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from '../models/models.js';
+import { suiteEvidence, withOwnProperties } from '../models/rule-evidence.js';
 import { rulesRead } from '../models/rules-read.js';
 import { LEVEL, parseModule, type Expression } from '../models/tlc/sany.js';
 import { checkText } from './spec-file.js';
@@ -15,10 +16,12 @@ const isIn = <K extends string>(record: Readonly<Record<K, unknown>>, key: strin
 /** What the question is made from, as it was typed. */
 export interface Asked {
   readonly design?: string; readonly drop: readonly string[]; readonly bound: readonly string[]; readonly property?: string; readonly module?: string;
+  readonly distributed?: string;
 }
 
 /** @throws UsageError, InputError, SetUpError, SanyError */
-export async function questionOf(name: string, { design, drop, bound, property, module }: Asked): Promise<Configuration> {
+export async function questionOf(name: string, asked: Asked): Promise<Configuration> {
+  const { design, drop, bound, property, module, distributed } = asked;
   const known = configurations.find((one) => one.name === name);
   const modelName = known?.model ?? MODEL_NAMES.find((one) => one === name);
   if (modelName === undefined) throw new UsageError(`expected a model or a configuration, got "${name}"; "cutcheck model --list" lists them`);
@@ -26,19 +29,27 @@ export async function questionOf(name: string, { design, drop, bound, property, 
   if (!isIn(COMPOSITIONS, composition)) throw new UsageError(`--design: expected one of ${Object.keys(COMPOSITIONS).join(', ')}`);
   const dropped = drop.map((rule): ModelledRule => {
     const found = MODELLED.find((one) => one === rule || modelSwitch(one) === rule);
-    if (found === undefined) throw new UsageError(`--drop: the models know no rule "${rule}"; they know: ${MODELLED.join(', ')}`);
+    if (found === undefined) throw unknownRule(rule);
     if (!designs[composition].on.includes(found)) throw new UsageError(`--drop: ${composition} does not have the rule ${found}`);
     checkDrop(modelName, found, module);
     return found;
   });
   const answers = modelName === 'cutover' && OF_ANSWERS.some((id) => id === property || INVARIANTS[id] === property);
   const constants = answers ? { ...known?.constants, Answers: true } : known?.constants;
-  return {
+  const question: Configuration = {
     name, model: modelName, design: composition, dropped: [...known?.dropped ?? [], ...dropped], bounds: { ...known?.bounds ?? boundsWithout(modelName, dropped), ...boundsOf(modelName, bound) },
     asks: await askedOfModule(module, property) ?? askedOf(modelName, composition, property) ?? known?.asks ?? { invariants: [...models[modelName].outcomes, ...composition === 'repaired' ? models[modelName].restated : []] },
     ...constants !== undefined && { constants }, ...module !== undefined && { module },
     ...known?.specification !== undefined && property === undefined && { specification: known.specification },
   };
+  // Distributed TLC cannot check liveness.
+  return property === undefined ? withOwnProperties(question, dropped, distributed === undefined) : question;
+}
+
+function unknownRule(rule: string): UsageError {
+  const unknown = `--drop: the models know no rule "${rule}"`;
+  if (isIn(rules, rule)) return new UsageError([`${unknown}.`, ...suiteEvidence(rule)].join('\n'));
+  return new UsageError(`${unknown}; they know: ${MODELLED.join(', ')}`);
 }
 
 /** Dropping a rule that the model never reads would change nothing, and the answer would be that all holds. */
@@ -87,7 +98,8 @@ function boundsWithout(name: ModelName, dropped: readonly ModelledRule[]): Parti
   const without = configurations.filter((one) => one.model === name && one.witness !== true && one.dropped.some((rule) => dropped.includes(rule)));
   const broken = without.filter(({ expects }) => typeof expects === 'object');
   return (broken.length > 0 ? broken : without).reduce<Partial<Bounds>>((widest, { bounds }) => Object.fromEntries(
-    Object.entries({ ...widest, ...bounds }).map(([word, value]) => [word, wider(widest[word as keyof Bounds], value)]),
+    Object.entries({ ...models[name].bounds, ...bounds })
+      .map(([word, value]) => [word, wider(widest[word as keyof Bounds], value)]),
   ), {});
 }
 
@@ -111,11 +123,12 @@ function boundsOf(name: ModelName, bounds: readonly string[]): Partial<Bounds> {
   // A leader of an earlier term needs two others that elect the next one.
   const given = bounds.includes('stepdowns=true') ? ['nodes=3', ...bounds] : bounds;
   return Object.fromEntries(given.map((bound) => {
-    const [word = '', value = ''] = bound.split('=');
-    if (!isIn(known as Record<string, unknown>, word)) throw new UsageError(`--bound: ${name} is bounded by ${Object.keys(known).join(', ')}, not by "${word}"`);
+    const [typed = '', value = ''] = bound.split('=');
+    const word = typed === 'crashes' ? 'deaths' : typed;
+    if (!isIn(known as Record<string, unknown>, word)) throw new UsageError(`--bound: ${name} is bounded by ${Object.keys(known).map(boundWord).join(', ')}, not by "${typed}"`);
     const kind = known[word as keyof Bounds];
     if (typeof kind === 'boolean' ? !/^(true|false)$/.test(value) : typeof kind === 'number' ? !/^\d{1,3}$/.test(value) : value === '') {
-      throw new UsageError(`--bound: ${word}: expected ${typeof kind === 'boolean' ? 'true or false' : typeof kind === 'number' ? 'a number' : 'words joined by +'}, not "${value}"`);
+      throw new UsageError(`--bound: ${typed}: expected ${typeof kind === 'boolean' ? 'true or false' : typeof kind === 'number' ? 'a number' : 'words joined by +'}, not "${value}"`);
     }
     return [word, typeof kind === 'boolean' ? value === 'true' : typeof kind === 'number' ? Number(value) : value.split('+')];
   }));

@@ -3,45 +3,40 @@
  * it asks a question of your own.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import cliProgress from 'cli-progress';
 import type { Command } from 'commander';
 import { COMPOSITIONS } from '../../spec/rules.js';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { checkAll, idleOf, runConfiguration, wordsOf, type Checked } from '../models/check.js';
-import { configurationText, moduleOf, type Configuration } from '../models/configuration.js';
+import { checkAll, runConfiguration, wordsOf, type Checked } from '../models/check.js';
+import { readableConfigurationText } from '../models/configuration.js';
 import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
-import { INVARIANTS, LIVENESS, MODEL_NAMES, models } from '../models/models.js';
+import { INVARIANTS, LIVENESS, MODEL_NAMES } from '../models/models.js';
 import { runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
-import { hasStory, sequenceDiagram, story } from '../models/story.js';
-import { toScenario } from '../models/to-scenario.js';
-import { scenarioText } from '../suite/scenarios/text.js';
+import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
 import { toKeep, traceFile, TRACES, traceText } from '../models/traces.js';
 import { listed } from '../../spec/common/text.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withSignals } from '../shared/processes.js';
 import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
-import { toItf } from '../models/tlc/itf.js';
-import type { Progress, TlcResult } from '../models/tlc/result.js';
+import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
-import { traceDiagram, traceLines } from '../models/tlc/told.js';
+import { BROKEN, checkedLines, tellAnswer, type AnswerFormat } from './model-answer.js';
 import { questionOf, type Asked } from './model-question.js';
 import { checkOutputFile } from './output-file.js';
 import { columns, printJson, printLines, printText, tellText } from '../shared/print.js';
 import { milliseconds } from './time.js';
 import { tell } from '../shared/exit.js';
 
-interface Options extends Asked {
-  readonly full?: boolean; readonly shard?: string; readonly record?: boolean; readonly list?: boolean; readonly json?: boolean;
-  readonly simulate?: string; readonly for?: string; readonly seed?: string; readonly distributed?: string; readonly workers?: string; readonly itf?: string; readonly mermaid?: boolean; readonly toScenario?: boolean; readonly config?: boolean;
+interface Options extends Asked, AnswerFormat {
+  readonly full?: boolean; readonly shard?: string; readonly record?: boolean; readonly list?: boolean;
+  readonly simulate?: string; readonly for?: string; readonly seed?: string; readonly workers?: string; readonly config?: boolean;
   readonly coverage?: boolean;
 }
 
 const RECORD = 'tla/record.json';
-/** TLC said nothing about the model. */
-const BROKEN = 6;
 
 const several = (value: string, before: readonly string[]): string[] => [...before, ...listed(value)];
 
@@ -54,8 +49,8 @@ export function register(program: Command): void {
     .option('--shard <i/n>', 'run shard i of n')
     .option('--record', `write the results into ${RECORD} and the counterexamples into ${TRACES}, instead of comparing`)
     .option('--design <name>', `the design to check (${Object.keys(COMPOSITIONS).join(', ')}; default: repaired)`)
-    .option('--drop <rule...>', 'drop these rules from the design', several, [])
-    .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 deaths=1 snapshots=true callers=write+admin', several, [])
+    .option('--drop <rule...>', 'drop these rules from the design, and also check the property that each of them protects', several, [])
+    .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 crashes=1 snapshots=true callers=write+admin', several, [])
     .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that the module of --module defines`)
     .option('--module <file>', 'use your own module, which extends that of the model')
     .option('--workers <n>', 'TLC worker threads; with more than one, the depth is not exact')
@@ -145,12 +140,18 @@ async function checkSet(name: string | undefined, options: Options): Promise<voi
     printLines([
       ...columns(['configuration', 'result', 'states', 's'], checked.map(({ configuration, result, row }) =>
         [configuration.name, row === null ? 'no answer' : row.comes_to === 'holds' ? 'holds' : wordsOf(row), result.distinct ?? '–', (result.milliseconds / 1000).toFixed(1)])),
+      ...name === undefined ? [] : checked.flatMap(limitsOf),
       ...wrong.map((one) => `WRONG  ${one.configuration.name}: ${one.problem ?? ''}`),
       `${checked.length} configurations: ${checked.length - wrong.length} as expected, ${wrong.length} not · ${seconds} s`,
     ]);
   }
   process.exitCode = checked.some(({ row }) => row === null) ? BROKEN : wrong.length > 0 ? 1 : 0;
 }
+
+/** What it means that a configuration without a rule holds. */
+const limitsOf = ({ configuration, row }: Checked): string[] =>
+  row?.comes_to === 'holds' && configuration.dropped.length > 0
+    ? [...checkedLines(configuration, []), ...whyItHolds(configuration, [])] : [];
 
 /** Keeps the counterexamples that are expected: pages and scenarios are made from them. */
 function keepTraces(checked: readonly Checked[]): void {
@@ -188,7 +189,7 @@ const natural = (flag: string, value: string): number => {
 
 async function ask(name: string, options: Options): Promise<void> {
   const question = await questionOf(name, options);
-  if (options.config === true) return printText(configurationText(question));
+  if (options.config === true) return printText(readableConfigurationText(question));
   if (options.distributed !== undefined && 'liveness' in question.asks) throw new UsageError('--distributed: this mode of TLC cannot check what must happen eventually; run it on one machine');
   checkOutputFile('--itf', options.itf);
   const workers = options.workers === undefined ? undefined : natural('--workers', options.workers);
@@ -209,7 +210,17 @@ async function ask(name: string, options: Options): Promise<void> {
     const timed = options.for !== undefined && { deadlineMs: milliseconds(options.for), endless: true };
     return runConfiguration(question, { workers: workers ?? 1, ...timed, coverage, flags, onProgress, signal });
   }));
-  tellAnswer(question, result, options);
+  // A rule's own property may be one that only another model states.
+  const exhaustive = result.verdict === 'holds' && distributed === undefined && options.toScenario !== true;
+  const followUps = exhaustive && options.property === undefined && options.module === undefined
+    ? followUpsOf(question) : [];
+  for (const followUp of followUps) {
+    const answer = { question: followUp, result: await withSignals((signal) => runConfiguration(followUp, { signal })) };
+    if (answer.result.verdict === 'holds') continue;
+    tell(`the model ${question.model} does not state the property of the dropped rule; ${followUp.model} checks it`);
+    return tellAnswer(answer, [], options);
+  }
+  tellAnswer({ question, result }, followUps, options);
 }
 
 async function withCounts<T>(run: (onProgress: (progress: Progress) => void) => Promise<T>): Promise<T> {
@@ -219,43 +230,4 @@ async function withCounts<T>(run: (onProgress: (progress: Progress) => void) => 
     const seconds = (performance.now() - begun) / 1000;
     if (process.stderr.isTTY) tellText(`${distinct} states, ${Math.round(distinct / seconds)} a second, ${queue} left, ${depth} steps deep, ${Math.round(seconds)} s`);
   });
-}
-
-/** The bounds of a question as `--bound` takes them. */
-const boundsText = ({ model: name, bounds }: Configuration): string => Object.entries({ ...models[name].bounds, ...bounds })
-  .flatMap(([word, value]) => typeof value === 'object' ? value.length === 0 ? [] : [`${word}=${value.join('+')}`] : [`${word}=${value}`]).join(' ');
-
-function tellAnswer(question: Configuration, result: TlcResult, { json = false, itf, mermaid = false, toScenario: asScenario = false, distributed }: Options): void {
-  const { verdict, trace, distinct, milliseconds, problem, violated } = result;
-  const asked = `${question.model}, ${question.design}${question.dropped.length === 0 ? '' : ` without ${question.dropped.join(', ')}`}`;
-  const searched = `searched: ${boundsText(question)}`;
-  // What holds may hold because of these.
-  const idle = idleOf(result);
-  if (itf !== undefined && trace !== null) writeFileSync(itf, `${JSON.stringify(toItf(trace, basename(moduleOf(question))), null, 1)}\n`);
-  const told = trace !== null && hasStory(trace);
-  if (json) printJson({ question: { ...question }, ...result, story: told ? story(trace) : null });
-  else if (trace !== null && asScenario) {
-    const kept = toKeep(question, result);
-    if (kept === null) throw new UsageError(`--to-scenario: expected a broken invariant of dispatch or cutover, got ${'liveness' in question.asks ? question.asks.liveness : `one of ${question.model}`}`);
-    printText(scenarioText(toScenario(kept)));
-  } else if (trace !== null && mermaid) printText(told ? sequenceDiagram(trace) : traceDiagram(trace));
-  else if (trace !== null) {
-    // TLC names a part of a conjunction, such as a refinement, by its position.
-    const unnamed = violated?.kind === 'action-property' && 'reaches' in question.asks ? question.asks.reaches : null;
-    const what = verdict === 'broken' ? null : 'liveness' in question.asks ? question.asks.liveness : Object.entries(INVARIANTS).find(([, id]) => id === violated?.name)?.[0] ?? unnamed ?? violated?.name ?? 'a property';
-    printLines([
-      ...told ? [
-        ...story(trace).map((line, at) => `${String(at + 1).padStart(3)}. ${line}`),
-        ...trace.lasso === null ? [] : [trace.lasso.kind === 'stuttering' ? '     Then nothing more happens.' : `     Then it repeats from step ${trace.lasso.to} on.`],
-      ] : traceLines(trace),
-      `${asked}: ${what === null ? `no result, because TLC could not evaluate the last state: ${problem ?? ''}` : `breaks ${what} in ${trace.states.length - 1} steps`}`,
-      searched,
-    ]);
-  } else {
-    const uncounted = verdict === 'holds' && result.coverage.length === 0 && distributed === undefined;
-    if (uncounted) tell('actions were not counted; --coverage lists those that never happened');
-    printLines([`${asked}: ${
-      verdict === 'holds' ? `holds in all ${distinct ?? 0} states` : verdict === 'nothing-found' ? 'found nothing in the part that it searched' : problem ?? verdict} · ${(milliseconds / 1000).toFixed(1)} s`, searched, ...idle.length === 0 ? [] : [`never happened: ${idle.join(', ')}`]]);
-  }
-  process.exitCode = verdict === 'violated' || verdict === 'deadlock' ? 1 : verdict === 'broken' ? BROKEN : 0;
 }

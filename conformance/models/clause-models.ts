@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ClauseId } from '../../spec/clauses.js';
-import { rules, type RuleRow } from '../../spec/rules.js';
+import { rules, type RuleId } from '../../spec/rules.js';
 import { INVARIANTS as WATCHED } from '../suite/scenarios/schema.js';
-import { INVARIANTS, LIVENESS, models, type ModelName } from './models.js';
+import { models, type ModelName } from './models.js';
+import { TLA_NAMES } from './properties.js';
+import { evidenceOf, failingCommand } from './rule-evidence.js';
 
 export interface ClauseModel {
   readonly model: ModelName;
@@ -14,6 +16,8 @@ export interface ClauseModel {
   readonly definitions: readonly string[];
   /** Invariants and liveness properties, by their TLA+ names: the clause states them, or they fail without it. */
   readonly properties: readonly string[];
+  /** The commands that test the clause. One that `fails` drops a rule of the clause, and prints a counterexample. */
+  readonly commands: readonly { readonly command: string; readonly fails: boolean }[];
 }
 
 const DEFINITIONS: Readonly<Partial<Record<ClauseId, readonly [ModelName, ...string[]]>>> = {
@@ -45,33 +49,37 @@ const DEFINITIONS: Readonly<Partial<Record<ClauseId, readonly [ModelName, ...str
   'repair/snapshot-adoption': ['dispatch', 'Installed'],
 };
 
-const NAMES: Readonly<Record<string, string>> = { ...INVARIANTS, ...LIVENESS };
-
 /** The model with the clause's actions comes first. Empty if no model covers the clause. */
 export function modelsOf(clause: ClauseId): ClauseModel[] {
   const [first, ...definitions] = DEFINITIONS[clause] ?? [];
-  const dropped = Object.values<RuleRow>(rules)
-    .flatMap((rule) => rule.clause === clause && typeof rule.models !== 'string' ? [rule.models] : []);
+  const dropped = (Object.keys(rules) as RuleId[]).filter((id) => rules[id].clause === clause).flatMap((id) => {
+    const evidence = evidenceOf(id);
+    const command = failingCommand(id);
+    return evidence === null || command === null ? [] : [{ ...evidence, command }];
+  });
   const stated = Object.entries(WATCHED).filter(([, row]) => row.clause === clause).map(([id]) => id);
   const citation = new RegExp(`${clause}(?![\\w-])`);
   return Object.values(models).flatMap(({ name, module, outcomes, restated }): ClauseModel[] => {
-    const ids = [
-      ...dropped.filter(({ model }) => model === name).map(({ property }) => property),
-      ...[...outcomes, ...restated].filter((id) => stated.includes(id)),
-    ];
+    const failing = dropped.filter(({ model }) => model === name);
+    const stating = [...outcomes, ...restated].filter((id) => stated.includes(id));
+    const ids = [...failing.map(({ property }) => property), ...stating];
     if (name !== first && ids.length === 0 && !citation.test(readFileSync(module, 'utf8'))) return [];
     return [{
       model: name, module: `tla/${basename(module)}`, definitions: name === first ? definitions : [],
-      properties: [...new Set(ids.flatMap((id) => NAMES[id] ?? []))],
+      properties: [...new Set(ids.map((id) => TLA_NAMES[id]))],
+      commands: [
+        ...failing.map(({ command }) => ({ command, fails: true })),
+        ...stating.map((id) => ({ command: `cutcheck model ${name} --property ${id}`, fails: false })),
+      ],
     }];
   }).sort((left, right) => right.definitions.length - left.definitions.length);
 }
 
 /** The models of several clauses, each once, with all properties that it checks. */
-export function modelsOfAll(ids: readonly ClauseId[]): Omit<ClauseModel, 'definitions'>[] {
+export function modelsOfAll(ids: readonly ClauseId[]): Omit<ClauseModel, 'definitions' | 'commands'>[] {
   return [...new Map(ids.flatMap(modelsOf).map(({ model, module }) => [model, module]))].map(([model, module]) => {
     const { outcomes, restated, liveness } = models[model];
-    const names = [...outcomes, ...restated, ...liveness].flatMap((id) => NAMES[id] ?? []);
+    const names = [...outcomes, ...restated, ...liveness].map((id) => TLA_NAMES[id]);
     return { model, module, properties: names.sort((left, right) => left.localeCompare(right, 'en', { numeric: true })) };
   });
 }

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path';
 import { modelSwitch } from '../../spec/rules.js';
-import { designs, MODELLED, type ModelledRule } from '../../spec/rule-switches.js';
+import { designs, MODELLED, RULE_GROUPS, type ModelledRule } from '../../spec/rule-switches.js';
 import type { Composition } from '../../spec/rules.js';
 import { tlaText } from './tlc/values.js';
 import { boundConstants, INVARIANTS, LIVENESS, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
@@ -20,6 +20,8 @@ export interface Configuration {
    * situation, by the statement that it never comes up.
    */
   readonly asks: { readonly invariants: readonly InvariantId[] } | { readonly liveness: LivenessId } | { readonly refines: string; readonly module: string } | { readonly reaches: string; readonly inStep?: boolean; readonly fair?: boolean };
+  /** A liveness property that is checked in the same run as the invariants of `asks`. */
+  readonly withLiveness?: LivenessId;
   /** Another formula than `Spec` for the behaviours. */
   readonly specification?: string;
   /** Other values of constants. */
@@ -47,9 +49,9 @@ export function switchLines(design: Composition, dropped: readonly ModelledRule[
   return [...switches, ...Object.entries(readings) as [string, string | boolean | readonly string[]][]].map(([constant, value]) => `  ${constant} = ${valueOf(value)}`);
 }
 
-/** The text of the `.cfg`. */
-export function configurationText(configuration: Configuration): string {
-  const { model: name, design, dropped, bounds, asks, constants = {}, graph = false } = configuration;
+/** The lines of a `.cfg`, apart from the switches. */
+function partsOf(configuration: Configuration): { specification: string; bounds: string[]; checks: string[] } {
+  const { model: name, bounds, asks, withLiveness, constants = {}, graph = false } = configuration;
   const { specification = 'Spec' } = configuration;
   const model = models[name];
   const bound = boundConstants(model, bounds).map(([constant, value]): [string, typeof value] => [constant, constants[constant] ?? value]);
@@ -58,14 +60,39 @@ export function configurationText(configuration: Configuration): string {
     const nodes = Array.from({ length: value.nodes }, (_, at) => `n${at + 1}`);
     return [...nodes.map((node) => `  ${node} = ${node}`), `  ${constant} = {${nodes.join(', ')}}`];
   });
-  const lively = 'liveness' in asks || ('reaches' in asks && asks.fair === true);
-  return [
-    `SPECIFICATION ${lively ? 'FairSpec' : specification}`, 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switchLines(design, dropped), ...lines,
+  const lively = 'liveness' in asks || withLiveness !== undefined || ('reaches' in asks && asks.fair === true);
+  const checks = [
     // TLC's answers about what comes true are wrong under symmetry.
     ...model.symmetric && !lively && !graph ? ['SYMMETRY Exchangeable'] : [],
     ...graph ? ['ACTION_CONSTRAINT Sound']
       : 'invariants' in asks ? asks.invariants.map((id) => `INVARIANT ${INVARIANTS[id]}`)
         : 'refines' in asks ? [`PROPERTY ${asks.refines}`] : 'reaches' in asks ? [`${asks.inStep === true ? 'PROPERTY' : 'INVARIANT'} ${asks.reaches}`] : [`PROPERTY ${LIVENESS[asks.liveness]}`],
-    '',
+    ...withLiveness === undefined ? [] : [`PROPERTY ${LIVENESS[withLiveness]}`],
+  ];
+  return { specification: `SPECIFICATION ${lively ? 'FairSpec' : specification}`, bounds: lines, checks };
+}
+
+/** The `.cfg` that TLC is given. The record hashes this text, so any change to it outdates every row. */
+export function configurationText(configuration: Configuration): string {
+  const { specification, bounds, checks } = partsOf(configuration);
+  const switches = switchLines(configuration.design, configuration.dropped);
+  return [specification, 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switches, ...bounds, ...checks, ''].join('\n');
+}
+
+/** The same configuration for a reader: bounds and properties first, then the rules by subject. */
+export function readableConfigurationText(configuration: Configuration): string {
+  const { specification, bounds, checks } = partsOf(configuration);
+  const { design, dropped } = configuration;
+  const switches = switchLines(design, dropped);
+  const groups = Object.entries(RULE_GROUPS).flatMap(([subject, ids]) => [
+    `  \\* Rules for ${subject}`, ...ids.flatMap((id) => switches[MODELLED.indexOf(id)] ?? []), '',
+  ]);
+  return [
+    specification, 'CHECK_DEADLOCK FALSE', '',
+    '\\* Bounds', 'CONSTANTS', ...bounds, '',
+    '\\* Properties', ...checks, '',
+    `\\* The design "${design}". FALSE drops a rule; "cutcheck explain StrictGreater" explains one.`,
+    'CONSTANTS', ...groups,
+    '  \\* Choices in which the designs differ: see Rules.tla', ...switches.slice(MODELLED.length), '',
   ].join('\n');
 }

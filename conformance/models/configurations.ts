@@ -7,7 +7,8 @@ import type { ModelEvidence } from '../../spec/rule-row.js';
 import { designs, MODELLED, OF_KEYS, OF_MEMBERS, type ModelledRule } from '../../spec/rule-switches.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId } from '../../spec/rules.js';
 import type { Configuration } from './configuration.js';
-import { LIVENESS, MODEL_NAMES, models, OF_RAFT, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
+import { MODEL_NAMES, models, OF_RAFT, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
+import { isLiveness } from './properties.js';
 
 /** `quick` ones run in the tests; `full` ones when they are asked for. */
 export type Extent = 'quick' | 'full';
@@ -28,7 +29,6 @@ export interface Planned extends Configuration {
 }
 
 const isModelled = (id: string): id is ModelledRule => (MODELLED as readonly string[]).includes(id);
-const isLiveness = (property: string): property is LivenessId => property in LIVENESS;
 
 /** Everything that is asked of the whole; of the others only what comes out in the end. */
 const asked = (model: ModelName, design: Composition): readonly InvariantId[] => [...models[model].outcomes, ...design === 'repaired' ? models[model].restated : []];

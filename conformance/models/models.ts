@@ -55,6 +55,9 @@ export interface Bounds {
 }
 export type BoundName = keyof Bounds;
 
+/** The word that is printed for a bound. `--bound` also takes `deaths`, which is the name in JSON and in the modules. */
+export const boundWord = (name: string): string => name === 'deaths' ? 'crashes' : name;
+
 export interface Model {
   readonly name: ModelName;
   readonly module: string;

@@ -7,7 +7,7 @@
 import { covers, runConfiguration, type RunOptions } from './check.js';
 import type { Configuration } from './configuration.js';
 import { configurations } from './configurations.js';
-import { models, type BoundName, type Bounds } from './models.js';
+import { models, type BoundName, type Bounds, type ModelName } from './models.js';
 import type { TlcResult } from './tlc/result.js';
 import { runTlc } from './tlc/run.js';
 
@@ -19,13 +19,16 @@ const atMost = (one: Bound, limit: Bound): boolean => typeof one === 'object'
   ? one.every((word) => typeof limit === 'object' && limit.includes(word))
   : Number(one ?? 1) <= Number(limit ?? 1);
 
+/** The first bounds are nowhere wider than the second. Both fall back on the defaults of the model. */
+export function withinBounds(model: ModelName, bounds: Partial<Bounds>, limits: Partial<Bounds>): boolean {
+  const asked = { ...models[model].bounds, ...bounds };
+  const allowed = { ...models[model].bounds, ...limits };
+  return (Object.keys(asked) as BoundName[]).every((name) => atMost(asked[name], allowed[name]));
+}
+
 /** A quick configuration of the same model searches all states within bounds at least as wide. */
 export function knownSmall({ model, bounds }: Configuration): boolean {
-  const asked = { ...models[model].bounds, ...bounds };
-  return configurations.filter((one) => one.model === model && covers(one)).some((one) => {
-    const limits = { ...models[model].bounds, ...one.bounds };
-    return (Object.keys(asked) as BoundName[]).every((name) => atMost(asked[name], limits[name]));
-  });
+  return configurations.some((one) => one.model === model && covers(one) && withinBounds(model, bounds, one.bounds));
 }
 
 /** An exhaustive search with one worker. The result has coverage if the question is small and holds. */

@@ -17,11 +17,14 @@ export type RecordRow = z.infer<typeof recordRow>;
 
 const texts = new Map<string, string>();
 
+/** Definitions at the end of a module that only name steps. No row uses them, so they change no result. */
+const TRACE_NAMES = /^\n\\\* For traces only:[^]*?(?=^====)/m;
+
 /** A module and those of ours that it extends, as TLC reads them: without comments. */
 function moduleText(module: string): string {
   let text = texts.get(module);
   if (text === undefined) {
-    const own = withoutComments(readFileSync(module, 'utf8')).replace(/\s+$/gm, '\n');
+    const own = withoutComments(readFileSync(module, 'utf8').replace(TRACE_NAMES, '')).replace(/\s+$/gm, '\n');
     const others = [...own.matchAll(/\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g)].flatMap(([, names = '']) => names.split(/\s*,\s*/));
     text = own + others.map((name) => join(MODULES, `${name}.tla`)).filter((path) => existsSync(path)).map(moduleText).join('');
     texts.set(module, text);

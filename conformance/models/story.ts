@@ -47,7 +47,7 @@ function tell(move: Move): string {
     case 'Admit': return move.entry === null
       ? `${node} does not append the accepted ${proposal(move.caller)}.`
       : `${node} appends the ${proposal(move.caller)} as entry ${move.entry.index}, ${written(move.entry.f)}.`;
-    case 'Cancel': return `The caller of the ${proposal(move.caller)} on ${node} leaves.`;
+    case 'Cancel': return `The caller cancels the ${proposal(move.caller)} on ${node}.`;
     case 'Begin': return is.hold === move.call ? `An operator starts the cutover on ${node} (call ${move.call}). ${node} closes its gate.`
       : `An operator starts the cutover on ${node} (call ${move.call}). The answer is that it is applied already.`;
     case 'DrainStep': return Object.keys(was.waiting).length > 0

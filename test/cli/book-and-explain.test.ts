@@ -43,7 +43,8 @@ test('explain knows milestones and models, help is grouped, and the pages that t
   ], elsewhere);
   t.regex(milestone?.stdout ?? '', /^Milestone 6E-2: [^]*§2\.2 .*barrier[^]*quiescence-barrier\.ts[^]*cutcheck model barrier .*Barrier\.tla/);
   t.like(JSON.parse(json?.stdout ?? ''), { id: '6E-3', pages: ['spec/6E-3/start-up-guards.md'] });
-  t.regex(clause?.stdout ?? '', /Dispatch\.tla \(cutcheck model dispatch\)\n +modelled by MustUnwrap.*\n +checked by I2_NoHalt/);
+  t.regex(clause?.stdout ?? '', /Dispatch\.tla\n +modelled by MustUnwrap.*\n +checked by I2_NoHalt/);
+  t.regex(clause?.stdout ?? '', /fails without the clause: cutcheck model dispatch --drop strict-greater\n/);
   t.like(unknown, { code: 2, stderr: 'cutcheck: expected one of the milestones 6E-1, 6E-2, 6E-3, got "6E-4"\n' });
   for (const [name, [group, summary]] of Object.entries(SUMMARIES)) {
     const listed = help?.stdout.split('\n\n').find((part) => part.startsWith(group)) ?? '';

@@ -1,7 +1,7 @@
 /** The files that are made from the code and kept in the repository: path from the root to text. */
 import { basename } from 'node:path';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
-import { configurationText, moduleOf } from '../../conformance/models/configuration.js';
+import { moduleOf, readableConfigurationText, type Configuration } from '../../conformance/models/configuration.js';
 import { configurations } from '../../conformance/models/configurations.js';
 import { scenariosOfRules } from '../../conformance/models/to-scenario.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
@@ -23,11 +23,15 @@ export async function playedFiles(root: string): Promise<ReadonlyMap<string, str
   return new Map([...await findingPages(root, { scenarios, mutants: knownFaults() }), ...await pictures(root, scenarios)]);
 }
 
+/** Invariants alone would pass a barrier that deadlocks. */
+const withGateOpens = (one: Configuration): Configuration =>
+  one.name === 'barrier/repaired' ? { ...one, withLiveness: 'gate-opens' } : one;
+
 /** Beside each module of the record, its first configuration that holds. So any tool for TLA+ runs it in a clone. */
 function modelConfigs(): ReadonlyMap<string, string> {
   const holding = configurations.filter(({ expects }) => expects === 'holds');
   return new Map(holding.reverse()
-    .map((one) => [`tla/${basename(moduleOf(one), '.tla')}.cfg`, configurationText(one)]));
+    .map((one) => [`tla/${basename(moduleOf(one), '.tla')}.cfg`, readableConfigurationText(withGateOpens(one))]));
 }
 
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([

@@ -5,16 +5,24 @@ import { models, type Model, type ModelName } from '../../../conformance/models/
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { count } from '../../../spec/common/text.js';
+import { scenariosOfTest } from '../../../spec/design-names.js';
 import { clausesOf, DESIGN_DOCUMENT, MILESTONES, milestones, type Milestone, type Section } from '../../../spec/milestones.js';
-import { verification, type VerificationItem } from '../../../spec/verification.js';
+import { verification } from '../../../spec/verification.js';
 import { definitionOf } from '../code/tla-definitions.js';
 import { clauseTags, type ClauseTag } from '../code/traceability.js';
-import { anchorOf } from './anchors.js';
+import { argumentsSection, clauseLink, link, namesSection, scenarioLink, testCountSection } from './design-guide.js';
 
-const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts; change it there. -->
+const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts and spec/design-*.ts; change it there. -->
 # From the design to the project
 
-Each row is a section of the [Stage 6E design document](${DESIGN_DOCUMENT}).
+This page is for readers of the [Stage 6E design document](${DESIGN_DOCUMENT}).
+It follows the design's [arguments](#the-arguments-of-the-design), [sections](#the-sections-of-the-design),
+[tests](#the-tests-of-the-design) and [names](#the-names-of-the-design) into the spec, the code and the models.
+`;
+
+const SECTIONS = `## The sections of the design
+
+In the tables of the three milestones, each row is a section of the design document.
 It leads to the spec that restates the section, the modules that implement it, the checks that test it, and its TLA+ models.
 *Repairs* are rules that cutcheck adds, because the section is [unsafe as written](../spec/findings/README.md).
 
@@ -23,12 +31,9 @@ A model is listed with the properties that state the section's clauses, or fail 
 `;
 
 const unique = <T>(all: readonly T[]): T[] => [...new Set(all)];
-const link = (text: string, path: string): string => `[${text}](../${path})`;
 const fold = (title: string, items: readonly string[], between = ', '): string =>
   items.length === 0 ? '' : `<details><summary>${title}</summary>${items.join(between)}</details>`;
 const repairsLine = (links: readonly string[]): string => links.length === 0 ? '' : `<br>*Repairs:* ${links.join(', ')}`;
-const clauseLink = (id: ClauseId, text = `\`${id}\``): string => link(text, `spec/${clauses[id].page}#${anchorOf(id)}`);
-const scenarioLink = (id: string): string => link(`\`${id}\``, `conformance/scenarios/${id}.json`);
 const clausesIn = ({ clauses: own, repairs = [] }: Section): ClauseId[] => [...own, ...repairs];
 
 function specCell(section: Section): string {
@@ -66,8 +71,8 @@ function checksCell(section: Section, { checks, scenarioChecks, invariantChecks 
 
 /** The tests that the design document lists for a milestone, each with the scenarios that answer it. */
 function testsCell(milestone: Milestone, { scenarios }: Suite): string {
-  const tests = (Object.keys(verification[milestone]) as VerificationItem[]).map((name) => `\`${name}\`: ${scenarios
-    .filter(({ scenario }) => scenario.verification.includes(name)).map(({ scenario }) => scenarioLink(scenario.id)).join(', ')}`);
+  const tests = Object.keys(verification[milestone])
+    .map((name) => `\`${name}\`: ${scenariosOfTest(name, scenarios).map(scenarioLink).join(', ')}`);
   return fold(`${count(tests.length, 'test')}, with their scenarios`, tests, '<br>');
 }
 
@@ -104,7 +109,8 @@ export function designMap(root: string, suite: Suite): string {
   ];
   const covered = MILESTONES.flatMap((milestone) => [...clausesOf(milestone), ...milestones[milestone].sections.flatMap(clausesIn)]);
   return [
-    HEAD, ...MILESTONES.flatMap(table), '## Models', '',
+    HEAD, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table),
+    ...testCountSection(), ...namesSection(tags, suite), '## Models', '',
     `Start with ${link('DispatchSafety.tla', 'tla/DispatchSafety.tla')}: it proves that dispatch by index is safe.`,
     `${link('QuiescenceBarrier.tla', 'tla/QuiescenceBarrier.tla')} proves the barrier for a stable leader.`,
     `${link('The guide to the models', 'tla/README.md')} explains these, and how to check them.`, '',

@@ -1,16 +1,19 @@
 /** What the search finds: clauses, findings, reasons, rules, operations of the reference, pages and their headings. */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { designNames } from '../../../spec/design-names.js';
 import { reasons, type Reason } from '../../../spec/reasons.js';
 import { rules, type RuleId } from '../../../spec/rules.js';
 import type { ClauseTag } from '../code/traceability.js';
 import { withoutLinks } from './markdown.js';
-import { isClause, pageOfClause } from './places.js';
+import { DESIGN_MAP, isClause, pageOf, pageOfClause } from './places.js';
 
 /** What it is, its name, what it says, and its page. */
 export type Entry = readonly [kind: string, name: string, says: string, page: string];
 
 /** A page that has been made. */
 export interface Made { readonly page: string; readonly title: string; readonly html: string }
+
+const NAMES_TABLE = `${pageOf(DESIGN_MAP)}#the-names-of-the-design`;
 
 const text = (html: string): string => html.replace(/<[^>]+>/g, '').replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&quot;', '"').replaceAll('&amp;', '&').trim();
 
@@ -25,6 +28,8 @@ export function searchEntries(made: readonly Made[], operations: readonly Clause
     ...Object.values(clauses).map(({ id, text: says }): Entry => ['clause', id, withoutLinks(says).replaceAll('`', ''), pageOfClause(id as ClauseId)]),
     ...(Object.keys(reasons) as Reason[]).map((reason): Entry => ['reason', reason, reasons[reason].what, pageOfClause(reasons[reason].clause)]),
     ...(Object.keys(rules) as RuleId[]).map((rule): Entry => ['rule', rule, `without it, the reference ${rules[rule].wrong}`, pageOfClause(rules[rule].clause)]),
+    ...designNames.map(({ name, meaning, clause }): Entry =>
+      ['design', name, meaning, clause === undefined ? NAMES_TABLE : pageOfClause(clause)]),
     ...operations.flatMap(({ symbol, file, clauses: [first] }): Entry[] => first === undefined || !isClause(first) ? [] : [['code', symbol, file, pageOfClause(first)]]),
     ...made.filter(({ page }) => !/^(rules|clauses|model)/.test(page)).flatMap(headings),
   ];

@@ -1,0 +1,76 @@
+/** What `explain` says of the design's own names, and of the rules, properties and designs that `model` prints. */
+import { clauses } from '../../spec/clauses.js';
+import { shellWords } from '../../spec/common/text.js';
+import { designName, designNames, scenariosOfTest } from '../../spec/design-names.js';
+import { MILESTONES, milestones } from '../../spec/milestones.js';
+import { COMPOSITIONS, modelSwitch, rules, type RuleId } from '../../spec/rules.js';
+import { LIVENESS, MODEL_NAMES } from '../models/models.js';
+import { propertiesOf, propertyNamed, sentenceOf, TLA_NAMES } from '../models/properties.js';
+import { evidenceOf, failingCommand, suiteEvidence } from '../models/rule-evidence.js';
+import { pagePath } from '../shared/manual.js';
+import { loadSuite } from '../suite/scenarios/library.js';
+import { symbolsOf } from './source-symbols.js';
+
+const RULE_IDS = Object.keys(rules) as RuleId[];
+
+/** Null if the name is none of them. */
+export const designMeaningOf = (name: string): string[] | null =>
+  ruleLines(name) ?? propertyLines(name) ?? variantLines(name) ?? nameLines(name) ?? sectionLines(name);
+
+/** The names to suggest for a misspelt one. */
+export const designMeanings = (): string[] =>
+  [...RULE_IDS, ...Object.keys(LIVENESS), ...designNames.map(({ name }) => name)];
+
+export function ruleLines(name: string): string[] | null {
+  const id = RULE_IDS.find((one) => one === name.toLowerCase() || modelSwitch(one) === name);
+  if (id === undefined) return null;
+  const { wrong, clause, holes } = rules[id];
+  const evidence = evidenceOf(id);
+  const inModel = evidence === null ? [] : [
+    `It protects ${evidence.property}: ${sentenceOf(evidence.property)}.`,
+    `Its switch in the models is ${modelSwitch(id)}. This prints a counterexample:`, `  ${failingCommand(id) ?? ''}`, '',
+  ];
+  return [
+    `rule ${id}`, '', `Without it, a node ${wrong}.`, '', ...inModel, ...suiteEvidence(id), '',
+    ...holes.length === 0 ? [] : [`Findings: ${holes.join(', ')}`], `cutcheck explain ${clause}`,
+  ];
+}
+
+function propertyLines(name: string): string[] | null {
+  const id = propertyNamed(name);
+  if (id === undefined) return null;
+  const commands = MODEL_NAMES.filter((model) => propertiesOf(model).includes(id))
+    .map((model) => `  cutcheck model ${model} --property ${id}`);
+  return [`property ${id} (${TLA_NAMES[id]} in the models)`, '', sentenceOf(id), '', 'To check it:', ...commands];
+}
+
+function variantLines(name: string): string[] | null {
+  const about = Object.entries(COMPOSITIONS).find(([id]) => id === name)?.[1];
+  return about === undefined ? null : [`design ${name}`, '', about, '', `cutcheck model cutover --design ${name}`];
+}
+
+function nameLines(given: string): string[] | null {
+  const found = designName(given);
+  if (found === undefined) return null;
+  const { name, kind, meaning, clause, symbol, reasons = [] } = found;
+  const head = [`${name}, in the design (${kind})`, '', meaning, ''];
+  if (clause === undefined) {
+    const patterns = scenariosOfTest(name, loadSuite().scenarios).flatMap((id) => ['--run', `${id}/*`]);
+    return [...head, `To run its scenarios: ${shellWords(['cutcheck', 'run', ...patterns])}`];
+  }
+  const places = symbolsOf(clause).filter((one) => one.name === symbol);
+  return [
+    ...head, ...places.map(({ file, line }) => `Here: ${symbol} (${pagePath(file)}:${line})`),
+    ...reasons.map((reason) => `Here: the reason ${reason}`),
+    `Spec: ${pagePath(`spec/${clauses[clause].page}`)}`, `cutcheck explain ${clause}`,
+  ];
+}
+
+/** A section of the design document, such as `§2.2`. It may belong to several milestones. */
+function sectionLines(name: string): string[] | null {
+  const lines = MILESTONES.flatMap((milestone) => milestones[milestone].sections
+    .filter(({ number }) => number === name.replace(/^§\s*/, ''))
+    .flatMap(({ number, subject, clauses: own }) =>
+      [`§${number} of the design document, milestone ${milestone}: ${subject}`, ...own.map((id) => `  ${id}`)]));
+  return lines.length === 0 ? null : lines;
+}

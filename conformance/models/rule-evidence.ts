@@ -1,0 +1,98 @@
+/**
+ * The evidence that a rule is needed: the property that it protects, the command that violates that property, and
+ * why another search without the rule may still hold. The tables in spec/rules-*.ts are the source.
+ */
+import { shellWords } from '../../spec/common/text.js';
+import type { ModelEvidence } from '../../spec/rule-row.js';
+import type { ModelledRule } from '../../spec/rule-switches.js';
+import { rules, type RuleId } from '../../spec/rules.js';
+import type { Configuration } from './configuration.js';
+import type { Bounds } from './models.js';
+import { checkedBy, isLiveness, propertiesOf, propertyNamed, type PropertyId } from './properties.js';
+import { withinBounds } from './question-run.js';
+
+type Evidence = Omit<ModelEvidence, 'property' | 'bound'> & {
+  readonly property: PropertyId;
+  readonly bounds: Partial<Bounds>;
+};
+
+/** Null if no model shows the rule. */
+export function evidenceOf(rule: RuleId): Evidence | null {
+  const row: ModelEvidence | string = rules[rule].models;
+  if (typeof row === 'string') return null;
+  const property = propertyNamed(row.property);
+  if (property === undefined) throw new Error(`rule ${rule}: expected a property of the models, got ${row.property}`);
+  return { ...row, property, bounds: row.bound ?? {} };
+}
+
+/** Adds the properties of the dropped rules to a question about invariants, if its model states them. */
+export function withOwnProperties(
+  question: Configuration, dropped: readonly ModelledRule[], checksLiveness: boolean,
+): Configuration {
+  if (!('invariants' in question.asks)) return question;
+  const stated = propertiesOf(question.model);
+  const own = dropped.flatMap((rule) => evidenceOf(rule)?.property ?? []).filter((id) => stated.includes(id));
+  const invariants = [...new Set([...question.asks.invariants, ...own.filter((id) => !isLiveness(id))])];
+  const withLiveness = checksLiveness ? own.find(isLiveness) : undefined;
+  return { ...question, asks: { invariants }, ...withLiveness !== undefined && { withLiveness } };
+}
+
+/** For each dropped rule whose property the question does not check, the same design in the model of that rule. */
+export function followUpsOf(question: Configuration): Configuration[] {
+  const { name, design, dropped } = question;
+  return dropped.flatMap((rule): Configuration[] => {
+    const evidence = evidenceOf(rule);
+    if (evidence === null || checkedBy(question).includes(evidence.property)) return [];
+    const { model, property, bounds } = evidence;
+    const asks = isLiveness(property) ? { liveness: property } : { invariants: [property] };
+    return [{ name, model, design, dropped, bounds, asks }];
+  });
+}
+
+/** The command that prints the recorded counterexample of a rule, and exits with 1. Null if no model shows the rule. */
+export function failingCommand(rule: RuleId): string | null {
+  const evidence = evidenceOf(rule);
+  if (evidence === null) return null;
+  const { base } = rules[rule];
+  const { model, property, maskedBy = [], alone = false, constants } = evidence;
+  // No option sets a constant, but the recorded configuration has it.
+  if (constants !== undefined) return `cutcheck model ${model}/${base}-without-${rule} --property ${property}`;
+  return shellWords([
+    'cutcheck', 'model', model, ...base === 'repaired' ? [] : ['--design', base], '--drop', rule, ...maskedBy,
+    ...alone || isLiveness(property) ? ['--property', property] : [],
+  ]);
+}
+
+/** The check of the suite that fails without a rule. If no model shows the rule, the reason comes first. */
+export function suiteEvidence(rule: RuleId): string[] {
+  const { models: reason, check } = rules[rule];
+  return [
+    ...typeof reason === 'string' ? [`No model shows that ${rule} is needed: ${reason}.`] : [],
+    `Without it, the check ${check.id} of the suite fails:`,
+    `  cutcheck selftest --mutant without-${rule}`,
+  ];
+}
+
+/** How a search that holds differs from the one that fails without the rule. */
+function difference(rule: RuleId, evidence: Evidence, searches: readonly Configuration[]): string {
+  const { model, property, bounds, maskedBy = [] } = evidence;
+  const search = searches.find((one) => checkedBy(one).includes(property));
+  if (search === undefined) return `${rule} protects ${property}, which was not checked`;
+  const masks = maskedBy.filter((other) => !search.dropped.some((one) => one === other));
+  if (masks.length > 0) return `${rule} is masked by ${masks.join(' and ')}`;
+  const narrower = search.model === model && !withinBounds(model, bounds, search.bounds);
+  if (narrower) return `${rule} needs other bounds`;
+  if (search.design !== rules[rule].base) return `${rule} is masked: other rules of ${search.design} prevent the damage`;
+  if (search.model !== model) return `${rule} needs the model ${model}`;
+  return evidence.constants === undefined ? `${rule} needs another search` : `${rule} needs another initial state`;
+}
+
+/** For each dropped rule, why the question and its follow-ups hold without it, and where it fails. */
+export function whyItHolds(question: Configuration, followUps: readonly Configuration[]): string[] {
+  return question.dropped.flatMap((rule) => {
+    const evidence = evidenceOf(rule);
+    if (evidence === null) return suiteEvidence(rule);
+    const why = difference(rule, evidence, [question, ...followUps]);
+    return [`${why}. Without it, this breaks ${evidence.property}:`, `  ${failingCommand(rule) ?? ''}`];
+  });
+}

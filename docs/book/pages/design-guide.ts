@@ -1,0 +1,67 @@
+/** Two sections of the design map: the design's arguments, and its names. The tables in spec/ are their source. */
+import type { Suite } from '../../../conformance/suite/scenarios/library.js';
+import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { designArguments, type DesignArgument } from '../../../spec/design-arguments.js';
+import { designNames, scenariosOfTest, STAGE_ERRORS, type DesignName } from '../../../spec/design-names.js';
+import { MILESTONES } from '../../../spec/milestones.js';
+import { verification } from '../../../spec/verification.js';
+import type { ClauseTag } from '../code/traceability.js';
+import { anchorOf } from './anchors.js';
+
+export const link = (text: string, path: string): string => `[${text}](../${path})`;
+export const clauseLink = (id: ClauseId, text = `\`${id}\``): string =>
+  link(text, `spec/${clauses[id].page}#${anchorOf(id)}`);
+export const scenarioLink = (id: string): string => link(`\`${id}\``, `conformance/scenarios/${id}.json`);
+
+/** @throws Error if the reference no longer has the symbol */
+function symbolLink(symbol: string, clause: ClauseId, tags: readonly ClauseTag[]): string {
+  const tag = tags.find((one) => one.symbol === symbol && one.file.startsWith('src/') && one.clauses.includes(clause));
+  if (tag !== undefined) return link(`\`${symbol}\``, tag.file);
+  throw new Error(`spec/design-*.ts: expected an export ${symbol} in src/ with "@clause ${clause}", found none`);
+}
+
+function argumentLines(argument: DesignArgument, number: number, tags: readonly ClauseTag[]): string[] {
+  const { claim, from, reason, clause, symbol, damage, differs } = argument;
+  return [
+    `### ${number}. ${claim}${from === 'review' ? ' (from the review)' : ''}`, '', reason, '',
+    `- Clause ${clauseLink(clause)}, implemented by ${symbolLink(symbol, clause, tags)}.`,
+    ...damage === undefined ? [] : [`- Without it: \`npx ${damage.command}\`. ${damage.shows}`],
+    ...differs === undefined ? [] : [`- ${differs}`], '',
+  ];
+}
+
+export const argumentsSection = (tags: readonly ClauseTag[]): string[] => [
+  '## The arguments of the design', '',
+  'The design rests on five arguments, and its review added two. Each command removes one decision, shows the damage,',
+  'and exits with 1. Run them in a clone; `cutcheck model` needs [Java](tlc.md).', '',
+  ...designArguments.flatMap((argument, at) => argumentLines(argument, at + 1, tags)),
+];
+
+export function testCountSection(): string[] {
+  const counts = MILESTONES.map((milestone) => Object.keys(verification[milestone]).length).join(' + ');
+  return [
+    '## The tests of the design', '',
+    `The proposal announces 8 + 8 + 3 tests for the three milestones, and this map has ${counts}. The design document`,
+    'itself listed 4 + 8 + 3: it never had eight tests for 6E-1. The review then added a ninth to 6E-2,',
+    '`TestCoordinatorWrap_StartupInitFromSidecar`, for the sixth argument above.', '',
+  ];
+}
+
+export function namesSection(tags: readonly ClauseTag[], { scenarios }: Suite): string[] {
+  const ours = ({ name, clause, symbol, reasons = [] }: DesignName): string[] => {
+    if (clause === undefined) return scenariosOfTest(name, scenarios).map(scenarioLink);
+    const code = symbol === undefined ? [] : [symbolLink(symbol, clause, tags)];
+    return [...code, ...reasons.map((reason) => `reason \`${reason}\``), clauseLink(clause)];
+  };
+  const row = (one: DesignName): string => {
+    const name = one.kind === 'term' ? one.name : `\`${one.name}\``;
+    return `| ${name} (${one.kind}) | ${one.meaning} | ${ours(one).join(', ')} |`;
+  };
+  return [
+    '## The names of the design', '',
+    '`cutcheck explain NAME` and the search of the book accept these names, and the other',
+    '[errors of elastickv](reasons.md).', '',
+    '| in the design | meaning | here |', '|---|---|---|',
+    ...designNames.filter(({ name, kind }) => kind !== 'error' || STAGE_ERRORS.includes(name)).map(row), '',
+  ];
+}
