@@ -1,4 +1,4 @@
-/** The names that the Stage 6E design uses, and what they are here. `explain`, the design map and the search read it. */
+/** The names that the Stage 6E design uses, and ours for them: for `explain`, the design map and the search. */
 import type { ClauseId } from './clauses.js';
 import { reasons, type Reason } from './reasons.js';
 import { verification, type VerificationItem } from './verification.js';
@@ -21,7 +21,7 @@ const FUNCTIONS: readonly Row[] = [
   ['EnableRaftEnvelope', 'enableRaftEnvelope', '6E-1/enable-answer', 'The admin RPC that starts the cutover.'],
   ['GetCapability', 'capabilityOf', '6E-1/capability-check', 'The RPC that asks a member whether it can cut over.'],
   ['Propose', 'Intake', '6E-2/intake', 'Accepts a proposal and appends it. Here these are two steps.'],
-  ['applyNormalEntry', 'openEntry', '6E-2/decode-first', 'The apply hook: decodes an entry, then decrypts its payload.'],
+  ['applyNormalEntry', 'openEntry', '6E-2/decode-first', 'The apply hook: decodes an entry, then decrypts it.'],
   ['applyNormalCommitted', 'applyEntry', '6E-2/unwrap-failure-halts', 'Applies one entry through the hook, or halts.'],
   ['setApplied', 'applyEntry', '6E-2/ordinary-error-advances', 'Advances the applied index. Here the caller does it.'],
   ['decodeProposalEnvelope', 'decodeProposal', 'base/proposal-decode', 'Splits an entry into proposal id and payload.'],
@@ -31,7 +31,7 @@ const FUNCTIONS: readonly Row[] = [
 ];
 
 const FIELDS: readonly Row[] = [
-  ['wrapOnPropose', 'ProposalWrapper', '6E-2/wrap-switch', 'The wrap switch: while it is on, a leader encrypts proposals.'],
+  ['wrapOnPropose', 'ProposalWrapper', '6E-2/wrap-switch', 'The wrap switch. A leader encrypts while it is on.'],
   [
     'RaftEnvelopeCutoverIndex', 'applyCutoverEntry', '6E-1/cutover-recorded',
     'The cutover index, N, in the sidecar. 0 means that there is no cutover.',
@@ -49,7 +49,7 @@ const TERMS: readonly Row[] = [
     '§7.1', 'beginCall', '6E-2/barrier-1-block',
     'The section of the parent design that defines the cutover and its six-step barrier. Stage 6E has it in §2.2.',
   ],
-  ['source tag', 'sourceTag', '6E-2/caller-classes', 'The class of a proposal, which decides whether the gate stops it.'],
+  ['source tag', 'sourceTag', '6E-2/caller-classes', 'The class of a proposal: the gate stops only some classes.'],
   [
     '6C-4', 'checkNewestSnapshot', '6E-3/cutover-divergence',
     'The fail-closed guards for Phase 2. They ship as milestone 6E-3.',
@@ -76,7 +76,8 @@ function errors(): DesignName[] {
     const { error, clause } = reasons[reason];
     const same = all.filter((other) => reasons[other].error === error);
     if (error === null || same[0] !== reason) return [];
-    const meaning = `Reported for: ${same.map((one) => reasons[one].what).join('; ')}.`;
+    const causes = same.map((one) => reasons[one].what).join('; ');
+    const meaning = `${causes.charAt(0).toUpperCase()}${causes.slice(1)}.`;
     return [{ name: error, kind: 'error', clause, reasons: same, meaning }];
   });
 }

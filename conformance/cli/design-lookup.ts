@@ -28,7 +28,8 @@ export function ruleLines(name: string): string[] | null {
   const evidence = evidenceOf(id);
   const inModel = evidence === null ? [] : [
     `It protects ${evidence.property}: ${sentenceOf(evidence.property)}.`,
-    `Its switch in the models is ${modelSwitch(id)}. This prints a counterexample:`, `  ${failingCommand(id) ?? ''}`, '',
+    `Its switch in the models is ${modelSwitch(id)}. This prints a counterexample:`,
+    `  ${failingCommand(id) ?? ''}`, '',
   ];
   return [
     `rule ${id}`, '', `Without it, a node ${wrong}.`, '', ...inModel, ...suiteEvidence(id), '',

@@ -80,8 +80,8 @@ const isCheck = (id: string): boolean => {
 };
 
 export function register(program: Command): void {
-  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, a name of the design '
-    + 'such as wrapOnPropose, or a check, finding, invariant, reason, rule or mutant')
+  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, '
+    + 'a name of the design such as wrapOnPropose, or a check, finding, invariant, reason, rule or mutant')
     .option('--json', 'print it as JSON')
     .description('explain a milestone, or a name that a run printed; for a clause: its text, code, TLA+ models, reasons, checks and mutants')
     .action((id: string, { json = false }: { json?: boolean }) => {

@@ -49,7 +49,7 @@ export function register(program: Command): void {
     .option('--shard <i/n>', 'run shard i of n')
     .option('--record', `write the results into ${RECORD} and the counterexamples into ${TRACES}, instead of comparing`)
     .option('--design <name>', `the design to check (${Object.keys(COMPOSITIONS).join(', ')}; default: repaired)`)
-    .option('--drop <rule...>', 'drop these rules from the design, and also check the property that each of them protects', several, [])
+    .option('--drop <rule...>', 'drop these rules from the design, and check the property that each protects', several, [])
     .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 crashes=1 snapshots=true callers=write+admin', several, [])
     .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that the module of --module defines`)
     .option('--module <file>', 'use your own module, which extends that of the model')
@@ -215,10 +215,10 @@ async function ask(name: string, options: Options): Promise<void> {
   const followUps = exhaustive && options.property === undefined && options.module === undefined
     ? followUpsOf(question) : [];
   for (const followUp of followUps) {
-    const answer = { question: followUp, result: await withSignals((signal) => runConfiguration(followUp, { signal })) };
-    if (answer.result.verdict === 'holds') continue;
+    const other = await withSignals((signal) => runConfiguration(followUp, { signal }));
+    if (other.verdict === 'holds') continue;
     tell(`the model ${question.model} does not state the property of the dropped rule; ${followUp.model} checks it`);
-    return tellAnswer(answer, [], options);
+    return tellAnswer({ question: followUp, result: other }, [], options);
   }
   tellAnswer({ question, result }, followUps, options);
 }

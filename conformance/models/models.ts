@@ -55,7 +55,7 @@ export interface Bounds {
 }
 export type BoundName = keyof Bounds;
 
-/** The word that is printed for a bound. `--bound` also takes `deaths`, which is the name in JSON and in the modules. */
+/** The word that is printed for a bound. `--bound` also takes `deaths`, its name in JSON. */
 export const boundWord = (name: string): string => name === 'deaths' ? 'crashes' : name;
 
 export interface Model {

@@ -82,7 +82,8 @@ function difference(rule: RuleId, evidence: Evidence, searches: readonly Configu
   if (masks.length > 0) return `${rule} is masked by ${masks.join(' and ')}`;
   const narrower = search.model === model && !withinBounds(model, bounds, search.bounds);
   if (narrower) return `${rule} needs other bounds`;
-  if (search.design !== rules[rule].base) return `${rule} is masked: other rules of ${search.design} prevent the damage`;
+  const { design } = search;
+  if (design !== rules[rule].base) return `${rule} is masked: other rules of ${design} prevent the damage`;
   if (search.model !== model) return `${rule} needs the model ${model}`;
   return evidence.constants === undefined ? `${rule} needs another search` : `${rule} needs another initial state`;
 }

@@ -33,8 +33,8 @@ for (const { claim, damage } of designArguments) {
     const out = mkdtempSync(join(tmpdir(), 'cutcheck-argument-'));
     t.teardown(() => rmSync(out, { recursive: true, force: true }));
     t.is(run(command, '--out', out).status, 1);
-    const { checks } = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'));
-    t.like(checks.find(({ id }: { id: string }) => id === violates), { status: 'failed' });
+    const { failures } = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'));
+    t.true(failures.some(({ check }: { check: string }) => check === violates));
   });
 }
 
