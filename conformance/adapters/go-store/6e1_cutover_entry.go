@@ -7,8 +7,11 @@ func (n *node) self() []cutcheck.Writer {
 	return []cutcheck.Writer{{Key: n.sidecar.Active.Raft, Node: n.id, Epoch: n.epochs[forRaft]}}
 }
 
-func (n *node) cutoverEntry() []byte {
-	return cutcheck.Change{Does: cutcheck.Cutover, Key: n.sidecar.Active.Raft, Purpose: cutcheck.PurposeRaft, Writers: n.self()}.Payload()
+func (n *node) cutoverEntry(proposer cutcheck.Writer) []byte {
+	proposer.Key = n.sidecar.Active.Raft
+	return cutcheck.Change{
+		Does: cutcheck.Cutover, Key: proposer.Key, Purpose: cutcheck.PurposeRaft, Writers: []cutcheck.Writer{proposer},
+	}.Payload()
 }
 
 func isCutoverEntry(payload []byte) bool {

@@ -7,6 +7,9 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	defer n.notify()
+	if n.halted {
+		return errHalted
+	}
 	e := n.log.at(index)
 	payload, ok, err := n.plaintext(e)
 	if err != nil {
@@ -40,8 +43,8 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 func (n *node) Again(index uint64, give cutcheck.Give) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if index < n.log.firstIndex() {
-		return nil // compacted since the start
+	if n.halted {
+		return errHalted
 	}
 	payload, _, err := n.plaintext(n.log.at(index))
 	if err != nil {

@@ -27,9 +27,14 @@ func (n *node) Propose(ctx context.Context, caller cutcheck.Caller, payload []by
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	l := n.leader
+	if n.halted {
+		return errHalted
+	}
 	if l == nil {
 		return errNotLeader
 	}
+	ctx, stop := l.during(ctx)
+	defer stop()
 	if caller == cutcheck.CallerRegistration && payload == nil {
 		if n.sidecar.Active.Raft == 0 {
 			return errNotBootstrapped
@@ -44,8 +49,8 @@ func (n *node) Propose(ctx context.Context, caller cutcheck.Caller, payload []by
 		return err
 	}
 	defer delete(l.pending, p.id)
-	wait, stop := n.bounded(ctx, maxWait, context.DeadlineExceeded)
-	defer stop()
+	wait, stopWaiting := n.bounded(ctx, maxWait, context.DeadlineExceeded)
+	defer stopWaiting()
 	if err := n.submit(wait, p); err != nil {
 		return err
 	}
@@ -71,7 +76,7 @@ func (n *node) accept(l *leadership, from source, payload []byte) (*proposal, er
 }
 
 func (n *node) gateOpen(from source) bool {
-	blocked := n.leader != nil && n.leader.blocked
+	blocked := n.leader != nil && n.leader.blockedBy != nil
 	return !n.closedByLog() && (!blocked || from == sourceEncryptionAdmin)
 }
 

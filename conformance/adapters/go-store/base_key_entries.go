@@ -156,7 +156,7 @@ func (a *applier) checkCutover(c *cutcheck.Change, p purpose) error {
 }
 
 func (a *applier) checkBootstrapped() error {
-	if !a.sidecar.exists() || a.beforeFirstKeys() {
+	if len(a.sidecar.Keys) == 0 || a.beforeFirstKeys() {
 		return fmt.Errorf("%w: no bootstrap came before", errConflict)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 
@@ -47,13 +48,51 @@ func (l raftLog) compacted(index, term uint64) raftLog {
 	return l
 }
 
-// Append replaces the log from the first new index on.
+// Append replaces the log from the first new index on (base/log-append).
 func (n *node) Append(entries []entry) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.halted {
+		return errHalted
+	}
+	for i, e := range entries {
+		if uint64(entries[0].Index) > n.log.lastIndex()+1 || e.Index != entries[0].Index+cutcheck.U64(i) {
+			return errLogGap
+		}
+	}
+	for len(entries) > 0 && uint64(entries[0].Index) <= max(n.commit, n.state.Applied) {
+		if index := uint64(entries[0].Index); index >= n.log.firstIndex() && !sameEntry(entries[0], n.log.at(index)) {
+			return errLogCommitted
+		}
+		entries = entries[1:]
+	}
+	if len(entries) == 0 {
+		return nil
+	}
 	log := n.log
 	log.Entries = append(slices.Clip(log.between(0, uint64(entries[0].Index)-1)), entries...)
-	return n.saveLog(log)
+	if err := n.saveLog(log); err != nil {
+		return n.halt(err)
+	}
+	return nil
+}
+
+func sameEntry(a, b entry) bool {
+	return a.Term == b.Term && a.Type == b.Type && bytes.Equal(a.Data, b.Data)
+}
+
+// Commit raises the commit index, which is volatile.
+func (n *node) Commit(index uint64) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	switch {
+	case n.halted:
+		return errHalted
+	case index > n.log.lastIndex():
+		return errCommitBeyondLog
+	}
+	n.commit = max(n.commit, index)
+	return nil
 }
 
 func (n *node) saveLog(log raftLog) error {

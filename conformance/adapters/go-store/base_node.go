@@ -36,16 +36,18 @@ type node struct {
 	sidecar sidecar
 
 	// Of this run.
-	keys         keyStore
-	epochs       map[purpose]uint16
-	epochClaimed bool
-	writeCount   uint64
-	lease        int64
-	wrap         bool // the wrap switch
-	halted       bool
-	timers       map[*timer]struct{}
-	proposalID   uint64
-	leader       *leadership // nil on a follower
+	keys          keyStore
+	epochs        map[purpose]uint16
+	epochClaimed  bool
+	writeCount    uint64
+	lease         int64
+	wrap          bool // the wrap switch
+	halted        bool
+	commit        uint64
+	configuration configuration
+	timers        map[*timer]struct{}
+	proposalID    uint64
+	leader        *leadership // nil on a follower
 }
 
 func startNode(c config) (*node, error) {

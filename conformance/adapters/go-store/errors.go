@@ -33,6 +33,13 @@ var (
 	errSidecarActivePurpose = reason("sidecar-active-purpose-mismatch")
 )
 
+// The log.
+var (
+	errLogGap          = reason("log-gap")
+	errLogCommitted    = reason("log-committed")
+	errCommitBeyondLog = reason("commit-beyond-log")
+)
+
 // Keys and envelopes.
 var (
 	errKeyReserved     = reason("key-id-reserved")
@@ -62,6 +69,17 @@ var (
 	errCutoverInProgress = reason("cutover-in-progress")
 	errCutoverKeyStale   = reason("cutover-key-stale")
 	errManyGroups        = reason("more-than-one-group")
+)
+
+// The enable-raft-envelope call.
+var (
+	errProposerAbsent       = reason("proposer-absent")
+	errEpochOutOfRange      = reason("local-epoch-out-of-range")
+	errMembersUnknown       = reason("members-unknown")
+	errMemberUnreachable    = reason("member-unreachable")
+	errMemberNotCapable     = reason("member-not-capable")
+	errNodeID16Taken        = reason("node-id16-taken")
+	errConfigurationChanged = reason("configuration-changed")
 )
 
 // Starting.

@@ -69,6 +69,16 @@ export interface Store {
    * it holds in memory only. Throw if such an entry can no longer be decrypted.
    */
   again?(index: bigint, give: Give): Error | void | Promise<Error | void>;
+  /** Only with `decides`. Takes the commit index: refuses one beyond the log, and ignores a lower one. */
+  commit?(index: bigint): void | Promise<void>;
+}
+
+/** What the store decides itself. The kit decides the rest, and the report marks those checks. Both need `commit`. */
+export interface Decisions {
+  /** `append` gets every append. It refuses a gap and a change of a committed entry, and skips what it has. */
+  readonly log?: boolean;
+  /** A halted store still gets the requests, and refuses them. */
+  readonly halts?: boolean;
 }
 
 export interface Adapter<Of extends Store = Store> {
@@ -79,6 +89,7 @@ export interface Adapter<Of extends Store = Store> {
   readonly reasons: Reasons;
   /** The state machine is only in memory, so that each start applies the log again. */
   readonly inMemory?: boolean;
+  readonly decides?: Decisions;
   /** More for the answer to `hello`, such as `caps` and `files`: docs/protocol.md. */
   readonly declare?: Members;
   /** Only if the entries of your log have another layout than those of cutcheck. */
@@ -87,8 +98,21 @@ export interface Adapter<Of extends Store = Store> {
   readonly operations?: Readonly<Record<string, (store: Of, args: Members) => object | Promise<object>>>;
 }
 
+/** What the kit answers in place of the store. */
+function kitOf({ log = false, halts = false }: Decisions): object {
+  return {
+    name: 'TypeScript kit',
+    reasons: [...log ? [] : ['log-gap', 'log-committed', 'commit-beyond-log'], ...halts ? [] : ['replica-halted']],
+    clauses: [...log ? [] : ['base/log-append'], ...halts ? [] : ['base/halted-replica']],
+  };
+}
+
+/** Those of `operations` that a halted replica refuses. */
+const REFUSED_WHEN_HALTED = ['compact', 'snapshot.header', 'snapshot.take', 'snapshot.install'];
+
 /** Answers all operations of level L1. */
-export function replicas<Of extends Store>({ name, open, reasons, inMemory = false, declare = {}, format, operations = {} }: Adapter<Of>): Record<string, Handler> {
+export function replicas<Of extends Store>(adapter: Adapter<Of>): Record<string, Handler> {
+  const { name, open, reasons, inMemory = false, decides = {}, declare = {}, format, operations = {} } = adapter;
   const nodes = new Map<string, Replica<Of>>();
   const crashes = new CrashPoints();
   let kek: Uint8Array = new Uint8Array();
@@ -108,13 +132,20 @@ export function replicas<Of extends Store>({ name, open, reasons, inMemory = fal
     'hello': (args) => {
       kek = Buffer.from(String(args['kek']), 'hex');
       if (format !== undefined) translator = new Translator(format, kek, String(args['dataRoot']));
-      return { protocol: 1, implementation: { name, language: 'TypeScript' }, level: 'L1', profile: args['profile'], formats: {}, ...format !== undefined && { wire: 'own' }, ...declare };
+      return {
+        protocol: 1, implementation: { name, language: 'TypeScript' }, level: 'L1', profile: args['profile'],
+        formats: {}, kit: kitOf(decides), ...format !== undefined && { wire: 'own' }, ...declare,
+      };
     },
     'open': async (args, node) => {
       const directory = String(args['directory']);
       const place: Place = { directory, node, kek, sync: args['sync'] === true, as: (args['as'] ?? {}) as Members, passed: (point) => crashes.passed(node, point) };
       const store = await refusing(reasons, () => open(place));
-      const opened = new Replica(store, await store.state(), new Past(`${directory}.past`), reasons, translator);
+      if ((decides.log === true || decides.halts === true) && store.commit === undefined) {
+        throw new Error('"decides" needs the method commit(index) of the store');
+      }
+      const past = new Past(`${directory}.past`);
+      const opened = new Replica(store, await store.state(), past, reasons, translator, decides);
       nodes.set(node, opened);
       return inMemory ? { results: await opened.replay() } : {};
     },
@@ -129,7 +160,8 @@ export function replicas<Of extends Store>({ name, open, reasons, inMemory = fal
       return {};
     },
     ...crashes.handlers,
-    ...Object.fromEntries(Object.entries(operations).map(([name, operation]): [string, Handler] => [name, (args, node) => refusing(reasons, () => operation(replica(node).store, args))])),
+    ...Object.fromEntries(Object.entries(operations).map(([name, operation]): [string, Handler] =>
+      [name, (args, node) => replica(node).delegate(name, (store) => operation(store, args))])),
   };
 }
 
@@ -152,6 +184,7 @@ class Replica<Of extends Store> {
   readonly #past: Past;
   readonly #reasons: Reasons;
   readonly #translator: Translator | undefined;
+  readonly #decides: Decisions;
   /** Up to here everything was applied before this start. */
   readonly #before: bigint;
   #next: bigint;
@@ -160,58 +193,92 @@ class Replica<Of extends Store> {
   /** The start applied the log again, and had to halt: the next request to apply says so. */
   #waits: Halted | null = null;
 
-  constructor(store: Of, { applied, first = 1n }: State, past: Past, reasons: Reasons, translator: Translator | undefined) {
+  constructor(
+    store: Of, { applied, first = 1n }: State, past: Past, reasons: Reasons, translator: Translator | undefined,
+    decides: Decisions,
+  ) {
+    this.#decides = decides;
     [this.store, this.#past, this.#reasons, this.#translator, this.#before] = [store, past, reasons, translator, applied];
     this.#next = store.again === undefined ? applied + 1n : first;
   }
 
   async append(entries: readonly Entry[]): Promise<object> {
     this.#refuseIfHalted();
+    const { fresh, refusal } = await this.#fresh(entries);
+    const byStore = this.#decides.log === true;
+    if (refusal !== undefined && !byStore) throw new Refused([refusal]);
+    for (const entry of fresh) this.#past.appended(entry.index, asText(entry));
+    const inTheLog = (byStore ? entries : fresh).map((entry) => this.#translated(entry));
+    try {
+      if (inTheLog.length > 0) await refusing(this.#reasons, () => this.store.append(inTheLog));
+    } catch (error) {
+      // Nobody knows what the log has now.
+      if (error instanceof Refused && error.reasons.includes('store-failure')) this.#halted = error.reasons;
+      throw error;
+    }
+    const { last } = await this.store.state();
+    return { last };
+  }
+
+  /** Follows base/log-append: the entries that the log does not have yet, or the reason to refuse them all. */
+  async #fresh(entries: readonly Entry[]): Promise<{ readonly fresh: readonly Entry[]; readonly refusal?: string }> {
     const { applied, first = 1n, last } = await this.store.state();
     const kept = applied > this.#commit ? applied : this.#commit;
     const fresh: Entry[] = [];
     let end = last;
     for (const [at, entry] of entries.entries()) {
       const { index } = entry;
-      if (index > end + 1n || (at > 0 && index !== end + 1n)) throw new Refused(['log-gap']);
+      if (index > end + 1n || (at > 0 && index !== end + 1n)) return { fresh: [], refusal: 'log-gap' };
       end = index;
+      const differs = (this.#past.entry(index) ?? asText(entry)) !== asText(entry);
       if (index > kept) fresh.push(entry);
-      else if (index >= first && (this.#past.entry(index) ?? asText(entry)) !== asText(entry)) throw new Refused(['log-committed']);
+      else if (index >= first && differs) return { fresh: [], refusal: 'log-committed' };
     }
-    if (fresh.length === 0) return { last };
-    for (const entry of fresh) this.#past.appended(entry.index, asText(entry));
-    const inTheLog = fresh.map((entry) => this.#translator === undefined || entry.type !== 'normal' ? entry : { ...entry, data: this.#translator.toStore(entry.index, entry.data) });
-    try {
-      await refusing(this.#reasons, () => this.store.append(inTheLog));
-    } catch (error) {
-      // Nobody knows what the log has now.
-      if (error instanceof Refused && error.reasons.includes('store-failure')) this.#halted = error.reasons;
-      throw error;
-    }
-    return { last: end };
+    return { fresh };
+  }
+
+  #translated(entry: Entry): Entry {
+    if (this.#translator === undefined || entry.type !== 'normal') return entry;
+    return { ...entry, data: this.#translator.toStore(entry.index, entry.data) };
   }
 
   async commit(to: bigint): Promise<object> {
     this.#refuseIfHalted();
+    const { log = false, halts = false } = this.#decides;
     const { last } = await this.store.state();
-    if (to > last) throw new Refused(['commit-beyond-log']);
+    if (!log && to > last) throw new Refused(['commit-beyond-log']);
+    if (log || halts) await refusing(this.#reasons, () => this.store.commit?.(to));
     if (to > this.#commit) this.#commit = to;
     return {};
+  }
+
+  /** Runs one of the adapter's `operations`. */
+  async delegate(name: string, operation: (store: Of) => object | Promise<object>): Promise<object> {
+    if (REFUSED_WHEN_HALTED.includes(name)) this.#refuseIfHalted();
+    const reply = await refusing(this.#reasons, () => operation(this.store));
+    if (name === 'snapshot.install') {
+      // What a snapshot stands for is committed.
+      const { applied } = await this.store.state();
+      if (applied > this.#commit) this.#commit = applied;
+    }
+    return reply;
   }
 
   /** Up to an index, or to the commit index; with `step` until there is a result. */
   async apply(to: bigint | null, step: boolean): Promise<object> {
     this.#refuseIfHalted();
+    if (this.#halted !== null && this.#next > this.#commit) throw new Refused(['replica-halted']);
     const until = to === null || to > this.#commit ? this.#commit : to;
     const results: Result[] = [];
     try {
-      if (this.#waits !== null) throw this.#waits;
+      if (this.#halted === null && this.#waits !== null) throw this.#waits;
       await this.#passSnapshot();
       while (this.#next <= until && !(step && results.length > 0)) {
         const result = await this.#one(results);
         if (result !== null) results.push(result);
       }
     } catch (error) {
+      if (error instanceof Halted && this.#halted !== null) throw new Refused(error.reasons);
       if (error instanceof Halted) this.#halted = error.reasons;
       throw error;
     }
@@ -277,7 +344,7 @@ class Replica<Of extends Store> {
   }
 
   #refuseIfHalted(): void {
-    if (this.#halted !== null) throw new Refused(['replica-halted']);
+    if (this.#halted !== null && this.#decides.halts !== true) throw new Refused(['replica-halted']);
   }
 
   #named(refused: Error): readonly string[] {
