@@ -118,7 +118,7 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   const { kinds, hello: { implementation: { name, version } } } = explored;
   print(kinds);
   const failures = kinds.filter(counts).length;
-  printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'nothing found that speaks against it' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
+  printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'no failure found' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;
 }
 
@@ -145,7 +145,7 @@ function progress(histories: number): { readonly show: (done: { readonly histori
   const bar = new cliProgress.SingleBar({ format: ' {bar} {value}/{total} histories · {what}', clearOnComplete: true, hideCursor: null, stream: process.stderr }, cliProgress.Presets.shades_grey);
   bar.start(histories, 0, { what: '' });
   return {
-    show: ({ histories: done, kinds, reduced }) => bar.update(done, { what: done < histories || kinds === 0 ? `${count(kinds, 'kind')} of difference` : `reduced ${reduced} of ${kinds}` }),
+    show: ({ histories: done, kinds, reduced }) => bar.update(done, { what: done < histories || kinds === 0 ? `${count(kinds, 'kind')} of difference` : `shrunk ${reduced} of ${kinds}` }),
     stop: () => bar.stop(),
   };
 }

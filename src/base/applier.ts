@@ -13,6 +13,7 @@ import type { WriterRow } from './fsm-entries.js';
 import { greater, type KeyId, type LocalEpoch, type RaftIndex } from './ids.js';
 import type { Kek } from './kek.js';
 import type { KeyStore } from './key-store.js';
+import type { ReplicatedKeys } from './replicated-keys.js';
 import type { Purpose, SidecarState } from './sidecar.js';
 
 /** The rows of the writer registry, by their exact keys. Their owner makes them durable: in a replica, the batch of the entry does. */
@@ -51,6 +52,8 @@ export interface ApplierParts {
   readonly rows: RegistryRows;
   /** The active raft key that follows from the earlier entries alone, not from the sidecar. Missing if the state machine does not keep it. */
   readonly replicatedRaftKey?: () => KeyId;
+  /** The keys that follow from the earlier entries alone. Missing if the state machine does not keep them. */
+  readonly replicatedKeys?: () => ReplicatedKeys;
   /** The epochs of this run. */
   readonly epochs: Readonly<Record<Purpose, LocalEpoch>>;
   readonly clock: Clock;

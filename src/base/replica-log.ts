@@ -150,6 +150,12 @@ export class ReplicaLog {
     return last;
   }
 
+  /** The entry at an index between the base and the end of the log. @throws Refusal `log-unreadable` */
+  entryAt(index: RaftIndex): LogEntry {
+    const stored = refusingSystem(() => this.#store.get(keyOf(index)), unread);
+    return stored === null ? unreadable('log', `an entry at ${index}`, 'none') : entryOf([keyOf(index), stored]);
+  }
+
   /** A row of the raft core, which is stored with the entries; null if there is none. @throws Refusal `log-unreadable` */
   beside(key: Uint8Array): Uint8Array | null {
     return refusingSystem(() => this.#store.get(key), unread);

@@ -5,7 +5,7 @@
  * cold start about those that were applied before a restart.
  */
 import { applyEntry, type Dispatch } from '../6E-2/apply-hook.js';
-import { ColdStartWalk } from '../6E-2/cold-start.js';
+import { coldStart, ColdStartWalk } from '../6E-2/cold-start.js';
 import { type Refusal, refusalIn } from '../base/errors.js';
 import { greater, type RaftIndex } from '../base/ids.js';
 import type { KeyStore } from '../base/key-store.js';
@@ -102,6 +102,21 @@ export class LogApplier {
       this.#parts.halt(this.#next, refusalIn(error));
     }
     return results;
+  }
+
+  /**
+   * Applies the leases that replay has not reached yet, up to the applied index. A snapshot needs them: after a start,
+   * the lease ceiling in memory lags behind the state. Replay applies them again later, which changes nothing.
+   *
+   * @throws Refusal `log-unreadable`
+   */
+  replayLeases(): void {
+    const { log, machine, keys } = this.#parts;
+    const dispatch: Dispatch = { boundary: this.#design.dispatchBoundary(this.#cutover), keys };
+    for (let index = this.#next; index <= machine.applied; index = index + 1n as RaftIndex) {
+      const replay = coldStart(this.#design, log.entryAt(index), dispatch);
+      if (replay.step === 'again') machine.apply(replay.payload);
+    }
   }
 
   /** A cutover that another group of the process has recorded changes nothing here, unless the design has one for all of them. */

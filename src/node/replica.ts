@@ -100,6 +100,7 @@ export class Replica<Of extends Requests = Requests> {
     const requests = this.requests = machine.wireRequests(open, { keys, sidecar, nodeId, epochs: sealing.epochs, random: ports.random });
     const applier = this.applier = {
       kek, keys, sidecar: entrySidecar, rows: machine, replicatedRaftKey: () => machine.raftKey, epochs: sealing.epochs, clock: ports.clock,
+      replicatedKeys: () => machine.replicatedKeys,
       installer: (index, raftKey) => sealing.install(index, raftKey), keepView: (view) => requests.keepView(view),
     };
     machine.wire(entryHandlers(design, applier), (payload, index) => rejectedEntry(design, applier, payload, index));
@@ -251,10 +252,11 @@ export class Replica<Of extends Requests = Requests> {
    * The header bytes of a snapshot that is taken now.
    *
    * @clause repair/snapshot-carries-cutover base/snapshot-header-writer
-   * @throws Refusal `replica-halted`
+   * @throws Refusal `replica-halted`, `log-unreadable`
    */
   snapshotHeader(): Uint8Array {
     refuseHalted(this.#halted);
+    this.#logApplier.replayLeases();
     return headerNow(this.#design, this.#machine, this.#logApplier.cutover);
   }
 
@@ -265,6 +267,7 @@ export class Replica<Of extends Requests = Requests> {
    */
   takeSnapshot(): Snapshot {
     refuseHalted(this.#halted);
+    this.#logApplier.replayLeases();
     return takeSnapshot(this.#design, { log: this.#log, machine: this.#machine }, this.#logApplier.cutover);
   }
 
@@ -303,6 +306,7 @@ export class Replica<Of extends Requests = Requests> {
   async compact(keeps = 0n): Promise<RaftIndex> {
     refuseHalted(this.#halted);
     try {
+      this.#logApplier.replayLeases();
       await this.#alone(() => compactLog(this.#design, { log: this.#log, machine: this.#machine, sidecar: this.#sidecar, sync: this.#ports.sync }, this.#logApplier.cutover, keeps));
     } catch (error) {
       if (error instanceof Refusal) this.#halt(this.#logApplier.next, error);

@@ -18,6 +18,7 @@ import { serialiseSidecar } from '../base/sidecar-text.js';
 import type { SidecarState } from '../base/sidecar.js';
 import type { Reason } from '../../spec/reasons.js';
 import { checkInstall } from '../6E-2/wrap-on-propose.js';
+import { replicatedView } from './replicated-view.js';
 
 /** What may keep a leader from appending an entry that changes keys. */
 export interface KeysInFlight {
@@ -139,7 +140,7 @@ export interface RejectionParts extends ApplierRules {
 export function rejectedEntry(design: RejectionParts, parts: ApplierParts, payload: Uint8Array, index: RaftIndex): Refusal | null {
   const kind = classifyPayload(payload);
   if (kind !== 'registration' && kind !== 'bootstrap' && kind !== 'rotation') return null;
-  const fault = tryEntry(design, parts, payload, index);
+  const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);
   return fault !== null && design.rejectsAtApply(fault, kind !== 'rotation' || isAsWritten(payload)) ? fault : null;
 }
 

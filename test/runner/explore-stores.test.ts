@@ -86,5 +86,5 @@ test('at the end of a run a broken invariant is a verdict, and a difference a no
   const notes = told.flatMap((event) => event.type === 'explored' ? event.notes : []);
   t.regex(notes.at(-1) ?? '', /^explored 8 histories with \d+ steps: .*"cutcheck explore --seed 9 -- .*" goes on$/);
   t.true(notes.length > 1 || told.some((event) => event.type === 'verdict'), 'the fault is told of');
-  for (const note of notes.slice(0, -1)) t.regex(note, /^differs from the reference in \d+ drawn histor(y|ies): .*"cutcheck explore --seed \d --histories 1 -- /);
+  for (const note of notes.slice(0, -1)) t.regex(note, /^differs from the reference in \d+ random histor(y|ies): .*"cutcheck explore --seed \d --histories 1 -- /);
 });

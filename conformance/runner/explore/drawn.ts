@@ -13,6 +13,6 @@ export interface Drawn {
 export const FOLDER = 'explored';
 
 export const scenarioOf = ({ steps, level, entries = {} }: Drawn, id = `${FOLDER}/history`): Scenario => ({
-  $schema: 'urn:cutcheck:schema:scenario:1', id, title: 'A drawn history', level, since: '0.1.0', needs: [], sync: false, crashable: false, hole: [], verification: [],
+  $schema: 'urn:cutcheck:schema:scenario:1', id, title: 'A random history', level, since: '0.1.0', needs: [], sync: false, crashable: false, hole: [], verification: [],
   suspends: [], keys: { ...KEYS }, entries, steps: [...steps],
 });

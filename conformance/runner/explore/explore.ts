@@ -89,7 +89,7 @@ const explained = async ({ due, finding }: Shown, tested: Player): Promise<Shown
 const rank = ({ finding, as }: Kind): number => finding.breaks !== null ? 0 : as === null ? 1 : 2;
 
 const titleOf = ({ breaks, difference }: Finding, seed: number): string =>
-  `Drawn from seed ${seed}: ${breaks !== null ? `breaks ${breaks.invariant}` : difference === null ? 'nothing' : `differs from the reference at ${wordsOf(difference)}`}`;
+  `Random history of seed ${seed}: ${breaks !== null ? `breaks ${breaks.invariant}` : difference === null ? 'nothing' : `differs from the reference at ${wordsOf(difference)}`}`;
 
 /** Plays the histories, and reduces nothing. */
 export const glance = (options: ExploreOptions): Promise<Glanced | null> => withPlayers(options, (players) => search(players, options));

@@ -43,7 +43,7 @@ export async function tellFirst(tell: (event: RunEvent) => void, { command, prof
           const failure = { kind: 'answer' as const, expected, got, step: { number: step, node, op }, answer };
           tell({ type: 'verdict', check: check.id, case: `${DRAWN}${seeds[at]}`, verdict: 'failed', failure });
         }
-      } else if (difference !== null) differing.push(`differs from the reference in ${count(seeds.length, 'drawn history', 'drawn histories')}: ${placeOf(difference)}; "${more('--seed', seed, '--histories', '1')}" shows it`);
+      } else if (difference !== null) differing.push(`differs from the reference in ${count(seeds.length, 'random history', 'random histories')}: ${placeOf(difference)}; "${more('--seed', seed, '--histories', '1')}" shows it`);
     }
     tell({ type: 'explored', histories: glanced.histories, notes: [...differing, `explored ${reachedText(glanced)}; "${more('--seed', `${HISTORIES + 1}`)}" goes on`] });
   } catch (error) {

@@ -35,6 +35,11 @@ export const FREEDOMS: readonly Freedom[] = [
   { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
   { clause: 'base/older-state', holds: ({ older }) => older === true },
   { clause: '6E-2/replay-from-applied', parts: true, holds: ({ starting }) => starting === true },
+  // Only the reference under `proposal` keeps an accepted proposal when the role changes.
+  {
+    clause: '6E-2/proposal-resolved-once', parts: true,
+    holds: ({ op, path, expected, got }) => op === 'role' && path[0] === 'tickets' && expected === 'accepted' && got === 'lost',
+  },
   { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
 ];
 

@@ -8,6 +8,7 @@ import type { NodeName, Payload, ScenarioEntry } from '../../suite/scenarios/sch
 import { ANY, KEYS, REFUSABLE, Story, type Steps } from './story.js';
 
 const MOVES = 40;
+const MOVES_WITH_REJECTED_ENTRIES = 6;
 /** The nodes that lead, in turn. */
 const LEADERS: readonly NodeName[] = ['n8', 'n9'];
 
@@ -49,6 +50,38 @@ export class LogHistory extends Story {
       this.#committed = this.#log.length;
       for (const node of this.nodes) yield* this.restart(node);
       for (const node of this.nodes) yield* this.#gets(node);
+    }
+  }
+
+  /**
+   * A history with key entries that every replica rejects, as a leader without repair/refuse-before-append may append
+   * them. Then each replica gets its first state back, and replays the log beside its newest sidecar.
+   */
+  *stepsWithRejectedEntries(): Steps {
+    const backups = this.nodes.map((on) => ({ on, copy: this.name('copy') }));
+    for (const { on, copy } of backups) {
+      yield* this.start(on);
+      yield* this.stop(on);
+      yield { on, file: 'fsm', edit: { keep: copy } };
+      yield* this.start(on);
+    }
+    this.#leads();
+    if (this.draws.percent(50)) this.#rejected();
+    this.#bootstrap();
+    if (this.draws.percent(70)) this.#rejected();
+    const writes = [this.#rejected, this.#write, this.#register, this.#rotate, this.#storage, this.#cutover];
+    yield* this.moves([
+      ...writes.map((write) => [1, () => this.#some(() => write.call(this))] as const),
+      [1, () => this.restart()],
+    ], MOVES_WITH_REJECTED_ENTRIES);
+    // This raises the sidecar's applied index above all rejected entries.
+    this.#rotate();
+    for (const { on, copy } of backups) {
+      yield* this.goesOn(on);
+      yield* this.stop(on);
+      yield { on, file: 'fsm', edit: { restore: copy } };
+      yield* this.start(on);
+      yield* this.goesOn(on);
     }
   }
 
@@ -107,6 +140,15 @@ export class LogHistory extends Story {
   #storage(): void {
     const key = this.#active('storage');
     if (key !== null) this.#append({ storage_cutover: { key, proposer: this.#proposer } });
+  }
+  /** A rotation before the bootstrap, or a second bootstrap. Later entries are written as if it were not there. */
+  #rejected(): void {
+    const [storage, raft] = ['rejected-storage', 'rejected-raft'];
+    const writers = [storage, raft].map((key) => ({ key, ...this.#proposer }));
+    this.#append(this.#active('raft') === null
+      ? { rotation: { key: raft, purpose: 'raft', proposer: this.#proposer } }
+      : { bootstrap: { storage, raft, writers } });
+    this.#log = this.#log.map((entry) => entry === this.#log.at(-1) ? { ...entry, payload: null } : entry);
   }
   #cutover(): void {
     const key = this.#active('raft');

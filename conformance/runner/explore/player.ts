@@ -19,6 +19,10 @@ import { scenarioOf, type Drawn } from './drawn.js';
 import { GroupHistory } from './group-history.js';
 import { LogHistory } from './log-history.js';
 import type { Able } from './able.js';
+import type { Story } from './story.js';
+
+/** One seed in so many gives a history with rejected key entries. */
+const REJECTED_ENTRIES_EVERY = 10;
 
 /** A history as it went on an adapter. */
 export interface Told {
@@ -39,9 +43,11 @@ export class Player {
   readonly #sessions: Sessions;
   readonly #directories = Directories.below(null);
   readonly #kek: Uint8Array;
+  readonly #profile: PlayerOptions['profile'];
   readonly #wrapped: ReadonlyMap<string, string>;
 
   constructor(options: PlayerOptions) {
+    this.#profile = options.profile;
     this.#kek = Buffer.from(kekOf(options.seed), 'hex');
     const { keys } = new Expanding(scenarioOf({ steps: [], level: 'L1' }), { kek: this.#kek }).expanded;
     this.#wrapped = new Map([...keys.values()].map(({ name, wrapped }) => [Buffer.from(wrapped).toString('hex'), name]));
@@ -71,7 +77,10 @@ export class Player {
    */
   async draw(seed: number, able: Able): Promise<Told> {
     const steps: Step[] = [];
-    const ready = this.#ready(scenarioOf({ steps: [], level: able.level }));
+    // Under `proposal` these entries halt the replicas. A correct leader appends none, so the suite writes that log.
+    const rejects = this.#profile === 'repaired' && seed % REJECTED_ENTRIES_EVERY === 0;
+    const level = rejects ? 'L1' : able.level;
+    const ready = this.#ready(scenarioOf({ steps: [], level }));
     const expanding = new Expanding(ready.scenario, { kek: this.#kek });
     const entries: Record<string, ScenarioEntry> = {};
     const writes = (name: string, entry: ScenarioEntry): void => {
@@ -81,7 +90,9 @@ export class Player {
     const chosen = function* (play: Play): Iterable<Followed> {
       const walk = new Walk();
       const draws = new Draws(seed, 'explore');
-      const drawing = (able.level === 'L1' ? new LogHistory(draws, play.cluster, able.nodes, writes) : new GroupHistory(draws, play.cluster, able.nodes)).steps();
+      const log = (): LogHistory => new LogHistory(draws, play.cluster, able.nodes, writes);
+      const ordinary = (): Story => level === 'L1' ? log() : new GroupHistory(draws, play.cluster, able.nodes);
+      const drawing = rejects ? log().stepsWithRejectedEntries() : ordinary().steps();
       for (let next = drawing.next(null); next.done !== true;) {
         const step = next.value;
         const before = play.moments.length;
@@ -97,7 +108,7 @@ export class Player {
     // What the reference could not be asked for ends the history before it.
     const { stopped } = played;
     const legal = stopped === null ? steps : steps.slice(0, stopped.step - 1);
-    return this.#told({ steps: legal, level: able.level, entries }, { ...played, moments: played.moments.filter(({ step }) => step <= legal.length), stopped: null });
+    return this.#told({ steps: legal, level, entries }, { ...played, moments: played.moments.filter(({ step }) => step <= legal.length), stopped: null });
   }
 
   async end(): Promise<void> {

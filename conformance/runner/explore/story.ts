@@ -29,6 +29,7 @@ const named = (name: string, ids: readonly number[]): Record<string, number> =>
  */
 export const KEYS: Readonly<Record<string, number>> = {
   'storage-1': 7, 'raft-1': 8, ...named('raft', RAFT_IDS), ...named('storage', STORAGE_IDS), ...named('again', RAFT_IDS),
+  'rejected-storage': 40, 'rejected-raft': 41,
 };
 export type Purpose = 'raft' | 'storage';
 

@@ -51,7 +51,7 @@ export const applierMutants = [
       rotation(needed, before('registerWriter(parts.rows, entry.proposer);'))],
     ['rotation-needs-no-sidecar', 'base/apply-rotation', 'accepts a rotation before there is a sidecar', rotation('readNeeded(sidecar, CLAUSE)',
       "sidecar.read() ?? $use.readSidecar(new TextEncoder().encode('{\"version\":2}'))")],
-    ['rotation-does-not-install', 'base/apply-rotation', 'goes on wrapping with the old key after a rotation', rotation('parts.installer?.(after.raftEnvelopeCutover, after.active.raft);', ';')],
+    ['rotation-does-not-install', 'base/apply-rotation', 'keeps wrapping with the old key after a rotation', rotation('parts.installer?.(after.raftEnvelopeCutover, after.active.raft);', ';')],
     ['rotation-installs-any-purpose', 'base/apply-rotation', 'uses a rotated storage key for wrapping',
       rotation("if (purpose === 'raft' && after.raftEnvelopeCutover !== 0n) parts.installer?.(after.raftEnvelopeCutover, after.active.raft);",
         'if (after.raftEnvelopeCutover !== 0n) parts.installer?.(after.raftEnvelopeCutover, entry.dekId);')],

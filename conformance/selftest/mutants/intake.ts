@@ -40,7 +40,7 @@ export const intakeMutants = edited({ format: 'scenarios' }, [
     ['6E-2/intake', 'this.#design.isOwnEntry(ticket.standing, applied)', 'false']],
   ['refusal-not-told', '6E-2/proposal-resolved-once', 'does not tell the caller that the state machine refused the request',
     ['node/leader', 'refused: refused && refused.reasons', "refused: state === 'done' ? null : refused && refused.reasons"]],
-  ['cancel-does-nothing', '6E-2/proposal-resolved-once', 'goes on with a proposal after its caller has left', ['node/leader', 'this.#intake.cancel(this.ticket(name));', '']],
+  ['cancel-does-nothing', '6E-2/proposal-resolved-once', 'continues with a proposal that its caller has cancelled', ['node/leader', 'this.#intake.cancel(this.ticket(name));', '']],
   ['cancelled-untold', '6E-2/proposal-resolved-once', 'reports a cancelled proposal as still waiting', told("state === 'cancelled' ? 'accepted' : state")],
   ['unknown-as-cancelled', '6E-2/proposal-resolved-once', 'reports an appended proposal as cancelled', told("state === 'unknown' ? 'cancelled' : state")],
   ['unknown-becomes-done', '6E-2/proposal-resolved-once', 'changes the answer "unknown" to "done" later',

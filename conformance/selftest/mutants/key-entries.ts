@@ -20,7 +20,7 @@ export const keyEntryMutants = edited({ format: 'scenarios' }, [
   ['proposer-as-named-and-checked', 'repair/derived-identity', 'uses the proposer that the request names, and refuses its own entry for it',
     ['6E-1/admin-entries', "design.proposerFrom() === 'request'", 'true'], ['6E-1/enable-raft-envelope', "design.proposerFrom() === 'request'", 'true']],
   ['rejected-registration-written', 'repair/refuse-before-append', 'rejects a registration without a halt, and still writes its registry row',
-    ['repair/refuse-before-append', 'const fault = tryEntry(design, parts, payload, index);', `const fault = tryEntry(design, parts, payload, index);
+    ['repair/refuse-before-append', 'const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);', `const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);
   if (fault !== null && kind === 'registration') {
     const { dekId, fullNodeId, localEpoch } = $use.decodeRegistration(payload.subarray(1));
     parts.rows.put($use.encodeRegistryKey({ dekId, nodeId16: $use.narrowNodeId(fullNodeId) }), $use.encodeRegistryValue({ fullNodeId, firstSeen: localEpoch, lastSeen: localEpoch }));

@@ -14,7 +14,7 @@ export const leadershipMutants = edited({ format: 'scenarios' }, [
         }
         const last = await this.#log.append(`]],
   ['leads-in-a-term-of-the-past', 'base/leader-role', 'leads in a term that has ended', ['base/leader-role', 'term <= known', 'term < known']],
-  ['leads-for-ever', 'base/leader-role', 'goes on as leader after it has lost the leadership', ['node/leader', 'this.#loseTerm();\n    this.#point.follow(term);', '']],
+  ['leads-for-ever', 'base/leader-role', 'keeps acting as leader after it has lost the leadership', ['node/leader', 'this.#loseTerm();\n    this.#point.follow(term);', '']],
   ['own-cutover-entries-alone', 'repair/append-rule', 'notices only cutover entries in its log that it has appended itself in this run',
     ['node/leader', 'for await (const entries of replica.unapplied()) leader.appended(entries);', ''],
     ['node/leader', 'this.#point.appended(entries);', 'if (this.#point.leads) this.#point.appended(entries);']],

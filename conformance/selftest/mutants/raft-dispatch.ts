@@ -17,7 +17,7 @@ export const raftDispatchMutants = [
     ['dispatch-failure-skipped', '6E-2/unwrap-failure-halts', 'skips an entry that does not unwrap', hook('design.onUnwrapFailure()', "'skip'")],
     ['dispatch-membership-unread', '6E-2/membership-entry-plain', 'skips a membership entry without checking that it can be decoded', hook('checkMembershipEntry(data), NOTHING', 'NOTHING')],
     ['dispatch-ordinary-error-halts', '6E-2/ordinary-error-advances', 'halts at an ordinary error of the state machine', hook("design.onOrdinaryError() === 'halt'", 'true')],
-    ['dispatch-halt-ignored', 'base/encryption-entry-failure-halts', 'goes on after an answer that asks for a halt',
+    ['dispatch-halt-ignored', 'base/encryption-entry-failure-halts', 'continues after an answer that asks for a halt',
       hook('const answer = machine.apply(payload);', "const found = machine.apply(payload); const answer = found.verdict === 'halted' ? { ...found, verdict: 'refused' } : found;")],
     ['duplicates-all-dropped', '6E-2/replay-from-applied', 'does not apply leases again after a restart', coldStart("volatile ? 'reapply' : 'drop'", "'drop'")],
     ['duplicates-applied', '6E-2/replay-from-applied', 'applies entries a second time', coldStart("volatile ? 'reapply' : 'drop'", "'apply'")],
