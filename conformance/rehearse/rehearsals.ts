@@ -87,11 +87,13 @@ export class Rehearsals {
     const failsIn = async (fewer: readonly Step[], instead: number | null): Promise<readonly string[]> => failedOf((await this.#play(fewer, seed, { instead, tell: say }).catch(notDriven))?.checks ?? []);
     say(steps.length > 1 ? 'it is run again, with fewer and fewer faults' : 'it is run again');
     const reduced = await reduce(steps, failed, (fewer) => failsIn(fewer, null));
+    // Runs that pass without the cutover prove nothing if the failure does not repeat with it either.
+    if (!reduced.repeats) return { repeats: false };
     const compared = await withoutCutover(failed, () => {
       say('it is run without the cutover');
       return failsIn(steps, took);
     });
-    return { repeats: reduced.repeats, ...reduced.repeats && { fewest: [...reduced.steps] }, ...compared !== null && { without_cutover: compared } };
+    return { repeats: true, fewest: [...reduced.steps], ...compared !== null && { without_cutover: compared } };
   }
 
   #play(steps: readonly Step[], seed: number, more: Partial<Pick<RoundOptions, 'printed' | 'instead' | 'tell'>>, file = this.#ways.file): Promise<Played> {

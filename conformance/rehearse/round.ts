@@ -98,7 +98,7 @@ export async function rehearse(file: ClusterFile, steps: readonly Step[], option
     // The load, the clients and the watch for leaders do not end by themselves. End them also when the run has failed.
     load.end();
     await Promise.all([clients.stop(), leaders()]);
-    cluster.links.close();
+    cluster.close();
   }
 }
 
@@ -122,7 +122,13 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
     const from = greatest([changed, clients.calls.findLast(({ end }) => end !== null)?.end ?? 0, ...faults.map((fault) => fault.until)]);
     return clients.failed.filter(({ end }) => end > from).length < REFUSED ? 0 : clients.now - from;
   };
-  const brokenOff = (): string | null => ended.length > 0 ? 'a node had ended' : cluster.crashes.fatal !== null ? 'a program had crashed' : work.halt !== null ? 'the change had stopped' : silentFor() >= LOCKED_OUT_MS ? 'all calls of the clients failed' : null;
+  const brokenOff = (): string | null => {
+    if (cluster.portConflict !== null) return 'a port was in use';
+    if (ended.length > 0) return 'a node had ended';
+    if (cluster.crashes.fatal !== null) return 'a program had crashed';
+    if (work.halt !== null) return 'the change had stopped';
+    return silentFor() >= LOCKED_OUT_MS ? 'all calls of the clients failed' : null;
+  };
   /** @param what is told again and again; left out: the wait belongs to the plan */
   const until = async (holds: () => boolean, ms: number, what?: string): Promise<boolean> => {
     const begun = clients.now;
@@ -187,6 +193,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const logs = instead === null ? await exportLogs(cluster) : new Map();
   const own = why !== null || ended.length > 0 ? null : alone ? await ownAnswers(cluster, clients, old, seed, happened) : asked.found;
   await cluster.endsReported();
+  if (cluster.portConflict !== null) throw cluster.portConflict;
   load.end();
   const found = longestGap(clients.calls, begun, stopped, faults);
   // What happened as it began is its cause, most often.

@@ -1,13 +1,12 @@
 /** The guides for operators: every command that stands in one is run, in its order and in one shell, and has to say what the guide says. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { freePorts } from '../../src/server/free-ports.js';
+import { freePorts, releasePorts } from '../../src/server/free-ports.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { terminal } from '../support/terminal.js';
 
@@ -34,17 +33,16 @@ const unelected = (text: string): string => text.replace(/\b(applied_index|behin
 /** Three nodes that start at once speak in any order, and have other process ids each time. */
 const unordered = (text: string): string => unelected(text).replace(/\bpid=\d+/g, 'pid=…').split('\n').sort().join('\n');
 
-const isFree = (port: number): Promise<boolean> => new Promise((resolve) => {
-  const server = createServer().once('error', () => resolve(false)).once('listening', () => server.close(() => resolve(true)));
-  server.listen(port, '127.0.0.1');
-});
-
-/** Free ports, the first three in a row: a group takes the two after its first one. */
+/** Reserved ports, the first three in a row: a group takes the two after its first one. */
 async function portsFor(count: number): Promise<readonly number[]> {
+  const drawn = new Set<number>();
   for (;;) {
-    const [first = 0, ...others] = await freePorts(Math.max(1, count - 2));
+    for (const port of await freePorts(50)) drawn.add(port);
+    const first = [...drawn].find((port) => drawn.has(port + 1) && drawn.has(port + 2));
+    if (first === undefined) continue;
     const row = [first, first + 1, first + 2];
-    if (!others.some((port) => row.includes(port)) && (await Promise.all(row.map(isFree))).every(Boolean)) return [...row, ...others];
+    releasePorts([...drawn].filter((port) => !row.includes(port)));
+    return [...row, ...await freePorts(Math.max(0, count - row.length))];
   }
 }
 

@@ -106,7 +106,7 @@ test('"write" and "read" know the node whose turn it is', async (t) => {
   mkdirSync(directory);
   const processes = new Processes(directory);
   const cluster = await Cluster.start({ ...TOY, nodes: 2, read: 'echo {address}' } as ClusterFile, directory, processes, null);
-  t.teardown(() => { processes.end(); cluster.links.close(); });
+  t.teardown(() => { processes.end(); cluster.close(); });
   const store = storeOf(cluster);
   const [first, second] = [await store.read('k'), await store.read('k')];
   t.deepEqual([first, second].sort(), cluster.members.map(({ ports: [port] }) => `127.0.0.1:${port}`).sort());
@@ -128,7 +128,7 @@ test('a node has as many ports as the commands name, and the others reach each o
   const processes = new Processes(directory);
   const file: ClusterFile = { ...TOY, nodes: 2, start: 'echo ready {id} {dir} {port} {port2} {n1_2} {n2_2} {peers} {address3}; exec sleep 1000', peer: '{id}={address2}' };
   const cluster = await Cluster.start(file, directory, processes, null);
-  t.teardown(() => { processes.end(); cluster.links.close(); });
+  t.teardown(() => { processes.end(); cluster.close(); });
   const [n1, n2] = cluster.members;
   const [own, relay] = [`127.0.0.1:${n1?.ports[1]}`, `127.0.0.1:${cluster.links.portOf('n2', 1)}`];
   t.is(n1?.running?.output.trim(), `ready n1 ${n1?.dir} ${n1?.ports[0]} ${n1?.ports[1]} ${own} ${relay} n2=${relay} 127.0.0.1:${n1?.ports[2]}`);
@@ -154,7 +154,7 @@ test('a node that is ready only after it was added joins with "join_ready"', asy
   const processes = new Processes(directory);
   const file: ClusterFile = { ...TOY, join: 'until test -e {home}/added; do sleep 0.05; done; echo ready {id} {port} {dir}; exec sleep 1000', join_ready: 'test {id} = n2', add: 'test {id} = n2 && touch {home}/added' };
   const cluster = await Cluster.start(file, directory, processes, null);
-  t.teardown(() => { processes.end(); cluster.links.close(); });
+  t.teardown(() => { processes.end(); cluster.close(); });
   t.deepEqual(await cluster.join(), { id: 'n2', said: null });
   t.regex(cluster.member('n2')?.running?.output ?? '', /^ready n2/);
 });

@@ -2,7 +2,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { greatest } from '../../shared/faults/extremes.js';
-import { freePorts } from '../../../src/server/free-ports.js';
 import { roundsOf, type ClusterFile } from '../config/schema.js';
 import { portsOf } from '../config/rules.js';
 import { Links } from './links.js';
@@ -10,6 +9,7 @@ import { patient } from './patience.js';
 import { Placeholders, type Values } from '../config/placeholders.js';
 import { Crashes, hasCrashed, NotDriven } from './crashes.js';
 import { lastWordsOf, tellingLine, type LastLines } from './log-lines.js';
+import { Ports } from './ports.js';
 import { Printed } from './printed.js';
 import type { Processes, Result, Running } from './processes.js';
 import { waitFor, type Unanswered } from './waits.js';
@@ -44,6 +44,9 @@ export class Cluster {
   readonly crashes = new Crashes((sentence) => this.tell(this.named(sentence)));
   /** Of the nodes that have ended by themselves. */
   readonly lastLines: LastLines[] = [];
+  /** Set once a node could not be started because its port was in use. The run then says nothing of the store. */
+  portConflict: NotDriven | null = null;
+  readonly #ports = new Ports();
   /** The processes that have printed "ready_text". */
   readonly #saidReady = new WeakSet<Running>();
   /** Called for each node that ends by itself. */
@@ -72,20 +75,27 @@ export class Cluster {
     try {
       return await cluster.#begun();
     } catch (error) {
-      cluster.links.close();
+      cluster.close();
       throw error;
     }
+  }
+
+  /** Closes the proxies, and releases the ports. */
+  close(): void {
+    this.links.close();
+    this.#ports.release();
   }
 
   async #begun(): Promise<this> {
     const { file } = this;
     const [nodes, each] = [file.nodes ?? 3, portsOf(file)];
-    const ports = await freePorts(nodes * each);
+    const ports = await this.#ports.reserve(nodes * each);
     for (let at = 0; at < nodes; at += 1) await this.#member(ports.slice(at * each, (at + 1) * each));
     if (file.before !== undefined) {
       const { code, output } = await this.run(file.before);
       const lastLines = [{ of: '"before"', lines: lastWordsOf(output).lines }];
       if (code !== 0) throw new NotDriven(`"before" ended with ${code ?? 'a signal'}: ${this.reason(output)}`, lastLines);
+      await this.#ports.leaveToDaemons();
     }
     const late = await Promise.all(this.members.map((member) => this.ready(member, { broken: () => this.exited() })));
     const failed = late.find((one) => one !== null);
@@ -98,7 +108,7 @@ export class Cluster {
 
   /** With the last lines of all that has crashed. If a node has exited, that is the cause, whatever was waited for. */
   notDriven(why: string): NotDriven {
-    return new NotDriven(this.exited() ?? why, [...this.lastLines, ...this.crashes.lastLines]);
+    return this.portConflict ?? new NotDriven(this.exited() ?? why, [...this.lastLines, ...this.crashes.lastLines]);
   }
 
   /** The first of these nodes that has ended by itself, in words; null if none has. */
@@ -142,6 +152,13 @@ export class Cluster {
   /** Starts a node, and waits until it is ready. @returns why it is not, or null */
   async ready(member: Member, { command = this.#commandOf(member), isReady = this.#isReady, broken }: { readonly command?: string; readonly isReady?: (member: Member) => Promise<boolean>; readonly broken?: () => string | null } = {}): Promise<Unanswered | null> {
     const { id } = member;
+    const taken = await this.#ports.firstInUse(member.ports);
+    if (taken !== null) {
+      const why = `port ${taken} of ${id} was in use just before the node's start, so the store is not judged. `
+        + 'Run it again. If this repeats, look for a process of the node that outlives its process group';
+      this.portConflict ??= new NotDriven(why);
+      return { why, broken: true };
+    }
     const { ready_text: readyText = '' } = this.file;
     // The text is looked for as output arrives: much more may follow before anybody asks.
     let tail = '';
@@ -200,7 +217,7 @@ export class Cluster {
 
   /** Starts one more node, and adds it to the cluster. @returns why it did not come in, or null */
   async join(): Promise<{ readonly id: string; readonly said: string | null }> {
-    const member = await this.#member(await freePorts(portsOf(this.file)));
+    const member = await this.#member(await this.#ports.reserve(portsOf(this.file)));
     const { id } = member;
     const { join: command = '', join_ready: canBeAdded } = this.file;
     // If it is started again, then as the others are.

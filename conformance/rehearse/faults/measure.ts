@@ -29,6 +29,7 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
     const from = clients.now;
     const steps = new Steps({ cluster, clients, store, answers: [], faults: [], happened: () => {}, instead: null });
     const done = await steps.requestCutover();
+    if (cluster.portConflict !== null) throw cluster.portConflict;
     const took = Math.round(clients.now - from);
     cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = 0; });
     tell(done ? `a cutover takes ${took} ms on ${links} links` : `a cutover on ${links} links was not confirmed within ${took} ms`);
@@ -36,7 +37,7 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
   } finally {
     // The clients and the links do not end by themselves.
     await clients.stop();
-    cluster.links.close();
+    cluster.close();
   }
 }
 

@@ -17,15 +17,23 @@ const WORDS: Readonly<Record<Rehearsal['verdict'], string>> = {
   'conformant': 'survives its cutover', 'nonconformant': 'does not survive its cutover', 'undecided': 'could not be judged', 'not-driven': 'could not be run', 'nothing-ran': 'was not tested',
 };
 
+/** The cutover is not blamed for a failure that did not repeat, or that also happens without it. */
+function headlineOf({ verdict, rounds }: Rehearsal): string {
+  if (verdict !== 'nonconformant') return WORDS[verdict];
+  const suspects = rounds.filter((round) => round.verdict === 'nonconformant' && round.repeats !== false);
+  if (suspects.length === 0) return 'failed, but the failure did not repeat';
+  const failsAnyway = suspects.every((round) => (round.without_cutover?.failed ?? 0) > 0);
+  return failsAnyway ? 'fails, and not only with its cutover' : WORDS[verdict];
+}
+
 export function rehearsalPage(report: Rehearsal, timelines: readonly Timeline[]): string {
   const { name, verdict, rounds, problem, not_tested: notTested, started } = report;
   const passed = rounds.filter((round) => round.verdict === 'conformant').length;
-  const anyway = rounds.every((round) => round.verdict !== 'nonconformant' || (round.without_cutover?.failed ?? 0) > 0);
   const worst = rounds.find((round) => round.verdict === 'nonconformant')
     ?? rounds.find((round) => round.verdict === 'undecided');
   return [
     ...pageHead(`${name}: ${verdict}`, STYLE), '<body>', '<main>',
-    `<h1 class="${verdict}">${shown(name, 100)} ${verdict === 'nonconformant' && anyway ? 'fails, and not only with its cutover' : WORDS[verdict]}</h1>`,
+    `<h1 class="${verdict}">${shown(name, 100)} ${headlineOf(report)}</h1>`,
     ...problem === null ? [] : [`<p class="problem">The cluster could not be run: ${shown(problem)}</p>`, ...lastLinesOf(report)],
     ...worst === undefined ? [] : [`<p>In the rehearsal <b>${text(titleOf(worst.fault))}</b>:</p>`, ...failureOf(worst)],
     `<p>${passed} of ${count(rounds.length, 'rehearsal')} passed.</p>`,

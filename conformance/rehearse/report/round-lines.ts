@@ -31,6 +31,6 @@ export const slownessText = ({ proxies_late_ms: late, nodes_waited_ms: waited }:
 /** Is it the cutover, and what does it take? */
 const lastLines = ({ steps, fewest, repeats, without_cutover: without, again, advice, seed }: Round, file: Restarted): readonly string[] => [
   ...without === undefined ? [] : [`  Without the cutover ${without.failed} of ${without.runs} runs failed${without.failed === 0 ? ': it takes the cutover.' : ': it does not take the cutover.'}`],
-  ...advice !== undefined ? [`  ${advice}`] : [repeats === true ? '  It failed again. These steps reproduce it:' : repeats === false ? '  It did not fail again. What was done:' : '  What was done:', ...stepsText((fewest ?? steps) as readonly Step[], file, seed)],
+  ...advice !== undefined ? [`  ${advice}`] : [repeats === true ? '  It failed again. These steps reproduce it:' : repeats === false ? '  It did not fail again, so the cause is unknown. What was done:' : '  What was done:', ...stepsText((fewest ?? steps) as readonly Step[], file, seed)],
   `  again: ${again}`,
 ];

@@ -2,6 +2,7 @@
 import { connect, createServer } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
+import { freePorts } from '../../../src/server/free-ports.js';
 import { Relay } from '../../../src/server/relay.js';
 
 test('bytes pass both ways, wait while the way is cut, and come late where it is long', async (t) => {
@@ -73,10 +74,7 @@ test('who has ended its side still gets an answer, from either end', async (t) =
 
 test('a caller that comes before the other side listens is kept for a while, where somebody will listen soon', async (t) => {
   const server = createServer((socket) => { socket.end('here'); });
-  await new Promise<void>((resolve) => { server.listen(0, '127.0.0.1', resolve); });
-  const bound = server.address();
-  const port = typeof bound === 'object' && bound !== null ? bound.port : 0;
-  await new Promise((resolve) => { server.close(resolve); });
+  const [port = 0] = await freePorts(1);
   const relay = await Relay.start({ host: '127.0.0.1', port });
   const said = (): Promise<string> => new Promise((resolve) => {
     let came = '';
