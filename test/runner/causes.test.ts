@@ -101,20 +101,27 @@ test('a scenario without checks is played only where its level and capabilities 
 });
 
 test('time in which nobody gave the adapter a processor is not held against it', async (t) => {
-  const request = async (starved: boolean): Promise<string> => {
+  const request = async (starved: boolean, stallMs = 0): Promise<string> => {
     const began = performance.now();
     const never = new Promise<never>(() => {});
     const start: StartAdapter = (_, listener) => Promise.resolve({
       pid: 0, exited: never, stdoutRead: Promise.resolve(), closeInput: () => {}, end: () => Promise.resolve(), exitedWithin: () => Promise.resolve(null), stderrRead: () => Promise.resolve(),
-      write: (line) => { const { id } = JSON.parse(line) as { id: number }; setTimeout(() => listener.onStdout(Buffer.from(`${JSON.stringify({ id, ok: {} })}\n`)), 200); },
+      write: (line) => {
+        const { id } = JSON.parse(line) as { id: number };
+        if (starved) setTimeout(() => listener.onStdout(Buffer.from(`${JSON.stringify({ id, ok: {} })}\n`)), 200);
+      },
       waited: () => starved ? performance.now() - began : 0,
     });
     const client = await Client.start({ command: ['toy'], start });
-    const answer = await client.request('state', {}, 50);
+    const pending = client.request('state', {}, 50);
+    // The runner is held up, so its timers are late.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
+    const answer = await pending;
     await client.end();
     return answer.kind;
   };
   t.is(await request(true), 'reply');
+  t.is(await request(true, 60), 'reply');
   t.is(await request(false), 'breakdown');
   t.true(processorWait('self') >= 0);
 });

@@ -155,7 +155,9 @@ export class Client {
       };
       // Most answers come at once: only of the others the system is asked how long they waited.
       const late = (): void => {
-        waited = this.#process.waited?.() ?? 0;
+        // If this timer is late, the runner was held up. What the adapter has waited meanwhile is not its fault.
+        const timerLateMs = Math.max(0, performance.now() - sent - limitMs * AT_ONCE);
+        waited = (this.#process.waited?.() ?? 0) - timerLateMs;
         look(timeOut, limitMs - (performance.now() - sent));
       };
       this.#pending = { id, item, sent, timer: setTimeout(late, limitMs * AT_ONCE), settle };
