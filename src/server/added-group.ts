@@ -25,6 +25,8 @@ import { groupService, type GroupView } from './services.js';
 const PATIENCE_MS = 10_000;
 const CALL_MS = 3_000;
 const AGAIN_MS = 200;
+/** Members that add a group at the same time wait for each other if one of them has no `--peer`. */
+const ONE_BY_ONE = 'Restart the members with the higher --groups one by one, while the others run';
 
 /** The node cannot make sure that a group is founded only once. */
 export class GroupNotAdded extends Error {
@@ -76,10 +78,11 @@ async function decide(group: string, first: ServedGroup, start: Start): Promise<
 
   const isAlone = peers.length === 0;
   for (const { name, views } of answers) {
-    if (typeof views === 'string') return views;
+    if (typeof views === 'string') return `${views}. ${ONE_BY_ONE}`;
     const agrees = sameMembers(views.first.kept, kept.members);
     if (!agrees) return `${name} and ${raftId} disagree on the members of group ${FIRST_GROUP}`;
-    if (isAlone && views.first.groups?.includes(group) === true) return `${name} is adding it at the same time`;
+    const isAnnounced = views.first.groups?.includes(group) === true;
+    if (isAlone && isAnnounced) return `${name} is adding it at the same time. ${ONE_BY_ONE}`;
   }
   const { voters } = decodeMembers(kept.members);
   const self = deriveNodeId(raftId);

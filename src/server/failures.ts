@@ -11,6 +11,7 @@ import { whyNotHere, type Whereabouts } from './standing.js';
 /** Errors that are no fault of the data. For them, the remedy in a refusal would not help. */
 const NOT_THE_DATA: Readonly<Record<string, string>> = {
   LEVEL_LOCKED: 'another process has it open', ENOSPC: 'no space is left on its disk', EMFILE: 'this process may not open so many files',
+  EIO: 'its disk reports an I/O error (EIO). Check the disk and the kernel log before you start the node again',
 };
 
 /** Why a node does not start, or has halted. */

@@ -142,3 +142,13 @@ test('a member that was removed while it was down founds no group', async (t) =>
   await t.throwsAsync(members.start('n1', [], { groups: 2 }), { message: /disagree on the members of group a/ });
   t.false(existsSync(join(members.data('n1'), 'groups')));
 });
+
+test.serial('if all restart at once and one has no --peer, each refusal says to go one by one', async (t) => {
+  const members = await grown(t, 'at-once-alone');
+  await members.close(...THREE);
+  const starts = await Promise.allSettled(THREE.map((name) =>
+    members.start(name, name === 'n1' ? [] : others(name), { groups: 2 })));
+  const refusals = starts.flatMap((start) => start.status === 'rejected' ? [String(start.reason)] : []);
+  t.true(refusals.length > 0);
+  for (const refusal of refusals) t.regex(refusal, /group b was not added: .* one by one/);
+});
