@@ -95,10 +95,23 @@ export const LONG: Readonly<Record<string, string>> = {
   'crash-time': 'an estimate and a time limit for crash runs',
   'schemas': 'the published schemas hold for vectors and scenarios',
   'scenario-files': 'scenarios that edit the files of a node',
+  'init': 'the projects that cutcheck init writes',
+  'explore': 'random histories, and how they are shrunk',
+  'operator-command': 'the commands of an operator on running nodes',
+  'baseline': 'lists of known failures, and the script for CI',
+  'ports': 'ports stay reserved, and a rehearsal blames no store for one that is taken',
+  'rehearse-causes': 'a rehearsal that cannot run names the cause',
+  'trace': 'recorded runs, checked against the models',
+  'traced-syncs': 'fsyncs as strace sees them',
+  'book': 'the pages of the book',
+  'book-and-explain': 'milestones and the book on the command line',
+  'player': 'the script of the player',
 };
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
+  'init', 'explore', 'operator-command', 'baseline', 'ports', 'rehearse-causes', 'trace', 'traced-syncs', 'book',
+  'book-and-explain', 'player',
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',

@@ -19,7 +19,10 @@ test.after.always(() => rmSync(elsewhere, { recursive: true, force: true }));
 // So that no browser is found.
 process.env['PATH'] = elsewhere;
 
-const pagesIn = (text: string): string[] => [...text.matchAll(/(?<=^|\s)(?!https:)\S+\.(?:md|tla)\b/g)].map(([path]) => path);
+/** The path of the package may have spaces. */
+const pagesIn = (text: string): string[] =>
+  [...text.replaceAll(packageRoot(), '<root>').matchAll(/(?<=^|\s)(?!https:)\S+\.(?:md|tla)\b/g)]
+    .map(([path]) => path.replace('<root>', () => packageRoot()));
 
 test('every section of the design document has a row', (t) => {
   t.deepEqual([...new Set(MILESTONES.flatMap((id) => milestones[id].sections.map(({ number }) => number)))].sort(),

@@ -1,63 +1,62 @@
-/** The test command itself: it loses no failure, times each file, and starts more jobs only on idle processors. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+/** The test command itself: it loses no failure, names the command that repeats each, and times each worker. */
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate as turn, setTimeout as after } from 'node:timers/promises';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
+import fc from 'fast-check';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { Results, runAva } from '../tools/test-run/ava.js';
-import { batchesOf, runJobs } from '../tools/test-run/pool.js';
+import { SEED } from '../support/seed.js';
+import { runAva } from '../tools/test-run/ava.js';
+import { Results } from '../tools/test-run/results.js';
+import { writeSharedWorkers } from '../tools/test-run/shared-workers.js';
 
-test('failed, skipped and crashed tests are counted, and each file has its time', async (t) => {
-  const root = mkdtempSync(join(tmpdir(), 'cutcheck-test-run-'));
+/** A project with built test files, at a path with a space. */
+function project(t: ExecutionContext, sources: Record<string, string>) {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck test run-')));
   t.teardown(() => rmSync(root, { recursive: true }));
   symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'));
-  writeFileSync(join(root, 'package.json'), '{ "type": "module", "ava": { "cache": false, "timeout": "10m" } }');
-  mkdirSync(join(root, 'test'));
-  const files = Object.entries({
-    good: "test('a', (t) => t.pass()); test.skip('b', () => {});",
-    bad: "test('c', (t) => t.is(1, 2));",
+  writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
+  mkdirSync(join(root, 'dist/test/unit'), { recursive: true });
+  const files = Object.entries(sources).map(([name, text]) => {
+    writeFileSync(join(root, `dist/test/unit/${name}.test.js`), `import test from 'ava'; ${text}`);
+    return `dist/test/unit/${name}.test.js`;
+  });
+  return { root, files };
+}
+
+test('the last lines name each failed test and crashed file with its command, also in a shared worker', async (t) => {
+  const { root, files } = project(t, {
     crashed: "throw new Error('at load');",
-  }).map(([name, text]) => {
-    writeFileSync(join(root, `test/${name}.test.js`), `import test from 'ava'; ${text}`);
-    return `test/${name}.test.js`;
+    killed: "test('d', () => new Promise(() => setTimeout(() => process.kill(process.pid, 'SIGKILL'), 100)));",
+    bad: "test('one is two', (t) => t.is(1, 2));",
+    good: "test('a', (t) => t.pass()); test.skip('b', () => {});",
   });
   const printed: string[] = [];
-  const results = new Results((line) => printed.push(line));
-  await runAva(root, files, results);
-  t.like(results, { passed: 1, skipped: 1 });
-  t.true(results.failed >= 2, printed.join('\n'));
-  t.true(printed.includes('not ok - bad › c'));
-  t.regex(printed.join('\n'), /at load/);
-  for (const name of ['good', 'bad']) t.true((results.times.get(name)?.seconds ?? 0) > 0, name);
-});
-
-test('the slowest file is listed first', (t) => {
   const results = new Results();
-  results.spent('quick', 2, 0);
-  results.spent('slow', 1.5, 0.5);
-  results.spent('slow', 1.5, 0.5);
+  const workers = [...files.slice(0, 2), ...writeSharedWorkers(root, files.slice(2))];
+  await runAva(root, workers, results, { print: (line) => printed.push(line) });
+  const summary = results.summaryLines().join('\n');
+  t.true(summary.includes("failed: one is two\n  npx ava test/unit/bad.test.ts --match 'one is two'\n"), summary);
+  for (const name of ['crashed', 'killed']) t.true(summary.includes(`  npx ava test/unit/${name}.test.ts\n`), name);
+  t.regex(summary, /\n1 passed, [3-9] failed, 1 skipped$/);
+  t.regex(printed.join('\n'), /at load/);
+  t.true(results.times.some(({ name, cpuSeconds }) => name === 'shared-unit' && cpuSeconds > 0));
+});
+
+test('a file without tests fails the run', async (t) => {
+  const { root, files } = project(t, { empty: '' });
+  const results = new Results();
+  await runAva(root, files, results, { print: () => {} });
+  t.not(results.failures.length, 0);
+});
+
+test('the most expensive file is listed first', (t) => {
+  const results = new Results();
+  results.times.push({ name: 'waits', seconds: 9, cpuSeconds: 1 }, { name: 'works', seconds: 3, cpuSeconds: 2 });
   t.deepEqual(results.timeLines().map((line) => line.trim().replace(/ +/g, ' ')),
-    ['slow 3.0 s 1.0 s of CPU', 'quick 2.0 s']);
+    ['2.0 s of CPU 3.0 s works', '1.0 s of CPU 9.0 s waits']);
 });
 
-test('every job runs: two at a time on a busy machine, and five on an idle one', async (t) => {
-  for (const [idle, expected] of [[false, 2], [true, 5]] as const) {
-    let [running, most, done] = [0, 0, 0];
-    const job = async (): Promise<void> => {
-      running += 1;
-      most = Math.max(most, running);
-      await after(1);
-      running -= 1;
-      done += 1;
-    };
-    await runJobs(Array.from({ length: 12 }, () => job), idle ? () => Promise.resolve(true) : () => turn(false));
-    t.deepEqual({ most, done }, { most: expected, done: 12 });
-  }
-});
-
-test('the batches hold every file once', (t) => {
-  const files = Array.from({ length: 90 }, (_, at) => at);
-  t.deepEqual(batchesOf(files).flat(), files);
-  t.is(batchesOf(files).at(-1)?.length, 1);
+test('a property test takes the seed of the run', (t) => {
+  t.is(fc.check(fc.property(fc.nat(), () => true)).seed, SEED);
 });

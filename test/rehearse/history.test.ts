@@ -33,7 +33,7 @@ test('a history is judged as by trying every order', (t) => {
     const expected = explained(calls);
     seen[expected ? 'explained' : 'not'] += 1;
     return (judgeHistory(calls) === null) === expected;
-  }), { numRuns: 3_000, seed: 1 });
+  }), { numRuns: 3_000 });
   t.true(seen.explained > 300 && seen.not > 300, JSON.stringify(seen));
 });
 
@@ -46,7 +46,7 @@ test('the first answer without an explanation is found: what came before it has 
     // Without that answer: a write may still have happened.
     const until = (call: ClientCall): ClientCall[] => call.end !== null && call.end < first.at ? [call] : call.does === 'write' && call.start < first.at ? [{ ...call, end: null }] : [];
     return explained(calls.flatMap(until)) && !explained(calls.flatMap((call) => call.end === first.at ? [call] : until(call)));
-  }), { numRuns: 1_000, seed: 1 });
+  }), { numRuns: 1_000 });
   t.true(found > 100);
 });
 

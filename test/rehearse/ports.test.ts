@@ -1,4 +1,4 @@
-/** Ports stay reserved while their node is down, and a port that another program has taken is not blamed on the store. */
+/** Ports stay reserved while their node is down, and a store is not blamed for a port that another program took. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';

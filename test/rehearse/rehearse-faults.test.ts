@@ -113,23 +113,22 @@ test('the directory of a node is copied without its sockets and pipes', async (t
 
 test('who is cut off stays so until the others have another leader, and others that elect nobody have failed', async (t) => {
   const members = ['n1', 'n2', 'n3'].map((id) => ({ id, running: {}, frozen: false }));
-  const run = async (leaderAfter: number, writes: number): Promise<{ readonly took: number; readonly steps: Steps }> => {
-    const begun = performance.now();
+  const run = async (leaderAfter: number, writes: number): Promise<{ readonly asks: number; readonly steps: Steps }> => {
     const cluster = { members, file: {}, leader: members[0], member: (id: string) => members.find((member) => member.id === id) ?? null, freeze: () => {} } as unknown as Cluster;
     const asked: unknown[] = [];
     const store = {
       leader: () => Promise.resolve('n1'),
-      witness: (others: readonly object[]) => ({ ask: () => { asked.push(others); return Promise.resolve(performance.now() - begun > leaderAfter ? 'n3' : 'n1'); }, end: () => {} }),
+      witness: (others: readonly object[]) => ({ ask: () => { asked.push(others); return Promise.resolve(asked.length > leaderAfter ? 'n3' : 'n1'); }, end: () => {} }),
     } as unknown as Store;
-    // The clock of the clients runs a hundred times as fast.
-    const clients = { get now() { return 100 * (performance.now() - begun); }, since: () => Array.from({ length: writes }) } as unknown as Clients;
+    // The clock of the clients moves by five seconds with each question.
+    const clients = { get now() { return 5_000 * asked.length; }, since: () => Array.from({ length: writes }) } as unknown as Clients;
     const steps = new Steps({ cluster, clients, store, answers: [], faults: [], happened: () => {}, instead: null });
     await steps.take({ at: 0, does: 'freeze', to: 'leader', lasts: 10 });
     t.deepEqual(asked[0], members.slice(1));
-    return { took: performance.now() - begun, steps };
+    return { asks: asked.length, steps };
   };
-  const replaced = await run(150, 0);
-  t.true(replaced.took >= 150, `${replaced.took} ms`);
+  const replaced = await run(3, 0);
+  t.is(replaced.asks, 4);
   t.deepEqual([replaced.steps.missed, replaced.steps.unled], [[], []]);
   const unled = (await run(Infinity, 0)).steps;
   // A busy machine is an excuse.

@@ -54,15 +54,22 @@ const caller = (port: number): ChildProcess =>
 });
 
 test('the links are cut for less time than any leader waits for the others, and a write that passes shows another way', async (t) => {
-  const [cuts, around]: [number[], string[]] = [[], []];
-  const way = { cut: () => cuts.push(-performance.now()), mend: () => cuts.push(performance.now()) } as unknown as Way;
+  const around: string[] = [];
+  const events: string[] = [];
+  // Timers fire in the order in which they are due, however late a busy machine makes them.
+  let election: NodeJS.Timeout | undefined;
+  const way = {
+    cut: () => queueMicrotask(() => { election = setTimeout(() => events.push('election'), 500); }),
+    mend: () => {
+      clearTimeout(election);
+      events.push('mended');
+    },
+  } as unknown as Way;
   const cluster = { members: [{ id: 'n1' }], links: { used: true, around: () => around, each: (_ids: unknown, change: (one: Way) => void) => change(way) } } as unknown as Cluster;
   const clients = (writes: number): Clients => ({ now: 0, since: () => Array.from({ length: writes }) }) as unknown as Clients;
   t.is(await linksFail(cluster, clients(0)), null);
   t.regex(await linksFail(cluster, clients(1)) ?? '', /^writes were confirmed while all links were cut/);
   around.push('n3 reaches n1 directly');
   t.is(await linksFail(cluster, clients(0)), 'n3 reaches n1 directly, and not through the proxies');
-  // A busy machine makes a cut longer, and never shorter.
-  const shortest = Math.min(...[0, 2, 4].map((at) => (cuts[at] ?? 0) + (cuts[at + 1] ?? Infinity)));
-  t.true(shortest < 500, `${shortest} ms`);
+  t.deepEqual(events, ['mended', 'mended', 'mended']);
 });

@@ -17,6 +17,7 @@ import { report as reportSchema } from '../../conformance/runner/report/schema.j
 import { tally, type Tally } from '../../conformance/runner/report/tally.js';
 import { isReason } from '../../spec/reasons.js';
 import { declares, home, puppet } from '../support/puppet-run.js';
+import { withProgram } from '../support/with-program.js';
 
 const CHECKS = ['a/b/one', 'a/b/two', 'a/b/three', 'a/b/four', 'invariants/i1-x'];
 
@@ -218,7 +219,7 @@ async function standIn(folder: string): Promise<string> {
   return (await git('rev-parse', 'HEAD')).stdout.trim();
 }
 
-test('the script for CI works as the page has it, from the first day to the last failure', async (t) => {
+withProgram('git', 'the script for CI works as the page has it, from the first day to the last failure', async (t) => {
   const folder = join(home, 'ci');
   mkdirSync(folder);
   const [, script = ''] = /^```sh\n(#!\/bin\/sh\n[^]*?)^```$/m.exec(page) ?? [];

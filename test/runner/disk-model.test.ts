@@ -124,7 +124,7 @@ withStrace('after seeded random system calls, the model equals the real director
     const ends = [...cuts.sort((one, other) => one - other), part.length];
     const parser = new TraceParser();
     return JSON.stringify(ends.flatMap((end, at) => parser.parse(part.slice(ends[at - 1] ?? 0, end)))) === whole;
-  }), { seed: 1, numRuns: 20 });
+  }), { numRuns: 20 });
 }, hasPython);
 
 withStrace('a power loss drops unsynced data, may keep its name, and may tear an append', (t) => {
@@ -265,7 +265,7 @@ test('a content behaves like a plain buffer, and its digest depends only on its 
     });
     return versions.every(([one, bytes]) =>
       one.slice(0, one.size).equals(bytes) && one.digest === new Content().written(0, bytes).digest);
-  }), { seed: 1, numRuns: runs(100) });
+  }), { numRuns: runs(100) });
   t.pass();
 });
 

@@ -11,7 +11,8 @@ export const withCargo = (title: string, work: (t: ExecutionContext) => void | P
   runs ? test.serial(title, work) : test.serial.skip(`${title} (not run: no cargo on this machine)`, work);
 
 // Compiling takes most of the time. So all projects share a target directory, and dependencies get no debug info.
-process.env['CARGO_TARGET_DIR'] = join(home, 'target');
+const target = process.env['CUTCHECK_CARGO_TARGET'] ?? join(home, 'target');
+process.env['CARGO_TARGET_DIR'] = target;
 mkdirSync(join(home, '.cargo'));
 writeFileSync(join(home, '.cargo/config.toml'), `
 [profile.dev]
@@ -25,7 +26,7 @@ codegen-units = 1
 debug = false
 `);
 
-export const binary = (name: string): string => join(home, 'target/debug', name);
+export const binary = (name: string): string => join(target, 'debug', name);
 
 export class Project {
   readonly folder: string;

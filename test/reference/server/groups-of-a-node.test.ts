@@ -123,10 +123,13 @@ test('a cutover is not done as long as a group is left that only another member 
   const [keys] = await admin([first.address], ['bootstrap', '--kek', kek]);
   // A cutover is refused while a member has not applied the keys. A read waits for that.
   for (const { node } of [first, second]) await node.read(bytes('k'));
-  const [cutover, health] = await admin([first.address], ['enable-raft-envelope', '--timeout', '4000'], ['health']);
+  // Group b never answers, so the second call needs a short timeout. On a busy machine group a may need longer.
+  const [, cutover, health] = await admin([first.address],
+    ['enable-raft-envelope', '--group', 'a', '--timeout', '60000'], ['enable-raft-envelope', '--timeout', '4000'],
+    ['health']);
   t.regex(keys?.[1] ?? '', /^bootstrapped /);
   t.is(cutover?.[0], 6);
-  t.regex(cutover?.[1] ?? '', /^group=a enabled applied_index=\d+\ncutcheck: group b: .*\ncutcheck: done for a; left: b\. /);
+  t.regex(cutover?.[1] ?? '', /^group=a already-active applied_index=\d+\ncutcheck: group b: .*\ncutcheck: done for a; left: b\. /);
   t.is(health?.[0], 1);
   t.regex(health?.[1] ?? '', /\np1 has fewer groups than other members\. Start its node again with --groups 2\n/);
 });

@@ -23,6 +23,7 @@ import { differenceOf, SeenLogs } from '../../tools/kills/scan.js';
 import { Writer } from '../../tools/kills/writers.js';
 import { hostileCall, randomOf, type RawCall } from '../../support/hostile-requests.js';
 import { readKekFile } from '../../../src/base/kek-file.js';
+import { SEED } from '../../support/seed.js';
 
 // A kill loses nothing that the system has taken, synced or not; where syncs cost nothing, more happens between two kills.
 const home = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'cutcheck-killed-'));
@@ -106,7 +107,7 @@ const REQUESTS = 10_000;
 const AT_ONCE = 32;
 
 test.serial('ten thousand odd requests neither end the process nor halt the replica, and no answer holds a key', async (t) => {
-  const [data, seed] = [join(home, 'asked'), Math.floor(Math.random() * 2 ** 31)];
+  const [data, seed] = [join(home, 'asked'), SEED];
   t.log(`seed ${seed}`);
   const node = await startProcess(data);
   const raw = new Client(addressText(node.address), credentials.createInsecure());

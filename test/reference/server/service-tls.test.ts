@@ -13,6 +13,7 @@ import { startNode, type RunningNode } from '../../../src/server/running-node.js
 import type { TlsMaterial } from '../../../src/server/server.js';
 import { keyValueService } from '../../../src/server/services.js';
 import { COMMAND } from '../../tools/kills/process.js';
+import { withProgram } from '../../support/with-program.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-tls-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -46,7 +47,7 @@ const cutcheck = (...args: readonly string[]): Promise<Ran> => new Promise((reso
 });
 const flags = (name: string, ca = 'ca'): readonly string[] => ['--tls-cert', `${name}.pem`, '--tls-key', `${name}.key`, '--tls-ca', `${ca}.pem`];
 
-test('whoever is not reached over TLS is told why, and at once', async (t) => {
+withProgram('openssl', 'whoever is not reached over TLS is told why, and at once', async (t) => {
   t.timeout(300_000);
   for (const ca of ['ca', 'other-ca']) authority(ca);
   issue('node');
@@ -106,7 +107,7 @@ test('whoever is not reached over TLS is told why, and at once', async (t) => {
   t.deepEqual([code, stderr], [4, `cutcheck: no node answers at ${at('node')}\n`]);
 });
 
-test('members speak over TLS, and one without it is named with the cause', async (t) => {
+withProgram('openssl', 'members speak over TLS, and one without it is named with the cause', async (t) => {
   t.timeout(300_000);
   authority('group-ca');
   issue('members', { by: 'group-ca' });

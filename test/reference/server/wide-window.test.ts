@@ -8,6 +8,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { NodeServer, type TlsMaterial } from '../../../src/server/server.js';
 import { WINDOW } from '../../../src/server/wide-window.js';
+import { withProgram } from '../../support/with-program.js';
 
 async function opens(t: ExecutionContext, tls: TlsMaterial | null): Promise<void> {
   t.timeout(60_000);
@@ -31,7 +32,7 @@ test('a member may send several long messages before it hears from the other one
   t.deepEqual([http2.createServer, http2.createSecureServer], [createServer, createSecureServer], 'other servers of the process are as Node makes them');
 });
 
-test('over TLS too', async (t) => {
+withProgram('openssl', 'over TLS too', async (t) => {
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-window-'));
   t.teardown(() => rmSync(home, { recursive: true, force: true }));
   execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', 'key', '-out', 'pem', '-subj', '/CN=n1', '-addext', 'subjectAltName=IP:127.0.0.1'], { cwd: home, stdio: 'pipe' });

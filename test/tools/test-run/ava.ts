@@ -1,102 +1,103 @@
-/** Runs test files one after the other in one process of ava, and reads its TAP output. */
+/** Runs test files in one process of ava, which schedules them and prints their failures, and collects the results. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { z } from 'zod';
+import type { Plan } from './ava-config.js';
+import { fileTime, type Results } from './results.js';
+import { MARKER } from './shared-workers.js';
 
-export interface FileTime { seconds: number; cpuSeconds: number }
+const CONFIG = fileURLToPath(new URL('ava-config.js', import.meta.url));
+/** Many tests wait for timers or other processes, so one worker for each processor would leave some idle. */
+const CONCURRENCY = availableParallelism() + 1;
 
-/** The counts of a whole test run, and the time of each file by its name. */
-export class Results {
-  passed = 0;
-  failed = 0;
-  skipped = 0;
-  readonly times = new Map<string, FileTime>();
-  readonly print: (line: string) => void;
+/** Ava's remarks on its configuration, and its counts, which cover only a part of the run. */
+const NOISE = /^ {2}(. Using configuration|. Experiments are enabled|\d+ tests? (passed|skipped)$|─$)/;
+const PASSED = /^ {2}[✔√] /;
 
-  constructor(print: (line: string) => void = console.log) {
-    this.print = print;
-  }
+const avaEvent = z.object({
+  type: z.string(), testFile: z.string().default(''), title: z.string().default(''), skip: z.boolean().default(false),
+});
+type AvaEvent = z.infer<typeof avaEvent>;
 
-  fail(why: string): void {
-    this.print(why);
-    this.failed += 1;
-  }
+const FILE_FAILURES = ['hook-failed', 'uncaught-exception', 'unhandled-rejection', 'worker-failed', 'internal-error'];
 
-  /** Adds to the time of a file. */
-  spent(name: string, seconds: number, cpuSeconds: number): void {
-    const before = this.times.get(name) ?? { seconds: 0, cpuSeconds: 0 };
-    this.times.set(name, { seconds: before.seconds + seconds, cpuSeconds: before.cpuSeconds + cpuSeconds });
-  }
-
-  /** One line for each file, the slowest first. */
-  timeLines(): string[] {
-    const column = (seconds: number): string => `${seconds.toFixed(1).padStart(7)} s`;
-    return [...this.times].sort(([, one], [, other]) => other.seconds - one.seconds).map(([name, time]) =>
-      `  ${name.padEnd(20)}${column(time.seconds)}${time.cpuSeconds > 0 ? `${column(time.cpuSeconds)} of CPU` : ''}`);
-  }
+export interface AvaOptions {
+  readonly env?: NodeJS.ProcessEnv;
+  /** One test at a time, and one file at a time. */
+  readonly serial?: boolean;
+  readonly print?: (line: string) => void;
 }
 
-const TICKS_PER_SECOND = 100;
-
-/** The CPU time of a process and of its children that have ended. 0 without /proc, or if the process is gone. */
-function cpuSecondsOf(pid: number | undefined): number {
-  try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1').replace(/^.*\) /s, '').split(' ');
-    return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
-  } catch {
-    return 0;
-  }
-}
-
-/** Runs built test files, given by their paths from `root`. Prints failures and skipped tests as they come. */
-export async function runAva(root: string, files: readonly string[], results: Results, env = process.env) {
-  const names = files.map((file) => basename(file, '.test.js'));
-  const args = ['--tap', '--concurrency=1', ...files];
-  const ava = spawn(join(root, 'node_modules/.bin/ava'), args, { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] });
-  const exit = new Promise<number>((resolve) => { ava.once('exit', (code) => resolve(code ?? 1)); });
-
-  let current = names[0] ?? '';
-  let last = { at: performance.now(), cpuSeconds: 0 };
-  /** The time since the last result belongs to the file of this one. */
-  const clock = (): void => {
-    const now = { at: performance.now(), cpuSeconds: Math.max(last.cpuSeconds, cpuSecondsOf(ava.pid)) };
-    results.spent(current, (now.at - last.at) / 1_000, now.cpuSeconds - last.cpuSeconds);
-    last = now;
-  };
-
-  let [planned, seen, failed, inFailure] = [-1, 0, 0, false];
+/** Runs built test files in their order. @param files their paths from `root` */
+export async function runAva(
+  root: string, files: readonly string[], results: Results,
+  { env = process.env, serial = false, print = console.log }: AvaOptions = {},
+): Promise<void> {
+  if (files.length === 0) return;
+  const out = mkdtempSync(join(tmpdir(), 'cutcheck-ava-'));
+  const plan: Plan = { files: [...files], concurrency: CONCURRENCY, serial, out };
+  const ava = spawn(join(root, 'node_modules/.bin/ava'), ['--config', CONFIG], {
+    cwd: root, env: { ...env, CUTCHECK_TEST_PLAN: JSON.stringify(plan) }, stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const closed = once(ava, 'close');
   for await (const line of createInterface({ input: ava.stdout })) {
-    // Behind the plan come ava's own counts.
-    if (planned >= 0) continue;
-    const [, result, title = ''] = /^(ok|not ok) \d+ - (.*)$/.exec(line) ?? [];
-    if (line.startsWith('1..')) {
-      planned = Number(line.slice(3));
-      inFailure = false;
-    }
-    if (result !== undefined) {
-      // With several files, a title begins with the folders and the name of its file.
-      current = title.split(' › ').findLast((part) => names.includes(part)) ?? current;
-      clock();
-      seen += 1;
-      inFailure = result === 'not ok';
-      if (inFailure) failed += 1;
-      else results[line.includes('# SKIP') ? 'skipped' : 'passed'] += 1;
-    }
-    // A failure is shown whole; of the rest what was skipped or logged, and on a terminal every test.
-    const isShown = inFailure || line.includes('# SKIP') || line.startsWith('#   ') || line.includes(' remaining in ')
-      || (process.stdout.isTTY && result === 'ok');
-    if (!isShown) continue;
-    results.print(result === undefined ? line : `${result} - ${names.length === 1 ? `${current} › ` : ''}${title}`);
+    if (NOISE.test(line) || line.includes(MARKER)) continue;
+    if (process.stdout.isTTY || !PASSED.test(line)) print(line);
   }
-  clock();
-  results.failed += failed;
+  await closed;
 
-  const code = await exit;
-  const run = `the run of ${names.join(', ')}`;
-  // Where a hook fails, the tests of its file do not run.
-  if (planned < 0) results.fail(`${run} was cut short: no plan line, ${seen} seen`);
-  else if (failed > 0) return;
-  else if (planned !== seen) results.fail(`${run} was cut short: ${planned} tests planned, ${seen} seen`);
-  else if (code !== 0) results.fail(`all tests passed, and yet ${run} ended with exit code ${code}`);
+  const failuresBefore = results.failures.length;
+  count(readLines(join(out, 'events'), avaEvent), root, results);
+  results.times.push(...readLines(join(out, 'times'), fileTime));
+  rmSync(out, { recursive: true });
+  if (ava.exitCode !== 0 && results.failures.length === failuresBefore) {
+    results.failures.push({ what: `ava ended with ${ava.signalCode ?? `exit code ${ava.exitCode}`}: see above` });
+  }
+}
+
+function readLines<T>(path: string, schema: z.ZodType<T>): T[] {
+  if (!existsSync(path)) return [];
+  return readFileSync(path, 'utf8').trimEnd().split('\n').map((line) => schema.parse(JSON.parse(line)));
+}
+
+/** The source of a built test file. Ava takes a file without one as it is. */
+function sourceOf(root: string, built: string): string {
+  const path = relative(root, built);
+  return path.startsWith('dist/test/') ? path.replace(/^dist\//, '').replace(/\.js$/, '.ts') : path;
+}
+
+/** A leading dash would read as an option, and a leading exclamation mark would negate the pattern. */
+const patternOf = (title: string): string => title.replace(/^[-!]+/, '*');
+
+function count(events: readonly AvaEvent[], root: string, results: Results): void {
+  /** By worker: the file that is declaring its tests. */
+  const declaring = new Map<string, string>();
+  /** The source of each test that has no result yet. */
+  const pending = new Map<string, string>();
+  for (const { type, testFile, title, skip } of events) {
+    const key = `${testFile} ${title}`;
+    const worker = sourceOf(root, testFile);
+    if (title.startsWith(MARKER)) {
+      if (type === 'declared-test') declaring.set(testFile, sourceOf(root, join(root, title.slice(MARKER.length))));
+    } else if (type === 'declared-test') {
+      pending.set(key, declaring.get(testFile) ?? worker);
+    } else if (type === 'selected-test' && skip) {
+      results.skipped += 1;
+      pending.delete(key);
+    } else if (type === 'test-passed' || type === 'test-failed') {
+      if (type === 'test-passed') results.passed += 1;
+      else results.failures.push({ what: title, rerun: [pending.get(key) ?? worker, '--match', patternOf(title)] });
+      pending.delete(key);
+    } else if (FILE_FAILURES.includes(type)) {
+      results.failures.push({ what: `${worker}: ${type}`, rerun: [worker] });
+    }
+  }
+  for (const source of new Set(pending.values())) {
+    results.failures.push({ what: `${source}: some tests did not finish`, rerun: [source] });
+  }
 }

@@ -1,0 +1,28 @@
+// For `npx ava test/…/x.test.ts` and `npm run test:watch`. `npm test` has its own: test/tools/test-run/ava-config.ts.
+import { spawnSync } from 'node:child_process';
+import { basename } from 'node:path';
+import process from 'node:process';
+
+export default async function configuration({ projectDir }) {
+  const args = process.argv.slice(2);
+  const common = { timeout: '30m', workerThreads: false, require: ['./dist/test/tools/test-run/worker-setup.js'] };
+  // A built file runs as it is.
+  if (args.some((arg) => /(^|\/)dist\//.test(arg))) return { ...common, files: ['dist/**/*.test.js'] };
+
+  const { status } = spawnSync('npm', ['run', '--silent', 'build'], { cwd: projectDir, stdio: 'inherit' });
+  if (status !== 0) process.exit(1);
+  const { LONG } = await import('./dist/test/long.js');
+  const { buildBookFor } = await import('./dist/test/tools/test-run/book.js');
+  const { rebuildOnChange } = await import('./dist/test/tools/test-run/rebuild.js');
+  const named = args.filter((arg) => arg.includes('.test.ts')).map((arg) => basename(arg).split('.')[0]);
+  buildBookFor(projectDir, named);
+  if (args.includes('--watch') || args.includes('-w')) rebuildOnChange(projectDir);
+  // A long file runs only if files are named.
+  const leftOut = named.length > 0 ? [] : Object.keys(LONG).map((name) => `!test/**/${name}.test.ts`);
+  return {
+    ...common,
+    files: ['test/**/*.test.ts', '!test/released/**', ...leftOut],
+    typescript: { rewritePaths: { './': 'dist/' }, compile: false },
+    watchMode: { ignoreChanges: ['dist/**/.*', 'dist/**/*.d.ts', 'dist/suite.json', 'cutcheck-report/**'] },
+  };
+}

@@ -1,0 +1,22 @@
+/**
+ * Short test files that share one worker for each folder, where their tests run one at a time. Such a file has no
+ * top-level await, changes nothing global, waits little, and uses no title of another file in its folder.
+ */
+export const SMALL: readonly string[] = [
+  // adapters, cli, docs
+  'l2-adapter', 'safety-kit', 'command', 'print', 'safety-names', 'saved-files',
+  'docs', 'own-run', 'player-columns', 'player-report', 'readme-adapter', 'results-page',
+  // reference
+  'appliers', 'crypto', 'entries', 'files', 'kek', 'nonces', 'raft-core', 'sidecar', 'stores', 'entry-point',
+  'acknowledged', 'batches', 'differing-members', 'group-id', 'group-lasts', 'group', 'grown-groups', 'node-queue',
+  'open-snapshots', 'snapshot-transfers', 'solo', 'admin-service', 'leader-change', 'leader', 'replica-faults',
+  'replica-start', 'replica', 'sealing', 'snapshots', 'start-guards', 'values-aside', 'disk-advice', 'long-messages',
+  // rehearse, runner
+  'audit', 'history', 'rehearse-answers', 'rehearse-reports',
+  'causes', 'chain', 'disk-model', 'judging', 'last-words', 'plaintext', 'prepared', 'replay', 'safety-connection',
+  'safety-protocol', 'scenario-run',
+  // selftest, suite
+  'edits', 'mutations', 'rules', 'selftest',
+  'coherence', 'leader-scenarios', 'oracle', 'scenario-patterns', 'scenarios', 'vector-cases', 'vector-import',
+  'vectors',
+];

@@ -1,0 +1,21 @@
+/** Ava loads this into each worker before its test file. */
+import { appendFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import test from 'ava';
+import fc from 'fast-check';
+import { optimizeOnlyHotCode } from '../../../conformance/shared/warm-up.js';
+import { SEED } from '../../support/seed.js';
+import { cpuSeconds } from './cpu-time.js';
+import type { FileTime } from './results.js';
+
+/** @param timesFile gets a line of JSON with the worker's times, at its exit */
+export default function setUpWorker(timesFile?: string): void {
+  optimizeOnlyHotCode();
+  fc.configureGlobal({ seed: SEED });
+  if (timesFile === undefined) return;
+  const name = basename(test.meta.file, '.test.js');
+  process.once('exit', () => {
+    const time: FileTime = { name, seconds: process.uptime(), cpuSeconds: cpuSeconds() };
+    appendFileSync(timesFile, `${JSON.stringify(time)}\n`);
+  });
+}
