@@ -12,7 +12,7 @@ import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
 
 /**
- * The parts on which the entry at `index` is tried, to decide whether it is rejected. Only a copy of them may be changed.
+ * The parts on which the entry at `index` is tried, to decide whether it is rejected. The trial changes only a copy.
  *
  * @clause repair/replay repair/replicated-verdict
  */

@@ -7,7 +7,7 @@ import { clauses } from '../../spec/clauses.js';
 import { serve } from '../../conformance/adapters/serve.js';
 import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
 import { Able } from '../../conformance/runner/explore/able.js';
-import { explore, type Explored } from '../../conformance/runner/explore/explore.js';
+import { explore, glance, type Explored } from '../../conformance/runner/explore/explore.js';
 import { FREEDOMS } from '../../conformance/runner/explore/freedoms.js';
 import { Player } from '../../conformance/runner/explore/player.js';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -61,6 +61,16 @@ test('a fault becomes a short scenario that the reference passes and the store f
     t.deepEqual(await failing(baseCommand('repaired'), scenario, name), []);
     t.not((await failing(command, scenario, name)).length, 0);
   }
+});
+
+test('a history with rejected entries finds a store that accepts them on replay', async (t) => {
+  const findingsOf = async (command: readonly string[]) =>
+    (await glance({ command, start, profile: 'repaired', slow: 20, from: 20, histories: 1 }))?.found ?? [];
+  t.deepEqual(await findingsOf(baseCommand('repaired')), []);
+  const found = await findingsOf(mutantCommand('replay-accepts-rejected'));
+  t.deepEqual(found.map(({ first }) => first.finding.kind), ['breaks I10']);
+  // An invariant that the reference breaks too would never be reported.
+  t.is(found[0]?.first.due.broken.size, 0);
 });
 
 test('what the spec leaves open stands beside its clause, and the comparison knows it', (t) => {

@@ -38,7 +38,8 @@ export const FREEDOMS: readonly Freedom[] = [
   // Only the reference under `proposal` keeps an accepted proposal when the role changes.
   {
     clause: '6E-2/proposal-resolved-once', parts: true,
-    holds: ({ op, path, expected, got }) => op === 'role' && path[0] === 'tickets' && expected === 'accepted' && got === 'lost',
+    holds: ({ op, path, expected, got }) =>
+      op === 'role' && path[0] === 'tickets' && expected === 'accepted' && got === 'lost',
   },
   { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
 ];

@@ -146,7 +146,7 @@ export class LogHistory extends Story {
     const [storage, raft] = ['rejected-storage', 'rejected-raft'];
     const writers = [storage, raft].map((key) => ({ key, ...this.#proposer }));
     this.#append(this.#active('raft') === null
-      ? { rotation: { key: raft, purpose: 'raft', proposer: this.#proposer } }
+      ? { rotation: { key: storage, purpose: 'storage', proposer: this.#proposer } }
       : { bootstrap: { storage, raft, writers } });
     this.#log = this.#log.map((entry) => entry === this.#log.at(-1) ? { ...entry, payload: null } : entry);
   }

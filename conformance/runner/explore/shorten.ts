@@ -20,7 +20,8 @@ export async function shorten(
   const shows = async (steps: readonly Step[]): Promise<boolean> => {
     if (steps.length === 0 || isOverBudget()) return false;
     const due = await reference.play({ ...first.due.history, steps });
-    if (due.played.stopped !== null || !isLegal(due) || due.wrong) return false;
+    // A history with rejected entries is wrong from the start, on purpose.
+    if (due.played.stopped !== null || !isLegal(due) || (due.wrong && !first.due.wrong)) return false;
     const finding = findingOf(due, await tested.play(due.history));
     if (finding?.kind !== first.finding.kind || !isSound(due, finding)) return false;
     shortest = { due, finding };
