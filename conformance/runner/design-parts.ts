@@ -93,7 +93,8 @@ export function withAbsentEpochs(failure: Failure, absent: readonly string[]): F
   const field = /(?:^|\.)(epoch|counter)$/.exec(failure.member ?? '')?.[1];
   if (field === undefined || failure.step?.op === 'state' || !absent.includes('epochs')) return failure;
   const why = `bytes of the nonce: the store reports no epochs, so this is no ${field}`;
-  return { ...failure, got: `${failure.got} (${why})` };
+  const wording = failure.wording && { ...failure.wording, got: `${failure.wording.got} (${why})` };
+  return { ...failure, got: `${failure.got} (${why})`, ...wording && { wording } };
 }
 
 /** These expect a refusal. A store whose snapshots carry the keys installs them safely, so only a halt shows H16. */

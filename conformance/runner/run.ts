@@ -23,6 +23,7 @@ import type { About } from './report/transcripts.js';
 import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
 import { runCrashes } from './crashes/runs.js';
+import { diagnose } from './diagnosis/diagnosis.js';
 import { PartWatch } from './design-parts.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
@@ -209,6 +210,13 @@ const MOST_RECORDED = 100;
 /** Judged of the system calls alone. */
 const SYNCS: PlannedCheck = { id: SYNCS_CHECK, clause: 'base/log-append', kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' };
 
+function blamable(checks: readonly PlannedCheck[], baseline: RunOptions['baseline']): Map<string, PlannedCheck>[] {
+  const required = checks.filter((check) => check.required).map((check) => [check.id, check] as const);
+  const known = new Set(baseline?.known.map(({ check }) => check));
+  const lists = known.size === 0 ? [required] : [required.filter(([id]) => !known.has(id)), required];
+  return lists.map((list) => new Map(list));
+}
+
 class Judging {
   readonly #options: RunOptions;
   readonly #selected: ReadonlySet<string>;
@@ -223,6 +231,9 @@ class Judging {
   /** The failed cases of scenarios as they went, for the page of the report. */
   readonly recordings = new Map<string, Recording>();
   #required: ReadonlySet<string> = new Set();
+  /** The checks that a diagnosis may blame, in the order of preference: a known failure hides no new one. */
+  #blamable: readonly ReadonlyMap<string, PlannedCheck>[] = [];
+  #reasons: HelloReply['reasons'] = {};
   #processes = 0;
   #failed = false;
   /** The files of the log, where the system calls are judged. */
@@ -268,6 +279,8 @@ class Judging {
 
     const required = new Set(plan.event.checks.filter((check) => check.required).map(({ id }) => id));
     this.#required = required;
+    this.#blamable = blamable(plan.event.checks, this.#options.baseline);
+    this.#reasons = hello.reasons;
     const emit = (event: RunEvent): void => {
       if (event.type === 'verdict' && event.verdict !== 'passed' && required.has(event.check)) this.#failed = true;
       this.#log.add(event);
@@ -319,6 +332,9 @@ class Judging {
   readonly #record: Recorder = (id, scenario, played, verdicts) => {
     const counts = verdicts.some(({ check, failure }) => failure !== null && this.#required.has(check));
     if (counts && this.#options.out !== null && this.recordings.size < MOST_RECORDED) this.recordings.set(id, recordingOf(scenario, played, verdicts));
+    if (!counts || this.#options.brief === true) return [];
+    const play = { id, scenario, played, verdicts, reasons: this.#reasons };
+    return this.#blamable.flatMap((checks) => diagnose({ ...play, checks }) ?? []).slice(0, 1);
   };
 
   readonly #givenFirst: SessionsOf = (onEvent, signal) => {

@@ -1,7 +1,7 @@
 /** What a run says of a store: one cause for all that it has failed, and the capabilities that a scenario really needs. */
 import test from 'ava';
 import { CAPABILITIES, hasCapability, operations, type Capability } from '../../conformance/protocol/operations.js';
-import { causesOf, sizeOf } from '../../conformance/runner/report/causes.js';
+import { causesOf } from '../../conformance/runner/report/causes.js';
 import type { Failure } from '../../conformance/runner/report/events.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { helloReply } from '../../conformance/protocol/messages.js';
@@ -19,29 +19,39 @@ const failed = (id: string, step: number, got: string, more: Partial<Failure> = 
   const scenario = id.slice(0, id.lastIndexOf('/'));
   return {
     check: { id, clause: 'base/applied-index', kind: 'scenario', scenario, cases: 1, required: true, run: 'sent' }, verdict: 'failed', exercised: true,
-    cases: [{ id: scenario, verdict: 'failed', failure: { kind: 'answer', expected: 'another', got, step: { number: step, node: 'n1', op: 'apply' }, ...more } }],
+    cases: [{ id: scenario, verdict: 'failed', failure: { kind: 'answer', answer: { result: 'ok', reasons: [] }, expected: 'another', got, step: { number: step, node: 'n1', op: 'apply' }, ...more } }],
   };
 };
 
+const idsOf = (checks: readonly TalliedCheck[]): string[] => checks.map(({ check }) => check.id);
+const causes = (...checks: TalliedCheck[]) => causesOf(checks, { checks, diagnoses: new Map(), end: {} });
+const ofClause = (clause: string, each: TalliedCheck): TalliedCheck => ({ ...each, check: { ...each.check, clause } });
+
 test('checks are grouped by the first step that differed, and the same difference elsewhere is the same cause', (t) => {
-  const causes = causesOf([
-    failed('a/one/late', 9, 'halted: ["key-not-loaded"]'), failed('a/one/early', 4, 'halted before "4" (envelope-too-short)'),
-    failed('b/two/early', 7, 'halted before "6" (envelope-too-short)'), failed('b/two/late', 8, 'chain: "00aa"'),
-    failed('c/other/alone', 2, 'ok'),
-  ]);
-  t.deepEqual(causes.map((cause) => [cause.shown.map(({ check }) => check.id), sizeOf(cause)]), [[['a/one/early'], 4], [['c/other/alone'], 1]]);
+  const found = causes(
+    ofClause('base/compaction', failed('c/other/alone', 2, 'ok')),
+    ofClause('base/lease-entry', failed('a/one/late', 9, 'halted: ["key-not-loaded"]')),
+    failed('a/one/early', 4, 'halted before "4" (envelope-too-short)'),
+    failed('b/two/early', 7, 'halted before "6" (envelope-too-short)'),
+    ofClause('base/start', failed('d/three/early', 3, 'halted before "2" (envelope-too-short)')),
+    ofClause('base/lease-entry', failed('b/two/late', 8, 'chain: "00aa"')),
+  );
+  t.deepEqual(found.map(({ symptom, checks }) => [symptom?.check, checks.length]), [['a/one/early', 5], ['c/other/alone', 1]]);
 });
 
 test('starts that had to be refused for different reasons are different causes', (t) => {
   const started = (id: string, expected: string): TalliedCheck => failed(id, 4, 'ok', { expected, step: { number: 4, node: 'n1', op: 'open' } });
-  const causes = causesOf([started('a/one/log', 'refused (log-unreadable)'), started('b/two/log', 'refused (log-unreadable)'), started('c/three/kek', 'refused (kek-mismatch)')]);
-  t.deepEqual(causes.map(sizeOf), [2, 1]);
+  const found = causes(
+    started('a/one/log', 'refused (log-unreadable)'), started('b/two/log', 'refused (log-unreadable)'),
+    ofClause('6E-3/kek-mismatch', started('c/three/kek', 'refused (kek-mismatch)')),
+  );
+  t.deepEqual(found.map(({ checks }) => idsOf(checks)), [['a/one/log', 'b/two/log'], ['c/three/kek']]);
 });
 
-test('checks that a stop has kept from being reached are shown together', (t) => {
-  const stop = { kind: 'setup' } as const;
-  const [cause] = causesOf([failed('a/one/first', 3, 'n1.open came to refused', stop), failed('a/one/second', 3, 'n1.open came to refused', stop)]);
-  t.deepEqual(cause?.shown.map(({ check }) => check.id), ['a/one/first', 'a/one/second']);
+test('checks that a stop has kept from being reached have one cause', (t) => {
+  const stopped = (id: string): TalliedCheck => failed(id, 3, 'n1.open came to refused', { kind: 'setup' });
+  const found = causes(stopped('a/one/first'), ofClause('base/start', stopped('a/one/second')));
+  t.deepEqual(found.map(({ checks }) => idsOf(checks)), [['a/one/first', 'a/one/second']]);
 });
 
 test('a scenario needs the capability of every operation in its steps', (t) => {

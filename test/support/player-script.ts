@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createContext, runInContext } from 'node:vm';
 import type { ExecutionContext } from 'ava';
-import { beatsOf } from '../../docs/book/player/beats.js';
+import { beatsOf } from '../../conformance/runner/diagnosis/narration.js';
 import type { play } from '../../docs/book/player/engine.js';
 import { framesOf } from '../../docs/book/player/frames.js';
 import { runsOf, type Run } from '../../docs/book/player/play.js';

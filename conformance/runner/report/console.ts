@@ -1,17 +1,16 @@
 /** The summary on the console, made from the events of a run: a block for each cause of failures, then the closing lines. Pure. */
 import type { Palette } from '../../shared/print.js';
 import { comparedLines, listNotes, newsOf } from './baseline.js';
-import { causesOf, isOfAbsent, sizeOf, type Cause } from './causes.js';
+import { causesOf, type Cause } from './causes.js';
+import { causeBlocks } from './failure-text.js';
 import { verdictDetails, verdictLine } from './headline.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import { milestoneTable } from './milestones.js';
-import { again, caseWords, replay } from './report-json.js';
 import type { Report } from './schema.js';
-import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
+import { shelfOf, type Tally } from './tally.js';
 import { count } from '../../../spec/common/text.js';
 
 const SHOWN_CASES = 3;
-const SHOWN_CAUSES = 10;
 const SHOWN_CLAUSES = 5;
 
 export interface ConsoleOptions {
@@ -27,17 +26,16 @@ export interface ConsoleOptions {
 export function consoleOf(tallied: Tally, report: Report, out: string | null, colors: Palette, { known = () => [], records = false, figures = false }: ConsoleOptions = {}): string {
   const failing = newsOf(tallied);
   const { absent = [] } = tallied.end;
-  const causes = causesOf(failing, absent);
-  const hidden = causes.slice(SHOWN_CAUSES);
-  const rest = hidden.length === 0 ? [] : [`${count(hidden.length, 'more cause')} failed ${count(hidden.reduce((sum, one) => sum + sizeOf(one), 0), 'check')}; report.json has all of them`];
+  const causes = causesOf(failing, tallied);
   const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());
-  const guess = like === null ? [] : [`looks like: ${like.wrong} (${like.clause}; "cutcheck explain ${like.id}" has more)`];
-  return [...causes.slice(0, SHOWN_CAUSES).map((one) => told(one, tallied, colors)), ...rest, ...guess, ...absentParts(causes, absent), closing(tallied, report, out, colors, { records, figures })].join('\n\n') + '\n';
+  const hint = like === null ? [] : [`     looks like: ${like.wrong} (${like.clause}; "cutcheck explain ${like.id}" has more)`];
+  const blocks = [...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
+  return [...blocks, closing(tallied, report, out, colors, { records, figures })].join('\n\n') + '\n';
 }
 
 /** Says which failures come from a part of the design that the store lacks, and not from a bug. */
 function absentParts(causes: readonly Cause[], absent: readonly string[]): string[] {
-  const checks = causes.filter((one) => isOfAbsent(one, absent)).reduce((sum, one) => sum + sizeOf(one), 0);
+  const checks = causes.filter((one) => one.isOfAbsent).reduce((sum, one) => sum + one.checks.length, 0);
   return checks === 0 ? [] : [[
     `The store shows no ${absent.map((field) => `"${field}"`).join(', ')} in its state. `
       + `That probably fails ${count(checks, 'check')}, listed last.`,
@@ -45,44 +43,9 @@ function absentParts(causes: readonly Cause[], absent: readonly string[]): strin
   ].join('\n')];
 }
 
-/** One cause: the check where it shows first, or those that were not reached behind it, and how many more depend on it. */
-function told({ shown, others }: Cause, tallied: Tally, colors: Palette): string {
-  const text = shown.length > 1 ? stop(shown, tallied, colors) : shown.map((each) => block(each, tallied, colors)).join('');
-  if (others.length === 0) return text;
-  const named = others.slice(0, SHOWN_CASES).map(({ check }) => check.id).join(', ');
-  return `${text}\n     fails ${count(others.length, 'more check')}: ${named}${others.length > SHOWN_CASES ? ' …' : ''}`;
-}
-
-/** The checks of a scenario that ended before them. */
-function stop(checks: readonly TalliedCheck[], { run, kept }: Tally, colors: Palette): string {
-  const [{ id = '', failure } = {}] = checks.flatMap(({ cases }) => cases).filter((one) => one.failure !== undefined);
-  const scenario = checks[0]?.check.scenario ?? '';
-  const file = kept.get(id);
-  return [
-    `${colors.red('FAIL')} ${scenario}   stopped before ${count(checks.length, 'check')}`,
-    ...(failure === undefined ? [] : [`     ${caseWords(id, failure)}`, `       got      ${failure.got}`]),
-    ...checks.map(({ check }) => `     not reached: ${check.id}   ${check.clause}`),
-    `     again: ${again(run, `${scenario}/*`)}`, ...(file === undefined ? [] : [`     replay: ${replay(run, file)}`]),
-  ].join('\n');
-}
-
-function block({ check, verdict, cases }: TalliedCheck, { run, kept }: Tally, colors: Palette): string {
-  const failed = cases.filter(({ failure }) => failure !== undefined);
-  const shown = failed.slice(0, SHOWN_CASES).flatMap(({ id, failure }) => {
-    if (failure === undefined) return [];
-    const notes = failure.order_dependent === true ? ' (passes in a fresh process)' : '';
-    return [`     ${caseWords(id, failure)}`, `       expected ${failure.expected}`, `       got      ${failure.got}${notes}`];
-  });
-  const more = failed.length > SHOWN_CASES ? [`     and ${failed.length - SHOWN_CASES} more of ${count(Math.max(check.cases, cases.length), 'case')}`] : [];
-  const none = failed.length === 0 ? ['     not run'] : [];
-  const file = failed.map(({ id }) => kept.get(id)).find((each) => each !== undefined);
-  const replays = file === undefined ? [] : [`     replay: ${replay(run, file)}`];
-  return [`${colors.red(verdict === 'failed' ? 'FAIL' : 'UNSUPPORTED')} ${check.id}   ${check.clause}`, ...shown, ...more, ...none, `     again: ${again(run, check.id, failed[0]?.id)}`, ...replays].join('\n');
-}
-
 /** What the verdict means, for a user who sees it for the first time. */
 function meaning({ verdict, milestone, summary: { passed, failed, unsupported, deselected } }: Report): string {
-  if (verdict !== 'conformant') return failed + unsupported === 0 ? 'No required check has passed, so this run says nothing about your store.' : `${count(failed + unsupported, 'required check')} did not pass. Begin with the first one above.`;
+  if (verdict !== 'conformant') return failed + unsupported === 0 ? 'No required check has passed, so this run says nothing about your store.' : `${count(failed + unsupported, 'required check')} did not pass. Begin with the first cause above.`;
   const scope = milestone === undefined ? '' : ` up to ${milestone}`;
   return deselected === 0 ? `All ${count(passed, 'required check')}${scope} passed.` : `${count(passed, 'required check')} passed, and none failed. The others were left out of this run.`;
 }
@@ -106,7 +69,7 @@ function closing(tallied: Tally, report: Report, out: string | null, colors: Pal
     ].join(' · '));
     if (figures || report.crashes.asked !== 'none') lines.push(...scenarioLines(report, crashes, hello));
     if (figures) lines.push(...figureLines(tallied, report));
-    else if (report.holesExposed.length > 0) lines.push(`holes exposed: ${report.holesExposed.join(' ')}`);
+    else if (report.holesExposed.length > 0) lines.push(`findings exposed: ${report.holesExposed.join(' ')}`);
   }
   const settled = records ? listNotes(tallied) : [];
   lines.push(...report.notes.filter((note) => !settled.includes(note)).map((note) => `note: ${note}`));
@@ -124,7 +87,7 @@ function figureLines({ plan, checks }: Tally, { chapters, holesExposed, notRequi
   const looked = checks.some(({ check, verdict }) => check.clause.startsWith('repair/') && verdict !== 'not-declared' && verdict !== 'deselected');
   lines.push([
     `proposal ${chapters.proposal.passed}/${chapters.proposal.run}`, `repair ${chapters.repair.passed}/${chapters.repair.run}${looked ? '' : there ? ' (none run)' : ' (none at this level)'}`,
-    `holes exposed: ${holesExposed.join(' ') || (looked ? 'none' : `none looked for${there ? '' : ' at this level'}`)}`,
+    `findings exposed: ${holesExposed.join(' ') || (looked ? 'none' : `none looked for${there ? '' : ' at this level'}`)}`,
   ].join(' · '));
   const { held, exposed, unsupported, not_tried: untried } = notRequired;
   if (held + exposed + unsupported + untried > 0) {

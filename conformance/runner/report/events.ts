@@ -40,8 +40,23 @@ export const failure = z.object({
   /** Of a scenario. */
   step: z.object({ number: z.int().min(1).describe('From 1.'), node: z.string(), op: z.string() }).optional().describe('The step of the scenario at which it showed.'),
   holes: z.array(z.string()).optional().describe('The holes that it exposes where the profile does not demand the check.'),
+  wording: z.object({ expected: z.string(), got: z.string() }).optional()
+    .describe('`expected` and `got` in words, with lookups resolved and only the difference shown.'),
 });
 export type Failure = z.infer<typeof failure>;
+
+const symptom = z.object({
+  clause: z.string(),
+  source: z.enum(['vector', 'check', 'invariant', 'step', 'unreached'])
+    .describe('`step`: a step went wrong, and its outcome names the clause. `unreached`: the check was never judged.'),
+  check: z.string().optional(),
+  says: z.string().optional().describe('What the check demands.'),
+  expected: z.string(),
+  got: z.string(),
+  signature: z.string().describe('The same for the same behaviour in any scenario.'),
+  step: failure.shape.step,
+});
+export type Symptom = z.infer<typeof symptom>;
 
 /** The rows of the verdict. */
 export const ROWS = ['base', ...MILESTONES, 'repairs'] as const;
@@ -112,6 +127,7 @@ export const events = z.discriminatedUnion('type', [
   z.object({ type: z.literal('group-lost'), group: z.string(), detail: z.string() }),
   z.object({
     type: z.literal('scenario'), scenario: z.string(), disk: z.enum(['dir', 'virtual']), sync: z.boolean().describe('The node was asked to sync.'), ms,
+    stopped: z.string().optional().describe('The step that ended it early, and why.'),
   }).describe('A scenario was run.'),
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),
@@ -120,6 +136,11 @@ export const events = z.discriminatedUnion('type', [
   }).describe('A scenario was run with a crash. The requests and replies of one that was survived are left out.'),
   /** A second verdict on a case replaces the first: an answer may be repeated long after its group. */
   z.object({ type: z.literal('verdict'), check: z.string(), case: z.string(), verdict: z.enum(['passed', 'failed', 'unsupported']), failure: failure.optional() }),
+  z.object({
+    type: z.literal('diagnosis'), case: z.string(), title: z.string(),
+    story: z.array(z.string()).describe('The steps up to the first that went wrong, as sentences.'),
+    symptoms: z.array(symptom).describe('What is wrong at that step.'),
+  }).describe('Where a failed case of a scenario first went wrong. It changes no verdict.'),
   z.object({ type: z.literal('kept'), case: z.string(), file: z.string().describe('Its path, which begins with the directory of the reports.') }).describe('The transcript of a failing case of a scenario was kept in a file of its own.'),
   z.object({ type: z.literal('explored'), notes: z.array(z.string()), histories: z.int().min(1).optional().describe('So many were played; absent: none.') }).describe('Drawn histories were played, and compared with the reference. An invariant that broke has its verdict.'),
   z.object({

@@ -12,12 +12,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { knownBy, newsOf } from './baseline.js';
-import { causesOf, type Cause } from './causes.js';
-import type { Failure } from './events.js';
+import { causesOf } from './causes.js';
+import { CAUSES_STYLE, causeSections, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
-import { again } from './report-json.js';
 import type { Report } from './schema.js';
-import type { Tally, TalliedCheck } from './tally.js';
+import type { Tally } from './tally.js';
 import { testedPart, type Scenarios } from './tested.js';
 import { count, jsonText, printable } from '../../../spec/common/text.js';
 
@@ -54,16 +53,17 @@ function player(): Player | null {
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
-  const [news, known] = [false, true].map((is) => partsOf(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied.end.absent), tallied, scenarios));
+  const [news, known] = [false, true].map((is) => causeSections(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied), tallied));
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
   return [
-    ...pageHead(report.verdict, STYLE, plays?.policy), '<body>', '<main>',
+    ...pageHead(report.verdict, `${STYLE}\n${CAUSES_STYLE}`, plays?.policy), '<body>', '<main>',
     `<h1 class="${report.verdict}">${text(by === null ? 'The adapter' : printable(by.name, 100))} is ${text(report.verdict)}</h1>`,
-    `<p>${text(report.headline)}</p>`,
+    `<p class="facts">${text(report.headline)}</p>`,
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
     `<p class="facts">${summary.passed} of ${count(summary.total, 'required check')} passed · seed ${text(report.seed)} · ${text(report.started)}</p>`,
+    ...milestoneHtml(report.milestones ?? [], tallied.run),
     ...news ?? [],
     ...known === undefined || known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
     ...tallied.plan === null ? [] : testedPart(tallied, report, scenarios, plays !== null), '</main>',
@@ -74,46 +74,6 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     '</body>', '</html>', '',
   ].join('\n');
 }
-
-// ── What failed ─────────────────────────────────────────────────────────────────────────────────────────────────
-
-interface Failed { readonly id: string; readonly title: string; readonly says: readonly string[]; readonly again: string; readonly isScenario: boolean }
-
-/** A section for each cause: the case in which it shows first, and the others. */
-function partsOf(causes: readonly Cause[], tallied: Tally, scenarios: Scenarios): string[] {
-  const told = new Set<string>();
-  return causes.flatMap(({ shown, others }, at) => {
-    const cases = [...shown, ...others].flatMap((each) => failedIn(each, tallied, scenarios)).filter(({ id }) => !told.has(id) && told.add(id));
-    const [first, ...rest] = cases.map((one) => article(one));
-    if (first === undefined) return [];
-    const more = rest.length === 0 ? [] : [`<details><summary>${count(rest.length, 'more case')} ${rest.length === 1 ? 'fails' : 'fail'} after the same difference</summary>`, ...rest, '</details>'];
-    return [`<section aria-label="Cause ${at + 1} of ${causes.length}">`, first, ...more, '</section>'];
-  });
-}
-
-/** The cases of a failed check: of a scenario with all that failed in it, of vectors the group as one. */
-function failedIn({ check, cases }: TalliedCheck, { run, checks }: Tally, scenarios: Scenarios): Failed[] {
-  const remarks = new Map((run.baseline?.known ?? []).map(({ check: id, remark }) => [id, remark]));
-  const failed = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, failure }]);
-  if (check.kind === undefined || failed.length === 0) {
-    const rest = failed.length > SHOWN_CASES ? [`<p>and ${failed.length - SHOWN_CASES} more in report.json</p>`] : [];
-    return [{ id: check.id, title: check.id, isScenario: false, again: again(run, check.id), says: [...failed.slice(0, SHOWN_CASES).map(({ id, failure }) => failureHtml(id, check.clause, failure, remarks.get(check.id))), ...rest, ...failed.length === 0 ? ['<p>It was not run.</p>'] : []] }];
-  }
-  return failed.map(({ id }) => ({
-    id, title: scenarios.get(id.split('@')[0] ?? id)?.title ?? id, isScenario: true, again: again(run, check.id),
-    says: checks.filter((one) => one.check.required).flatMap((one) => one.cases.flatMap(({ id: of, failure }) => of !== id || failure === undefined ? [] : [failureHtml(one.check.id, one.check.clause, failure, remarks.get(one.check.id))])),
-  }));
-}
-
-const SHOWN_CASES = 5;
-
-/** `remark`: what a user has written beside it in the list of known failures. */
-const failureHtml = (what: string, clause: string, { expected, got, step, member }: Failure, remark = ''): string =>
-  `<dl><dt>${text(what)} <code>${text(clause)}</code></dt><dd><b>Expected</b> ${text(expected)}</dd><dd class="got"><b>Got</b> ${text(got)}</dd>`
-  + `${step === undefined ? '' : `<dd><b>At</b> step ${step.number}, ${text(step.node)}.${text(step.op)}${member === undefined ? '' : `, ${text(member)}`}</dd>`}${remark === '' ? '' : `<dd><b>Remark</b> ${text(remark)}</dd>`}</dl>`;
-
-const article = ({ id, title, says, again: command, isScenario }: Failed): string =>
-  `<article${isScenario ? ` data-case="${text(id)}"` : ''}><h2>${text(title)}</h2>${isScenario ? `<p class="facts">${text(id)}</p>` : ''}${says.join('')}<p class="facts">Again: <code>${text(command)}</code></p></article>`;
 
 const STYLE = `article { margin-bottom: 1.5rem } details > article { margin: 1.5rem 0 2.5rem } cut-run { margin-top: 1.2rem } a { color: var(--link) }
 :root { --link: light-dark(#1558a0, #93bff0) } .tested h2 { margin: 0 0 .6rem } .tested h3 { margin: 1.8rem 0 .4rem; font-size: 1.1rem } .tested span { color: var(--soft); font-weight: 400 } .tested i { font-style: normal; font-weight: 400; font-size: .9rem; color: var(--soft); white-space: nowrap }

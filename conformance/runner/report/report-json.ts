@@ -2,11 +2,12 @@
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
-import { comparedWith, listNotes } from './baseline.js';
+import { comparedWith, listNotes, newsOf } from './baseline.js';
+import { causesOf, type Cause } from './causes.js';
 import { DEATHS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
 import { headline, isUnsearched } from './headline.js';
 import { milestoneRows } from './milestones.js';
-import type { Report, Verdict } from './schema.js';
+import type { CauseReport, Report, Verdict } from './schema.js';
 import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
@@ -67,6 +68,7 @@ export function reportOf(tallied: Tally): Report {
     scenarios: scenariosOf(required, scenarios),
     crashes: { asked: run.crash ?? 'none', ...crashesOf(crashes) },
     clauses: { exercised: requiredClauses.length - missing.length, required: requiredClauses.length, missing },
+    causes: causesOf(newsOf(tallied), tallied).map((cause) => causeReport(cause, tallied)),
     failures: checks.flatMap(({ check, cases }) => cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{
       check: check.id, clause: check.clause, case: id, kind: failure.kind, required: check.required,
       expected: named(failure.member, failure.expected), got: named(failure.member, failure.got),
@@ -76,18 +78,55 @@ export function reportOf(tallied: Tally): Report {
     }])),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
-    notes: [...listNotes(tallied), ...searchNotes(tallied), ...checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0) ? ['--strace saw no answer behind a write to the log, so the syncs were not judged'] : [], ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
+    notes: [...listNotes(tallied), ...searchNotes(tallied), ...checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0) ? [NO_SYNCS_SEEN] : [], ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
   };
 }
+
+const NO_SYNCS_SEEN = '--strace saw no answer after a write to the log, so the syncs were not judged; '
+  + 'the role log must also match temporary files';
+
+/** A cause as report.json, the console and the page show it. */
+export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Tally): CauseReport {
+  const { id, diagnosis } = shown;
+  // The command runs a check that has failed in this run: the blamed one may not have been selected.
+  const { check, cases } = shown.checks.find((each) => each.check.id === symptom?.check) ?? shown.checks[0] as TalliedCheck;
+  const clause = symptom?.clause ?? check.clause;
+  const firstCase = check.kind === undefined ? cases.find(({ failure }) => failure !== undefined)?.id ?? id : id;
+  return {
+    clause,
+    ...(Object.hasOwn(clauses, clause) && { rule: plainSentence(clauses[clause as ClauseId].text) }),
+    checks: checks.map((each) => each.check.id),
+    case: id,
+    ...(diagnosis !== undefined && { title: diagnosis.title, story: diagnosis.story }),
+    ...(symptom?.step !== undefined && { step: symptom.step }),
+    ...(symptom?.check !== undefined && { check: symptom.check }),
+    ...(symptom?.says !== undefined && symptom.source !== 'unreached' && { says: symptom.says }),
+    expected: symptom?.expected ?? 'a result',
+    got: symptom?.got ?? 'not run',
+    again: again(run, check.id, id),
+    ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
+  };
+}
+
+/** The Markdown of a clause without its links and emphasis. */
+const plainSentence = (markdown: string): string => markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('*', '');
 
 /** What an adapter needs so that its disks are searched for plaintext. */
 function searchNotes(tallied: Tally): string[] {
   if (!isUnsearched(tallied)) return [];
-  const why = tallied.hello?.stateEncrypted === true
+  return [`the disks were not searched for plaintext: ${whyUnsearched(tallied)}`];
+}
+
+function whyUnsearched({ run, hello, scenarios }: Tally): string {
+  const stopped = scenarios.find(({ scenario }) => scenario === 'disk/nothing-readable')?.stopped;
+  if (stopped !== undefined) {
+    const excuse = run.profile === 'proposal' ? '; the profile proposal allows that' : '';
+    return `disk/nothing-readable stopped at ${stopped}${excuse}`;
+  }
+  return hello?.stateEncrypted === true
     ? 'no node came to the end of disk/nothing-readable with files and a "cutover" in its state'
     : 'no node came to the end of disk/nothing-readable with files and a storage cutover in its sidecar; '
       + 'if the store encrypts its state from the cutover of the log on, declare "stateEncrypted": true';
-  return [`the disks were not searched for plaintext: ${why}`];
 }
 
 /** Failed by nothing but a scenario that did not get to it. */

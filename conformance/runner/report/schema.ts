@@ -38,6 +38,23 @@ const milestoneRow = z.object({
 });
 export type MilestoneRow = z.infer<typeof milestoneRow>;
 
+const cause = z.object({
+  clause: z.string(),
+  rule: z.string().optional().describe('The sentence of the clause.'),
+  checks: z.array(z.string()).describe('The failed checks that it accounts for.'),
+  case: z.string().describe('The shortest case that shows it. The other fields are about this case.'),
+  title: z.string().optional(),
+  story: z.array(z.string()).optional().describe('The steps that led to it, as sentences.'),
+  step: reportFailure.shape.step,
+  check: z.string().optional().describe('The check that shows it. Absent: a step went wrong before any check.'),
+  says: z.string().optional().describe('What that check demands.'),
+  expected: z.string(),
+  got: z.string(),
+  again: reportFailure.shape.again,
+  replay: reportFailure.shape.replay,
+});
+export type CauseReport = z.infer<typeof cause>;
+
 export const report = z.object({
   schema: z.literal(REPORT_SCHEMA),
   suite: z.object({ version: z.string(), digest: z.string().describe('Over the vectors and the spec.') }),
@@ -78,6 +95,8 @@ export const report = z.object({
   }).describe('Crashes that were made at the named points, one in a run of a scenario, or two.'),
   clauses: z.object({ exercised: n, required: n, missing: z.array(z.string()) })
     .describe('Clauses of the declared levels in the chapters of the profile; exercised by at least one check that came to its verdict by answers.'),
+  causes: z.array(cause).optional()
+    .describe('The failures of required checks by cause, the most basic first. Known failures are left out.'),
   failures: z.array(reportFailure),
   baseline: z.object({
     file: z.string(),

@@ -36,6 +36,8 @@ export interface Tally {
   readonly explored: readonly string[];
   /** Drawn histories were played. */
   readonly drawn: boolean;
+  /** By case, where it first went wrong. */
+  readonly diagnoses: ReadonlyMap<string, EventOf<'diagnosis'>>;
   /** By case, the file of its transcript. */
   readonly kept: ReadonlyMap<string, string>;
 }
@@ -76,7 +78,8 @@ export function tally(events: readonly RunEvent[]): Tally {
   });
   const all = <T extends RunEvent['type']>(type: T): EventOf<T>[] => events.filter((event): event is EventOf<T> => event.type === type);
   const checks = [...planned, ...unreportedDeaths(all('breakdown'), planned)];
-  return { run, hello: hello?.declared ?? null, plan, end, checks, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
+  const diagnoses = new Map(all('diagnosis').map((diagnosis) => [diagnosis.case, diagnosis]));
+  return { run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
 }
 
 /** A death must fail the run even if the checks around it are not selected, not required, or have failed before. */

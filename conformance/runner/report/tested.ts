@@ -93,7 +93,8 @@ function checkHtml(each: TalliedCheck, scenarios: Scenarios, link: Link): string
   const what = check.scenario !== undefined && known !== undefined ? link(wordsIn(check.scenario, known.says), check.scenario, known.step)
     : `<code>${text(check.id)}</code>: ${count(check.cases, check.kind === undefined ? 'vector' : 'scenario')}`;
   const why = check.lacks === undefined ? '' : `: ${text(check.lacks.join(', '))}`;
-  return `<li>${what}${outcome === 'passed' ? '' : ` <i class="${outcome.replace(' ', '-')}">${outcome}${why}</i>`}</li>`;
+  const byKit = check.kit === true && outcome === 'passed' ? ' <i>answered by the kit</i>' : '';
+  return `<li>${what}${byKit}${outcome === 'passed' ? '' : ` <i class="${outcome.replace(' ', '-')}">${outcome}${why}</i>`}</li>`;
 }
 
 /** Every scenario by its title, in folders. */

@@ -13,6 +13,7 @@ import { printable } from '../../../spec/common/text.js';
 import type { ExpandedScenario } from '../../suite/scenarios/expand.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { judgeExpected, type MatchContext, type Outcome } from '../../suite/scenarios/match.js';
+import { mismatchWords } from '../../suite/scenarios/mismatch.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import { isAdminOp, isLeaderOp, type ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 import { written } from '../../suite/scenarios/standing.js';
@@ -208,7 +209,9 @@ export class Play {
       }
       const { kind, member } = mismatch;
       const undeclared = kind === 'absent' && opOf(step) === 'state' && member !== undefined && /^\w+$/.test(member);
+      const words = mismatchWords(check, outcome, context);
       this.#verdicts.set(check.check, {
+        wording: { expected: printable(words.expected, 400), got: printable(words.got, 400) },
         kind: undeclared ? 'unsupported' : kind === 'lookup' ? 'setup' : 'answer',
         expected: printable(mismatch.expected), got: undeclared ? 'an answer without it' : printable(mismatch.got),
         ...(member !== undefined && { member: printable(member) }), ...(kind === 'reasons' && { other_reasons: true }), step: { number, node: step.on, op: opOf(step) },

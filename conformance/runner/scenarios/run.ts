@@ -5,6 +5,7 @@
  * A scenario whose process broke down is played once more in a fresh one, only to tell whether it hangs on what came
  * before. An adapter that lost a scenario by a time-out is on probation, as it is after a group of vectors.
  */
+import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Failure, RunEvent } from '../report/events.js';
 import { ONCE_MORE } from '../report/transcripts.js';
@@ -38,8 +39,8 @@ export interface ScenarioContext {
   readonly probation: { on: boolean };
 }
 
-/** Told of each case in which something failed. */
-export type Recorder = (id: string, scenario: Scenario, played: Played, verdicts: readonly ScenarioVerdict[]) => void;
+/** Told of each case in which something failed. It returns the events to add to the run. */
+export type Recorder = (id: string, scenario: Scenario, played: Played, verdicts: readonly ScenarioVerdict[]) => readonly RunEvent[];
 
 /** A scenario with what follows from it. */
 export interface Prepared { readonly kek: Uint8Array; readonly batch: ScenarioBatch; readonly scenario: Scenario; readonly expanded: ExpandedScenario; readonly followed: readonly Followed[] }
@@ -87,9 +88,12 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   }
   const stepwise = context.brief === true || !hasWrongChain(ready, played) ? undefined
     : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
-  emit({ type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun) });
+  const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
+  emit({ type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun), ...stopped });
   const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
-  if (verdicts.some(({ failure }) => failure !== null)) context.record?.(scenario.id, scenario, played, verdicts);
+  if (verdicts.some(({ failure }) => failure !== null)) {
+    for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);
+  }
   ledger.settle(asked, verdicts);
 }
 
@@ -202,8 +206,10 @@ export function verdictsOn(
   { batch, scenario, followed }: Prepared, played: Played, orderDependent = false, stepwise?: Played,
 ): ScenarioVerdict[] {
   const plays = stepwise === undefined ? [played] : [stepwise, played];
-  const explained = (failure: Failure): Failure =>
-    ({ ...failure, ...failure.step && chainExplanation(plays, failure.step.node, failure.step.number) });
+  const explained = (failure: Failure): Failure => {
+    const wording = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
+    return wording ? { ...failure, ...wording, wording } : failure;
+  };
   const ofChecks = batch.checks.flatMap(({ id, says }): ScenarioVerdict[] => {
     const failure = played.verdicts.get(id.slice(scenario.id.length + 1));
     if (failure === null) return [{ check: id, failure: null }];

@@ -3,16 +3,16 @@
  * was seen. Nodes run on virtual disks, so that it comes to the same each time.
  */
 import type { Composition } from '../../../spec/rules.js';
+import { wentBy, type Went } from '../../../conformance/runner/diagnosis/narration.js';
 import { kekOf } from '../../../conformance/runner/process/handshake.js';
 import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
-import type { Moment, Played } from '../../../conformance/runner/scenarios/played.js';
+import type { Played } from '../../../conformance/runner/scenarios/played.js';
 import type { StartAdapter } from '../../../conformance/runner/process/process.js';
 import { playOnce, prepared } from '../../../conformance/runner/scenarios/run.js';
 import type { PlayOptions } from '../../../conformance/runner/scenarios/play.js';
 import { Sessions } from '../../../conformance/runner/process/sessions.js';
 import type { Followed } from '../../../conformance/suite/scenarios/follow.js';
 import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
-import { groupOf } from '../../../conformance/suite/scenarios/payloads.js';
 import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 
 const SEED = '5e1f02';
@@ -20,15 +20,6 @@ const SEED = '5e1f02';
 const SLOW = 60;
 /** Names alone: nodes on virtual disks have no directory. */
 const directories = { root: '/virtual', next: () => '/virtual/run', done: () => {} };
-
-/** One step as it went on one node. */
-export interface Went {
-  readonly followed: Followed;
-  /** Its parts in their order; none where it was passed over, or not reached. */
-  readonly moments: readonly Moment[];
-  /** The earlier entry that was wrapped under the same key with the same nonce, where it appended one; null: no other. */
-  readonly nonceOf: string | null;
-}
 
 /** How a scenario went on a composition. */
 export interface Run {
@@ -72,16 +63,3 @@ export const runBy = (scenario: Scenario, composition: Composition, followed: re
   failed: [...played.verdicts].flatMap(([check, failure]) => failure?.kind === 'answer' ? [check] : []),
   steps: wentBy(followed, played),
 });
-
-/** Each step with what was seen of it, on each of its nodes. */
-export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] {
-  const wrapped = new Map<string, string>();
-  return steps.map((followed) => {
-    const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
-    const [made] = own.flatMap((moment) => moment.made ?? []);
-    const place = made === undefined || made.seal === null ? null : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
-    const nonceOf = place === null ? null : wrapped.get(place) ?? null;
-    if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, made.entry);
-    return { followed, moments: own, nonceOf };
-  });
-}

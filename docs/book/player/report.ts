@@ -9,7 +9,8 @@ import { follow } from '../../../conformance/suite/scenarios/follow.js';
 import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
-import { wentBy, type Run } from './play.js';
+import { wentBy } from '../../../conformance/runner/diagnosis/narration.js';
+import type { Run } from './play.js';
 
 interface Failed { readonly check: string; readonly expected: string; readonly got: string; readonly step?: { readonly number: number; readonly node: string; readonly op: string } }
 
@@ -87,7 +88,8 @@ function openAsked(dialog: HTMLDialogElement, { profile, recordings, scenarios }
 async function show(place: Element, recording: Recording, profile: 'proposal' | 'repaired'): Promise<void> {
   const player = document.createElement('cut-run') as CutRun;
   const steps = (recording.failed as readonly Failed[]).flatMap(({ step }) => step?.number ?? []);
-  player.setAttribute('step', String(Math.min(...steps, Infinity) === Infinity ? 1 : Math.min(...steps)));
+  const first = steps.length === 0 ? 1 : Math.min(...steps);
+  player.setAttribute('step', place.getAttribute('data-step') ?? String(first));
   place.append(player);
   await player.showRecorded(recordedRun(recording), profile, messagesOf(recording));
 }

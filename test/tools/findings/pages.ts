@@ -11,7 +11,7 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { beatsOf, broughtUp, cameTo, listed, setUp, type Beat } from '../../../docs/book/player/beats.js';
+import { beatsOf, broughtUp, cameTo, listed, setUp, type Beat } from '../../../conformance/runner/diagnosis/narration.js';
 import { runsOf, type Run } from '../../../docs/book/player/play.js';
 import { wrapped } from '../publish/type-text.js';
 import type { KnownFault } from '../../../conformance/runner/report/likeness.js';

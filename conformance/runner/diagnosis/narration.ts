@@ -2,15 +2,41 @@
  * The steps of a scenario that was played, as a person follows them: a sentence each, and the lines of a sequence diagram. What is
  * said of a step is what came of it.
  */
-import type { AdminNextMessage } from '../../../conformance/protocol/admin-operations.js';
-import type { CutoverAnswerMessage, Phase } from '../../../conformance/protocol/leader-operations.js';
-import type { FileRole, LogEntryMessage } from '../../../conformance/protocol/operations.js';
-import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
-import type { Moment } from '../../../conformance/runner/scenarios/played.js';
-import { groupOf } from '../../../conformance/suite/scenarios/payloads.js';
-import type { AdminOp, Step } from '../../../conformance/suite/scenarios/schema.js';
-import { stepWords } from '../../../conformance/suite/scenarios/step-words.js';
-import type { Run, Went } from './play.js';
+import type { AdminNextMessage } from '../../protocol/admin-operations.js';
+import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operations.js';
+import type { AppliedMessage, FileRole, LogEntryMessage } from '../../protocol/operations.js';
+import { reasonsOf } from '../scenarios/nodes.js';
+import type { Moment, Played } from '../scenarios/played.js';
+import { entryName } from '../../suite/scenarios/entry-names.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import { groupOf } from '../../suite/scenarios/payloads.js';
+import type { AdminOp, Edit, Step } from '../../suite/scenarios/schema.js';
+import { compact } from '../../suite/scenarios/words.js';
+
+/** One step as it went on one node. */
+export interface Went {
+  readonly followed: Followed;
+  /** Its parts in their order; none where it was passed over, or not reached. */
+  readonly moments: readonly Moment[];
+  /** The earlier entry that was wrapped under the same key with the same nonce, where it appended one; null: no other. */
+  readonly nonceOf: string | null;
+}
+
+/** The steps of a play. */
+interface Run { readonly steps: readonly Went[] }
+
+/** Each step with what was seen of it, on each of its nodes. */
+export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] {
+  const wrapped = new Map<string, string>();
+  return steps.map((followed) => {
+    const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
+    const [made] = own.flatMap((moment) => moment.made ?? []);
+    const place = made === undefined || made.seal === null ? null : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
+    const nonceOf = place === null ? null : wrapped.get(place) ?? null;
+    if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, made.entry);
+    return { followed, moments: own, nonceOf };
+  });
+}
 
 /** Something that happens. */
 export interface Beat {
@@ -75,9 +101,12 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
   switch (step.op) {
     case 'state': case 'snapshot.header': return { says: '', draws: [], kind: 'looks' };
     case 'open': return ok === null
-      ? other(`${on} refuses to start: ${because(went)}.`, note(on, `refuses to start: ${plain(because(went))}`)) : other(`${on} starts.`, note(on, 'starts'));
+      ? other(`${on} refuses to start${startWords(step)}: ${because(went)}.`, note(on, `refuses to start: ${plain(because(went))}`))
+      : other(`${on} starts${startWords(step)}.`, note(on, 'starts'));
     case 'close': return other(`${on} is stopped.`, note(on, 'is stopped'));
-    case 'compact': return other(`${on} compacts its log: entries up to ${String(ok?.['through'])} are gone.`, note(on, `log compacted up to ${String(ok?.['through'])}`));
+    case 'compact':
+      if (ok === null) return other(`${on} refuses to compact its log: ${because(went)}.`, note(on, 'does not compact'));
+      return other(`${on} compacts its log: entries up to ${String(ok?.['through'])} are gone.`, note(on, `log compacted up to ${String(ok?.['through'])}`));
     case 'crash.now': return other(`${on} ${step.power === true ? 'loses power' : 'crashes'}.`, note(on, step.power === true ? 'loses power' : 'crashes'));
     case 'disk.fail': return other(`From now on, writes of the ${step.what} fail on ${on}.`, note(on, `writes of the ${step.what} fail`));
     case 'disk.heal': return other(`All writes work again on ${on}.`, note(on, 'writes work again'));
@@ -98,12 +127,14 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
       return other(`${on} appends ${code(step.ticket)} at ${String(ok['index'])}, ${form}${step.entry === step.ticket ? '' : ` (${code(step.entry)})`}.`,
         note(on, `${String(ok['index'])}: ${step.entry}, ${plain(form)}`));
     }
-    case 'cancel': return other(`The caller of ${code(step.ticket)} leaves.`, note(on, `the caller of ${step.ticket} leaves`));
+    case 'cancel': return other(`The caller cancels ${code(step.ticket)}.`, note(on, `${step.ticket} is cancelled`));
     case 'transfer': return ok === null
       ? other(`The operator asks ${on} to transfer the leadership to ${step.to}. It refuses: ${because(went)}.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}--xoperator: ${plain(because(went))}`)
       : other(`The operator asks ${on} to transfer the leadership to ${step.to}. It agrees.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}->>${step.to}: leadership`);
     case 'tick': return other(`${step.ms / 1000} seconds pass on ${on}.`, note(on, `${step.ms / 1000} s pass`));
-    case 'snapshot.take': return other(`${on} takes a snapshot at ${String(ok?.['index'])} (${code(step.snapshot)}).`, note(on, `snapshot ${step.snapshot} at ${String(ok?.['index'])}`));
+    case 'snapshot.take':
+      if (ok === null) return other(`${on} refuses to take a snapshot: ${because(went)}.`, note(on, 'takes no snapshot'));
+      return other(`${on} takes a snapshot at ${String(ok?.['index'])} (${code(step.snapshot)}).`, note(on, `snapshot ${step.snapshot} at ${String(ok?.['index'])}`));
     case 'snapshot.install': return ok === null
       ? other(`${on} refuses to install ${code(step.snapshot)}: ${because(went)}.`, note(on, `refuses ${step.snapshot}: ${plain(because(went))}`))
       : other(`${on} installs ${code(step.snapshot)}.`, note(on, `installs ${step.snapshot}`));
@@ -118,9 +149,15 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
     case 'cutover.expire': {
       const answer = ok?.['answer'] as CutoverAnswerMessage | undefined;
       const told = answer === undefined ? '' : `: the answer is ${answerWords(answer)}`;
-      return other(`The operator stops waiting for ${code(step.call)}${told}.`, `operator--x${on}: stops waiting${answer === undefined ? '' : ` (${plain(answerWords(answer))})`}`);
+      return other(`The operator cancels ${code(step.call)}${told}.`, `operator--x${on}: cancels${answer === undefined ? '' : ` (${plain(answerWords(answer))})`}`);
     }
   }
+}
+
+/** How a start differs from the usual one. */
+function startWords({ as, fails }: Op<'open'>): string {
+  const options = as === undefined ? '' : ` with ${code(compact(as).slice(1, -1).replaceAll('"', ''))}`;
+  return fails === undefined ? options : `${options} on a disk where each ${code(fails)} fails`;
 }
 
 /** What a call of the operator comes to. */
@@ -139,7 +176,7 @@ function called(went: Went, step: Extract<Step, { op: AdminOp }>): Omit<Beat, 'f
     case 'members.add': return other(`The operator asks ${on} whether ${step.member} may join (${code(step.call)}): ${needs}.`, `operator->>${on}: may ${step.member} join?`, comes);
     case 'capability': return other(`${step.of ?? 'Every member that was asked'} reports its capabilities: ${needs}.`, ...(step.of === undefined ? [] : [`${step.of}->>${on}: its capabilities`]), note(on, plain(needs)));
     case 'admin.poll': return other(`${code(step.call)} continues: ${needs}.`, comes);
-    case 'admin.expire': return other(`The operator stops waiting for ${code(step.call)}: ${needs}.`, `operator--x${on}: stops waiting`);
+    case 'admin.expire': return other(`The operator cancels ${code(step.call)}: ${needs}.`, `operator--x${on}: cancels`);
     case 'sidecar.resync': return other(`${on} copies the keys of the leader.`, note(on, 'copies the keys of the leader'));
   }
 }
@@ -165,7 +202,19 @@ function edited(step: Extract<Step, { file: unknown }>): Omit<Beat, 'from' | 'to
   if ('keep' in edit) return tells(`The operator copies the ${what} of ${on}.`, `its ${what} is copied`);
   if ('restore' in edit) return tells(`The operator puts a copy in place of the ${what} of ${on}.`, `its ${what} is replaced by a copy`);
   if ('replace' in edit) return tells(`In the ${what} of ${on}, ${code(edit.replace.this)} becomes ${code(edit.replace.by)}.`, `its ${what} is changed`);
-  return tells(`${stepWords(step)}.`, `its ${what} is changed`);
+  return tells(`${editWords(edit, `the ${what} of ${on}`)}.`, `its ${what} is changed`);
+}
+
+function editWords(edit: Edit, file: string): string {
+  if ('truncate' in edit) return `The suite truncates ${file} to ${edit.truncate} bytes`;
+  if ('shorten' in edit) return `The suite removes the last ${edit.shorten} bytes of ${file}`;
+  if ('flip' in edit) return `The suite flips a bit at offset ${edit.flip} of ${file}`;
+  if ('empty' in edit) return `The suite empties ${file}`;
+  if ('unreadable' in edit) return `The suite makes ${file} unreadable`;
+  if ('pad' in edit) return `The suite puts ${edit.pad} spaces at the start of ${file}`;
+  if ('rename' in edit) return `The suite renames ${file} to ${code(`NAME${edit.rename}`)}`;
+  if ('temporary' in edit) return `The suite leaves a stale file ${code(`NAME${edit.temporary}`)} beside ${file}`;
+  return `The suite overwrites ${file}`;
 }
 
 function lead({ followed }: Went, { on, is, entry }: Op<'role'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
@@ -208,18 +257,22 @@ function carried(went: Went, words: string, draws: readonly string[]): Omit<Beat
   const { on } = went.followed.step;
   const sentences = [...words === '' ? [] : [words]];
   const lines = [...draws];
-  for (const { op, outcome, commit } of went.moments) {
+  for (const { op, outcome, commit, log } of went.moments) {
     const members = ('ok' in outcome ? outcome['ok'] : 'halted' in outcome ? outcome['halted'] : null) as Readonly<Record<string, unknown>> | null;
     if ('refused' in outcome) {
       sentences.push(`${on} refuses to ${op}: ${reasonsOf(outcome).map(code).join(' and ')}`);
       lines.push(note(on, `refuses to ${op}: ${reasonsOf(outcome).join(', ')}`));
     } else if ('halted' in outcome) {
       const { index } = outcome['halted'] as { readonly index: string };
-      sentences.push(`**${on} halts before ${index}**: ${reasonsOf(outcome).map(code).join(' and ')}`);
+      const entry = /^\d+$/.test(index) ? entryName(BigInt(index), log).replaceAll('"', '`') : 'an entry';
+      sentences.push(`**${on} halts at ${entry}**: ${reasonsOf(outcome).map(code).join(' and ')}`);
       lines.push(note(on, `HALTS before ${index}`));
     } else if (op === 'commit') sentences.push(`${on} learns that entries up to ${commit} are committed`);
     else if (op === 'apply') {
-      sentences.push(`${on} has applied entries up to ${String(members?.['applied'])}`);
+      const rejected = (members?.['results'] as readonly AppliedMessage[] | undefined ?? [])
+        .flatMap(({ index, refused }) => refused === undefined ? [] : `${index} (${refused.map(code).join(', ')})`);
+      const rejects = rejected.length === 0 ? '' : `, and rejected ${listed(rejected)}`;
+      sentences.push(`${on} has applied entries up to ${String(members?.['applied'])}${rejects}`);
       lines.push(note(on, `applies up to ${String(members?.['applied'])}`));
     }
   }

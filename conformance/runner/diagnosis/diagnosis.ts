@@ -1,0 +1,160 @@
+/**
+ * Finds the step of a failed scenario at which the store first went wrong, and tells the steps that led to it.
+ *
+ * It reads a finished play and changes no verdict. It starts at the earliest failure, and goes back to a halt, a refusal
+ * or a missing cutover entry if that explains the failure. Pure.
+ */
+import { printable } from '../../../spec/common/text.js';
+import { follow, type Followed } from '../../suite/scenarios/follow.js';
+import { checksOf } from '../../suite/scenarios/lint.js';
+import { namesMadeBy } from '../../suite/scenarios/made-names.js';
+import type { Scenario, Step } from '../../suite/scenarios/schema.js';
+import { stepWords } from '../../suite/scenarios/step-words.js';
+import type { EventOf, Failure, PlannedCheck, Symptom } from '../report/events.js';
+import { symptomOf } from '../report/symptoms.js';
+import type { ScenarioVerdict } from '../scenarios/ledger.js';
+import { kindOf, reasonsOf } from '../scenarios/nodes.js';
+import type { Moment, Played } from '../scenarios/played.js';
+import { haltIndex, missingCutoverEntry, rejectionNote, wrongHalt, wrongRefusal, type StepFault } from './step-faults.js';
+import { storyOf } from './story.js';
+
+export interface FailedPlay {
+  /** The id of the case. */
+  readonly id: string;
+  readonly scenario: Scenario;
+  readonly played: Played;
+  readonly verdicts: readonly ScenarioVerdict[];
+  /** The checks that may be blamed, by id. They need not be selected. */
+  readonly checks: ReadonlyMap<string, PlannedCheck>;
+  /** The store's own names of reasons, with the published ones. */
+  readonly reasons: Readonly<Record<string, string>>;
+}
+
+interface FailedCheck { readonly check: PlannedCheck; readonly failure: Failure; readonly step: number }
+
+/** Null if none of the checks failed at a step. */
+export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
+  const { id, scenario, played } = play;
+  const followed = follow(scenario);
+  const failed = failedChecks(play);
+  const [first] = failed;
+  if (first === undefined) return null;
+
+  // A check that only reads the state judges the step before it.
+  const origin = (step: number): number => followed.findLast((one) => one.number <= step && !onlyReads(one.step))?.number ?? step;
+  const together = failed.filter(({ step }) => origin(step) === origin(first.step));
+  const answered = together.filter(({ failure }) => failure.answer !== undefined && failure.kind !== 'setup');
+  const blamed = answered.length > 0 ? answered : [first];
+  const before = played.moments.filter(({ step }) => step <= (blamed.at(-1)?.step ?? first.step));
+
+  const found = earlierFault(play, followed, before, blamed);
+  const ofChecks = blamed.map(({ check, failure }) => withSays(symptomOf(check, failure), scenario));
+  const symptoms = found === null ? withNextCheck(ofChecks, failed) : symptomsOfFault(found, ofChecks, origin(first.step));
+  const noted = symptoms.map((symptom) => {
+    const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
+    return note === '' ? symptom : { ...symptom, got: printable(`${symptom.got}; ${note}`, 400) };
+  });
+  const last = found?.moment.step ?? origin(first.step);
+  return { type: 'diagnosis', case: id, title: printable(scenario.title), story: storyOf(followed, played, last), symptoms: noted };
+}
+
+const onlyReads = (step: Step): boolean => 'find' in step || ('op' in step && ['state', 'snapshot.header'].includes(step.op));
+
+/** In the order of their steps; at one step, the checks of the scenario come before the invariants. */
+function failedChecks({ scenario, played, verdicts, checks }: FailedPlay): FailedCheck[] {
+  const failures = new Map([...played.verdicts].map(([slug, failure]) => [`${scenario.id}/${slug}`, failure]));
+  for (const { check, failure } of verdicts) failures.set(check, failure);
+  return [...failures].flatMap(([id, failure]) => {
+    const check = checks.get(id);
+    return check === undefined || failure?.step === undefined ? [] : [{ check, failure, step: failure.step.number }];
+  }).sort((left, right) => left.step - right.step);
+}
+
+function withSays(symptom: Symptom, { id, steps }: Scenario): Symptom {
+  const says = steps.flatMap(checksOf).find(({ check }) => `${id}/${check}` === symptom.check)?.says;
+  return says === undefined ? symptom : { ...symptom, says: printable(says, 400) };
+}
+
+/** If only invariants show the first wrong step, the next check that fails may name the rule that it breaks. */
+function withNextCheck(symptoms: readonly Symptom[], failed: readonly FailedCheck[]): readonly Symptom[] {
+  const [first] = symptoms;
+  const next = failed.find(({ check, failure }) => check.kind === 'scenario' && failure.kind === 'answer')?.check;
+  if (first === undefined || next === undefined || symptoms.some(({ source }) => source !== 'invariant')) return symptoms;
+  return [...symptoms, { ...first, check: next.id, clause: next.clause, source: 'check' }];
+}
+
+interface Found { readonly moment: Moment; readonly fault: StepFault }
+
+function earlierFault(
+  play: FailedPlay, followed: readonly Followed[], moments: readonly Moment[], blamed: readonly FailedCheck[],
+): Found | null {
+  const at = ({ step, node }: Moment): Followed | undefined =>
+    followed.find((one) => one.number === step && one.step.on === node);
+  const why = ({ outcome }: Moment): string[] =>
+    reasonsOf(outcome).map((name) => Object.hasOwn(play.reasons, name) ? play.reasons[name] ?? name : name);
+  // A check that passed at a step has accepted what happened there.
+  const isAccepted = (step: Step): boolean => checksOf(step).length > 0
+    && checksOf(step).every(({ check }) => play.played.verdicts.get(check) === null);
+
+  // 1. A cutover that ended before its append.
+  for (const moment of moments) {
+    const step = at(moment)?.step;
+    const fault = step === undefined || isAccepted(step) ? null : missingCutoverEntry(moment, step);
+    if (fault !== null) return { moment, fault };
+  }
+
+  // 2. A halt at an entry at which no check expects one.
+  const [{ failure }] = blamed as [FailedCheck];
+  const halt = moments.findLast(({ node, outcome }) => node === failure.step?.node && 'halted' in outcome);
+  if (halt !== undefined && showsHalt(failure, halt) && !isExpectedHalt(halt, at(halt)?.step)) {
+    return { moment: halt, fault: wrongHalt(halt, why(halt)) };
+  }
+
+  // 3. A refusal of the step that ended the scenario, or of the step that was to make what it needs.
+  if (failure.kind !== 'setup') return null;
+  const refusal = moments.findLast((moment) => {
+    const step = at(moment)?.step;
+    if (step === undefined || kindOf(moment.outcome) === 'ok') return false;
+    return moment.step === failure.step?.number || namesMadeBy(step).some((name) => failure.got.includes(`"${name}"`));
+  });
+  const step = refusal && at(refusal)?.step;
+  return refusal && step ? { moment: refusal, fault: wrongRefusal(refusal, actionOf(step, followed), why(refusal)) } : null;
+}
+
+/** Is the failure about this halt, or about a node that is still halted? */
+const showsHalt = ({ step, member, answer, got }: Failure, halt: Moment): boolean => step?.number === halt.step
+  || member === 'halted' || answer?.reasons.includes('replica-halted') === true || got.includes('replica-halted');
+
+function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
+  const name = halt.log?.find(({ index }) => index === haltIndex(halt))?.entry;
+  const expectations = (step === undefined ? [] : checksOf(step)).flatMap(({ expect, any_of: anyOf = [] }) => expect ?? anyOf);
+  return expectations.some((expected) => {
+    if (!('halted' in expected)) return false;
+    const { at } = expected.halted;
+    return at === undefined || name === undefined || at === `${haltIndex(halt)}` || JSON.stringify(at).includes(`"${name}"`);
+  });
+}
+
+/** What the step asks of the node, as an infinitive. */
+function actionOf(step: Step, followed: readonly Followed[]): string {
+  const words = (one: Step): string => stepWords(one).slice(one.on.length + 1);
+  if ('op' in step && step.op === 'open') return 'start';
+  if (!('op' in step) || step.op !== 'admit') return `do "${words(step)}"`;
+  const proposal = followed.map((one) => one.step).find((one) => namesMadeBy(one).includes(step.ticket));
+  const payload = proposal !== undefined && 'payload' in proposal ? proposal.payload : undefined;
+  return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : `append "${step.entry}"`;
+}
+
+/**
+ * The fault under its own clause, and under that of each check that judged the same step: such a check may name the
+ * rule more precisely.
+ */
+function symptomsOfFault({ moment, fault }: Found, ofChecks: readonly Symptom[], origin: number): Symptom[] {
+  const { step: number, node, op } = moment;
+  const { clause, signature } = fault;
+  const words = { expected: printable(fault.expected, 400), got: printable(fault.got, 400), signature, step: { number, node, op } };
+  const reached = ofChecks.filter(({ source }) => source !== 'unreached');
+  const checks = clause === undefined ? ofChecks : reached.filter(() => number === origin);
+  const own: Symptom[] = clause === undefined ? [] : [{ ...words, clause, source: 'step' }];
+  return [...own, ...checks.map((symptom) => ({ ...symptom, ...words }))];
+}

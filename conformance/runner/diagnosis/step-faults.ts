@@ -1,0 +1,110 @@
+/**
+ * What a store can do wrong at a step that has no check of its own, and the clause that this violates. The scenario
+ * plays on after such a step, so the checks that fail are only its consequences. Pure.
+ */
+import { isReason, reasons } from '../../../spec/reasons.js';
+import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
+import type { AppliedMessage } from '../../protocol/operations.js';
+import { entryName } from '../../suite/scenarios/entry-names.js';
+import type { Step } from '../../suite/scenarios/schema.js';
+import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
+import { clauseOf } from '../explore/clauses.js';
+import { kindOf, reasonsOf } from '../scenarios/nodes.js';
+import type { Moment } from '../scenarios/played.js';
+import { listed } from './narration.js';
+
+export interface StepFault {
+  /** Undefined if the step alone does not show which rule is broken. */
+  readonly clause: string | undefined;
+  readonly expected: string;
+  readonly got: string;
+  /** The same for the same behaviour in any scenario. */
+  readonly signature: string;
+}
+
+const clauseOfReasons = (names: readonly string[]): string | undefined =>
+  names.filter(isReason).map((name) => reasons[name].clause)[0];
+
+export const haltIndex = ({ outcome }: Moment): bigint | null => {
+  const index = (outcome['halted'] as { readonly index?: string } | undefined)?.index;
+  return index === undefined ? null : BigInt(index);
+};
+
+/** The replica halted at an entry that it had to apply. */
+export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
+  const { node, log } = moment;
+  const index = haltIndex(moment);
+  const entry = log?.find((one) => one.index === index);
+  const name = index === null ? 'an entry' : entryName(index, log);
+  const unwraps = why.includes('raft-unwrap-failed');
+  const clause = unwraps ? entry && unwrapClause(entry, cutoverIn(log ?? []), why) : clauseOfReasons(why);
+  return {
+    clause,
+    expected: `${node} applies ${name}`,
+    got: `${node} halts at ${name} (${why.join(', ')})`,
+    signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps ? '' : why.join()}`,
+  };
+}
+
+/** The reasons with which the first bytes of an envelope are refused. */
+const NO_ENVELOPE: ReadonlySet<string> = new Set(['envelope-too-short', 'envelope-version-unknown', 'key-id-reserved']);
+
+function unwrapClause(entry: Standing, cutover: bigint | null, why: readonly string[]): string | undefined {
+  if (entry.type === 'conf-change') return '6E-2/membership-entry-plain';
+  if (entry.plain === null) return '6E-2/undecodable-entry-skipped';
+  if (cutover === null) return entry.sealed ? undefined : '6E-2/unset-cutover-is-infinity';
+  if (entry.index <= cutover) return '6E-2/dispatch-is-strict';
+  // The envelope is sound, so the replica has read other bytes as the envelope.
+  if (entry.opens && why.some((reason) => NO_ENVELOPE.has(reason))) return '6E-2/decode-first';
+  // Here the fault is the leader's, or a key is missing.
+  return undefined;
+}
+
+/** The call was to append its cutover entry in this step, and has ended or waits instead. */
+export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step): StepFault | null {
+  if (!('op' in step) || step.op !== 'cutover.step' || step.entry === undefined || made !== null) return null;
+  if (step.until === undefined || step.if !== undefined || step.may?.includes('refused') === true) return null;
+  const { answer, waits } = (outcome['ok'] ?? {}) as { readonly answer?: CutoverAnswerMessage; readonly waits?: string };
+  const expected = `${node} appends the cutover entry`;
+  if (waits !== undefined) {
+    const got = `the call waits (${waits}), and appends nothing`;
+    return { clause: '6E-2/barrier-2-drain', expected, got, signature: 'cutover waits' };
+  }
+  const why = answer?.is === 'not-appended' ? answer.reasons : reasonsOf(outcome);
+  const signature = `cutover ends ${why.join()}`;
+  if (why.includes('cutover-in-progress')) {
+    const got = `${node} refuses its own cutover entry (${why.join(', ')})`;
+    return { clause: '6E-2/admin-exempt', expected, got, signature };
+  }
+  const got = `the call ends before its append${why.length === 0 ? '' : ` (${why.join(', ')})`}`;
+  return { clause: clauseOfReasons(why) ?? '6E-2/barrier-3-propose', expected, got, signature };
+}
+
+/** The node refused a step that the scenario needs. */
+export function wrongRefusal({ node, op, outcome }: Moment, action: string, why: readonly string[]): StepFault {
+  const got = kindOf(outcome) === 'refused' ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`;
+  return {
+    clause: clauseOfReasons(why) ?? clauseOf({ path: [], op }),
+    expected: `the set-up needs ${node} to ${action}`,
+    got,
+    signature: `${op} refused ${why.join()}`,
+  };
+}
+
+/** Explains a missing cutover by the entries that the node rejected; empty if that is not the case. */
+export function rejectionNote(moments: readonly Moment[]): string {
+  const last = moments.findLast(({ states }) => states.length > 0);
+  if (last?.states.at(-1)?.cutover !== '0' || last.log?.some(({ form }) => form === 'cutover') !== true) return '';
+  const rejected = moments.filter(({ op }) => op === 'apply').flatMap(({ outcome }) => {
+    const { results = [] } = (outcome['ok'] ?? outcome['halted'] ?? {}) as { readonly results?: AppliedMessage[] };
+    return results.filter(({ index, refused }) => refused !== undefined && isEncryptionEntry(last, index));
+  });
+  if (rejected.length === 0) return '';
+  const indexes = [...new Set(rejected.map(({ index }) => index))];
+  const why = [...new Set(rejected.flatMap(({ refused = [] }) => refused))].join(', ');
+  const subject = indexes.length === 1 ? `entry ${listed(indexes)} was` : `entries ${listed(indexes)} were`;
+  return `${subject} rejected with ${why}, so no cutover is recorded`;
+}
+
+const isEncryptionEntry = ({ log }: Moment, index: string): boolean =>
+  log?.some((entry) => entry.index === BigInt(index) && entry.encryptionEntry) === true;

@@ -1,0 +1,22 @@
+/** The steps that led to a failure, as sentences of plain text. Pure. */
+import { printable } from '../../../spec/common/text.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Played } from '../scenarios/played.js';
+import { beatsOf, broughtUp, setUp, wentBy, type Beat } from './narration.js';
+
+/** The set-up is one sentence, and so is each run of replication steps. @param last the last step to tell */
+export function storyOf(followed: readonly Followed[], played: Played, last: number): string[] {
+  const run = { steps: wentBy(followed, played) };
+  // The failing step is told by itself, even if it belongs to the set-up.
+  const folded = Math.min(setUp(run), last - 1);
+  const beats = beatsOf(run).filter(({ from, says }) => from <= last && says !== '');
+  const isFolded = folded > 2;
+  const sentences = isFolded ? [`Set-up: ${broughtUp(run, folded)}.`] : [];
+  let previous: Beat | undefined;
+  for (const beat of beats.filter(({ from }) => !isFolded || from > folded)) {
+    const continues = beat.kind === 'carries' && previous?.kind === 'carries' && beat.from < last;
+    sentences.push(continues ? `${sentences.pop() ?? ''} ${beat.says}` : beat.says);
+    previous = beat;
+  }
+  return sentences.map((sentence) => printable(sentence.replaceAll('*', '').replaceAll('`', '"'), 600));
+}

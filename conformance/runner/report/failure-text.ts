@@ -1,0 +1,77 @@
+/** The causes of a run as the console prints them: a few in full, and the others in one line each. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { COLUMNS, fitLine } from '../../shared/fit-line.js';
+import type { Palette } from '../../shared/print.js';
+import type { Cause } from './causes.js';
+import { caseWords, causeReport } from './report-json.js';
+import type { Tally } from './tally.js';
+
+const IN_FULL = 3;
+const IN_ONE_LINE = 20;
+const SHOWN_CASES = 3;
+/** Of a longer story the first sentence and the last ones are printed. */
+const SHOWN_SENTENCES = 14;
+
+/** Blocks of text. @param hint printed with the first cause */
+export function causeBlocks(causes: readonly Cause[], tallied: Tally, colors: Palette, hint: readonly string[]): string[] {
+  const full = causes.slice(0, IN_FULL)
+    .map((cause, at) => [...causeLines(cause, tallied, colors), ...at === 0 ? hint : []].join('\n'));
+  const others = causes.slice(IN_FULL);
+  if (others.length === 0) return full;
+  const lines = others.slice(0, IN_ONE_LINE).map((cause) => {
+    const { clause, got, checks } = causeReport(cause, tallied);
+    return fitLine(`  ${clause} (${count(checks.length, 'check')}) in ${cause.shown.id}: `, got, '');
+  });
+  const hidden = others.length > IN_ONE_LINE ? [`  and ${others.length - IN_ONE_LINE} more`] : [];
+  return [...full, [`${count(others.length, 'more cause')}; report.html shows them in full:`, ...lines, ...hidden].join('\n')];
+}
+
+function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
+  const { check, case: id, clause, rule, title, story = [], step, says, expected, got, checks, again, replay }
+    = causeReport(cause, tallied);
+  const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
+  const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${clause}`;
+  const place = step === undefined ? id : `${id} · step ${step.number}, ${step.node}.${step.op}`;
+  const isFlaky = cause.shown.checks.some(({ cases }) =>
+    cases.some((one) => one.id === id && one.failure?.order_dependent === true));
+  const difference = [
+    ...says === undefined ? [] : labelled('       check    ', says),
+    ...labelled('       expected ', expected),
+    ...labelled('       got      ', isFlaky ? `${got} (passes in a fresh process)` : got),
+  ];
+  const ofScenario = [...title === undefined ? [] : labelled('     ', title), ...numbered(story), `     ${place}`, ...difference];
+  return [
+    head,
+    ...rule === undefined ? [] : labelled('     rule: ', rule),
+    ...cause.symptom === undefined ? ['     not run'] : cause.symptom.source === 'vector' ? vectorLines(cause) : ofScenario,
+    `     again: ${again}`,
+    ...replay === undefined ? [] : [`     replay: ${replay}`],
+    ...checks.length > 1 ? [fitLine(`     accounts for ${checks.length} checks: `, checks.join(', '), '')] : [],
+  ];
+}
+
+function numbered(story: readonly string[]): string[] {
+  const items = story.map((sentence, at) => labelled(`${String(at + 1).padStart(7)}. `, sentence));
+  const left = items.length - SHOWN_SENTENCES;
+  if (left > 1) items.splice(1, left, [`         (${left} more steps; report.html has them)`]);
+  return items.flat();
+}
+
+function vectorLines({ shown }: Cause): string[] {
+  return shown.checks.flatMap(({ check, cases }) => {
+    const failed = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, failure }]);
+    const lines = failed.slice(0, SHOWN_CASES).flatMap(({ id, failure }) => [
+      `     ${caseWords(id, failure)}`,
+      `       expected ${failure.expected}`,
+      `       got      ${failure.got}${failure.order_dependent === true ? ' (passes in a fresh process)' : ''}`,
+    ]);
+    const total = count(Math.max(check.cases, cases.length), 'case');
+    return failed.length > SHOWN_CASES ? [...lines, `     and ${failed.length - SHOWN_CASES} more of ${total}`] : lines;
+  });
+}
+
+/** The text after its label, wrapped at spaces and indented to the width of the label. */
+function labelled(label: string, text: string): string[] {
+  const lines = text.match(new RegExp(`\\S.{0,${COLUMNS - label.length - 1}}(?= |$)|\\S+`, 'gu')) ?? [''];
+  return lines.map((line, at) => (at === 0 ? label : ' '.repeat(label.length)) + line);
+}

@@ -1,0 +1,97 @@
+/** The top of report.html: the verdict by milestone, and a section for each cause. All text is escaped. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { text } from '../../shared/html.js';
+import type { Cause, FailedCase } from './causes.js';
+import { remarksOn } from './milestones.js';
+import { causeReport } from './report-json.js';
+import type { MilestoneRow } from './schema.js';
+import { symptomOf } from './symptoms.js';
+import type { Tally } from './tally.js';
+
+/** Later causes are collapsed. */
+const OPEN_CAUSES = 3;
+const SHOWN_VECTORS = 5;
+
+export function milestoneHtml(rows: readonly MilestoneRow[], run: Tally['run']): string[] {
+  if (rows.length === 0) return [];
+  const heads = ['Milestone', 'Passed', 'Failed', 'Not run'].map((head) => `<th scope="col">${head}</th>`);
+  const body = rows.flatMap((row) => {
+    const failed = row.failed > 0 && row.required ? `<b>${row.failed}</b>` : row.failed;
+    const remarks = remarksOn(row, run).join('; ');
+    return [
+      `<tbody><tr><th scope="row">${row.name}</th><td>${row.passed}</td><td>${failed}</td><td>${row.not_run}</td></tr>`,
+      remarks === '' ? '</tbody>' : `<tr><td colspan="4" class="facts">${text(remarks)}</td></tr></tbody>`,
+    ];
+  });
+  return ['<table class="milestones">', `<thead><tr>${heads.join('')}</tr></thead>`, ...body, '</table>'];
+}
+
+export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
+  return causes.flatMap((cause, at) => {
+    const { clause, rule, checks } = causeReport(cause, tallied);
+    const others = cause.cases.filter((one) => one !== cause.shown).map((shown) =>
+      caseArticle({ ...cause, shown, symptom: shown.symptoms[0] }, tallied));
+    const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
+    return [
+      `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}"><details${at < OPEN_CAUSES ? ' open' : ''}>`,
+      `<summary><h2>${at + 1}. <code>${text(clause)}</code></h2> ${count(checks.length, 'check')}</summary>`,
+      ...rule === undefined ? [] : [`<blockquote>${text(rule)}</blockquote>`],
+      caseArticle(cause, tallied),
+      ...others.length === 0 ? [] : ['<details>', more, ...others, '</details>'],
+      '</details></section>',
+    ];
+  });
+}
+
+/** The player puts itself at the end of an article that has `data-case`, at the step in `data-step`. */
+function caseArticle(cause: Cause, tallied: Tally): string {
+  const { case: id, title, story = [], step, says, expected, got, again, replay } = causeReport(cause, tallied);
+  const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
+  const player = isVector ? '' : ` data-case="${text(id)}"`;
+  const place = step === undefined ? id : `${id}, step ${step.number}`;
+  const failures = failuresOf(cause.shown, tallied, isVector);
+  return [
+    `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,
+    `<h3>${text(title ?? id)}</h3>`,
+    title === undefined ? '' : `<p class="facts">${text(place)}</p>`,
+    story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
+    ...isVector ? failures : [
+      differenceHtml(says ?? 'The first step that went wrong', expected, got),
+      `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',
+    ],
+    `<p class="facts">Again: <code>${text(again)}</code></p>`,
+    replay === undefined ? '' : `<p class="facts">Replay: <code>${text(replay)}</code></p>`,
+    '</article>',
+  ].join('');
+}
+
+/** Each failure of the case, with the remark that a list of known failures has for its check. */
+function failuresOf({ id, checks }: FailedCase, { run }: Tally, isVector: boolean): string[] {
+  const failures = checks.flatMap(({ check, cases }) => cases.flatMap((one) => {
+    if (one.failure === undefined || (!isVector && one.id !== id)) return [];
+    const { expected, got } = symptomOf(check, one.failure);
+    const remark = run.baseline?.known.find((known) => known.check === check.id)?.remark;
+    return differenceHtml(isVector ? one.id : `${check.id} (${check.clause})`, expected, got, remark);
+  }));
+  if (!isVector || failures.length <= SHOWN_VECTORS) return failures;
+  return [...failures.slice(0, SHOWN_VECTORS), `<p>and ${failures.length - SHOWN_VECTORS} more in report.json</p>`];
+}
+
+const differenceHtml = (what: string, expected: string, got: string, remark = ''): string => [
+  `<dl><dt>${text(what)}</dt>`,
+  `<dd><b>Expected</b> ${text(expected)}</dd>`,
+  `<dd class="got"><b>Got</b> ${text(got)}</dd>`,
+  remark === '' ? '' : `<dd><b>Remark</b> ${text(remark)}</dd>`,
+  '</dl>',
+].join('');
+
+export const CAUSES_STYLE = `
+.milestones { border-collapse: collapse; width: min(100%, 40rem); margin: 1rem 0 2rem }
+.milestones tbody { border-top: 1px solid var(--line) }
+.milestones :is(th, td) { padding: .25rem .6rem .25rem 0; text-align: right; font-variant-numeric: tabular-nums }
+.milestones :is(th:first-child, .facts) { text-align: left } .milestones .facts { padding-top: 0 }
+.milestones b { color: var(--bad) }
+.cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
+.cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
+.cause > details > article { margin: 1rem 0 }
+.cause blockquote { margin: .8rem 0; padding-left: .8rem; border-left: 3px solid var(--line); color: var(--soft) }`;

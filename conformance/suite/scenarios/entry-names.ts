@@ -1,0 +1,18 @@
+/** Names a log entry for a reader: "entry 3, the cutover entry". */
+import { keyChange } from '../oracle/read.js';
+import type { Standing } from './standing.js';
+
+function kindOf({ entry, form, type, plain }: Standing): string {
+  if (form === 'cutover') return 'the cutover entry';
+  if (form === 'empty') return 'a no-op';
+  if (type === 'conf-change') return 'a membership change';
+  const change = plain === null ? null : keyChange(Buffer.from(plain, 'hex'));
+  const noun = change?.does === 'bootstrap' || change?.does === 'rotation' ? change.does : 'entry';
+  if (form === 'sealed') return `the wrapped ${noun} "${entry}"`;
+  return form === 'plain' ? `the plaintext ${noun} "${entry}"` : `the ${noun} "${entry}"`;
+}
+
+export function entryName(index: bigint, log: Iterable<Standing> | null): string {
+  const entry = [...log ?? []].find((one) => one.index === index);
+  return entry === undefined ? `entry ${index}` : `entry ${index}, ${kindOf(entry)}`;
+}
