@@ -88,7 +88,7 @@ function factsOf(scenario: Scenario): string[] {
   const needs = needsOf(scenario);
   const line = (title: string, words: readonly string[]): string[] => words.length === 0 ? [] : [`${title}: ${words.join(', ')}`];
   return [
-    ...line('Needs', needs), ...line('Shows the holes', scenario.hole), ...line('Verification items', scenario.verification),
+    ...line('Needs', needs), ...line('Shows the findings', scenario.hole), ...line('Verification items', scenario.verification),
     ...line('Suspended invariants', scenario.suspends.map((name) => `${name} (${INVARIANTS[name].says})`)),
     ...(scenario.crashable ? ['With --crash all it runs again with a crash at every point'] : []),
     ...(scenario.sync ? ['The node must sync its disk'] : []),

@@ -42,7 +42,7 @@ export const hasCapability = (declared: readonly string[], capability: Capabilit
 export const WAYS = {
   'text.encode': 'The adapter makes the payload of a client request from its text: `text.encode`. Otherwise it is `00` and the text in UTF-8.',
   'members.kept': 'Nodes store their members and the number of Raft groups. `as` of `open` names them only when they change, and they hold until it names others.',
-  'call.outlives-term': 'A call of the cutover continues when its node loses the term. The suite then takes its steps to the end. If the call waits, its caller leaves.',
+  'call.outlives-term': 'A call of the cutover continues when its node loses the term. The suite then takes its steps to the end. If the call waits, its caller cancels.',
 } as const;
 export type Way = keyof typeof WAYS;
 

@@ -16,6 +16,6 @@ export const nothing = z.object({}).meta({ id: 'Nothing' });
 
 export const crashed = z.string().optional().describe('On a virtual disk: the point at which the node crashed instead. Of `crash.now`: "now".');
 
-/** Members of `ok` of which some may not be missing, unless the node died instead. */
+/** Members of `ok` of which some may not be missing, unless the node crashed instead. */
 export const unlessCrashed = <Members extends z.ZodObject>(members: Members) =>
-  z.union([z.object({ crashed: z.string().describe('On a virtual disk: the armed point at which the node died instead.') }), members]);
+  z.union([z.object({ crashed: z.string().describe('On a virtual disk: the armed point at which the node crashed instead.') }), members]);

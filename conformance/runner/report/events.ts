@@ -35,11 +35,11 @@ export const failure = z.object({
   member: z.string().optional(),
   /** What was answered, its reasons as the adapter named them. */
   answer: z.object({ result: z.string(), reasons: z.array(z.string()) }).optional(),
-  other_reasons: z.boolean().optional().describe('The outcome is the expected one, and its reasons are others: that fails the check, and exposes no hole.'),
+  other_reasons: z.boolean().optional().describe('The outcome is the expected one, and its reasons are others: that fails the check, and exposes no finding.'),
   order_dependent: z.boolean().optional().describe('The case passes in a fresh process. It has failed all the same.'),
   /** Of a scenario. */
   step: z.object({ number: z.int().min(1).describe('From 1.'), node: z.string(), op: z.string() }).optional().describe('The step of the scenario at which it showed.'),
-  holes: z.array(z.string()).optional().describe('The holes that it exposes where the profile does not demand the check.'),
+  holes: z.array(z.string()).optional().describe('The findings that it exposes where the profile does not demand the check.'),
   wording: z.object({ expected: z.string(), got: z.string() }).optional()
     .describe('`expected` and `got` in words, with lookups resolved and only the difference shown.'),
 });
@@ -121,7 +121,7 @@ export const events = z.discriminatedUnion('type', [
   z.object({ type: z.literal('adapter-event'), process, event: z.string() }),
   z.object({
     type: z.literal('breakdown'), process, id: id.nullable(), kind: failureKind, detail: z.string(),
-    case: z.string().optional().describe('The process died, and this case ran last. That fails the run.'),
+    case: z.string().optional().describe('The process crashed, and this case ran last. That fails the run.'),
   }),
   z.object({ type: z.literal('failed-start'), process, detail: z.string() }),
   z.object({ type: z.literal('group-lost'), group: z.string(), detail: z.string() }),
@@ -132,7 +132,7 @@ export const events = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),
     power: z.boolean(), survived: z.boolean(), case: z.string().optional().describe('Of its verdicts.'),
-    twice: z.boolean().optional().describe('The node was to die once more on its way back, and did.'),
+    twice: z.boolean().optional().describe('The node was to crash again during recovery, and did.'),
   }).describe('A scenario was run with a crash. The requests and replies of one that was survived are left out.'),
   /** A second verdict on a case replaces the first: an answer may be repeated long after its group. */
   z.object({ type: z.literal('verdict'), check: z.string(), case: z.string(), verdict: z.enum(['passed', 'failed', 'unsupported']), failure: failure.optional() }),
@@ -142,7 +142,7 @@ export const events = z.discriminatedUnion('type', [
     symptoms: z.array(symptom).describe('What is wrong at that step.'),
   }).describe('Where a failed case of a scenario first went wrong. It changes no verdict.'),
   z.object({ type: z.literal('kept'), case: z.string(), file: z.string().describe('Its path, which begins with the directory of the reports.') }).describe('The transcript of a failing case of a scenario was kept in a file of its own.'),
-  z.object({ type: z.literal('explored'), notes: z.array(z.string()), histories: z.int().min(1).optional().describe('So many were played; absent: none.') }).describe('Drawn histories were played, and compared with the reference. An invariant that broke has its verdict.'),
+  z.object({ type: z.literal('explored'), notes: z.array(z.string()), histories: z.int().min(1).optional().describe('So many were played; absent: none.') }).describe('Random histories were played, and compared with the reference. An invariant that broke has its verdict.'),
   z.object({
     type: z.literal('end'), ms, problem: z.string().nullable().describe('Why the adapter could not be driven, or null.'),
     stopped: z.enum(['fail-fast', 'interrupted']).nullable(),

@@ -37,7 +37,7 @@ export const transcriptHead = z.object({
   profile, seed: z.string().regex(/^([0-9a-f]{2})+$/), slow: z.number().positive(),
   disk: z.enum(['dir', 'virtual']), sync: z.boolean().describe('The node was asked to sync.'),
   crash: z.array(z.object({ node: z.string(), point: z.string(), nth: z.int().min(1), power: z.boolean().optional(), chance: z.string().optional() }))
-    .describe('Where a node was to die, as `crash.arm` asked for it; in the order in which it was asked.'),
+    .describe('Where a node was to crash, as `crash.arm` asked for it; in the order in which it was asked.'),
   steps: z.array(z.string()).describe('The steps of the scenario in words, from step 1 on.'),
   failures: z.array(failure.extend({ check: z.string(), clause: z.string(), required: z.boolean() })).min(1),
 }).meta({ id: 'TranscriptHead' });

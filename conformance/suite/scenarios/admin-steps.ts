@@ -22,7 +22,7 @@ export const adminStepShapes = {
   }).describe('The members that the Raft core reports to the node. Other members than last time are another configuration.'),
   'admin': z.strictObject({
     on: replica, op: z.literal('admin'), rpc: z.enum(ADMIN_RPCS), request: message.optional().describe('May contain the lookups of patterns. `{"$wrapped": KEY}` is a key, wrapped under the KEK of the run.'),
-    forwarded: z.literal(true).optional(), call: name.describe('The name of the call, for the steps behind.'), ...around,
+    forwarded: z.literal(true).optional(), call: name.describe('The name of the call, for later steps.'), ...around,
   }),
   'capability': z.strictObject({
     on: replica, op: z.literal('capability'), call, of: node.optional().describe('The member that answers. Left out: all members that the node still wants to ask.'),
@@ -31,7 +31,7 @@ export const adminStepShapes = {
   'admin.poll': z.strictObject({ on: replica, op: z.literal('admin.poll'), call, ...around }),
   'admin.expire': z.strictObject({ on: replica, op: z.literal('admin.expire'), call, ...around }),
   'members.add': z.strictObject({
-    on: replica, op: z.literal('members.add'), member: node, learner: z.literal(true).optional(), call: name.describe('The name of the call, for the steps behind.'), ...around,
+    on: replica, op: z.literal('members.add'), member: node, learner: z.literal(true).optional(), call: name.describe('The name of the call, for later steps.'), ...around,
   }),
   'sidecar.resync': z.strictObject({ on: replica, op: z.literal('sidecar.resync'), from: call.describe('An answered `ResyncSidecar`.'), ...around }),
 } as const;

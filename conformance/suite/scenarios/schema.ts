@@ -141,7 +141,7 @@ export const scenario = z.strictObject({
   sync: z.boolean().default(false).describe('True: the scenario is about the disk, so the node must sync.'),
   crashable: z.union([z.boolean(), z.array(replica).min(1)]).default(false)
     .describe('The runner also runs it with crashes: at every point, each time that a node reaches it. A list names the nodes.'),
-  hole: z.array(z.string().regex(/^[HN]\d+[a-z]?$/)).default([]).describe('The holes that a broken invariant shows here.'),
+  hole: z.array(z.string().regex(/^[HN]\d+[a-z]?$/)).default([]).describe('The findings that a broken invariant shows here.'),
   verification: z.array(z.enum(VERIFICATION_ITEMS)).default([]).describe('The names of the tests in the proposal that it covers.'),
   suspends: z.array(invariant).default([]).describe('Invariants that its own steps break, because no correct cluster could have produced the log. A check states the outcome instead.'),
   model: z.literal('cutover').optional().describe('The model that covers everything that happens here. `cutcheck trace verify` compares the nodes with it.'),
