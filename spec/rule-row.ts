@@ -15,7 +15,7 @@ export const COMPOSITIONS = {
   '6e-2-unwrap': 'half of the second milestone: it unwraps above N, and does not wrap',
   '6e-2-wrap': 'half of the second milestone: it wraps, and does not unwrap above N',
   'base-a': 'base A: the six-step barrier, made safe without the append rule by several smaller rules',
-  'base-b': 'base B: the append rule, the switch by apply and snapshot adoption, without block, drain or any state of a call',
+  'base-b': 'base B: the append rule, the switch by apply and snapshot adoption, without gate or drain',
 } as const;
 export type Composition = keyof typeof COMPOSITIONS;
 

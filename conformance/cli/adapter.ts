@@ -7,7 +7,12 @@ import { MOST_SLOW } from '../runner/options.js';
 
 export const referenceOptions = (command: Command): Command => command
   .addOption(new Option('--aead <provider>', 'cipher of the bundled reference').choices(['node', 'noble']))
-  .addOption(new Option('--composition <name>', 'design variant of the bundled reference (default: that of the profile)').choices(Object.keys(COMPOSITIONS)));
+  .addOption(new Option('--composition <name>', 'design variant of the bundled reference (default: that of the profile)').choices(Object.keys(COMPOSITIONS)))
+  .addHelpText('after', `\nValues of --composition:\n${compositionLines().join('\n')}`);
+
+function compositionLines(): string[] {
+  return Object.entries(COMPOSITIONS).map(([name, meaning]) => `  ${name.padEnd(15)}${meaning}`);
+}
 
 /** The adapter's command, or null for the bundled reference. It stands behind `--`, so that nothing is started by mistake. */
 export function commandOf(operands: readonly string[], flags: ReferenceFlags): readonly string[] | null {

@@ -111,6 +111,8 @@ test('the three renderings tell the same', (t) => {
   t.is(report.headline, "nonconformant: toy 9, level L0, profile repaired, 3 of 4 formats: a, b, d, in part: 2 of 3 required checks were run (--run 'a/**')");
 
   t.is(consoleOf(tallied, report, 'out', pc.createColors(false), { figures: true }), `FAIL a/g/c   base/proposal-decode
+     rule: A decoder MUST accept entry data as a proposal exactly when it is at least nine bytes long and its first byte
+           is \`01\`; everything after the ninth byte is the payload.
      g/1
        expected valid
        got      <invalid> & "more"
@@ -122,9 +124,9 @@ test('the three renderings tell the same', (t) => {
 nonconformant: in part (2 of 3 checks), toy 9, level L0, profile repaired, 3 of 4 formats
   selected by: --run 'a/**'
   formats: a, b, d
-1 required check did not pass. Begin with the first one above.
+1 required check did not pass. Begin with the first cause above.
 L0 · 3 checks: 1 passed, 1 failed, 1 deselected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
-proposal 1/2 · repair 0/0 (none at this level) · holes exposed: none looked for at this level
+proposal 1/2 · repair 0/0 (none at this level) · findings exposed: none looked for at this level
 not required: 0 held, 1 exposed, 0 unsupported (what it does not declare)
 formats not declared: c
 note: a note

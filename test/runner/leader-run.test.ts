@@ -155,7 +155,7 @@ test('what nodes make is carried on under its name, whoever has it', async (t) =
   t.deepEqual(report.failures.map(({ check, got, step }) => `${check} ${step?.number ?? ''} ${got}`), []);
   t.like(report, { verdict: 'conformant', scenarios: { run: 5, passed: 5 } });
   t.regex(report.headline, /puppet, level L2, profile repaired/);
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), /^conformant: .*\n(?: {2}.*\n)*All \d+ required checks passed\.\nL2 · /);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), /^conformant: .*\n(?: {2}.*\n)*All \d+ required checks passed\.\n(?: {2}.*\n){6}L2 · /);
   const ops = events.flatMap((event) => event.type === 'request' && event.case === 'extra/toy/behind' ? [`${event.op}${event.node === undefined ? '' : ` ${event.node}`}`] : []);
   t.deepEqual(ops.slice(4, 13), ['append n1', 'state n1', 'append n2', 'commit n2', 'apply n2', 'state n2', 'role n1', 'state n1', 'commit n1']);
 });
@@ -272,8 +272,12 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   const { report, events } = await run({}, [{ id: 'toy/stops', level: 'L2', keys, entries, steps: [...begin, ...propose('call', 'cut'), write('held'), behind('one'), behind('two')] }], { skip: ['invariants/*'] });
   t.is(report.summary.failed, 2);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
-    '^FAIL extra/toy/stops {3}stopped before 2 checks', ' {5}extra/toy/stops · step 10, n1\\.propose', ' {7}got {6}n1\\.propose returned refused \\(cutover-in-progress\\) instead of ok',
-    ' {5}not reached: extra/toy/stops/one {3}base/applied-index', ' {5}not reached: extra/toy/stops/two {3}base/applied-index', " {5}again: .*--run 'extra/toy/stops/\\*'.*", '(?: {5}replay: .*\\n)?\\nnonconformant: ',
+    '^FAIL extra/toy/stops {3}6E-2/barrier-1-block[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
+    ' {5}extra/toy/stops · step 10, n1\\.propose',
+    ' {7}expected the set-up needs n1 to accept a client write',
+    ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
+    ' {5}again: .*--run extra/toy/stops/one.*',
+    ' {5}accounts for 2 checks: extra/toy/stops/one, extra/toy/stops/two', '', 'nonconformant: ',
   ].join('\\n')));
 });
 

@@ -35,7 +35,7 @@ test('a check that fails says at which step, what was due and what came, and sto
   t.regex(report.failures[0]?.again ?? '', /^cutcheck run --run extra\/toy\/one\/chain /);
   t.like(report, { verdict: 'nonconformant', scenarios: { run: 1, passed: 0 } });
   const tallied = tally(events);
-  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL invariants\/i13-no-sealed-bytes {3}repair\/no-sealed-bytes\n {5}extra\/toy\/one · step 4, n1\.apply\n {7}expected .*\n {7}got[^]* {5}fails 1 more check: extra\/toy\/one\/chain\n/);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL extra\/toy\/one\/chain {3}base\/applied-index\n[^]* {7}expected .*\(n1, step 4\)\n {7}got[^]* {5}accounts for 2 checks: /);
   t.regex(junitOf(tallied), /testsuite name="scenarios\/extra\/toy"[^]*step 5, n1\.state/);
   const answers = events.flatMap((event) => event.type === 'verdict' ? event.failure?.answer ?? [] : []);
   t.deepEqual(answers, [{ result: 'ok', reasons: [] }, { result: 'broken', reasons: [] }]);
@@ -113,7 +113,7 @@ test('a broken invariant fails under repaired, and exposes its hole under propos
   t.deepEqual((await run('state-without-wrap', [one], { profile: 'proposal' })).report.holesExposed, [], 'the scenario is not about the hole');
   const { report, events } = await run('state-without-wrap', [{ ...one, id: 'holes/h1' }], { profile: 'proposal' });
   t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 4, run: 4 }, repair: { passed: 7, run: 8 } } });
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /proposal 4\/4 · repair 7\/8 · holes exposed: H1/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /proposal 4\/4 · repair 7\/8 · findings exposed: H1/);
 });
 
 test('a node that halts breaks I2, unless the scenario says that it is its own doing', async (t) => {

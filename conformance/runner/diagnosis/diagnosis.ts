@@ -9,7 +9,6 @@ import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import { checksOf } from '../../suite/scenarios/lint.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import type { Scenario, Step } from '../../suite/scenarios/schema.js';
-import { stepWords } from '../../suite/scenarios/step-words.js';
 import type { EventOf, Failure, PlannedCheck, Symptom } from '../report/events.js';
 import { symptomOf } from '../report/symptoms.js';
 import type { ScenarioVerdict } from '../scenarios/ledger.js';
@@ -36,12 +35,16 @@ interface FailedCheck { readonly check: PlannedCheck; readonly failure: Failure;
 export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
   const { id, scenario, played } = play;
   const followed = follow(scenario);
-  const failed = failedChecks(play);
-  const [first] = failed;
-  if (first === undefined) return null;
-
   // A check that only reads the state judges the step before it.
-  const origin = (step: number): number => followed.findLast((one) => one.number <= step && !onlyReads(one.step))?.number ?? step;
+  const origin = (step: number): number =>
+    followed.findLast((one) => one.number <= step && !onlyReads(one.step))?.number ?? step;
+  const all = failedChecks(play);
+  const selected = all.find(({ check }) => check.run === 'sent');
+  if (selected === undefined) return null;
+  // A check that was not selected counts only if it shows an earlier wrong answer.
+  const failed = all.filter(({ check, failure, step }) =>
+    check.run === 'sent' || (failure.kind === 'answer' && origin(step) < origin(selected.step)));
+  const [first = selected] = failed;
   const together = failed.filter(({ step }) => origin(step) === origin(first.step));
   const answered = together.filter(({ failure }) => failure.answer !== undefined && failure.kind !== 'setup');
   const blamed = answered.length > 0 ? answered : [first];
@@ -118,7 +121,8 @@ function earlierFault(
     return moment.step === failure.step?.number || namesMadeBy(step).some((name) => failure.got.includes(`"${name}"`));
   });
   const step = refusal && at(refusal)?.step;
-  return refusal && step ? { moment: refusal, fault: wrongRefusal(refusal, actionOf(step, followed), why(refusal)) } : null;
+  if (refusal === undefined || step === undefined) return null;
+  return { moment: refusal, fault: wrongRefusal(refusal, step, followed, why(refusal)) };
 }
 
 /** Is the failure about this halt, or about a node that is still halted? */
@@ -133,16 +137,6 @@ function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
     const { at } = expected.halted;
     return at === undefined || name === undefined || at === `${haltIndex(halt)}` || JSON.stringify(at).includes(`"${name}"`);
   });
-}
-
-/** What the step asks of the node, as an infinitive. */
-function actionOf(step: Step, followed: readonly Followed[]): string {
-  const words = (one: Step): string => stepWords(one).slice(one.on.length + 1);
-  if ('op' in step && step.op === 'open') return 'start';
-  if (!('op' in step) || step.op !== 'admit') return `do "${words(step)}"`;
-  const proposal = followed.map((one) => one.step).find((one) => namesMadeBy(one).includes(step.ticket));
-  const payload = proposal !== undefined && 'payload' in proposal ? proposal.payload : undefined;
-  return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : `append "${step.entry}"`;
 }
 
 /**

@@ -64,7 +64,7 @@ const code = (text: string): string => `\`${text}\``;
 const because = (went: Went): string => reasonsOf(outcomeOf(went) ?? { ok: {} }).map(code).join(' and ');
 
 /** Who asks, as the diagram calls them, and what for. */
-const CALLERS: Readonly<Record<Op<'propose'>['source'], readonly [who: string, what: string]>> = {
+export const CALLERS: Readonly<Record<Op<'propose'>['source'], readonly [who: string, what: string]>> = {
   'client-write': ['client', 'a client write'],
   'forwarded-write': ['client', 'a write that another node forwarded'],
   'lease-renewal': ['timer', 'a lease renewal'],

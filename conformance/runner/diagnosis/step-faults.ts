@@ -6,12 +6,14 @@ import { isReason, reasons } from '../../../spec/reasons.js';
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryName } from '../../suite/scenarios/entry-names.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
 import { kindOf, reasonsOf } from '../scenarios/nodes.js';
 import type { Moment } from '../scenarios/played.js';
-import { listed } from './narration.js';
+import { CALLERS, listed } from './narration.js';
 
 export interface StepFault {
   /** Undefined if the step alone does not show which rule is broken. */
@@ -81,14 +83,36 @@ export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step)
 }
 
 /** The node refused a step that the scenario needs. */
-export function wrongRefusal({ node, op, outcome }: Moment, action: string, why: readonly string[]): StepFault {
-  const got = kindOf(outcome) === 'refused' ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`;
+export function wrongRefusal(moment: Moment, step: Step, steps: readonly Followed[], why: readonly string[]): StepFault {
+  const { node, op, outcome } = moment;
+  const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
+  const isBlocked = isOfAdmin && why.includes('cutover-in-progress');
   return {
-    clause: clauseOfReasons(why) ?? clauseOf({ path: [], op }),
-    expected: `the set-up needs ${node} to ${action}`,
-    got,
-    signature: `${op} refused ${why.join()}`,
+    clause: isBlocked ? '6E-2/admin-exempt' : clauseOfReasons(why) ?? clauseOf({ path: [], op }),
+    expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
+    got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
+    signature: `${op} refused ${why.join()} ${isBlocked}`,
   };
+}
+
+/** What the step asks of the node, as an infinitive. */
+function actionOf(step: Step, steps: readonly Followed[]): string {
+  if (!('op' in step)) return 'have the file';
+  switch (step.op) {
+    case 'open': return 'start';
+    case 'propose': return `accept ${CALLERS[step.source][1]}`;
+    case 'admit': {
+      const proposal = steps.find((one) => namesMadeBy(one.step).includes(step.ticket))?.step;
+      const payload = proposal !== undefined && 'payload' in proposal ? proposal.payload : undefined;
+      return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : `append "${step.entry}"`;
+    }
+    case 'append': case 'replicate': return 'store the entries';
+    case 'cutover.begin': return 'begin the cutover';
+    case 'cutover.step': return 'continue the cutover';
+    case 'snapshot.take': return 'take a snapshot';
+    case 'snapshot.install': return 'install the snapshot';
+    default: return `accept the request "${step.op}"`;
+  }
 }
 
 /** Explains a missing cutover by the entries that the node rejected; empty if that is not the case. */

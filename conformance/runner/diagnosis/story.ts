@@ -1,5 +1,6 @@
 /** The steps that led to a failure, as sentences of plain text. Pure. */
 import { printable } from '../../../spec/common/text.js';
+import { isReason } from '../../../spec/reasons.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Played } from '../scenarios/played.js';
 import { beatsOf, broughtUp, setUp, wentBy, type Beat } from './narration.js';
@@ -18,5 +19,9 @@ export function storyOf(followed: readonly Followed[], played: Played, last: num
     sentences.push(continues ? `${sentences.pop() ?? ''} ${beat.says}` : beat.says);
     previous = beat;
   }
-  return sentences.map((sentence) => printable(sentence.replaceAll('*', '').replaceAll('`', '"'), 600));
+  return sentences.map((sentence) => printable(plainText(sentence), 600));
 }
+
+/** Names and answers get quotation marks in place of their Markdown; reasons get none. */
+const plainText = (markdown: string): string => markdown.replaceAll('**', '').replaceAll('*', '"')
+  .replace(/`([^`]*)`/g, (_, name: string) => isReason(name) ? name : `"${name}"`);

@@ -68,7 +68,7 @@ function withFoldedFormats(needs: readonly string[]): readonly string[] {
 
 /** The rows as a table for the console. */
 export function milestoneTable(rows: readonly MilestoneRow[], run: Tally['run']): string[] {
-  if (rows.length === 0) return [];
+  if (rows.every((row) => row.passed + row.failed + row.not_run === 0)) return [];
   const cells = (name: string, ...numbers: readonly (string | number)[]): string =>
     `  ${name.padEnd(7)}${numbers.map((number) => String(number).padStart(9)).join('')}`;
   const head = cells('', 'passed', 'failed', 'not run');

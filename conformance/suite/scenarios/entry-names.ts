@@ -2,7 +2,7 @@
 import { keyChange } from '../oracle/read.js';
 import type { Standing } from './standing.js';
 
-function kindOf({ entry, form, type, plain }: Standing): string {
+export function entryKind({ entry, form, type, plain }: Standing): string {
   if (form === 'cutover') return 'the cutover entry';
   if (form === 'empty') return 'a no-op';
   if (type === 'conf-change') return 'a membership change';
@@ -14,5 +14,5 @@ function kindOf({ entry, form, type, plain }: Standing): string {
 
 export function entryName(index: bigint, log: Iterable<Standing> | null): string {
   const entry = [...log ?? []].find((one) => one.index === index);
-  return entry === undefined ? `entry ${index}` : `entry ${index}, ${kindOf(entry)}`;
+  return entry === undefined ? `entry ${index}` : `entry ${index}, ${entryKind(entry)}`;
 }

@@ -3,7 +3,7 @@
  * or a snapshot header only the differing item or field is shown. It judges nothing; match.ts does that. Pure.
  */
 import { readSnapshotHeader } from '../oracle/chain.js';
-import { entryName } from './entry-names.js';
+import { entryKind, entryName } from './entry-names.js';
 import { kindExpected } from './follow.js';
 import { judgeExpected, matchPattern, writtenOut, type MatchContext, type Outcome } from './match.js';
 import type { Expected, Pattern, ScenarioCheckSpec } from './schema.js';
@@ -61,7 +61,7 @@ class Words {
     if ('refused' in expected) return `a refusal${reasonWords(expected.refused)}`;
     if ('halted' in expected) {
       const { at, reasons } = expected.halted;
-      return `a halt${at === undefined ? '' : ` at ${this.#value(at, 'index')}`}${reasonWords(reasons)}`;
+      return `a halt${at === undefined ? '' : ` at ${this.#entry(at)}`}${reasonWords(reasons)}`;
     }
     const isEmpty = isFields(expected.ok) && Object.keys(expected.ok).length === 0;
     return isEmpty ? 'success' : `success, with ${this.#value(expected.ok, '')}`;
@@ -73,7 +73,7 @@ class Words {
     const fields = isFields(detail) ? detail : {};
     const reasons = Array.isArray(fields['reasons']) ? ` (${fields['reasons'].map(String).join(', ')})` : '';
     if (kind === 'refused') return `a refusal${reasons}`;
-    if (kind === 'halted') return `a halt at ${this.#value(fields['index'], 'index')}${reasons}`;
+    if (kind === 'halted') return `a halt at ${this.#entry(fields['index'])}${reasons}`;
     if (kind !== 'ok') return `the answer "${kind ?? 'nothing'}"`;
     if ('halted' in expected) return this.#noHalt(expected.halted.at, fields);
     const named = 'ok' in expected && isFields(expected.ok) ? Object.keys(expected.ok) : [];
@@ -153,7 +153,8 @@ class Words {
     if (path === 'halted' && Array.isArray(value)) return `the node has halted (${value.map(String).join(', ')})`;
     if (path === 'wrap' && typeof value === 'boolean') return `the wrap switch is ${value ? 'on' : 'off'}`;
     if (path === 'cutover' && value === '0') return 'no cutover is recorded';
-    return `${path === '' ? 'the answer' : path} is ${this.#value(value, path)}`;
+    const verb = isFields(value) && operator(value as Pattern) === null ? 'has' : 'is';
+    return `${path === '' ? 'the answer' : path} ${verb} ${this.#value(value, path)}`;
   }
 
   /** A pattern or a value. */
@@ -174,8 +175,15 @@ class Words {
     }
     if (typeof value !== 'string' || !/^\d{1,20}$/.test(value)) return value === 'sealed' ? 'wrapped' : show(value);
     if (value === '0' || !INDEX_FIELD.test(path)) return value;
-    const entry = entryName(BigInt(value), this.#context.names.values());
-    return entry.replace(/^entry (\d+), (.*)$/, 'entry $1 ($2)');
+    const entry = [...this.#context.names.values()].find(({ index }) => index === BigInt(value));
+    return entry === undefined ? value : `${value} (${entryKind(entry)})`;
+  }
+
+  /** The entry at an index, or at the index that a pattern stands for. */
+  #entry(at: unknown): string {
+    const index = operator(at as Pattern) === null ? at : this.#resolved(at as Pattern);
+    const isIndex = typeof index === 'string' && /^\d{1,20}$/.test(index);
+    return isIndex ? entryName(BigInt(index), this.#context.names.values()) : `entry ${this.#value(at, 'index')}`;
   }
 
   #operation(name: Operator, operand: Pattern, path: string): string {

@@ -8,6 +8,7 @@ import { benchCrashMemory, benchCrashStates } from './crash-states.js';
 import { benchDistance } from './distance.js';
 import { benchEnvelope } from './envelope.js';
 import { benchFiles } from './files.js';
+import { benchFirstFailure } from './first-failure.js';
 import { benchGroup } from './group.js';
 import { benchGroups } from './groups.js';
 import { benchNode } from './node.js';
@@ -32,6 +33,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
   'crash-states': [benchCrashStates, 'the profile safety on a store on bbolt, without and with --crash all'],
   'crash-memory': [benchCrashMemory, 'the memory of the runner under --crash all, with files of 64 MiB'],
+  'first-failure': [benchFirstFailure, 'how often the first cause of a run names the clause of a mutant'],
   tlc: [benchTlc, 'a small and a large question to the models against plain TLC, in CPU seconds'],
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };
