@@ -27,6 +27,9 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety-kinds': 'stores without a cutover call or below Raft, and upgrades',
   'safety-ciphers': 'a misused cipher is found in any place, and notes name what no property forbids',
   'safety-known-failures': 'a list of known failures is stable and hides nothing, and each cause gets its steps',
+  'safety-later-keys': 'ciphers that go wrong after a rotation, behind an encoding or with a short period',
+  'safety-stable-lists': 'wildcards and unreached checks in a list of known failures, and --strict',
+  'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'safety-habits': 'stores that batch, or take snapshots on their own schedule; released cases keep their steps',
   'replay-requests': 'replay prints the requests and replies of the profile safety',
   'safety-library': 'what real Raft libraries do, under the profile safety',
@@ -115,6 +118,7 @@ export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
+  'safety-later-keys', 'safety-stable-lists', 'crash-counterexamples',
   'safety-ciphers', 'safety-known-failures', 'released',
 ];
 

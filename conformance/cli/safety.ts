@@ -9,7 +9,8 @@ import { schedules } from '../runner/safety/cases/cases.js';
 import { MOST_GROUPS } from '../runner/safety/failures/counterexamples.js';
 import { nameOf } from '../runner/safety/oracle/properties.js';
 import { countRows, failureLines, noteText, numbered, propertyRow } from '../runner/safety/report/report.js';
-import { shortMessage, stackLines, type SafetyReport } from '../runner/safety/report/report.js';
+import { lacksPlaintextTest, shortMessage, stackLines, withoutCrashLines } from '../runner/safety/report/report.js';
+import type { SafetyReport } from '../runner/safety/report/report.js';
 import { runSafety, type SafetyRun } from '../runner/safety/run.js';
 import { tell } from '../shared/exit.js';
 import { pagePath } from '../shared/manual.js';
@@ -29,7 +30,8 @@ function counterexampleLines({ failures }: SafetyReport): string[] {
       return [
         `${red('FAIL')} ${failure.case}`, ...failureLines(failure),
         ...failure.again === undefined ? [] : [`  again: ${failure.again}`],
-        ...others > 0 ? [`  ${count(others, 'more case fails', 'more cases fail')} with this message.`] : [], '',
+        ...others > 0 ? [`  ${count(others, 'more case fails', 'more cases fail')} with this message.`] : [],
+        ...withoutCrashLines(failure), '',
       ];
     }),
     ...left === 0 ? []
@@ -52,6 +54,28 @@ function gapLines({ not_tested_by_cause: gaps }: SafetyReport): string[] {
   ];
 }
 
+/**
+ * A failing or filtered run is a step in a repair, so its coverage takes one line. Only if the headline says that
+ * something was not tested do the reasons follow.
+ */
+function coverageLines(report: SafetyReport): string[] {
+  const { summary, crash_states: crashes, not_tested: gaps, not_tested_by_cause: causes } = report;
+  const parts = [
+    `${summary.passed + summary.failed} of ${count(summary.total, 'case')}`,
+    ...crashes === undefined ? [] : [
+      `${crashes.checked} of ${count(crashes.found, 'crash state')}`,
+      `${crashes.shapes_checked} of ${count(crashes.shapes, 'shape')}`,
+    ],
+  ];
+  const explains = (gap: string): boolean =>
+    gap.startsWith('crash states') || (lacksPlaintextTest(report) && gap.startsWith('plaintext'));
+  const reasons = report.verdict === 'conformant' ? causes?.run.filter(explains) ?? [] : [];
+  return [
+    `Coverage: ${parts.join(', ')}. The report lists ${count(gaps.length, 'thing')} that this run has not tested.`,
+    ...reasons.map((reason) => `  ${reason}`),
+  ];
+}
+
 function noteLines({ notes, case_notes: caseNotes = [] }: SafetyReport): string[] {
   const commands = new Map(caseNotes.map((note) => [noteText(note), note.again]));
   return notes.flatMap((note) => commands.get(note) === undefined ? note : [note, `  again: ${commands.get(note)}`]);
@@ -62,6 +86,8 @@ export function printSafety(report: SafetyReport, out: string, records = false):
   const { bold, green, red } = palette();
   const { verdict, counts, baseline, stderr: [stderr, ...moreStderr] = [] } = report;
   const row = ([name, text]: readonly string[]): string => `  ${name?.padEnd(15)}${text}`;
+  const isBrief = verdict === 'nonconformant' || (verdict === 'conformant' && report.summary.deselected > 0);
+  const reached = counts === undefined ? [] : ['Reached:', ...countRows(counts, report.crash_states).map(row)];
   printLines([
     ...stackLines(report.stack),
     ...counterexampleLines(report),
@@ -72,8 +98,8 @@ export function printSafety(report: SafetyReport, out: string, records = false):
     bold((verdict === 'conformant' ? green : red)(report.headline)),
     ...report.implementation === null ? [] : [
       ...report.properties.map(propertyRow).map(row),
-      ...counts === undefined ? [] : ['Reached:', ...countRows(counts, report.crash_states).map(row)],
-      ...gapLines(report), ...noteLines(report),
+      ...isBrief ? coverageLines(report) : [...reached, ...gapLines(report)],
+      ...noteLines(report), ...(report.strict_failures ?? []).map((why) => `${red('FAIL')} with --strict: ${why}`),
     ],
     ...baseline === undefined || records ? [] : comparedLines(baseline),
     ...stderr === undefined || verdict === 'conformant' ? []

@@ -40,7 +40,7 @@ test.serial('the example passes without the option, and prints what the guide sh
   // The guide abridges the path of the installation.
   t.true(text.replace(join(root, 'spec'), '…/spec').includes(shownInGuide('conformant: my-store')), text);
   const report = safetyReport.parse(JSON.parse(read('cutcheck-report/report.json')));
-  t.is(report.summary.passed, 201);
+  t.is(report.summary.passed, 203);
   t.is(report.case_notes, undefined);
   t.regex((await cutcheck('explore', '--histories', '3', ...GOOD)).text, /3 schedules[^]*Seeds 101 to 103/);
 });
@@ -50,6 +50,8 @@ test.serial('a failure is shrunk, saved, replayed, and can be listed as known', 
   const { code, text } = await cutcheck('run', ...only, ...BAD);
   t.is(code, 1);
   t.true(text.includes(shownInGuide('FAIL ')), text);
+  t.regex(text, /^Coverage: 1 of \d+ cases\. The report lists \d+ things that this run has not tested\.$/m);
+  t.notRegex(text, /^(Reached|Not tested|Never tested)/m);
   t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(shownInGuide('FAIL ')));
   t.regex(read('cutcheck-report/report.html'), /k01 in plaintext<\/span>/);
   t.regex(read('cutcheck-report/junit.xml'), /<failure/);
@@ -81,6 +83,7 @@ test.serial('the profile and the adapter must fit', async (t) => {
     [['run', '--profile', 'safety', ...reference], /expected an adapter with the field "safety"/],
     [['run', '--profile', 'repaired', ...GOOD], /declares only the profile safety/],
     [['run', '--profile', 'safety', '--crash', 'apply', ...GOOD], /--crash: expected "all" or "none"/],
+    [['run', '--profile', 'repaired', '--strict'], /--strict is no option of the profile repaired/],
     [['init', 'rust', 'other'], /add --profile safety/],
   ] as const) {
     const { code, text } = await cutcheck(...args);
@@ -92,7 +95,7 @@ test.serial('the profile and the adapter must fit', async (t) => {
 test.serial('the reference passes, and the published design and elastickv do not', async (t) => {
   const some =
     ['run', '--profile', 'safety', '--run', 'safety/{appended,rotation,keys}/*', '--run', 'safety/random/seed-1'];
-  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 31 scenarios/m);
+  t.regex((await cutcheck(...some)).text, /^conformant: in part, cutcheck reference, profile safety, 34 scenarios/m);
   for (const [composition, id] of [['proposal', 'cutover/no-faults'], ['upstream', 'snapshot/at-the-cutover']]) {
     const args = ['--profile', 'safety', '--composition', composition!];
     t.regex((await cutcheck('replay', `safety/${id}`, ...args)).text, /^Violated "no (halt|plaintext)"/m);

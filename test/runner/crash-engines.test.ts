@@ -6,8 +6,8 @@ import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import type { Script } from '../../conformance/runner/safety/cases/play.js';
 import type { CrashStateProgress } from '../../conformance/runner/safety/crash/check.js';
 import { crashWords, lossWords, type CrashState } from '../../conformance/runner/safety/crash/state.js';
+import { NO_DIAGNOSIS } from '../../conformance/runner/safety/crash/player.js';
 import type { Restarted } from '../../conformance/runner/safety/crash/restart.js';
-import type { Violation } from '../../conformance/runner/safety/oracle/properties.js';
 import { safetyExitCode } from '../../conformance/runner/safety/report/report.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
 import { withStrace } from '../support/strace.js';
@@ -74,15 +74,16 @@ withStrace('a counterexample has the weakest crash, and blames no fsync that wou
   await withPlayer(store('log first-file-unsynced refuses-temporary-file'), async (player) => {
     const { states } = await player.recorder.record(ROTATIONS, true);
     const found = states.find(({ kind, after }) => kind === 'names-kept' && after === 'fsync(keyring.tmp)');
-    const { violation } = await player.restart(found as CrashState) as Restarted;
-    t.is(await player.cureOf(found as CrashState, violation as Violation), null);
-    t.deepEqual(lossWords(found as CrashState, null), ['the file identity is empty']);
+    const failed = await player.restart(found as CrashState) as Restarted;
+    t.is((await player.diagnose(found as CrashState, failed)).cure, null);
+    t.deepEqual(lossWords(found as CrashState, null),
+      ['the file identity is empty', 'the damage comes from an earlier request: the write to identity']);
 
-    const [weakest, confirmed] = await player.weakest(found as CrashState, violation as Violation);
+    const [weakest, confirmed] = await player.weakest(found as CrashState, failed);
     t.is(weakest.kind, 'process-crash');
     // Shrinking plays only the named state. This one was listed before the fsync, which a process crash does not see.
-    const { scenario } = await player.tell(weakest, confirmed, null);
-    t.is((await player.play(scenario, { stepsOnly: true })).violation?.message, confirmed.message);
+    const { scenario } = await player.tell(weakest, confirmed, NO_DIAGNOSIS);
+    t.is((await player.play(scenario, { stepsOnly: true })).violation?.message, confirmed.violation?.message);
   });
 }, hasPython);
 

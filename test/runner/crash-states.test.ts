@@ -154,7 +154,8 @@ withStrace('the keyring that changes in two steps: counterexample, saved directo
   const report = safetyReport.parse(await judged(faulty, CUTOVER, 400, { out }));
   const [{ scenario = '', crashed = '', steps = [] } = {}] = report.failures;
   t.regex(steps.at(-1) ?? '',
-    /^n\d (crashes|loses power) while it applies entry \d, after .*keyring.*\. n\d then refuses to start\.$/);
+    /^n\d (crashes|loses power) while it applies entry \d, after .*keyring.*\. n\d then refuses to start\. /);
+  t.regex(steps.at(-1) ?? '', /A second start fails too\.$/);
   t.true(steps.length <= 8);
   t.deepEqual(readdirSync(crashed), ['n1', 'n2', 'n3']);
   t.true(readdirSync(join(crashed, steps.at(-1)?.slice(0, 2) ?? '')).includes('keyring'));
@@ -162,7 +163,7 @@ withStrace('the keyring that changes in two steps: counterexample, saved directo
 
   const replayed = cutcheck(['replay', scenario, '--slow', '10', '--', ...faulty]);
   t.is(replayed.status, 1);
-  t.regex(replayed.stdout, /then refuses to start\.\nViolated "no halt"/);
+  t.regex(replayed.stdout, /then refuses to start\. A second start fails too\.\nViolated "no halt"/);
   t.like(cutcheck(['replay', scenario, '--slow', '10', '--', ...ringstore('none')]), { status: 0, stderr: '' });
 });
 
@@ -180,7 +181,7 @@ withStrace('a baseline lists failures of crash states, and --crash-time ends a r
   writeFileSync(join(home, 'known.txt'), 'safety/crash/apply/no-plaintext answer\n');
   const { status, stdout, stderr } = run('--crash-time', '1s');
   t.is(status, 0, stdout + stderr);
-  t.regex(stdout, /crash states +\d+ checked of \d+ found in 1 scenario; \d+ of \d+ shapes\n/);
+  t.regex(stdout, /^Coverage: \d+ of \d+ cases, \d+ of \d+ crash states, \d+ of \d+ shapes\./m);
 });
 
 withStrace('the reference passes with its fsyncs on, also in a snapshot install that it may defer', async (t) => {

@@ -98,8 +98,9 @@ withStrace('after seeded random system calls, the model equals the real director
     sizes.note(disk, change.isSync && !isFsync);
     t.deepEqual(sizes.invented(disk), [], `seed ${change.disk}, ${change.words}`);
     if (!isFsync || isUnlinked(call.args[0])) continue;
-    // A power loss keeps what was just synced.
-    const digests = CRASH_KINDS.map((kind) => digestAt(disk.image(kind), change.path));
+    // A power loss keeps what was just synced. After an fdatasync, that need not include the name.
+    const kinds = CRASH_KINDS.filter((kind) => call.name === 'fsync' || kind !== 'power-loss');
+    const digests = kinds.map((kind) => digestAt(disk.image(kind), change.path));
     t.is(new Set(digests).size, 1, `seed ${change.disk}, ${change.words}`);
     filesSynced += 1;
   }

@@ -95,7 +95,7 @@ test.serial('a message is matched whole, and a repaired scenario gives 3, also f
 
 test.serial('words that vary are accepted only in their listed case', async (t) => {
   await against('noise.txt', 'random/seed-1')(withBugs('quotes noise'), true);
-  t.regex(read('noise.txt'), /^#message \S+ n# halts at entry #: \*$/m);
+  t.regex(read('noise.txt'), /^#message \S+ n# halts at entry #: cannot parse \*$/m);
   writeFileSync(join(home, 'noise.txt'), `${read('noise.txt')}#nondeterministic\n`);
   t.is(await codeOf(against('noise.txt', 'random/seed-1')(withBugs('quotes noise'))), 0);
   t.is(await codeOf(against('noise.txt', 'random/seed-{1,2,3,4}')(withBugs('quotes noise'))), 1);
@@ -126,7 +126,8 @@ test('a listed power loss of an earlier version covers the process crash', (t) =
   const found = { id: 'safety/crash/apply', check, violation: new Violation('no-halt', 'n1 halts') };
   const old = listOf(`${listed} answer\n`);
   t.true(old.has(found));
-  t.deepEqual(old.compare([{ ...found, isKnown: true }] as never, new Set([listed, check])).differing, []);
+  const tested = { checks: new Set([listed, check]), withShortValues: new Set<string>() };
+  t.deepEqual(old.compare([{ ...found, isKnown: true }] as never, tested).differing, []);
   t.false(listOf(`${listed} answer\n#message ${listed} n# halts\n`).has(found));
 });
 

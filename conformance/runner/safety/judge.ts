@@ -8,14 +8,16 @@ import { withBatchingTicks } from './cases/batching.js';
 import { isBuiltIn, lackedBy } from './cases/cases.js';
 import type { Connect, Connection } from './adapter/connection.js';
 import { runControls, type Control } from './cases/control.js';
-import type { Counterexamples, Failure } from './failures/counterexamples.js';
+import type { Counterexamples } from './failures/counterexamples.js';
+import type { AnyPlayer, Failure } from './failures/failure.js';
 import { addCounts, noCounts } from './oracle/coverage.js';
 import { CrashCheck, type CrashOptions } from './crash/check.js';
 import { CRASH_CASES, type CrashCoverage } from './crash/coverage.js';
 import { CrashPlayer, requireLogLoad } from './crash/player.js';
-import type { CheckNames, KnownFailures } from './failures/known-failures.js';
+import type { CheckNames, KnownFailures, Tested } from './failures/known-failures.js';
 import type { Notes } from './failures/notes.js';
 import { Player, type Played, type Script } from './cases/play.js';
+import { fits, patternsOf } from './oracle/patterns.js';
 import type { Violation } from './oracle/properties.js';
 import type { CaseResult } from './report/report.js';
 
@@ -51,7 +53,8 @@ interface Tools {
 
 interface Case { readonly id: string; readonly script: Script; readonly order: number }
 
-type AnyPlayer = Pick<Player, 'play'>;
+/** A scenario file has room for so many. */
+const MOST_KNOWN_LEAKS = 100;
 
 const BELOW_RAFT = 'its files do not show the value: if the store encrypts below Raft, declare encryptsBelowRaft';
 
@@ -68,6 +71,11 @@ export class Judge {
   readonly untested = new Set<string>();
   /** The cases that a known failure has ended before their last step. */
   endedEarly = 0;
+  /** The cases that have reached their state, and were played to their end. */
+  readonly #completed = new Set<string>();
+  readonly #withLongValues = new Set<string>();
+  /** The cases that have failed only with known leaks, and the patterns of all those leaks. */
+  readonly #leaky = { ids: new Set<string>(), patterns: new Set<string>() };
   readonly #options: JudgeOptions;
   readonly #tools: Tools;
 
@@ -132,9 +140,14 @@ export class Judge {
   async #checkCrashStates(options: CrashOptions, cases: readonly Case[], players: CrashPlayer[]): Promise<void> {
     const { results } = this;
     this.#options.onStatus?.('crash states');
-    const passed = cases.filter(({ id }) => results.get(id)?.verdict === 'passed');
-    const recorded = passed.map(({ id, script }) => [id, script] as const);
+    // A known leak must not keep its cases from being crashed.
+    const knownLeaks = [...this.#leaky.patterns].sort().slice(0, MOST_KNOWN_LEAKS);
+    const recorded = cases.flatMap(({ id, script }): [string, Script][] => {
+      if (this.#leaky.ids.has(id)) return [[id, { ...script, knownLeaks }]];
+      return results.get(id)?.verdict === 'passed' ? [[id, script]] : [];
+    });
     const check = new CrashCheck(recorded, { ...options, isEager: this.#options.failFast }, {
+      knownAs: (id, violation) => this.#knownAs(id, violation),
       onBadReply: (played) => this.#tools.notes.addBadReply(played),
       onChecked: (id, ms) => {
         const result = results.get(id) ?? { id, title: CRASH_CASES.get(id) ?? '', ms: 0, verdict: 'passed' };
@@ -148,6 +161,15 @@ export class Judge {
     });
     this.crashCoverage = check.coverage;
     await check.run(players);
+  }
+
+  /** The message under which the list has a violation, or is about to get it. */
+  #knownAs(id: string, violation: Violation): string | undefined {
+    const { baseline, records = false } = this.#options;
+    const check = this.#tools.checks.of(id, violation.property);
+    const recorded = records ? this.#tools.counterexamples.failures : [];
+    return baseline?.messageOf({ id, check, violation })
+      ?? recorded.find((one) => one.check === check && fits(one.pattern, violation))?.pattern;
   }
 
   /** Lists the cases of this store in `results`. @returns those to play */
@@ -171,7 +193,7 @@ export class Judge {
     const { checks, notes } = this.#tools;
     // A list must have all the leaks of a case, since the next run goes on after those that it has.
     const goesOnAfter = (violation: Violation): boolean =>
-      records || baseline?.hasMessageOf({ id, check: checks.of(id, violation.property), violation }) === true;
+      records || baseline?.messageOf({ id, check: checks.of(id, violation.property), violation }) !== undefined;
     const begun = performance.now();
     const played = await player.play(script, { goesOnAfter }).catch((error: unknown) => {
       // A bad reply has no counterexample, so the user needs its case to see the requests before it.
@@ -183,9 +205,21 @@ export class Judge {
     if (played.problem !== undefined) notes.addBadReply(played);
 
     const failures: Failure[] = [];
-    for (const leak of played.leaks) failures.push(await this.#fail(player, one, endedAt(played, leak), leak));
-    if (played.violation === null) return failures;
-    const last = await this.#fail(player, one, played, played.violation);
+    const patterns = (): string[] => [...script.knownLeaks ?? [], ...failures.map(({ pattern }) => pattern)];
+    for (const leak of played.leaks) {
+      // A file with a random name leaks under a new name each time.
+      if (failures.some(({ pattern }) => fits(pattern, leak))) continue;
+      failures.push(await this.#fail(player, one, endedAt(played, leak, patterns()), leak));
+    }
+    if (played.violation === null) {
+      const areKnown = failures.length > 0 && failures.every(({ isKnown }) => isKnown || records);
+      if (!areKnown || played.untested !== null) return failures;
+      this.#leaky.ids.add(id);
+      for (const pattern of patterns()) this.#leaky.patterns.add(pattern);
+      return failures;
+    }
+    const ended = played.leaks.length === 0 ? played : endedAt(played, played.violation, patterns());
+    const last = await this.#fail(player, one, ended, played.violation);
     // The flipped bit is the last step of its case.
     if ((last.isKnown || records) && last.violation.property !== 'integrity') this.endedEarly += 1;
     return [...failures, last];
@@ -193,8 +227,11 @@ export class Judge {
 
   async #fail(player: AnyPlayer, { id, script, order }: Case, played: Played, violation: Violation): Promise<Failure> {
     const check = this.#tools.checks.of(id, violation.property);
-    const isKnown = this.#options.baseline?.has({ id, check, violation }) === true;
-    const failure: Failure = { id, check, order, script, played, violation, isKnown, repeats: null };
+    const { baseline } = this.#options;
+    const found = { id, check, violation, hasLongValues: this.#withLongValues.has(id) };
+    const isKnown = baseline?.has(found) === true;
+    const pattern = baseline?.messageOf(found) ?? violation.pattern;
+    const failure: Failure = { ...found, order, script, played, pattern, isKnown, repeats: null };
     await this.#tools.counterexamples.add(failure, player);
     return failure;
   }
@@ -207,6 +244,10 @@ export class Judge {
     for (const source of played.foreignLinks) this.foreignLinks.add(source);
     if (untested !== null) this.untested.add(untested);
     const hasPassed = violation === null && untested === null && played.problem === undefined;
+    // The flipped bit is the last step of its case.
+    const hasEnded = played.violation === null || played.violation.property === 'integrity';
+    if (hasEnded && missing === null && untested === null && played.problem === undefined) this.#completed.add(id);
+    if (scenario.steps.filter((step) => 'long' in step && step.long).length >= 2) this.#withLongValues.add(id);
     this.results.set(id, {
       id, title, ms, ending: scenario.ends,
       verdict: violation !== null ? 'failed' : hasPassed ? 'passed' : 'unsupported',
@@ -215,18 +256,33 @@ export class Judge {
     });
   }
 
+  /** @param isBlind the positive control has failed, so finding no plaintext says nothing */
+  tested(isBlind: boolean): Tested {
+    const { checks } = this.#tools;
+    // A known failure of a crash state may be among the shapes that the budget has left out.
+    const crashed = this.crashCoverage?.isComplete !== true ? []
+      : [...CRASH_CASES.keys()].filter((id) => this.results.get(id)?.verdict === 'passed');
+    const ids = [...this.#completed, ...crashed];
+    const ofPlaintext = (id: string): string => checks.of(id, 'no-plaintext');
+    return {
+      checks: new Set(ids.flatMap((id) => checks.ofCase(id).filter((one) => !isBlind || one !== ofPlaintext(id)))),
+      withShortValues: new Set([...this.results.keys()].filter((id) => !this.#withLongValues.has(id)).map(ofPlaintext)),
+    };
+  }
+
   /** What may explain a plaintext entry, if anything does. */
   get hintForEntries(): string | null {
     return this.control?.suggestsBelowRaft === true ? BELOW_RAFT : null;
   }
 }
 
-/** A case that went on after a leak, as a scenario that this leak ends. */
-function endedAt(played: Played, leak: Violation): Played {
+/** A case that went on after leaks, as a scenario that this violation ends. @param known patterns with wildcards */
+function endedAt(played: Played, violation: Violation, known: readonly string[]): Played {
   const { knownLeaks: _, ...scenario } = played.scenario;
-  const knownLeaks = played.leaks.slice(0, played.leaks.indexOf(leak)).map(({ pattern }) => pattern);
+  const at = played.leaks.indexOf(violation);
+  const knownLeaks = patternsOf(at < 0 ? played.leaks : played.leaks.slice(0, at), known);
   return {
-    ...played, violation: leak, got: [leak.message, ...played.remarks].join(' '),
+    ...played, violation, got: [violation.message, ...played.remarks].join(' '),
     scenario: { ...scenario, ...knownLeaks.length > 0 && { knownLeaks } },
   };
 }

@@ -17,12 +17,14 @@ import { CheckNames } from './failures/known-failures.js';
 import { Notes } from './failures/notes.js';
 import { ScenarioFiles, type ScenarioFileOptions } from './failures/scenario-files.js';
 import { safetyJunit, safetyPage } from './report/page.js';
-import { statementOf, type SafetyFailure, type SafetyReport } from './report/report.js';
+import { lacksPlaintextTest, statementOf, strictFailuresOf } from './report/report.js';
+import type { SafetyFailure, SafetyReport } from './report/report.js';
 
 /** `replayWith` defaults to `--` and the adapter's command. */
 export interface SafetyRun extends JudgeOptions, CounterexampleOptions, ScenarioFileOptions {
   readonly target: AdapterOfAnyKind | readonly string[];
   readonly data?: string | undefined;
+  readonly strict?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Gets what was judged until the signal. */
   readonly onInterrupt?: ((report: SafetyReport) => void) | undefined;
@@ -72,18 +74,16 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     const implementation = judge.hello && { ...judge.hello.implementation, safety: judge.hello.safety };
     const found = counterexamples.describe();
     const failures = found.map(({ failure }) => withHint(failure, judge.hintForEntries));
-    const tested = new Set([...judge.results.values()]
-      .filter(({ verdict }) => verdict === 'passed' || verdict === 'failed')
-      // A known failure of a crash state may be among the shapes that the budget has left out.
-      .filter(({ id }) => !CRASH_CASES.has(id) || judge.crashCoverage?.isComplete === true)
-      .flatMap(({ id }) => checks.ofCase(id)));
     const stderr = events.flatMap((event) =>
       event.type === 'stop' && event.stderr ? join(out ?? '', event.stderr) : []);
+    const statement = statementOf(judge, problem, failures, notes.save());
+    const tested = judge.tested(lacksPlaintextTest(statement));
     const report: SafetyReport = {
       schema: 1, profile: 'safety', suite: { version: packageVersion() }, started,
       duration_ms: Math.round(performance.now() - begun), command, implementation, problem,
       ...end instanceof AdapterFault && end.trace !== undefined && { stack: end.trace },
-      ...statementOf(judge, problem, failures, notes.save()), failures,
+      ...statement, failures,
+      ...run.strict === true && { strict_failures: strictFailuresOf(statement) },
       ...badReplies.length > 0 && { bad_replies: badReplies },
       ...stderr.length > 0 && { stderr: stderr.sort() },
       ...baseline && problem === null && { baseline: baseline.compare(counterexamples.failures, tested) },
@@ -96,8 +96,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
       });
     }
     if (run.records === true && problem === null && report.verdict !== 'nothing-ran') {
-      const hasVaryingWords = counterexamples.hasVaryingWords.bind(counterexamples);
-      baseline?.record(counterexamples.failures, tested, packageVersion(), hasVaryingWords);
+      baseline?.record(counterexamples.failures, tested, packageVersion());
     }
     if (!(end instanceof Interrupted)) return report;
     run.onInterrupt?.(report);

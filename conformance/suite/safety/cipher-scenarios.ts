@@ -41,6 +41,22 @@ const CIPHERS: readonly Row[] = [
     { ends: 'old-plaintext', generation: 0, onlyWith: ['encryption by configuration', 'encryptsState'] }],
 ];
 
+/** A store may set its cipher up correctly once, and wrongly the next time. */
+const LATER_KEYS = withFields({ since: '0.7.0' }, [
+  ['key-stream/rotation', 'Long values are written before, between and after two rotations',
+    ['n1 cutover!, n1 write! long', ...times(2, 'n1 rotate!, n1 write! long, n1 write! long')].join(', '),
+    [CUTOVER, ROTATION, ROTATION, 'n1 acknowledges a write']],
+  ['keys/constant-value-after-a-rotation', 'A constant value is tried with a key of zeros after a rotation',
+    'n1 cutover!, n1 write!, n1 rotate!, n1 write! constant', [CUTOVER, ROTATION, 'n1 acknowledges a write']],
+  ['keys/constant-value-after-a-restart', 'A constant value is tried with a key of zeros after a restart',
+    'n1 cutover!, n1 write!, n1 restart, n1 elect, n1 write! constant',
+    [CUTOVER, 'n1 restarts', 'n1 acknowledges a write']],
+  // The first snapshot shows which repeated blocks belong to the store's format.
+  ['keys/constant-value-after-a-snapshot', 'A snapshot with a constant value is compared with one before it',
+    'n1 cutover!, n1 write!, n1 compact, n1 write! constant, n1 compact',
+    [CUTOVER, 'n1 takes a snapshot', 'n1 takes a snapshot']],
+]);
+
 const ROTATE = 'n1 cutover!, n1 overwrite!, n1 rotate!';
 const ticks = (n1: number, n2: number, n3: number): string[] =>
   [...times(n1, 'n1 tick 1000'), ...times(n2, 'n2 tick 1000'), ...times(n3, 'n3 tick 1000')];
@@ -64,4 +80,5 @@ const RE_ENCRYPTION: readonly Row[] = [
   ]),
 ];
 
-export const cipherRows = (): Row[] => withFields(SINCE_0_6, [...KEY_STREAMS, ...CIPHERS, ...RE_ENCRYPTION]);
+export const cipherRows = (): Row[] =>
+  [...withFields(SINCE_0_6, [...KEY_STREAMS, ...CIPHERS, ...RE_ENCRYPTION]), ...LATER_KEYS];

@@ -228,3 +228,65 @@ export const snapshotFile = (variant: string): NodeAdapter => ({
     };
   },
 });
+
+/** The store with a state file, plus some work at each start and after each entry. */
+export const withChores = (chores: string): NodeAdapter => ({
+  ...stateFile('in-memory'), name: chores, syncs: false,
+  async open(context) {
+    const files = new Files(context);
+    const has = (chore: string): boolean => chores.split(' ').includes(chore);
+    const isEmpty = (name: string): boolean => files.read(name)?.length === 0;
+    const inPlace = ['manifest', 'index', 'vote', 'members', 'keyring'].filter(has);
+    for (const name of inPlace.filter(isEmpty)) {
+      if (has('cleans-up')) fs.rmSync(files.path(name));
+      throw new Error(`the ${name} is empty`);
+    }
+    if (has('identity')) {
+      // It overlooks a torn first start until it has data.
+      if (isEmpty('identity') && files.read('data') !== null) throw new Error('the data has no identity');
+      const isMissing = files.read('identity') === null || (isEmpty('identity') && has('repairs'));
+      if (isMissing) files.write('identity', 'n', false);
+    }
+    const node = await stateFile('in-memory').open(context);
+    return {
+      ...node,
+      async apply(index, data) {
+        await node.apply(index, data);
+        if (has('identity')) files.replace('data', `${index}`, false);
+        for (const name of inPlace) files.write(name, `${index}`, false);
+      },
+      snapshot() {
+        if (has('leaks')) files.write('copy', `${node.read('k02') as string} ${node.read('k03') as string}`, false);
+        return node.snapshot?.() ?? null;
+      },
+    };
+  },
+});
+
+/** Each append overwrites a prepared segment, which was renamed into place. The directory is never synced. */
+export const segments = (sync: string): NodeAdapter => ({
+  ...stateFile('in-memory'), name: sync, encryptsState: false,
+  async open(context) {
+    const files = new Files(context);
+    const names = (): string[] => fs.readdirSync(context.directory).filter((name) => name.endsWith('.wal')).sort();
+    const entriesIn = (name: string): Entry[] => (JSON.parse(`${files.read(name)}`) as Entry[])
+      .map((entry) => ({ ...entry, data: Buffer.from(`${entry.data}`, 'hex') }));
+    const node = await stateFile('in-memory').open(context);
+    return {
+      ...node,
+      apply: (index, data) => data.length === 0 ? undefined : node.apply(index, data),
+      onAppend(entries) {
+        files.write('next.tmp', '[]'.padEnd(4_096), true);
+        const descriptor = fs.openSync(files.path('next.tmp'), 'r+');
+        fs.renameSync(files.path('next.tmp'), files.path(`${1_000 + names().length}.wal`));
+        const inHex = entries.map((entry) => ({ ...entry, data: Buffer.from(entry.data).toString('hex') }));
+        fs.writeSync(descriptor, JSON.stringify(inHex), 0);
+        if (sync === 'fsync') fs.fsyncSync(descriptor);
+        else fs.fdatasyncSync(descriptor);
+        fs.closeSync(descriptor);
+      },
+      readLog: () => names().flatMap(entriesIn)
+        .reduce<Entry[]>((log, entry) => [...log.filter(({ index }) => index < entry.index), entry], []),
+    };
+  },
+});

@@ -13,6 +13,7 @@ import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
 import { Findings, type Note } from '../oracle/findings.js';
 import { KeySearch } from '../oracle/key-search.js';
+import { fits, patternsOf } from '../oracle/patterns.js';
 import { Violation } from '../oracle/properties.js';
 import { RaftInvariants } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
@@ -126,7 +127,7 @@ export class Play {
   constructor(connection: Channel, declared: SafetyDeclaration, root: string, script: Script, options: PlayOptions) {
     const { generation = newestGeneration(declared), ends, knownLeaks = [] } = script;
     const { observe, onlyObserves, goesOnAfter } = options;
-    const findings = new Findings((leak) => knownLeaks.includes(leak.pattern) || goesOnAfter?.(leak) === true);
+    const findings = new Findings((leak) => knownLeaks.some((one) => fits(one, leak)) || goesOnAfter?.(leak) === true);
     this.#script = script;
     this.#options = options;
     const wanted = typeof generation === 'function' ? generation(declared) : generation;
@@ -233,7 +234,7 @@ export class Play {
       scenario: {
         title, ...this.#startsEarlier && { generation: this.#generation }, steps: this.#steps,
         ...ends && canTake(this.cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },
-        ...sweep && { sweep }, ...leaks.length > 0 && { knownLeaks: leaks.map(({ pattern }) => pattern) },
+        ...sweep && { sweep }, ...leaks.length > 0 && { knownLeaks: patternsOf(leaks, this.#script.knownLeaks) },
       },
       recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
       counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks,

@@ -3,7 +3,7 @@ import { NotDriven } from '../../process/sessions.js';
 import type { Played, Script } from '../cases/play.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { CrashCoverage } from './coverage.js';
-import { isHarmless, type CrashPlayer } from './player.js';
+import { isHarmless, NO_DIAGNOSIS, type CrashPlayer } from './player.js';
 import { caseOf, inTurns, Selection } from './selection.js';
 import { crashWords, lossWords, type CrashState, type Recording } from './state.js';
 import { NotModelled } from './trace.js';
@@ -16,7 +16,7 @@ const [LEAST_STATES, LEAST_RECORDINGS] = [100, 20];
 const [MOST_STATES, RECORDING_SHARE] = [20_000, 1 / 3];
 /** When the recordings hold so much data, they get their share of the budget at once, and are then dropped. */
 const MOST_BYTES = 128 << 20;
-/** One property in one case gets at most so many failures with different messages. */
+/** One property in one case gets at most so many failures with different messages, beside the known ones. */
 const MOST_MESSAGES = 4;
 
 export interface CrashOptions {
@@ -42,11 +42,15 @@ export interface CrashListener {
   onChecked(id: string, ms: number): void;
   /** The first violation with each message in each case. @returns true to end the check */
   onViolation(id: string, played: Played, violation: Violation, player: CrashPlayer): Promise<boolean>;
+  /** The message under which the list of known failures has a violation, if it does. */
+  knownAs?(id: string, violation: Violation): string | undefined;
   /** The first state after which the adapter gave a bad reply of this kind. `played.problem` has it. */
   onBadReply(played: Played): void;
 }
 
 type Case = readonly [id: string, Script];
+
+interface Reported { readonly afterWriteback: boolean; readonly violation: Violation }
 
 export class CrashCheck {
   readonly coverage: CrashCoverage;
@@ -58,10 +62,10 @@ export class CrashCheck {
   readonly #limitMs: number;
   readonly #begun = performance.now();
   /** By case and property, the failures that were reported. */
-  readonly #reported = new Map<string, Set<string>>();
+  readonly #reported = new Map<string, Reported[]>();
   readonly #badReplies = new Set<string>();
 
-  /** @param cases those that pass without a crash */
+  /** @param cases those that pass without a crash, apart from their known leaks */
   constructor(cases: readonly Case[], options: CrashOptions, listener: CrashListener) {
     const { ms = Infinity, states = Math.max(LEAST_STATES, STATES_PER_CASE * cases.length) } = options;
     this.#options = options;
@@ -164,7 +168,7 @@ export class CrashCheck {
     coverage.noteChecked(state, hidesLog);
     this.#listener.onChecked(caseOf(state), performance.now() - begun);
     if (violation === null) return;
-    if (!isHarmless(state, violation)) await this.#report(state, violation, player);
+    if (!isHarmless(state, result)) await this.#report(state, violation, player);
     else coverage.noteFirstStartFailure([crashWords(state), ...lossWords(state, null), violation.message].join('; '));
     coverage.wasEnded ||= violation.hung;
   }
@@ -173,7 +177,7 @@ export class CrashCheck {
     this.coverage.badReplies += 1;
     if (this.#badReplies.has(withoutIds(message)) || this.#badReplies.size === MOST_MESSAGES) return;
     this.#badReplies.add(withoutIds(message));
-    this.#listener.onBadReply({ ...await player.tell(state, null, null), problem: message });
+    this.#listener.onBadReply({ ...await player.tell(state, null, NO_DIAGNOSIS), problem: message });
   }
 
   async #report(found: CrashState, first: Violation, player: CrashPlayer): Promise<void> {
@@ -181,12 +185,12 @@ export class CrashCheck {
     // An earlier state may have left a lock or a cache in the process.
     await player.connection.close();
     const again = await player.restart(found);
-    const confirmed = again instanceof NotDriven ? null : again.violation;
-    if (confirmed === null) {
+    if (again instanceof NotDriven || again.violation === null || isHarmless(found, again)) {
       this.coverage.unconfirmed += 1;
       return;
     }
-    const [state, violation] = confirmed.hung ? [found, confirmed] : await player.weakest(found, confirmed);
+    const [state, result] = again.violation.hung ? [found, again] : await player.weakest(found, again);
+    const violation = result.violation as Violation;
     const isNew = this.#isNew(state, violation);
     this.#noteReported(state, violation);
     // A power loss that fails like the process crash at its moment must not hide one that fails by itself.
@@ -194,20 +198,23 @@ export class CrashCheck {
     if (!isNew) return;
 
     this.#listener.onChecked(caseOf(state), 0);
-    const played = await player.tell(state, violation, violation.hung ? null : await player.cureOf(state, violation));
+    const played = await player.tell(state, result, await player.diagnose(state, result));
     if (await this.#listener.onViolation(caseOf(state), played, violation, player)) this.coverage.wasEnded = true;
   }
 
   #isNew(state: CrashState, violation: Violation): boolean {
-    const reported = this.#reported.get(`${caseOf(state)}/${violation.property}`) ?? new Set();
-    return !reported.has(causeOf(state, violation)) && reported.size < MOST_MESSAGES;
+    const knownAs = (one: Violation): string | undefined => this.#listener.knownAs?.(caseOf(state), one);
+    // A file that was never synced fails every later power loss. It must not hide the same bug in this request.
+    const causeOf = (one: Reported): string => `${one.afterWriteback} ${knownAs(one.violation) ?? one.violation.kind}`;
+    const reported = this.#reported.get(`${caseOf(state)}/${violation.property}`) ?? [];
+    if (reported.map(causeOf).includes(causeOf({ afterWriteback: state.afterWriteback, violation }))) return false;
+    const unknown = new Set(reported.filter((one) => knownAs(one.violation) === undefined).map(causeOf));
+    return knownAs(violation) !== undefined || unknown.size < MOST_MESSAGES;
   }
 
   #noteReported(state: CrashState, violation: Violation): void {
     const check = `${caseOf(state)}/${violation.property}`;
-    this.#reported.set(check, (this.#reported.get(check) ?? new Set<string>()).add(causeOf(state, violation)));
+    const { afterWriteback } = state;
+    this.#reported.set(check, [...this.#reported.get(check) ?? [], { afterWriteback, violation }]);
   }
 }
-
-/** A file that was never synced fails every later power loss. It must not hide the same bug in this request. */
-const causeOf = ({ afterWriteback }: CrashState, { kind }: Violation): string => `${afterWriteback} ${kind}`;

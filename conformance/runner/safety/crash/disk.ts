@@ -1,6 +1,7 @@
 /** The model of the disk in spec/safety/disk.md: the directory of one node, and what each crash leaves of it. */
 import type { CrashKind } from '../../../suite/safety/scenario.js';
-import type { Content } from './content.js';
+import { Allocation } from './allocation.js';
+import { pagesIn, type Content } from './content.js';
 import { Durability } from './durability.js';
 import type { Image } from './image.js';
 import { applyTo, Directory, File, inodesBelow, type Inode, type NameChange } from './inodes.js';
@@ -19,6 +20,7 @@ export class Disk {
   /** All that came before the last writeback is durable too. */
   #sinceWriteback = new Durability(this.root);
   #liveImage: Image | undefined;
+  readonly #allocation = new Allocation();
 
   /** @param path relative to the root, which is '' */
   find(path: string): Inode | undefined {
@@ -43,7 +45,18 @@ export class Disk {
     this.#liveImage = undefined;
   }
 
+  #changeMetadata(file: File): void {
+    for (const view of this.#views) view.noteMetadata(file);
+  }
+
+  noteWritableMap(file: File): void {
+    this.#allocation.noteWritableMap(file);
+  }
+
   changeNames(...changes: readonly NameChange[]): void {
+    for (const { inode } of changes) {
+      if (inode instanceof File && this.#allocation.add(inode)) this.#changeMetadata(inode);
+    }
     for (const view of this.#views) view.beforeNaming(changes);
     for (const change of changes) applyTo(change.directory.names, change);
     this.#liveImage = undefined;
@@ -51,30 +64,44 @@ export class Disk {
 
   write(file: File, offset: number, bytes: Buffer): void {
     for (const view of this.#views) view.beforeWrite(file, offset);
+    const end = offset + bytes.length;
+    if (this.#allocation.write(file, pagesIn(offset, end)) || end > file.content.size) this.#changeMetadata(file);
     this.#set(file, file.content.written(offset, bytes));
   }
 
   /** What a memory map has written. @param synced the pages among them that count as synced */
   overwrite(file: File, content: Content, synced: readonly number[]): void {
     for (const view of this.#views) view.beforeWrite(file, 0);
+    const needsBlocks = this.#allocation.write(file, content.pagesUnlike(file.content));
+    if (needsBlocks && synced.length === 0) this.#changeMetadata(file);
     this.#set(file, content);
     for (const view of this.#views) view.addToLastSync(file, synced);
   }
 
   resize(file: File, size: number): void {
     for (const view of this.#views) view.beforeResize(file, size);
+    this.#allocation.free(file, size, Infinity);
+    this.#changeMetadata(file);
     this.#set(file, file.content.resized(size));
   }
 
   zero(file: File, from: number, to: number): void {
     for (const view of this.#views) view.beforeZeroing(file, from, to);
+    this.#allocation.free(file, from, to);
+    this.#changeMetadata(file);
     this.#set(file, file.content.zeroed(from, to));
   }
 
-  /** An fsync of a file or a directory. */
-  beginSync(inode: Inode): SyncEnd {
-    return together(this.#views.flatMap((view) =>
-      [view.beginNameSync(inode), ...inode instanceof File ? [view.beginDataSync(inode)] : []]));
+  /** An fsync of a file or a directory. @param isDataOnly an fdatasync */
+  beginSync(inode: Inode, isDataOnly = false): SyncEnd {
+    return together(this.#views.flatMap((view) => inode instanceof File
+      ? [this.#beginCommit(view, inode, isDataOnly), view.beginDataSync(inode)] : [view.beginNameSync(inode)]));
+  }
+
+  /** Names reach the disk through the journal. A sync of data alone commits that only if the data depends on it. */
+  #beginCommit(view: Durability, file: File, isDataOnly: boolean): SyncEnd {
+    const commits = !isDataOnly || view.hasUnsyncedMetadata(file) || this.#allocation.mayHaveGrown(file);
+    return together(commits ? [view.beginNameSync(file), view.beginMetadataSync(file)] : []);
   }
 
   beginSyncAll(): SyncEnd {
@@ -82,11 +109,11 @@ export class Disk {
     return together(inodes.map((inode) => this.beginSync(inode)));
   }
 
-  /** A write with `O_DSYNC`, or an msync. */
-  syncRange(file: File, from: number, to: number): void {
+  /** A write with `O_DSYNC`, or an msync. @param isDataOnly false for `O_SYNC` */
+  syncRange(file: File, from: number, to: number, isDataOnly = true): void {
     for (const view of this.#views) {
       view.syncRange(file, from, to);
-      view.beginNameSync(file)();
+      this.#beginCommit(view, file, isDataOnly)();
     }
   }
 

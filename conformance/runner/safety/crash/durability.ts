@@ -48,6 +48,8 @@ export class Durability {
   readonly #syncedNames = new Map<Directory, Map<string, Inode>>();
   /** Oldest first. The changes of one system call, such as the two of a rename, become durable together. */
   #unsyncedNames: (readonly NameChange[])[] = [];
+  /** The files that are new, or have a new size or new blocks. Each change gets a token of its own. */
+  readonly #unsyncedMetadata = new Map<File, symbol>();
 
   constructor(root: Directory) {
     this.#root = root;
@@ -59,6 +61,22 @@ export class Durability {
 
   get hasUnsyncedNames(): boolean {
     return this.#unsyncedNames.length > 0;
+  }
+
+  hasUnsyncedMetadata(file: File): boolean {
+    return this.#unsyncedMetadata.has(file);
+  }
+
+  noteMetadata(file: File): void {
+    this.#unsyncedMetadata.set(file, Symbol());
+  }
+
+  /** @returns what completes it. A change in between stays unsynced */
+  beginMetadataSync(file: File): () => void {
+    const token = this.#unsyncedMetadata.get(file);
+    return () => {
+      if (this.#unsyncedMetadata.get(file) === token) this.#unsyncedMetadata.delete(file);
+    };
   }
 
   #checkpointsOf(file: File): Checkpoint[] {

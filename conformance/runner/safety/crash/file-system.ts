@@ -165,7 +165,8 @@ export class FileSystem {
     const isAnonymous = flags.includes('O_TMPFILE') || isUnlinked(descriptor);
     const found = isAnonymous ? new File() : place.disk.find(place.path);
     const inode = found ?? new File();
-    const handle = { inode, offset: 0, appends: flags.includes('O_APPEND'), syncs: /O_D?SYNC/.test(flags) };
+    const syncs = /O_D?SYNC/.exec(flags)?.[0];
+    const handle = { inode, offset: 0, appends: flags.includes('O_APPEND'), syncs };
     this.#remember(descriptor, handle);
     if (found === undefined) {
       place.disk.changeNames(naming(place, inode));
@@ -199,7 +200,7 @@ export class FileSystem {
     const open = this.#fileOf(args[0]);
     if (open === null) return () => [];
     const { inode } = open.handle;
-    const end = open.disk.beginSync(inode);
+    const end = open.disk.beginSync(inode, name === 'fdatasync');
     return () => {
       end();
       if (inode instanceof File) this.maps.noteSync(this.moment, inode);
@@ -228,6 +229,7 @@ export class FileSystem {
     if (open === null) return [];
     const file = asFile(open, open.handle.inode);
     const isWritable = protection.includes('PROT_WRITE');
+    if (isWritable) open.disk.noteWritableMap(file);
     const range = { process: this.#process, address, length, offset: Number(offset) };
     this.maps.map({ ...open, ...range, file, isWritable }, this.moment);
     return [];
@@ -350,9 +352,10 @@ export class FileSystem {
     const offset = handle.appends || flags.includes('RWF_APPEND') ? file.content.size : hasOffset ? at : handle.offset;
     disk.write(file, offset, bytes);
     if (!hasOffset) handle.offset = offset + length;
-    if (handle.syncs || /RWF_D?SYNC/.test(flags)) {
+    if (handle.syncs !== undefined || /RWF_D?SYNC/.test(flags)) {
+      const isDataOnly = handle.syncs !== 'O_SYNC' && !flags.includes('RWF_SYNC');
       this.#syncsOfWrite.push(() => {
-        disk.syncRange(file, offset, offset + length);
+        disk.syncRange(file, offset, offset + length, isDataOnly);
         this.maps.noteSync(this.moment, file, offset, offset + length);
         return change(open, syncOfWriteWords(shown(open)), true);
       });

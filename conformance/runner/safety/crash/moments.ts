@@ -2,7 +2,7 @@
 import { CRASH_KINDS, type CrashKind, type NodeId } from '../../../suite/safety/scenario.js';
 import type { Disk } from './disk.js';
 import type { Change } from './file-system.js';
-import { digestAt, type Image, type Images } from './image.js';
+import { digestAt, shownPath, type Image, type Images } from './image.js';
 import type { Uncertainty } from './memory-maps.js';
 import { shapeOf } from './selection.js';
 import { isPowerLoss, type CrashState, type Loss, type Occasion } from './state.js';
@@ -23,6 +23,8 @@ export interface Course {
   readonly first: Images;
   readonly last: Images;
   readonly changes: readonly Change[];
+  /** By disk and path, the words of the last change before this request. */
+  readonly earlier: ReadonlyMap<string, string>;
   readonly moments: readonly Moment[];
   /** By node, for those whose memory maps have changed. */
   readonly uncertain: ReadonlyMap<string, Uncertainty>;
@@ -73,6 +75,20 @@ function occurrenceOf(done: readonly Change[], all: readonly Change[]): string |
   const rename = done.slice(0, -1).findLast((change) => change.words.startsWith('rename(') && !isEqual(change));
   return `number ${done.filter(isEqual).length} of ${times}${rename ? `, following ${rename.words}` : ''}`;
 }
+
+/** The result lives as long as its state, so it keeps only the paths of the changes, and not their files. */
+function earlierChanges(
+  earlier: Course['earlier'], victim: NodeId, [first, live]: readonly [Image, Image], done: readonly Change[],
+): CrashState['earlierChangeOf'] {
+  const changed = pathsOf(done);
+  return (path) => {
+    if (changed.has(path) || digestAt(first, path) !== digestAt(live, path)) return undefined;
+    return live.has(path) ? earlier.get(`${victim}/${path}`) : `the removal or rename of ${shownPath(path)}`;
+  };
+}
+
+const pathsOf = (changes: readonly Change[]): Set<string> =>
+  new Set(changes.filter(({ isSync }) => !isSync).map(({ path }) => path));
 
 /** The order in which losses claim an image that several of them leave. */
 const RANKS: readonly (readonly [CrashKind, afterWriteback: boolean])[] =
@@ -130,6 +146,7 @@ function stateOf(course: Course, moment: Moment, loss: Loss): CrashState {
     after: isAfterReply ? undefined : done.at(-1)?.words,
     occurrence: isAfterReply ? undefined : occurrenceOf(done, changes.filter(isOwn)),
     before: next?.words,
+    earlierChangeOf: earlierChanges(course.earlier, victim, [first[victim], live[victim]], done),
     shape: shapeOf(context, loss.image, [first[victim], last[victim]], done),
   };
 }

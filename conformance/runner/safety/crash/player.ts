@@ -1,14 +1,15 @@
 /** Plays scenarios that end in a crash, so that counterexamples with crash states shrink and replay like all others. */
 import { join } from 'node:path';
 import { UsageError } from '../../../../spec/common/errors.js';
+import { printable } from '../../../../spec/common/text.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { shrink } from '../../../shared/faults/shrink.js';
-import { NODE_IDS, type CrashPoint } from '../../../suite/safety/scenario.js';
+import { NODE_IDS, type CrashPoint, type NodeId } from '../../../suite/safety/scenario.js';
 import { NotDriven } from '../../process/sessions.js';
 import { requireStrace } from '../../process/strace.js';
 import type { Connection } from '../adapter/connection.js';
 import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
-import { Violation, withoutIds } from '../oracle/properties.js';
+import { nameOf, Violation, withoutIds } from '../oracle/properties.js';
 import { writeImage } from './image.js';
 import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
 import { restartFrom, rewind, type Restarted } from './restart.js';
@@ -33,6 +34,16 @@ export function requireLogLoad(option: string, { loadsLog }: SafetyDeclaration):
     + '"cutcheck init LANGUAGE DIR --profile safety" in a new directory, and replace your copy of the kit with its '
     + 'folder cutcheck; an adapter without a kit must answer log.load and log.read');
 }
+
+/** What further restarts show about a failure. */
+interface Diagnosis {
+  /** The fewest paths whose fsync makes the state pass. Null: none is known. */
+  readonly cure: readonly string[] | null;
+  /** After a refused start: what came of a second one, in words. */
+  readonly secondStart: readonly string[];
+}
+
+export const NO_DIAGNOSIS: Diagnosis = { cure: null, secondStart: [] };
 
 export class CrashPlayer {
   readonly recorder: Recorder;
@@ -70,13 +81,13 @@ export class CrashPlayer {
     for (const state of candidates) {
       const result = await this.restart(state);
       if (result instanceof NotDriven) undriven ??= [state, result];
-      else if (result.violation !== null && !isHarmless(state, result.violation)) {
-        const cure = options.onFrame === undefined ? null : await this.cureOf(state, result.violation);
-        return await this.tell(state, result.violation, cure, options);
+      else if (result.violation !== null && !isHarmless(state, result)) {
+        const diagnosis = options.onFrame === undefined ? NO_DIAGNOSIS : await this.diagnose(state, result);
+        return await this.tell(state, result, diagnosis, options);
       }
     }
     if (undriven !== undefined) {
-      return { ...await this.tell(undriven[0], null, null, options), problem: undriven[1].message };
+      return { ...await this.tell(undriven[0], null, NO_DIAGNOSIS, options), problem: undriven[1].message };
     }
     const { recording } = recorded;
     const { play } = await rewind(recording, Infinity, safety, this.connection, { ...options, stepsOnly: true });
@@ -86,9 +97,9 @@ export class CrashPlayer {
   }
 
   /** A bad reply after a crash says nothing about other states, so it is a result. @throws Interrupted */
-  async restart(state: CrashState): Promise<Restarted | NotDriven> {
+  async restart(state: CrashState, refuser?: NodeId): Promise<Restarted | NotDriven> {
     try {
-      return await restartFrom(state, this.connection);
+      return await restartFrom(state, this.connection, refuser);
     } catch (error) {
       if (!(error instanceof NotDriven)) throw error;
       await this.connection.close();
@@ -97,46 +108,69 @@ export class CrashPlayer {
   }
 
   /** The weakest crash at the same moment that violates the same property. It is the closest to the cause. */
-  async weakest(state: CrashState, violation: Violation): Promise<[CrashState, Violation]> {
+  async weakest(state: CrashState, failed: Restarted): Promise<[CrashState, Restarted]> {
     for (const weaker of weakerStates(state)) {
       const result = await this.restart(weaker);
-      const other = result instanceof NotDriven ? null : result.violation;
-      if (other?.property === violation.property) return [weaker, other];
+      if (result instanceof NotDriven || isHarmless(weaker, result)) continue;
+      if (result.violation?.property === failed.violation?.property) return [weaker, result];
     }
-    return [state, violation];
+    return [state, failed];
   }
 
-  /** The fewest paths whose fsync cures the failure. Null: it fails even if nothing is lost. */
-  async cureOf(state: CrashState, { property }: Violation): Promise<readonly string[] | null> {
+  async diagnose(state: CrashState, { violation, refusal }: Restarted): Promise<Diagnosis> {
+    if (violation?.hung === true) return NO_DIAGNOSIS;
+    const cure = await this.#cureOf(state);
+    return { cure, secondStart: refusal?.at === 'first' ? await this.#startAgain(state, refusal.node) : [] };
+  }
+
+  /** An fsync that only turns the failure into another one is no repair, so the synced state must pass. */
+  async #cureOf(state: CrashState): Promise<readonly string[] | null> {
     const isCuredBy = async (synced: readonly string[]): Promise<boolean> => {
       if (synced.length === 0) return false;
       const kept = [...state.live[state.victim]].filter(([path]) => synced.includes(path));
       const image = new Map([...[...state.image].filter(([path]) => !synced.includes(path)), ...kept]);
       const result = await this.restart({ ...state, image });
-      return !(result instanceof NotDriven) && result.violation?.property !== property;
+      return !(result instanceof NotDriven) && result.violation === null;
     };
     const paths = lostPaths(state);
     return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
   }
 
-  /** The steps that lead to a state. @param cure the paths to blame, if they are known */
+  /** One failed start is a smaller bug than a lasting outage. */
+  async #startAgain(state: CrashState, node: NodeId): Promise<string[]> {
+    const result = await this.restart(state, node);
+    if (result instanceof NotDriven) return ['at a second start, the adapter gives a bad reply'];
+    const { violation, refusal } = result;
+    if (violation === null) return ['a second start succeeds, and the store recovers'];
+    if (refusal?.node === node && refusal.at === 'first') return ['a second start fails too'];
+    return [`after a second start, "${nameOf(violation.property)}" is violated: ${printable(violation.message, 200)}`];
+  }
+
+  /** The steps that lead to a state. @param result null: the adapter gave a bad reply */
   async tell(
-    state: CrashState, violation: Violation | null, cure: readonly string[] | null, { onFrame }: PlayOptions = {},
+    state: CrashState, result: Restarted | null, { cure, secondStart }: Diagnosis, { onFrame }: PlayOptions = {},
   ): Promise<Played> {
-    const { victim, request: { recording, number, steps } } = state;
+    const { recording, number, steps } = state.request;
     const { safety } = await this.connection.hello();
     const { play } = await rewind(recording, number, safety, this.connection, { ...onFrame && { onFrame } });
-    const refuses = violation?.message.startsWith(`${victim} halts at its start`) === true;
-    const outcome = state.leak?.isNameless === true ? 'the blocks of that file stay on the disk'
-      : refuses ? `${victim} then refuses to start` : 'all nodes restart';
-    play.cluster.events.push(...lossWords(state, cure), outcome);
+    play.cluster.events.push(...lossWords(state, cure), outcomeWords(state, result?.refusal), ...secondStart);
     await play.tell(crashWords(state));
-    const played = play.result(violation);
+    const played = play.result(result?.violation ?? null);
+    // The recovery may meet a known leak that the steps have not.
+    const { knownLeaks } = recording.script;
     return {
-      ...played, scenario: { ...played.scenario, steps, crash: pointOf(state) }, recovery: [],
-      saveCrashed: crashedWriter(state),
+      ...played, scenario: { ...played.scenario, steps, crash: pointOf(state), ...knownLeaks && { knownLeaks } },
+      recovery: [], saveCrashed: crashedWriter(state),
     };
   }
+}
+
+function outcomeWords({ leak }: CrashState, refusal: Restarted['refusal']): string {
+  if (leak?.isNameless === true) return 'the blocks of that file stay on the disk';
+  if (refusal === undefined) return 'all nodes restart';
+  if (refusal.at === 'first') return `${refusal.node} then refuses to start`;
+  const start = refusal.at === 'upgrade' ? 'to start in its next generation' : 'its next start, after new writes';
+  return `all nodes restart, and ${refusal.node} later refuses ${start}`;
 }
 
 /** It keeps the images, and not the recording. */
@@ -144,9 +178,12 @@ const crashedWriter = ({ victim, image, live }: CrashState) => (path: string): v
   for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? image : live[id]);
 };
 
-/** Before a node has its first entry, it has no data to lose. Plaintext is harmful at any time. */
-export const isHarmless = (state: CrashState, { property }: Violation): boolean =>
-  state.isFirstStart && property !== 'no-plaintext';
+/**
+ * Before a node has its first entry, it has no data to lose. Once it has started again, it takes writes, and so has.
+ * Plaintext is harmful at any time.
+ */
+export const isHarmless = (state: CrashState, { violation, hasStarted }: Restarted): boolean =>
+  state.isFirstStart && !hasStarted && violation?.property !== 'no-plaintext';
 
 function candidatesOf({ states }: Recorded, crash: CrashPoint, onlyTheNamed: boolean): CrashState[] {
   const ofOperation = states.filter(({ request }) => request.operation === crash.during);

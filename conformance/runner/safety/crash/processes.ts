@@ -4,7 +4,13 @@ import type { Inode } from './inodes.js';
 import { numberOf, type SystemCall } from './trace.js';
 
 /** An open file description. Duplicates of a descriptor share it. */
-export interface Handle { readonly inode: Inode; readonly syncs: boolean; offset: number; appends: boolean }
+export interface Handle {
+  readonly inode: Inode;
+  /** `O_SYNC` or `O_DSYNC`, if it was opened with one. */
+  readonly syncs: string | undefined;
+  offset: number;
+  appends: boolean;
+}
 
 export interface Process {
   workingDirectory: string;

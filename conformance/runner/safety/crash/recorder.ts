@@ -13,7 +13,7 @@ import { PAGE } from './content.js';
 import type { Disk } from './disk.js';
 import { FileSystem, type Change } from './file-system.js';
 import { firstDifference, shownPath, type Images } from './image.js';
-import { lossesOf, statesOf, type Moment } from './moments.js';
+import { lossesOf, statesOf, type Course, type Moment } from './moments.js';
 import { appends, describe, type Request } from './operations.js';
 import type { CrashState, Occasion, Recording } from './state.js';
 import { NotModelled, STRACE_FLAGS, TraceFile } from './trace.js';
@@ -108,6 +108,7 @@ class TracedChannel implements Channel {
   #live: Images = { n1: new Map(), n2: new Map(), n3: new Map() };
   /** The directories as they were last compared with the real ones. */
   #compared = this.#live;
+  #earlier: Course['earlier'] = new Map();
   #bytes = 0;
   #hidden = 0;
 
@@ -147,10 +148,13 @@ class TracedChannel implements Channel {
     if (op !== 'read' && op !== 'digest') changed.add(request.id);
     for (const victim of changed) moments.push(this.#momentOf(victim, changes.length, null));
 
-    const course = { request: occasion, first, last: this.#live, changes, moments, uncertain };
+    const earlier = this.#earlier;
+    const course = { request: occasion, first, last: this.#live, changes, earlier, moments, uncertain };
     const { states, hidden } = statesOf({ ...course, contextOf: (victim) => this.#contextOf(victim) });
     for (const state of states) this.#states.push(state);
     this.#hidden += hidden;
+    const made = changes.filter(({ isSync }) => !isSync).map((one) => [`${one.disk}/${one.path}`, one.words] as const);
+    if (made.length > 0) this.#earlier = new Map([...earlier, ...made]);
     return reply;
   }
 

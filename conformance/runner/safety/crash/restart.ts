@@ -1,6 +1,7 @@
 /** Restarts a cluster from a crash state, and runs the usual recovery on it. */
 import { rmSync } from 'node:fs';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
+import { NODE_IDS, type NodeId, type Step } from '../../../suite/safety/scenario.js';
 import { NotDriven } from '../../process/sessions.js';
 import { sync } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -59,21 +60,25 @@ export interface Restarted {
   readonly violation: Violation | null;
   /** A node keeps its own log, and does not show it. */
   readonly hidesLog: boolean;
+  /** The victim has started from this state, and has shown what it recovered. */
+  readonly hasStarted: boolean;
+  /** The start that is the violation, if one is: the first after the crash, or a step of the recovery. */
+  readonly refusal?: { readonly node: NodeId; readonly at: 'first' | Step['op'] } | undefined;
 }
 
-/** @throws NotDriven, Interrupted */
-export async function restartFrom(state: CrashState, connection: Connection): Promise<Restarted> {
+/** @param refuser it first starts once in vain, and gets what that start has left @throws NotDriven, Interrupted */
+export async function restartFrom(state: CrashState, connection: Connection, refuser?: NodeId): Promise<Restarted> {
   const { leak, victim } = state;
   if (leak?.isNameless === true) {
     const violation = new Violation('no-plaintext', `a file of ${victim} without a name has ${leak.what} in plaintext`);
-    return { violation, hidesLog: false };
+    return { violation, hidesLog: false, hasStarted: false };
   }
   const isInstalling = state.request.operation === 'install' && state.after !== undefined;
-  if (!isInstalling) return await attempt(state, connection, false);
+  if (!isInstalling) return await attempt(state, connection, false, refuser);
   // A library may save a snapshot before the store restores it, or afterwards. One of the two orders must recover.
-  const saved = await attempt(state, connection, true);
+  const saved = await attempt(state, connection, true, refuser);
   if (saved.violation === null) return saved;
-  const unsaved = await attempt(state, connection, false).catch((error: unknown) => {
+  const unsaved = await attempt(state, connection, false, refuser).catch((error: unknown) => {
     // The store has recovered the applied index of a snapshot that its library lacks, and does not take it again.
     if (error instanceof NotDriven) return saved;
     throw error;
@@ -81,7 +86,9 @@ export async function restartFrom(state: CrashState, connection: Connection): Pr
   return unsaved.violation === null ? unsaved : saved;
 }
 
-async function attempt(state: CrashState, connection: Connection, hasSavedSnapshot: boolean): Promise<Restarted> {
+async function attempt(
+  state: CrashState, connection: Connection, hasSavedSnapshot: boolean, refuser: NodeId | undefined,
+): Promise<Restarted> {
   const { recording } = state.request;
   const { safety } = await connection.hello();
   const { play: { cluster }, unanswered } = await rewind(recording, repliesBefore(state), safety, connection);
@@ -90,11 +97,14 @@ async function attempt(state: CrashState, connection: Connection, hasSavedSnapsh
   if (asked) undo(unanswered, asked, hasSavedSnapshot);
   crashAll(cluster);
   let hidesLog = false;
+  let hasStarted = false;
+  let lastStep: Step | undefined;
   try {
     for (const node of cluster.nodes) {
       writeImage(node.directory, node.id === state.victim ? state.image : state.live[node.id]);
       cluster.searchFiles(node, true);
     }
+    if (refuser !== undefined) await startInVain(cluster, cluster.node(refuser), connection);
     for (const node of cluster.nodes) {
       // Without a snapshot of its own, a store can only drop its log in the call that gives Raft the snapshot.
       const isCompacting = node === asked && ['compact', 'deliver'].includes(unanswered?.op ?? '')
@@ -102,17 +112,33 @@ async function attempt(state: CrashState, connection: Connection, hasSavedSnapsh
       const compacted = isCompacting ? node.applied : 0;
       const snapshot = await start(cluster, node, node === asked ? sender ?? null : null);
       if (!await checkRecovered(cluster, node, snapshot, compacted)) hidesLog = true;
+      hasStarted ||= node.id === state.victim;
     }
     if (asked && appends(unanswered)) await overwriteTail(cluster, asked);
-    await recover(cluster, (step) => take(cluster, step));
-    return { violation: null, hidesLog };
+    await recover(cluster, (step) => {
+      lastStep = step;
+      return take(cluster, step);
+    });
+    return { violation: null, hidesLog, hasStarted };
   } catch (error) {
-    if (error instanceof Violation) return { violation: error, hidesLog };
-    throw error;
+    if (!(error instanceof Violation)) throw error;
+    const node = NODE_IDS.find((id) => error.message.startsWith(`${id} halts at its start`));
+    return { violation: error, hidesLog, hasStarted, refusal: node && { node, at: lastStep?.op ?? 'first' } };
   } finally {
     await connection.reset();
     rmSync(recording.root, { recursive: true, force: true });
   }
+}
+
+/** A real process would exit after a refused start, and release its locks. So the adapter is restarted. */
+async function startInVain(cluster: Cluster, node: Node, connection: Connection): Promise<void> {
+  const { snapshot, commit, applied } = node;
+  await start(cluster, node, null).catch((error: unknown) => {
+    if (!(error instanceof Violation)) throw error;
+  });
+  Object.assign(node, { snapshot, commit, applied });
+  await connection.close();
+  await connection.hello();
 }
 
 /** Raft knows nothing of a request that was not answered. */

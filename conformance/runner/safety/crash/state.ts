@@ -48,6 +48,8 @@ export interface CrashState extends Loss {
   readonly before: string | undefined;
   /** All directories at that moment, as their processes see them. */
   readonly live: Images;
+  /** If this request has not changed a path so far: the earlier system call that did, in words. */
+  readonly earlierChangeOf: (path: string) => string | undefined;
   /** The other losses of this moment that assume less of the disk, the weakest first. */
   readonly weaker: readonly Loss[];
   /** The victim has not stored or applied an entry yet. */
@@ -103,9 +105,12 @@ export function lossWords(state: CrashState, cure: readonly string[] | null): st
     const lacksFsync = cure !== null && state.before !== syncOfWriteWords(name);
     return `the file ${name} ${lacksFsync ? 'lacks an fsync, and ' : ''}${dataLoss(state, path)}`;
   });
+  const earlier = paths.slice(0, MOST_NAMED).map((path) => state.earlierChangeOf(path));
+  const isOld = earlier.length > 0 && !earlier.includes(undefined);
   return [
     ...state.afterWriteback ? ['all that was written before this request has reached the disk'] : [],
-    ...sentences, ...paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more paths are affected`] : [],
+    ...sentences, ...isOld ? [`the damage comes from an earlier request: ${[...new Set(earlier)].join(', ')}`] : [],
+    ...paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more paths are affected`] : [],
   ];
 }
 

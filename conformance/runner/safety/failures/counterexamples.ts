@@ -2,9 +2,11 @@
 import type { Step } from '../../../suite/safety/scenario.js';
 import { isSchedule } from '../cases/cases.js';
 import type { Frame } from '../cases/frames.js';
-import type { Played, Player, Script } from '../cases/play.js';
+import type { Played } from '../cases/play.js';
+import { isReuse } from '../oracle/patterns.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
 import type { SafetyFailure } from '../report/report.js';
+import { isSameAs, needsLuck, replay, replayOptions, type AnyPlayer, type Failure } from './failure.js';
 import { crashedBeside, type ScenarioFiles } from './scenario-files.js';
 import { shrinkFailure } from './shrink.js';
 
@@ -12,22 +14,6 @@ import { shrinkFailure } from './shrink.js';
 export const MOST_GROUPS = 20;
 /** The budget of the search for a race. In all it costs about as much as the schedules of a default run. */
 const RACE_REPLAYS = { inAll: 100, perFailure: 20 };
-
-export interface Failure {
-  readonly id: string;
-  readonly check: string;
-  /** The position of its case in the run. */
-  readonly order: number;
-  readonly script: Script;
-  played: Played;
-  readonly violation: Violation;
-  /** Listed in the baseline, and so no news. */
-  readonly isKnown: boolean;
-  /** How much of it a second play has repeated. Null: it was not played again. */
-  repeats: 'kind' | 'symptom' | 'nothing' | null;
-}
-
-type AnyPlayer = Pick<Player, 'play'>;
 
 interface Counterexample {
   readonly played: Played;
@@ -56,6 +42,8 @@ function outlineOf({ scenario: { steps, ends, crash } }: Played): string {
   return JSON.stringify([steps.map(outline), ends, crash?.during, crash?.afterWriteback]);
 }
 
+const groupOf = ({ violation, pattern }: Failure): string => `${violation.property}: ${pattern}`;
+
 const withoutFrames = (played: Played): Counterexample =>
   ({ played, frames: played.sentences.map((sentence) => ({ sentence, nodes: [] })) });
 
@@ -68,8 +56,8 @@ export class Counterexamples {
   readonly #seconds = new Set<Failure>();
   readonly #symptoms = new Set<string>();
   readonly #groups = new Set<string>();
-  /** The messages in which the store's words have changed from one play to the next. */
-  readonly #varying = new Set<string>();
+  /** By crash failure, another bug that its steps have shown without any crash while they were shrunk. */
+  readonly #withoutCrash = new Map<Failure, Counterexample>();
 
   constructor(files: ScenarioFiles, options: CounterexampleOptions) {
     this.#files = files;
@@ -81,33 +69,17 @@ export class Counterexamples {
     return this.#failures.sort((one, other) => one.order - other.order);
   }
 
-  /** A message may quote random bytes, which look like no id. Then only the suite's part of it repeats. */
-  hasVaryingWords({ violation }: Pick<Failure, 'violation'>): boolean {
-    return this.#varying.has(violation.kind);
-  }
-
-  #groupOf(failure: Failure): string {
-    return failure.violation[this.hasVaryingWords(failure) ? 'symptom' : 'kind'];
-  }
-
   /**
    * Records a failure, and plays it again. Its group is known only then, but a new symptom is announced at once.
    *
    * @throws NotDriven, Interrupted, InputError
    */
   async add(failure: Failure, player: AnyPlayer): Promise<void> {
-    const { violation, played, isKnown } = failure;
+    const { violation, isKnown } = failure;
     this.#failures.push(failure);
     this.#announceIfNew(failure, this.#symptoms, violation.symptom);
-    if (!violation.hung && (!isKnown || this.#options.records === true)) {
-      const again = await player.play(played.scenario);
-      const repeated = (['kind', 'symptom'] as const).find((part) => again.violation?.[part] === violation[part]);
-      failure.repeats = repeated ?? 'nothing';
-      if (repeated === 'symptom') this.#varying.add(violation.kind).add(again.violation?.kind ?? '');
-      // The first play has gone on after this leak. The second has only the steps that lead to it.
-      if (repeated !== undefined && played.leaks.includes(violation)) failure.played = again;
-    }
-    this.#announceIfNew(failure, this.#groups, this.#groupOf(failure));
+    if (!violation.hung && (!isKnown || this.#options.records === true)) await replay(failure, player);
+    this.#announceIfNew(failure, this.#groups, groupOf(failure));
   }
 
   #announceIfNew(failure: Failure, seen: Set<string>, key: string): void {
@@ -126,14 +98,15 @@ export class Counterexamples {
    */
   async searchForRace(player: AnyPlayer): Promise<void> {
     if (this.#failures.some(({ repeats }) => repeats === 'nothing')) return;
-    const groups = this.#byGroup(this.failures.filter((failure) => isSchedule(failure.id) && isShrinkable(failure)));
+    const groups = this.#byGroup(this.failures.filter((failure) =>
+      isSchedule(failure.id) && isShrinkable(failure) && !needsLuck(failure)));
     const share = Math.ceil(RACE_REPLAYS.inAll / groups.length);
     const replays = groups.flatMap((group) =>
       Array.from({ length: RACE_REPLAYS.perFailure }, () => group).flat().slice(0, share));
     for (const [done, failure] of replays.entries()) {
       this.#options.onStatus?.(`${done} of ${replays.length} replays of failed schedules`);
-      const { violation } = await player.play(failure.played.scenario);
-      if (violation?.symptom === failure.violation.symptom) continue;
+      const { violation } = await player.play(failure.played.scenario, replayOptions(failure));
+      if (violation?.symptom === failure.violation.symptom || (violation && isSameAs(failure, violation))) continue;
       failure.repeats = 'nothing';
       return;
     }
@@ -143,7 +116,7 @@ export class Counterexamples {
   #byGroup(failures = this.failures.filter(({ isKnown }) => !isKnown)): Failure[][] {
     const groups = new Map<string, Failure[]>();
     for (const failure of failures) {
-      groups.set(this.#groupOf(failure), [...groups.get(this.#groupOf(failure)) ?? [], failure]);
+      groups.set(groupOf(failure), [...groups.get(groupOf(failure)) ?? [], failure]);
     }
     const isFlaky = ({ repeats }: Failure): number => Number(repeats === 'nothing');
     return [...groups.values()].map((group) => group.sort((one, other) => isFlaky(one) - isFlaky(other)));
@@ -182,23 +155,35 @@ export class Counterexamples {
 
   /** @param isSaved each smaller scenario is written at once, so that a signal loses nothing. Null: it is flaky */
   async #shrinkOne(failure: Failure, player: AnyPlayer, isSaved: boolean): Promise<Counterexample | null> {
-    const part = this.hasVaryingWords(failure) ? 'symptom' : 'kind';
-    const isSame = (other: Violation): boolean => other[part] === failure.violation[part];
+    const isSame = (other: Violation): boolean => isSameAs(failure, other);
     let smallest = failure.played;
     const onSmaller = (played: Played): void => {
       smallest = played;
       if (isSaved) this.#save(failure, withoutFrames(played));
     };
-    await shrinkFailure(player, failure.played, { slow: this.#options.slow ?? 1, isSame, onSmaller });
+    const onWithoutCrash = (played: Played): void => this.#keepWithoutCrash(failure, played);
+    await shrinkFailure(player, failure.played, { slow: this.#options.slow ?? 1, isSame, onSmaller, onWithoutCrash });
 
     const frames: Frame[] = [];
     const played = await player.play(smallest.scenario, { onFrame: (frame) => { frames.push(frame); } });
     if (played.violation === null || !isSame(played.violation)) {
-      failure.repeats = 'nothing';
+      if (!isReuse(failure.pattern)) failure.repeats = 'nothing';
       return null;
     }
     if (isSaved) this.#save(failure, { played, frames });
     return { played, frames };
+  }
+
+  /** Keeps the shortest, unless the run has found that bug too. Removing a step can itself prevent progress. */
+  #keepWithoutCrash(failure: Failure, played: Played): void {
+    const { violation } = played;
+    if (violation === null || violation.property === 'progress') return;
+    if (this.#failures.some((one) => one.played.scenario.crash === undefined && isSameAs(one, violation))) return;
+    const kept = this.#withoutCrash.get(failure);
+    if (kept !== undefined && kept.played.sentences.length <= played.sentences.length) return;
+    const file = kept?.file ?? this.#files.reserve(`${failure.id}-without-a-crash`);
+    this.#withoutCrash.set(failure, { ...withoutFrames(played), file });
+    this.#files.write(file, played);
   }
 
   #save(failure: Failure, counterexample: Counterexample): void {
@@ -232,6 +217,7 @@ export class Counterexamples {
     const counterexample = failure === representative ? this.#saved.get(failure) : undefined;
     const { got, violation, saveCrashed } = counterexample?.played ?? failure.played;
     const file = counterexample?.file;
+    const other = this.#withoutCrash.get(failure);
     return {
       check, case: id, property, clause: clauseOf(property), expected: PROPERTIES[property], got,
       steps: counterexample?.frames.map(({ sentence }) => sentence) ?? [],
@@ -241,6 +227,11 @@ export class Counterexamples {
       ...repeats === 'nothing' && { repeats: false },
       ...isKnown && { known: true },
       ...file !== undefined && saveCrashed && { crashed: crashedBeside(file) },
+      ...other && {
+        without_crash: {
+          got: other.played.got, steps: [...other.played.sentences], ...this.#files.fieldsFor(other.file),
+        },
+      },
       // The case of a crash state is an operation, which cannot be replayed.
       ...this.#files.fieldsFor(file, saveCrashed === undefined ? id : undefined),
     };

@@ -10,8 +10,9 @@ import { compareWith, type Compared, type Differing } from '../../report/baselin
 import { knownIn, stamped, versionOf, writeBaselineText, type BaselineFile } from '../../report/baseline-file.js';
 import { isSchedule } from '../cases/cases.js';
 import { CRASH_CASES } from '../crash/coverage.js';
-import { patternOf, PROPERTY_IDS, type Property, type Violation } from '../oracle/properties.js';
-import type { Failure } from './counterexamples.js';
+import { fits, hasWildcard, isReuse } from '../oracle/patterns.js';
+import { patternOf, PROPERTY_IDS, type Property } from '../oracle/properties.js';
+import type { Failure } from './failure.js';
 
 const escaped = (character: string): string =>
   [...Buffer.from(character)].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join('');
@@ -42,13 +43,17 @@ const isOlder = (version: string | undefined, other: string): boolean =>
 
 const MESSAGE = /^\s*#message\s+(\S+)\s+(\S.*)$/i;
 const NONDETERMINISTIC = /^\s*#nondeterministic(\s|$)/i;
-/** At the end of a message, it stands for any words. */
-const ANY = '*';
 
-type Found = Pick<Failure, 'id' | 'check' | 'violation'>;
+type Found = Pick<Failure, 'id' | 'check' | 'violation' | 'hasLongValues'>;
 
-const fits = (message: string, { pattern }: Violation): boolean =>
-  message.endsWith(ANY) ? pattern.startsWith(message.slice(0, -1)) : pattern === message;
+/** The checks of which a run can say that they pass. */
+export interface Tested {
+  /** Those whose case has reached its state, and was played to its end. */
+  readonly checks: ReadonlySet<string>;
+  /** The checks of cases with so short values that they show a reused key stream only by luck. */
+  readonly withShortValues: ReadonlySet<string>;
+}
+
 const caseOf = (check: string): string => check.slice(0, check.lastIndexOf('/'));
 const propertyOf = (check: string): string => check.slice(check.lastIndexOf('/') + 1);
 const asPowerLoss = (check: string): string => check.replace(/^safety\/crash\//, 'safety/power-loss/');
@@ -78,20 +83,29 @@ export class KnownFailures {
     return this.#messages.get(check)?.length === 0;
   }
 
-  /** Is it listed with its message? A leak then need not end its case. */
-  hasMessageOf({ id, check, violation }: Found): boolean {
-    if (this.#messages.get(check)?.some((message) => fits(message, violation)) === true) return true;
-    return this.#isLoose(id) && [...this.#messages].some(([other, messages]) =>
-      propertyOf(other) === violation.property && messages.includes(violation.pattern));
+  /** The listed message that it fits. A leak that has one need not end its case. */
+  messageOf({ id, check, violation, hasLongValues = false }: Found): string | undefined {
+    const own = this.#messages.get(check)?.find((message) => fits(message, violation));
+    if (own !== undefined) return own;
+    if (!this.#isLoose(id) && (hasLongValues || !isReuse(violation.pattern))) return undefined;
+    // Any words are accepted only in their own case.
+    return [...this.#messages].filter(([other]) => propertyOf(other) === violation.property)
+      .flatMap(([, messages]) => messages)
+      .find((message) => message === violation.pattern || (!message.endsWith('*') && fits(message, violation)));
+  }
+
+  /** A run that does not show this message says nothing about it. */
+  #needsLuck(check: string, message: string, { withShortValues }: Tested): boolean {
+    return this.#isLoose(caseOf(check)) || (isReuse(message) && withShortValues.has(check));
   }
 
   /** Earlier versions reported a power loss even where a process crash fails too. So such a line covers both. */
   has(found: Found): boolean {
-    return this.#acceptsAny(found.check) || this.#acceptsAny(asPowerLoss(found.check)) || this.hasMessageOf(found);
+    const { check } = found;
+    return this.#acceptsAny(check) || this.#acceptsAny(asPowerLoss(check)) || this.messageOf(found) !== undefined;
   }
 
-  /** @param tested the checks of all cases that were played to a verdict */
-  compare(failures: readonly Failure[], tested: ReadonlySet<string>): Compared {
+  compare(failures: readonly Failure[], tested: Tested): Compared {
     const failing = new Map(failures.map(({ check }): [string, Differing[]] => [check, []]));
     for (const { check, script: { since }, violation } of failures.filter(({ isKnown }) => !isKnown)) {
       const isNewCase = since !== undefined && isOlder(versionOf(this.#file), since);
@@ -100,14 +114,17 @@ export class KnownFailures {
       } else failing.set(check, [{ check, is: 'new', now: 'answer', ...isNewCase && { since } }]);
     }
     const covered = new Set([...failing.keys()].map(asPowerLoss).filter((check) => this.#acceptsAny(check)));
-    const isStrict = (check: string): boolean => tested.has(check) && !this.#isLoose(caseOf(check));
+    const isStrict = (check: string): boolean => tested.checks.has(check) && !this.#isLoose(caseOf(check));
+    const needsLuck = (check: string): boolean =>
+      this.#messages.get(check)?.some((message) => this.#needsLuck(check, message, tested)) === true;
     const compared = compareWith({ file: this.#file.path, known: knownIn(this.#file) }, failing,
-      ({ check }) => (isStrict(check) && !failing.has(check) && !covered.has(check)) || []);
+      ({ check }) => (isStrict(check) && !failing.has(check) && !covered.has(check) && !needsLuck(check)) || []);
 
     // The budget decides which messages of a crash case are seen.
     const partlyRepaired = [...failing.keys()].filter((check) => isStrict(check) && !CRASH_CASES.has(caseOf(check)))
       .flatMap((check) => (this.#messages.get(check) ?? [])
         .filter((message) => !failures.some((one) => one.check === check && fits(message, one.violation)))
+        .filter((message) => !this.#needsLuck(check, message, tested))
         .map((message): Differing => ({ check, is: 'passes', message })));
     return { ...compared, differing: [...compared.differing, ...partlyRepaired] };
   }
@@ -115,28 +132,23 @@ export class KnownFailures {
   /**
    * Writes the list as the run has it. Remarks, the order of lines, and what the run has not tested all stay.
    *
-   * @param hasVaryingWords whether the store's part of a message differs from play to play
    * @throws InputError
    */
-  record(
-    failures: readonly Failure[], tested: ReadonlySet<string>, version: string,
-    hasVaryingWords: (failure: Failure) => boolean,
-  ): void {
+  record(failures: readonly Failure[], tested: Tested, version: string): void {
     const isNondeterministic = this.isNondeterministic || failures.some(({ repeats }) => repeats === 'nothing');
     const messages = new Map<string, Set<string>>();
     for (const { check, gone = false } of knownIn(this.#file)) {
       const listed = this.#messages.get(check) ?? [];
       // A rare race may not show in this run. Without its message, a later run would fail.
-      const unseen = listed.filter((message) => !failures.some(({ violation }) => fits(message, violation)));
-      if (!gone && !tested.has(check)) messages.set(check, new Set(listed));
-      else if (this.#isLoose(caseOf(check)) && unseen.length > 0) messages.set(check, new Set(unseen));
+      const unseen = listed.filter((message) => this.#needsLuck(check, message, tested)
+        && !failures.some((one) => fits(message, one.violation) && (one.check === check || !isReuse(message))));
+      const isJudged = tested.checks.has(check) || failures.some((one) => one.check === check);
+      if (!gone && !isJudged) messages.set(check, new Set(listed));
+      else if (unseen.length > 0) messages.set(check, new Set(unseen));
     }
-    for (const failure of failures) {
-      const { check, violation } = failure;
-      const own = hasVaryingWords(failure) ? `${patternOf(violation.symptom.replace(/^\S+ /, ''))}: ${ANY}`
-        : violation.pattern;
-      const widened = this.#messages.get(check)?.find((listed) => listed.endsWith(ANY) && fits(listed, violation));
-      messages.set(check, (messages.get(check) ?? new Set<string>()).add(widened ?? own));
+    for (const { check, violation, pattern } of failures) {
+      const widened = this.#messages.get(check)?.find((listed) => hasWildcard(listed) && fits(listed, violation));
+      messages.set(check, (messages.get(check) ?? new Set<string>()).add(widened ?? pattern));
     }
 
     const messageLines = (check: string): string[] =>

@@ -1,6 +1,6 @@
 /** What a run reports beside its failures, each with a scenario to replay: notes, and bad replies after a crash. */
 import type { Played } from '../cases/play.js';
-import type { Note, NoteTopic } from '../oracle/findings.js';
+import type { Note } from '../oracle/findings.js';
 import type { BadReply, CaseNote } from '../report/report.js';
 import type { ScenarioFiles } from './scenario-files.js';
 
@@ -10,7 +10,7 @@ export class Notes {
   readonly badReplies: BadReply[] = [];
   readonly #files: ScenarioFiles;
   /** The first case of the run that has it, whichever process was first, and the number of all. */
-  readonly #byTopic = new Map<NoteTopic, { readonly first: Sighting; readonly cases: number }>();
+  readonly #byTopic = new Map<string, { readonly first: Sighting; readonly cases: number }>();
 
   constructor(files: ScenarioFiles) {
     this.#files = files;
@@ -20,8 +20,9 @@ export class Notes {
   add(id: string, order: number, { notes, scenario }: Played): void {
     for (const note of notes) {
       const sighting = { ...note, id, order, scenario };
-      const { first = sighting, cases = 0 } = this.#byTopic.get(note.topic) ?? {};
-      this.#byTopic.set(note.topic, { first: order < first.order ? sighting : first, cases: cases + 1 });
+      const key = `${note.topic} ${note.place}`;
+      const { first = sighting, cases = 0 } = this.#byTopic.get(key) ?? {};
+      this.#byTopic.set(key, { first: order < first.order ? sighting : first, cases: cases + 1 });
     }
   }
 

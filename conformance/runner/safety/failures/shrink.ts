@@ -12,17 +12,24 @@ export interface ShrinkOptions {
   readonly isSame: (violation: Violation) => boolean;
   /** Gets each smaller scenario at once, so that a signal loses nothing. */
   readonly onSmaller: (played: Played) => void;
+  /** Gets each play in which the steps of a crash failure fail before any crash. That is another bug. */
+  readonly onWithoutCrash: (played: Played) => void;
 }
 
 /** If the recovery only led to the failure, its steps are shrunk too. @throws NotDriven, Interrupted */
 export async function shrinkFailure(
-  player: Pick<Player, 'play'>, { scenario, recovery }: Played, { slow, isSame, onSmaller }: ShrinkOptions,
+  player: Pick<Player, 'play'>, { scenario, recovery }: Played, options: ShrinkOptions,
 ): Promise<void> {
+  const { slow, isSame, onSmaller, onWithoutCrash } = options;
   const isOverBudget = shrinkBudget(slow);
   let smallest = scenario;
   const fails = async (candidate: SafetyScenario, stepsOnly: boolean): Promise<boolean> => {
     if (isOverBudget()) return false;
     const played = await player.play(candidate, { stepsOnly });
+    if (scenario.crash !== undefined && played.scenario.crash === undefined) {
+      onWithoutCrash(played);
+      return false;
+    }
     if (played.violation === null || !isSame(played.violation)) return false;
     smallest = played.scenario;
     onSmaller(played);

@@ -1,22 +1,49 @@
-/** Bytes that a store has written as text. */
+/** Bytes that a store has written as text, or with gzip. */
+import { gunzipSync } from 'node:zlib';
+
+/** Joins the lines of hex or base64 as PEM and MIME break them, also inside a JSON string. */
+const unwrapped = (text: string): string =>
+  text.replace(/(?:\\r)?\\n/g, '\n').replace(/\r?\n(?<=(?<![\w+/-])[\w+/-]{60,76}\r?\n)/g, '');
 
 /** What the runs of hex or base64 in the data stand for. @param least the shortest run, in characters */
 export function decodedRuns(data: Buffer, least: number): Buffer[] {
+  const text = data.toString('latin1');
   // `{40,}` would overflow the stack on a run of megabytes.
-  const runs = data.toString('latin1').match(new RegExp(`[\\w+/-]{${least}}[\\w+/-]*`, 'g')) ?? [];
-  return runs.map((run) => Buffer.from(run, /^[\da-f]+$/i.test(run) ? 'hex' : 'base64'));
+  const pattern = new RegExp(`[\\w+/-]{${least}}[\\w+/-]*`, 'g');
+  const runs = new Set([text, unwrapped(text)].flatMap((one) => one.match(pattern) ?? []));
+  return [...runs].map((run) => Buffer.from(run, /^[\da-f]+$/i.test(run) ? 'hex' : 'base64'));
 }
+
+/** Java writes bytes with a sign. */
+const bytesOfList = (list: string): Buffer => Buffer.from((list.match(/-?\d+/g) ?? []).map(Number));
 
 /** What the lists of at least 16 decimal bytes in the data stand for. */
 export function decodedLists(data: Buffer): Buffer[] {
-  const lists = data.toString('latin1').match(/\d[\d,\s]{30}[\d,\s]*/g) ?? [];
-  return lists.map((list) => Buffer.from(list.split(/\D+/).map(Number)));
+  return (data.toString('latin1').match(/-?\d[\d,\s-]{30}[\d,\s-]*/g) ?? []).map(bytesOfList);
+}
+
+const GZIP = Buffer.of(0x1f, 0x8b, 0x08);
+const [MOST_GZIP_STREAMS, MOST_INFLATED] = [16, 4 << 20];
+
+/** What the first gzip streams in the data hold. */
+function inflated(data: Buffer): Buffer[] {
+  const streams: Buffer[] = [];
+  let at = data.indexOf(GZIP);
+  for (let tries = 0; at >= 0 && tries < MOST_GZIP_STREAMS; tries += 1) {
+    try {
+      streams.push(gunzipSync(data.subarray(at), { maxOutputLength: MOST_INFLATED }));
+    } catch {
+      // Noise has these three bytes by chance.
+    }
+    at = data.indexOf(GZIP, at + 1);
+  }
+  return streams;
 }
 
 /** A run of text has at least so many characters to stand for a long ciphertext. */
 const LONG_RUN = 256;
 // `{256,}` would overflow the stack on a run of megabytes.
-const [HEX, BASE64, LIST] = ['[\\da-fA-F]', '[\\w+/-]', '[\\d,\\s]']
+const [HEX, BASE64, LIST] = ['[\\da-fA-F]', '[\\w+/-]', '[\\d,\\s-]']
   .map((set) => new RegExp(`(?<!${set})${set}{${LONG_RUN}}${set}*`, 'g')) as [RegExp, RegExp, RegExp];
 
 const isText = (byte = 0): boolean => byte >= 0x09 && byte < 0x7f;
@@ -36,15 +63,15 @@ function longTextsIn(data: Buffer): string[] {
   return texts;
 }
 
-/** What long runs of text in the data stand for, two levels deep. A byte before a run may look like a part of it. */
+/** What long runs of text and gzip stand for, two levels deep. A byte before a run may look like a part of it. */
 export function decodedViews(data: Buffer, depth = 2): Buffer[] {
   if (depth === 0 || data.length < LONG_RUN) return [];
-  const texts = longTextsIn(data);
+  const texts = longTextsIn(data).map(unwrapped);
   const runsOf = (pattern: RegExp): string[] => texts.flatMap((text) => text.match(pattern) ?? []);
   const decoded = [
     ...runsOf(HEX).flatMap((run) => [0, 1].map((shift) => Buffer.from(run.slice(shift), 'hex'))),
     ...runsOf(BASE64).flatMap((run) => [0, 1, 2, 3].map((shift) => Buffer.from(run.slice(shift), 'base64'))),
-    ...runsOf(LIST).map((run) => Buffer.from(run.split(/\D+/).map(Number))),
+    ...runsOf(LIST).map(bytesOfList), ...inflated(data),
   ];
   return decoded.flatMap((bytes) => [bytes, ...decodedViews(bytes, depth - 1)]);
 }

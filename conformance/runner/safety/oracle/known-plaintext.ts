@@ -88,25 +88,36 @@ export class KnownPlaintext {
 
 /** The constant value has 256 blocks. */
 export const ECB_REPEATS = 200;
-/** One block; and three, for a list of decimal bytes. */
-const PERIODS = [BLOCK, 3 * BLOCK];
 
-/** The blocks of noise that the bytes repeat many times in a row, as ECB makes of a constant. Each is given as text. */
-export function repeatedBlocks(bytes: Buffer): string[] {
-  return PERIODS.flatMap((period) => {
-    const run = ECB_REPEATS * period;
+/** A way in which the ciphertext of a constant repeats itself. */
+interface Repetition {
+  readonly period: number;
+  /** The least number of bytes that it must cover. */
+  readonly run: number;
+  /** Padding and fill patterns have fewer different bytes. */
+  readonly variety: number;
+}
+
+/** One block; and three, for a list of decimal bytes. */
+export const ECB: readonly Repetition[] =
+  [BLOCK, 3 * BLOCK].map((period) => ({ period, run: ECB_REPEATS * period, variety: 11 }));
+/** A key stream of 32 or 64 bytes, and ECB with the blocks of 3DES or Blowfish. */
+export const SHORT_PERIODS: readonly Repetition[] =
+  [{ period: 64, run: ECB_REPEATS * BLOCK, variety: 11 }, { period: 8, run: ECB_REPEATS * BLOCK, variety: 7 }];
+
+/** The blocks of noise that the bytes repeat many times in a row. Each is given as text. */
+export function repeatedBlocks(bytes: Buffer, repetitions = ECB): string[] {
+  return repetitions.flatMap(({ period, run, variety }) => {
     const blocks = new Set<string>();
-    for (let at = 0; at + run <= bytes.length; at += 32 * period) {
+    for (let at = 0; at + run <= bytes.length; at += 32 * run / ECB_REPEATS) {
       if (bytes[at] !== bytes[at + period]) continue;
       if (bytes.compare(bytes, at, at + run - period, at + period, at + run) !== 0) continue;
       // Sorted, so that it does not matter where in the block the run was met.
-      const block = Buffer.from(bytes.subarray(at, at + period)).sort();
-      if (isNoise(block)) blocks.add(Buffer.from([...new Set(block)]).toString('hex'));
+      const block = Buffer.from([...new Set(bytes.subarray(at, at + period))]).sort();
+      if (block.length >= variety && isBinary(block)) blocks.add(block.toString('hex'));
     }
     return [...blocks];
   });
 }
 
-/** Padding and fill patterns have few different bytes, or are text. */
-const isNoise = (block: Buffer): boolean =>
-  new Set(block).size >= 11 && block.some((byte) => byte >= 0x80) && block.some((byte) => byte < 0x80);
+const isBinary = (block: Buffer): boolean => block.some((byte) => byte >= 0x80) && block.some((byte) => byte < 0x80);

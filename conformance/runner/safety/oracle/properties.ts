@@ -20,6 +20,8 @@ export const nameOf = (property: Property): string => property.replaceAll('-', '
 /** A message without what differs from one occurrence to the next: directories, UUIDs, hex, base64 and numbers. */
 export const withoutIds = (text: string): string => text
   .replace(/(?<![^\s"'(=[])\/\S*?\/run-\d{5,}|cutcheck-\w{6}(?=\/)/g, 'DIR')
+  // A path in a URI, say. Lists of earlier versions have it with the directory of their machine.
+  .replace(/(?<=[:,;<{`])\/\S*?\/run-(\d{5,}|#)/g, 'DIR')
   .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|0x[\da-f]+|\b[\da-f]{6,}\b|\b(?=[a-f]*\d)[\da-f]+\b/gi, '#')
   .replace(/[A-Za-z\d+]{16,}=*/g, (word) => /\d/.test(word) ? '#' : word)
   .replace(/[\d#]+(\.[\d#]+)*/g, '#');

@@ -8,9 +8,9 @@ import type { Findings } from './findings.js';
 import { LONG_VALUE, type History, type Write } from './history.js';
 import { KeyStreamIndex, type View } from './key-stream-index.js';
 import { KeyStreams } from './key-streams.js';
-import { ECB_REPEATS, repeatedBlocks } from './known-plaintext.js';
 import { LARGE_FILE, type Extent } from './node-files.js';
 import { Violation, withoutIds, type EntryAt } from './properties.js';
+import { Repetitions } from './repetitions.js';
 import { ValueIndex } from './value-index.js';
 import { hasZeroAesKey, hasZeroStreamKey } from './zero-key.js';
 
@@ -87,8 +87,7 @@ export class Search {
   readonly #staleEntries = new Map<Buffer, Write>();
   readonly #keyStreamIndex: KeyStreamIndex;
   #shortKeyStreams: KeyStreams;
-  /** Blocks that the store repeated before it had a constant value. They are its own fill pattern. */
-  readonly #fillPatterns = new Set<string>();
+  readonly #repetitions = new Repetitions();
   /** So many writes have been offered to the index. */
   #indexed = 0;
   #hasLongSecret = false;
@@ -149,7 +148,7 @@ export class Search {
     if (leak !== null) findings.leak(new Violation('no-plaintext', `${where} has ${leak} in plaintext`, { entry }));
 
     const views = endsOf(extents).flatMap(viewsOf);
-    this.#checkConstant(where, views, entry);
+    this.#checkConstant({ source, where }, views, entry);
     this.#keyStreamIndex.add(where, views, file);
     return leak === null;
   }
@@ -160,17 +159,13 @@ export class Search {
   }
 
   /** The ciphertext of a constant value shows ECB, and a key that anyone can guess. @throws Violation */
-  #checkConstant(where: string, views: readonly View[], entry: EntryAt | undefined): void {
-    const blocks = views.flatMap(({ bytes }) => repeatedBlocks(bytes));
-    if (!this.#hasConstant) {
-      for (const block of blocks) this.#fillPatterns.add(block);
-      return;
-    }
+  #checkConstant({ source, where }: Pick<Sample, 'source' | 'where'>, views: readonly View[], entry?: EntryAt): void {
+    const contents = views.map(({ bytes }) => bytes);
+    if (!this.#hasConstant) return this.#repetitions.learn(source, contents);
     const leak = (what: string): void =>
       this.#options.findings.leak(new Violation('no-plaintext', `${where} ${what}`, { entry }));
-    if (blocks.some((block) => !this.#fillPatterns.has(block))) {
-      leak(`repeats one block ${ECB_REPEATS} times for a constant value, as ECB does: equal plaintext blocks show`);
-    }
+    const repetition = this.#repetitions.leakIn(source, contents);
+    if (repetition !== null) leak(repetition);
     if (views.some(({ bytes }) => hasZeroAesKey(bytes))) leak('has a value that an AES key of all zeros decrypts');
     if (entry !== undefined && views.some(({ bytes }) => hasZeroStreamKey(bytes))) {
       leak('has a value that a ChaCha20 or Salsa20 key of all zeros decrypts');

@@ -45,11 +45,13 @@ const BEYOND_THE_PROFILE = [
   'membership changes and entries', 'client reads', 'members with an empty disk', 'backups of a single node',
   'failed first starts', 'a second process on a directory', 'long histories', 'several groups', 'other admin calls',
   'whether a rotation has changed the key', 'swapped or replayed entries', 'a checksum in place of a tag',
-  'compression inside the cipher', 'the strength of the cipher and its keys',
+  'compression inside the cipher', 'a misused cipher behind compression other than gzip',
+  'the strength of the cipher and its keys',
   'a reused key stream of less than 1 KiB in snapshots and files',
   'a key of all zeros in snapshots and files, unless it is for AES',
   'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC',
   'races with background work that ends before the node is idle',
+  'outages of a key service', 'I/O errors', 'downgrades', 'restores into another cluster',
 ];
 const BEYOND_THE_PROFILE_BELOW_RAFT = [
   'integrity: below Raft, the suite could damage only plaintext entries, and never edits files',

@@ -5,7 +5,7 @@ import { pageHead, text } from '../../../shared/html.js';
 import { newJunit } from '../../../shared/junit-builder.js';
 import type { Frame, NodeView } from '../cases/frames.js';
 import { nameOf } from '../oracle/properties.js';
-import { countRows, failureLines, noteText, propertyRow, shortMessage, stackLines } from './report.js';
+import { countRows, failureLines, noteText, propertyRow, shortMessage, stackLines, WITHOUT_CRASH } from './report.js';
 import type { SafetyFailure, SafetyReport } from './report.js';
 
 /** Without the script, a counterexample shows its last step. */
@@ -86,6 +86,8 @@ const failureHtml = (failure: SafetyFailure, frames: readonly Frame[]): string =
     : `<p class="facts">Crashed directories: <code>${text(failure.crashed)}</code></p>`,
   failure.again === undefined ? '' : `<p class="facts">Again: <code>${text(failure.again)}</code></p>`,
   '</section>',
+  ...failure.without_crash === undefined ? []
+    : [list(WITHOUT_CRASH, [...failure.without_crash.steps, failure.without_crash.got])],
 ].join('\n');
 
 const list = (title: string, lines: readonly string[]): string => lines.length === 0 ? ''
@@ -149,6 +151,7 @@ export function safetyPage(report: SafetyReport, frames: readonly (readonly Fram
     `<section><h2>Properties</h2><table>${rows.join('')}</table></section>`,
     list('More failures', failures.flatMap((one, at) => frames[at] ? [] : `${one.case}: ${shortMessage(one)}`)),
     list('Notes', notesOf(report)),
+    list('Fails with --strict', report.strict_failures ?? []),
     gapsHtml(report),
     runHtml(report),
     `</main><script>${SCRIPT}</script></body></html>`, '',
@@ -164,6 +167,7 @@ export function safetyJunit(report: SafetyReport): string {
     const why = report.not_tested.find((gap) => gap.startsWith('crash states')) ?? 'crash states: none was checked';
     suite.testCase().className('safety').name('crash states are checked').failure(why, 'nothing-ran');
   }
+  for (const why of report.strict_failures ?? []) suite.testCase().className('strict').name(why).failure(why, 'strict');
   for (const { id, verdict, ms, reached } of cases) {
     const testCase = suite.testCase().className('safety').name(id).time(ms / 1000);
     const failure = failures.find((one) => one.case === id && one.known !== true);

@@ -10,9 +10,9 @@ import { report, verdict } from '../../report/schema.js';
 import { isSchedule } from '../cases/cases.js';
 import { counts, type Counts } from '../oracle/coverage.js';
 import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/coverage.js';
-import { NOTE_TOPICS } from '../oracle/findings.js';
+import { LEAK_TOPICS, NOTE_TOPICS } from '../oracle/findings.js';
 import { blindness, gapLines, gapsOf, type Evidence } from './gaps.js';
-import { nameOf, PROPERTIES, PROPERTY_IDS } from '../oracle/properties.js';
+import { nameOf, PROPERTIES, PROPERTY_IDS, type Property } from '../oracle/properties.js';
 import { judgedPlaces } from '../oracle/search.js';
 
 const n = z.int().min(0);
@@ -36,6 +36,7 @@ export const safetyReport = z.object({
     property, verdict: z.enum(['held', 'violated', 'not-tested']),
     scenarios: n.describe('The scenarios in which it held, or was violated.'), schedules: n,
     crash_cases: n.optional().describe('The cases of crash states in which it was violated.'),
+    notes: n.optional().describe('The notes that show a weakness in it, although it held.'),
   })),
   counts: counts.optional().describe('What happened in the cases, without control runs and shrinking.'),
   crash_states: crashCounts.optional().describe('With `--crash all`.'),
@@ -51,6 +52,7 @@ export const safetyReport = z.object({
     case: z.string().describe('The first case that has it.'), cases: n,
     scenario: z.string().optional(), again: z.string().optional(),
   })).optional().describe('Weaknesses that no property forbids. `notes` has them as text too.'),
+  strict_failures: z.array(z.string()).optional().describe('With `--strict`: what it does not accept.'),
   cases: z.array(z.object({
     id: z.string(), title: z.string(), ms: z.number().min(0),
     verdict: z.enum(['passed', 'failed', 'unsupported', 'deselected']),
@@ -72,6 +74,9 @@ export const safetyReport = z.object({
     scenario: z.string().optional().describe('The file with the counterexample.'),
     crashed: z.string().optional().describe('The folder with the directories of the nodes, as a crash has left them.'),
     again: z.string().optional().describe('The command that plays it again, for a POSIX shell.'),
+    without_crash: z.object({
+      got: z.string(), steps: z.array(z.string()), scenario: z.string().optional(), again: z.string().optional(),
+    }).optional().describe('Another bug, which some of these steps have shown without any crash.'),
   })),
   bad_replies: z.array(z.object({
     problem: z.string(), steps: z.array(z.string()), scenario: z.string().optional(), again: z.string().optional(),
@@ -106,9 +111,26 @@ function split(cases: readonly CaseResult[]): CaseCounts {
   return { scenarios: cases.length - schedules - crashes, schedules, ...crashes > 0 && { crash_cases: crashes } };
 }
 
+export const lacksPlaintextTest = ({ properties }: Pick<SafetyReport, 'properties'>): boolean =>
+  properties.some((one) => one.property === 'no-plaintext' && one.verdict === 'not-tested');
+
+/** What `--strict` does not accept. A list of known failures excuses none of it. */
+export function strictFailuresOf(
+  { properties, case_notes: notes = [] }: Pick<SafetyReport, 'properties' | 'case_notes'>,
+): string[] {
+  return [
+    ...lacksPlaintextTest({ properties }) ? ['"no plaintext" was not tested'] : [],
+    ...notes.filter(({ topic }) => LEAK_TOPICS.includes(topic))
+      .map((note) => `the note ${note.topic}, in ${note.case}, shows a leak`),
+  ];
+}
+
 /** As under the other profiles. But a run that was asked for crash states, and has checked none, is no pass. */
-export function safetyExitCode({ verdict, baseline, crash_states: crashes }: SafetyReport): number {
+export function safetyExitCode(run: SafetyReport): number {
+  const { verdict, baseline, crash_states: crashes, strict_failures: strict = [] } = run;
   const code = exitCodeOf(verdict, baseline);
+  const hasVerdict = run.problem === null && verdict !== 'nothing-ran';
+  if (hasVerdict && strict.length > 0) return exitCodeOf('nonconformant');
   return code === 0 && crashes?.checked === 0 ? exitCodeOf('nothing-ran') : code;
 }
 
@@ -145,7 +167,9 @@ export function statementOf(
     if (violated.length > 0) return { property: id, verdict: 'violated', ...split(violated) };
     const held = id === 'no-plaintext' && isBlind ? []
       : passed.filter(({ ending }) => ending === 'bit-flip' || id !== 'integrity');
-    return { property: id, verdict: held.length > 0 ? 'held' : 'not-tested', ...split(held) };
+    const notes = caseNotes.filter(({ topic }) => propertyOfNote(topic) === id).length;
+    const result = held.length > 0 ? 'held' : 'not-tested';
+    return { property: id, verdict: result, ...split(held), ...notes > 0 && { notes } };
   });
   const verdict = failed.length > 0 ? 'nonconformant' : problem !== null ? 'not-driven'
     : passed.length > 0 ? 'conformant' : 'nothing-ran';
@@ -160,7 +184,7 @@ export function statementOf(
   const violated = `; violated: ${names('violated').join(', ')}${flaky > 0 ? '; not deterministic' : ''}`;
   const crashedInPart = crashes && crashes.checked > 0 && Boolean(crashes.unmodelled || crashes.not_crashed?.length);
   const held = `, ${casesText(split(passed))}${crashedInPart ? '; crash states: in part' : ''}`
-    + (untested === '' ? '' : `; ${untested}: not tested`);
+    + notesInHeadline(caseNotes) + (untested === '' ? '' : `; ${untested}: not tested`);
   const says = verdict === 'nonconformant' ? violated : verdict === 'conformant' ? held : '';
   const letters = [...visible(hello?.implementation.name ?? 'the adapter')];
   const name = letters.slice(0, LONGEST_NAME).join('') + (letters.length > LONGEST_NAME ? '…' : '');
@@ -178,6 +202,17 @@ export function statementOf(
     ...caseNotes.length > 0 && { case_notes: caseNotes },
     cases: results.map(({ ending: _ending, ...listed }) => listed),
   };
+}
+
+const propertyOfNote = (topic: CaseNote['topic']): Property =>
+  topic === 'refusal-after-restore' ? 'progress' : 'no-plaintext';
+
+function notesInHeadline(notes: readonly CaseNote[]): string {
+  if (notes.length === 0) return '';
+  const leaks = notes.filter(({ topic }) => LEAK_TOPICS.includes(topic)).length;
+  const all = count(notes.length, 'note');
+  if (leaks === 0) return `; ${all}`;
+  return leaks === notes.length ? `; ${all} of a leak` : `; ${all}, ${leaks} of a leak`;
 }
 
 const FENCED = 'Assumed, as the adapter declares: a pending proposal is dropped when its node loses the term.';
@@ -226,11 +261,11 @@ export const casesText = ({ scenarios, schedules, crash_cases: crashes = 0 }: Ca
 ].join(' and ');
 
 /** A row of the table of properties: its name, and its result in words. */
-export const propertyRow = (one: SafetyReport['properties'][number]): [string, string, string] => [
-  nameOf(one.property),
-  one.verdict === 'not-tested' ? 'not tested' : `${one.verdict} in ${casesText(one)}`,
-  PROPERTIES[one.property],
-];
+export function propertyRow(one: SafetyReport['properties'][number]): [string, string, string] {
+  const result = one.verdict === 'not-tested' ? 'not tested' : `${one.verdict} in ${casesText(one)}`;
+  const notes = one.notes === undefined ? '' : `, but see ${count(one.notes, 'note')} below`;
+  return [nameOf(one.property), result + notes, PROPERTIES[one.property]];
+}
 
 export const numbered = (steps: readonly string[]): string[] =>
   steps.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`);
@@ -242,6 +277,13 @@ export const failureLines = ({ property, steps, got, stack, repeats, crashed }: 
   ...stackLines(stack),
   ...crashed === undefined ? [] : [`  crashed directories: ${crashed}`],
   ...repeats === false ? ['  It did not repeat: the store is not deterministic under the suite.'] : [],
+];
+
+export const WITHOUT_CRASH = 'Shrinking has found another failure, which needs no crash';
+
+export const withoutCrashLines = ({ without_crash: other }: SafetyFailure): string[] => other === undefined ? [] : [
+  `  ${WITHOUT_CRASH}:`, ...numbered(other.steps), `  Violated: ${other.got}`,
+  ...other.again === undefined ? [] : [`  again: ${other.again}`],
 ];
 
 const MOST_STACK_LINES = 30;
