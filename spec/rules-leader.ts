@@ -114,7 +114,7 @@ export const leaderRules = {
     models: cutover('I1', { terms: 3 }),
   },
   'timeout-keeps-hold': {
-    wrong: 'opens the gate when the caller leaves after the append',
+    wrong: 'opens the gate when the caller cancels after the append',
     clause: 'repair/seal-matches-index', holes: ['H6'], seam: 'holdReleased', base: 'base-a', level: 'L2', property: 'I2',
     check: { id: 'invariants/i1-seal-matches-index', outcome: 'broken', reasons: [] },
     models: cutover('I1'),

@@ -44,6 +44,7 @@ export function milestoneLines({ id, title, sections, clauses: own, pages, modul
     ...list('Modules', modules.map(pagePath)),
     ...list('Models', models.map(({ model, module }) => `cutcheck model ${model.padEnd(9)} ${pagePath(module)}`)),
     '', `To run its ${count(checks.length, 'check')}: ${shellWords(['cutcheck', 'run', '--run', `${OF_CLAUSE}${id}/*`])}`,
+    `To test a store that has shipped it, with the earlier milestones: cutcheck run --milestone ${id} -- COMMAND`,
     `To read it: cutcheck book ${id}`,
   ];
 }
