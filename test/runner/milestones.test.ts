@@ -96,5 +96,5 @@ test('the report marks the checks that the kit answers', async (t) => {
 
 test('a milestone that does not exist is refused, and so is one under safety', async (t) => {
   await t.throwsAsync(runSuite({ milestone: '6E-4' as '6E-1' }), { message: /milestone: expected "6E-1" or / });
-  await t.throwsAsync(runSuite({ milestone: '6E-1', profile: 'safety' }), { message: /no option of the profile safety/ });
+  await t.throwsAsync(runSuite({ milestone: '6E-1', profile: 'safety' }), { message: /--milestone is no option/ });
 });

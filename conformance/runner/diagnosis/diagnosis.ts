@@ -1,8 +1,8 @@
 /**
  * Finds the step of a failed scenario at which the store first went wrong, and tells the steps that led to it.
  *
- * It reads a finished play and changes no verdict. It starts at the earliest failure, and goes back to a halt, a refusal
- * or a missing cutover entry if that explains the failure. Pure.
+ * It reads a finished play and changes no verdict. It starts at the earliest failure, and goes back to a halt,
+ * a refusal or a missing cutover entry if that explains the failure. Pure.
  */
 import { printable } from '../../../spec/common/text.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
@@ -14,7 +14,9 @@ import { symptomOf } from '../report/symptoms.js';
 import type { ScenarioVerdict } from '../scenarios/ledger.js';
 import { kindOf, reasonsOf } from '../scenarios/nodes.js';
 import type { Moment, Played } from '../scenarios/played.js';
-import { haltIndex, missingCutoverEntry, rejectionNote, wrongHalt, wrongRefusal, type StepFault } from './step-faults.js';
+import {
+  haltIndex, missingCutoverEntry, rejectionNote, wrongHalt, wrongRefusal, type StepFault,
+} from './step-faults.js';
 import { storyOf } from './story.js';
 
 export interface FailedPlay {
@@ -52,16 +54,18 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
 
   const found = earlierFault(play, followed, before, blamed);
   const ofChecks = blamed.map(({ check, failure }) => withSays(symptomOf(check, failure), scenario));
-  const symptoms = found === null ? withNextCheck(ofChecks, failed) : symptomsOfFault(found, ofChecks, origin(first.step));
+  const symptoms = found === null ? withNextCheck(ofChecks, failed)
+    : symptomsOfFault(found, ofChecks, origin(first.step));
   const noted = symptoms.map((symptom) => {
     const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
     return note === '' ? symptom : { ...symptom, got: printable(`${symptom.got}; ${note}`, 400) };
   });
-  const last = found?.moment.step ?? origin(first.step);
-  return { type: 'diagnosis', case: id, title: printable(scenario.title), story: storyOf(followed, played, last), symptoms: noted };
+  const story = storyOf(followed, played, found?.moment.step ?? origin(first.step));
+  return { type: 'diagnosis', case: id, title: printable(scenario.title), story, symptoms: noted };
 }
 
-const onlyReads = (step: Step): boolean => 'find' in step || ('op' in step && ['state', 'snapshot.header'].includes(step.op));
+const onlyReads = (step: Step): boolean =>
+  'find' in step || ('op' in step && ['state', 'snapshot.header'].includes(step.op));
 
 /** In the order of their steps; at one step, the checks of the scenario come before the invariants. */
 function failedChecks({ scenario, played, verdicts, checks }: FailedPlay): FailedCheck[] {
@@ -82,7 +86,8 @@ function withSays(symptom: Symptom, { id, steps }: Scenario): Symptom {
 function withNextCheck(symptoms: readonly Symptom[], failed: readonly FailedCheck[]): readonly Symptom[] {
   const [first] = symptoms;
   const next = failed.find(({ check, failure }) => check.kind === 'scenario' && failure.kind === 'answer')?.check;
-  if (first === undefined || next === undefined || symptoms.some(({ source }) => source !== 'invariant')) return symptoms;
+  if (first === undefined || next === undefined) return symptoms;
+  if (symptoms.some(({ source }) => source !== 'invariant')) return symptoms;
   return [...symptoms, { ...first, check: next.id, clause: next.clause, source: 'check' }];
 }
 
@@ -131,11 +136,13 @@ const showsHalt = ({ step, member, answer, got }: Failure, halt: Moment): boolea
 
 function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
   const name = halt.log?.find(({ index }) => index === haltIndex(halt))?.entry;
-  const expectations = (step === undefined ? [] : checksOf(step)).flatMap(({ expect, any_of: anyOf = [] }) => expect ?? anyOf);
+  const checks = step === undefined ? [] : checksOf(step);
+  const expectations = checks.flatMap(({ expect, any_of: anyOf = [] }) => expect ?? anyOf);
   return expectations.some((expected) => {
     if (!('halted' in expected)) return false;
     const { at } = expected.halted;
-    return at === undefined || name === undefined || at === `${haltIndex(halt)}` || JSON.stringify(at).includes(`"${name}"`);
+    if (at === undefined || name === undefined) return true;
+    return at === `${haltIndex(halt)}` || JSON.stringify(at).includes(`"${name}"`);
   });
 }
 
@@ -146,7 +153,9 @@ function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
 function symptomsOfFault({ moment, fault }: Found, ofChecks: readonly Symptom[], origin: number): Symptom[] {
   const { step: number, node, op } = moment;
   const { clause, signature } = fault;
-  const words = { expected: printable(fault.expected, 400), got: printable(fault.got, 400), signature, step: { number, node, op } };
+  const words = {
+    expected: printable(fault.expected, 400), got: printable(fault.got, 400), signature, step: { number, node, op },
+  };
   const reached = ofChecks.filter(({ source }) => source !== 'unreached');
   const checks = clause === undefined ? ofChecks : reached.filter(() => number === origin);
   const own: Symptom[] = clause === undefined ? [] : [{ ...words, clause, source: 'step' }];

@@ -3,7 +3,7 @@
  * plays on after such a step, so the checks that fail are only its consequences. Pure.
  */
 import { isReason, reasons } from '../../../spec/reasons.js';
-import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
+import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operations.js';
 import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryName } from '../../suite/scenarios/entry-names.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
@@ -62,12 +62,18 @@ function unwrapClause(entry: Standing, cutover: bigint | null, why: readonly str
   return undefined;
 }
 
+interface CutoverStep { readonly answer?: CutoverAnswerMessage; readonly waits?: string; readonly phase?: Phase }
+
 /** The call was to append its cutover entry in this step, and has ended or waits instead. */
 export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step): StepFault | null {
   if (!('op' in step) || step.op !== 'cutover.step' || step.entry === undefined || made !== null) return null;
   if (step.until === undefined || step.if !== undefined || step.may?.includes('refused') === true) return null;
-  const { answer, waits } = (outcome['ok'] ?? {}) as { readonly answer?: CutoverAnswerMessage; readonly waits?: string };
+  const { answer, waits, phase } = (outcome['ok'] ?? {}) as CutoverStep;
   const expected = `${node} appends the cutover entry`;
+  if (waits !== undefined && phase === 'drained') {
+    const got = `the drain has finished, and the cutover entry waits (${waits})`;
+    return { clause: '6E-2/admin-exempt', expected, got, signature: 'cutover entry waits' };
+  }
   if (waits !== undefined) {
     const got = `the call waits (${waits}), and appends nothing`;
     return { clause: '6E-2/barrier-2-drain', expected, got, signature: 'cutover waits' };
@@ -83,7 +89,9 @@ export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step)
 }
 
 /** The node refused a step that the scenario needs. */
-export function wrongRefusal(moment: Moment, step: Step, steps: readonly Followed[], why: readonly string[]): StepFault {
+export function wrongRefusal(
+  moment: Moment, step: Step, steps: readonly Followed[], why: readonly string[],
+): StepFault {
   const { node, op, outcome } = moment;
   const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
   const isBlocked = isOfAdmin && why.includes('cutover-in-progress');

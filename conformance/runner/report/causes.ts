@@ -109,7 +109,8 @@ function groupOf(clause: string, cases: readonly FailedCase[]): Group {
   const isUnreached = ({ symptom }: typeof examples[number]): number => Number(symptom.source === 'unreached');
   const shortest = examples.reduce((best, one) =>
     (isUnreached(one) - isUnreached(best) || lengthOf(one) - lengthOf(best)) < 0 ? one : best);
-  return { ...shortest, cases: cases.filter(({ symptoms }) => symptoms.some(({ signature }) => signatures.has(signature))) };
+  const alike = cases.filter(({ symptoms }) => symptoms.some(({ signature }) => signatures.has(signature)));
+  return { ...shortest, cases: alike };
 }
 
 /** A case without a story is shown only if no other has one. */

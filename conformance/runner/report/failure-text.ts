@@ -13,7 +13,9 @@ const SHOWN_CASES = 3;
 const SHOWN_SENTENCES = 14;
 
 /** Blocks of text. @param hint printed with the first cause */
-export function causeBlocks(causes: readonly Cause[], tallied: Tally, colors: Palette, hint: readonly string[]): string[] {
+export function causeBlocks(
+  causes: readonly Cause[], tallied: Tally, colors: Palette, hint: readonly string[],
+): string[] {
   const full = causes.slice(0, IN_FULL)
     .map((cause, at) => [...causeLines(cause, tallied, colors), ...at === 0 ? hint : []].join('\n'));
   const others = causes.slice(IN_FULL);
@@ -23,7 +25,8 @@ export function causeBlocks(causes: readonly Cause[], tallied: Tally, colors: Pa
     return fitLine(`  ${clause} (${count(checks.length, 'check')}) in ${cause.shown.id}: `, got, '');
   });
   const hidden = others.length > IN_ONE_LINE ? [`  and ${others.length - IN_ONE_LINE} more`] : [];
-  return [...full, [`${count(others.length, 'more cause')}; report.html shows them in full:`, ...lines, ...hidden].join('\n')];
+  const heading = `${count(others.length, 'more cause')}; report.html shows each in full:`;
+  return [...full, [heading, ...lines, ...hidden].join('\n')];
 }
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
@@ -39,11 +42,13 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
     ...labelled('       expected ', expected),
     ...labelled('       got      ', isFlaky ? `${got} (passes in a fresh process)` : got),
   ];
-  const ofScenario = [...title === undefined ? [] : labelled('     ', title), ...numbered(story), `     ${place}`, ...difference];
+  const heading = title === undefined ? [] : labelled('     ', title);
+  const body = cause.symptom?.source === 'vector' ? vectorLines(cause)
+    : [...heading, ...numbered(story), `     ${place}`, ...difference];
   return [
     head,
     ...rule === undefined ? [] : labelled('     rule: ', rule),
-    ...cause.symptom === undefined ? ['     not run'] : cause.symptom.source === 'vector' ? vectorLines(cause) : ofScenario,
+    ...cause.symptom === undefined ? ['     not run'] : body,
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],
     ...checks.length > 1 ? [fitLine(`     accounts for ${checks.length} checks: `, checks.join(', '), '')] : [],

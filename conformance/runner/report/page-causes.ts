@@ -33,7 +33,8 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
       caseArticle({ ...cause, shown, symptom: shown.symptoms[0] }, tallied));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
     return [
-      `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}"><details${at < OPEN_CAUSES ? ' open' : ''}>`,
+      `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
+      `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
       `<summary><h2>${at + 1}. <code>${text(clause)}</code></h2> ${count(checks.length, 'check')}</summary>`,
       ...rule === undefined ? [] : [`<blockquote>${text(rule)}</blockquote>`],
       caseArticle(cause, tallied),

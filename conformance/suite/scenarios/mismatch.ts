@@ -14,6 +14,8 @@ export interface Wording { readonly expected: string; readonly got: string }
 type Fields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+/** An object that is not a matcher or a lookup. */
+const isRecord = (value: unknown): boolean => isFields(value) && operator(value as Pattern) === null;
 const patternsIn = (pattern: Pattern): readonly Pattern[] => Array.isArray(pattern) ? pattern as Pattern[] : [];
 
 export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, context: MatchContext): Wording {
@@ -103,7 +105,8 @@ class Words {
     }
     if (Array.isArray(pattern) && Array.isArray(value)) {
       const items = patternsIn(pattern);
-      const differing = items.slice(0, value.length).map((item, at) => this.#difference(item, value[at], `${path}[${at}]`));
+      const differing = items.slice(0, value.length)
+        .map((item, at) => this.#difference(item, value[at], `${path}[${at}]`));
       return differing.find((one) => one !== null) ?? lengthDifference(path, items.length, value.length);
     }
     if (!isFields(pattern) || !isFields(value)) return whole;
@@ -143,7 +146,7 @@ class Words {
   }
 
   #item(item: unknown): string {
-    return isFields(item) && operator(item as Pattern) === null ? `an item with ${this.#value(item, '')}` : this.#value(item, '');
+    return isRecord(item) ? `an item with ${this.#value(item, '')}` : this.#value(item, '');
   }
 
   /** "`path` is VALUE", or a sentence for the fields whose raw values say little. */
@@ -153,7 +156,7 @@ class Words {
     if (path === 'halted' && Array.isArray(value)) return `the node has halted (${value.map(String).join(', ')})`;
     if (path === 'wrap' && typeof value === 'boolean') return `the wrap switch is ${value ? 'on' : 'off'}`;
     if (path === 'cutover' && value === '0') return 'no cutover is recorded';
-    const verb = isFields(value) && operator(value as Pattern) === null ? 'has' : 'is';
+    const verb = isRecord(value) ? 'has' : 'is';
     return `${path === '' ? 'the answer' : path} ${verb} ${this.#value(value, path)}`;
   }
 
@@ -169,7 +172,7 @@ class Words {
     if (isFields(value)) {
       const fields = Object.entries(value).map(([field, inner]) => {
         const text = this.#value(inner, field);
-        return isFields(inner) && operator(inner as Pattern) === null ? `${field} (${text})` : `${field} ${text}`;
+        return isRecord(inner) ? `${field} (${text})` : `${field} ${text}`;
       });
       return fields.join(', ');
     }
@@ -212,7 +215,8 @@ class Words {
   }
 }
 
-const linkName = (link: Pattern): string => isFields(link) ? `${show(link['standing'])} as it is in the log` : show(link);
+const linkName = (link: Pattern): string =>
+  isFields(link) ? `${show(link['standing'])} as it is in the log` : show(link);
 
 function reasonWords(reasons: 'any' | { exactly: readonly string[] } | { one_of: readonly string[] }): string {
   if (reasons === 'any') return '';
@@ -228,7 +232,8 @@ function headerDifference(expected: unknown, got: unknown): Wording | null {
   const fields = ['ceiling', 'cutover'] as const;
   const differing = fields.filter((field) => wanted[field] !== found[field]);
   if (differing.length === 0) return null;
-  const of = (header: typeof found): string => differing.map((field) => `${field} ${header[field]}`).join(' and ');
+  const of = (header: typeof found): string =>
+    `a snapshot header with ${differing.map((field) => `${field} ${header[field]}`).join(' and ')}`;
   const same = fields.filter((field) => !differing.includes(field)).map((field) => `; the ${field} matches`);
-  return { expected: `a snapshot header with ${of(wanted)}`, got: `a snapshot header with ${of(found)}${same.join('')}` };
+  return { expected: of(wanted), got: `${of(found)}${same.join('')}` };
 }
