@@ -47,8 +47,11 @@ export function logAfterCrash(passed: readonly StateMessage[], { log }: StateMes
 
 /** Null: two states at the same place of a scenario are the same, epochs and what is counted in memory alone aside, and the switch where it was wrong before. */
 export function sameState(uncrashed: StateMessage, found: StateMessage, switchToo: boolean): Difference | null {
-  const rest = ({ cutover, wrap, halted, log }: StateMessage): Part =>
-    ({ cutover, ...(switchToo && { wrap }), halted: halted === undefined || halted === null ? halted : [...halted].sort(), log });
+  // The commit index is volatile: after a crash it is whatever the suite has sent again.
+  const rest = ({ cutover, wrap, halted, log }: StateMessage): Part => ({
+    cutover, ...(switchToo && { wrap }), halted: halted && [...halted].sort(),
+    log: log && { first: log.first, last: log.last },
+  });
   for (const part of [storeOf, sidecarOf, rest]) {
     const name = firstDifference(part(uncrashed), part(found));
     if (name !== null) return { expected: `${name} as without the crash: ${short(part(uncrashed)[name])}`, got: short(part(found)[name]) };

@@ -5,13 +5,14 @@
  * Roles, tickets and calls die with a node. A step of a leader that was interrupted is not done again, and what comes behind
  * is played as far as it needs no node to lead that died.
  */
-import type { StateMessage } from '../../protocol/operations.js';
+import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { isLeaderOp, type ScenarioCheckSpec, type Step } from '../../suite/scenarios/schema.js';
 import type { Cluster } from '../scenarios/cluster.js';
 import { afterCrash, epochsAside, logAfterCrash } from './compare.js';
 import type { Broken } from '../invariants/violation.js';
+import { isDuplicate } from '../invariants/watched.js';
 import { kindOf, stopUnlessOk, type Armed, type Stop } from '../scenarios/nodes.js';
 import { opOf, type Moment, type Played } from '../scenarios/played.js';
 import type { Recovery } from '../scenarios/play.js';
@@ -93,6 +94,17 @@ export class CrashRecovery implements Recovery {
     return again && without.op === 'apply' ? withEarlierResults(outcome, without.outcome) : outcome;
   }
 
+  /** The run with the results that the crash swallowed, so that the invariants see no gap where the node died. */
+  completed(played: Played): Played {
+    const moments = played.moments.map((moment) => {
+      const { step, node, op, outcome } = moment;
+      if (op !== 'apply' || step !== this.at?.number || node !== this.at.step.on) return moment;
+      const without = momentsAt(this.#uncrashed, step, node).find((other) => other.op === 'apply');
+      return without === undefined ? moment : { ...moment, outcome: withEarlierResults(outcome, without.outcome) };
+    });
+    return { ...played, moments };
+  }
+
   /** The states of the uncrashed run from before a step to after it, entry by entry. */
   #passed({ number, step: { on } }: Followed): StateMessage[] {
     const before = this.#uncrashed.moments.filter((moment) => moment.step < number && moment.node === on).flatMap(({ states }) => states).at(-1);
@@ -129,13 +141,16 @@ const OF_MEMORY = /"(role|gate|in_flight|tickets)":/;
 const needsMemory = (step: Step): boolean =>
   'op' in step && isLeaderOp(step.op) && step.op !== 'replicate' && step.op !== 'snapshot.take' && step.op !== 'snapshot.install' && !(step.op === 'role' && step.is === 'follower');
 
-/** The outcome of a repeated apply, with what the crash swallowed: the results of entries that had been applied before it. */
+/**
+ * The outcome of a repeated apply, with what the crash swallowed: the results of entries that had been applied before
+ * it. The node may report those as duplicates or leave them out (6E-2/replay-from-applied).
+ */
 function withEarlierResults(outcome: Outcome, uncrashed: Outcome): Outcome {
   const kind = kindOf(outcome);
   if (kind !== 'ok' && kind !== 'halted') return outcome;
-  type Results = readonly { readonly index: string }[];
+  type Results = readonly AppliedMessage[];
   const of = (members: unknown): Results => (members as { readonly results?: Results } | undefined)?.results ?? [];
-  const results = of(outcome[kind]);
+  const results = of(outcome[kind]).filter((result) => !isDuplicate(result));
   const there = new Set(results.map(({ index }) => index));
   const earlier = of(uncrashed['ok'] ?? uncrashed['halted']).filter(({ index }) => !there.has(index));
   const all = [...earlier, ...results].sort((left, right) => Number(BigInt(left.index) - BigInt(right.index)));

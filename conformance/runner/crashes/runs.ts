@@ -278,7 +278,7 @@ class Enumeration {
       const kind = played.stopped?.kind ?? ('kind' in answered ? answered.kind : 'answer');
       verdicts.push(...this.#onReplay({ failure: { kind, expected: `a crash when "${point}" is reached for the ${nth}. time, or the answer that it was not reached`, got, answer: { result: 'broken', reasons: [] } } }));
     } else {
-      verdicts.push(...this.#judged(played, broken));
+      verdicts.push(...this.#judged(recovery.completed(played), broken));
     }
     // What is broken without a crash is no matter of the crash.
     const before = new Set([

@@ -8,7 +8,7 @@ import type { Standing } from '../../suite/scenarios/standing.js';
 import { outcomeText } from '../scenarios/nodes.js';
 import type { Chains } from './chain.js';
 import { Places } from './places.js';
-import { resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';
+import { isDuplicate, resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';
 
 /** What a node said of itself at a place. */
 interface Replica { readonly node: string; readonly chain: string | undefined; readonly mode: string }
@@ -56,7 +56,7 @@ export class ResultWatch implements Watcher {
     if (restored === null) return;
     const wrong = (got: string): void => found('I13', `nothing applied above ${restored}, where the restored state ends: the log lacks the next entry`, got);
     if (moment.op === 'open') for (const { applied, log } of moment.states) if (BigInt(applied) > restored && BigInt(log?.first ?? 0) > restored + 1n) wrong(`the applied index ${applied}`);
-    const next = resultsOf(moment).find(({ outcome }) => outcome !== 'reapply');
+    const next = resultsOf(moment).find((result) => !isDuplicate(result));
     if (next === undefined) return;
     if (BigInt(next.index) > restored + 1n) wrong(`the entry at ${next.index}`);
     watched.restored = null;

@@ -44,4 +44,7 @@ export function resultsOf({ op, outcome }: Moment): readonly AppliedMessage[] {
   return members?.results ?? [];
 }
 
+/** Was the entry applied before this start? */
+export const isDuplicate = ({ outcome }: AppliedMessage): boolean => outcome === 'drop' || outcome === 'reapply';
+
 export const short = (text: string): string => text.length <= 24 ? text : `${text.slice(0, 16)}… (${text.length} characters)`;
