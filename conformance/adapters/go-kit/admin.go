@@ -102,7 +102,7 @@ func (s *server) getCapability(store Admin) *AdminNext {
 	if err != nil {
 		return &AdminNext{Is: "answer", Code: store.Code(err), Outcome: "not-appended", Reasons: s.named(err)}
 	}
-	return &AdminNext{Is: "answer", Code: "OK", Outcome: "applied", Response: &AdminResponse{
+	return &AdminNext{Is: "answer", Code: "OK", Outcome: "not-appended", Response: &AdminResponse{
 		EncryptionCapable: report.EncryptionCapable, BuildSha: report.BuildSha, SidecarPresent: report.SidecarPresent,
 		FullNodeID: report.FullNodeID, LocalEpoch: report.LocalEpoch, ProtocolVersion: report.ProtocolVersion,
 		KekOpened: report.KekOpened, RaftDekLoaded: report.RaftDekLoaded, GroupCount: report.GroupCount,

@@ -106,7 +106,7 @@ func (n *node) checkAnswers(c configuration, answers []*report) (reports []repor
 }
 
 func (n *node) checkReport(member uint64, r *report) error {
-	if r == nil || r.FullNodeID != nil && uint64(*r.FullNodeID) != member {
+	if r == nil || uint64(cutcheck.OrZero(r.FullNodeID)) != member {
 		return errMemberUnreachable
 	}
 	epoch := cutcheck.OrZero(r.LocalEpoch)

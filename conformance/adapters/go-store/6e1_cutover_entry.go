@@ -24,6 +24,9 @@ func (a *applier) raftCutover(c *cutcheck.Change) error {
 	if err := a.checkCutover(c, forRaft); err != nil {
 		return err
 	}
+	if err := a.rejectAgain(c, a.state.Cutover); err != nil {
+		return err
+	}
 	switch {
 	case a.sidecar.Cutover == a.index: // replayed
 		a.registerAgain(c.Writers[0])

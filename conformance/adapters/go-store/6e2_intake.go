@@ -36,11 +36,11 @@ func (n *node) Propose(ctx context.Context, caller cutcheck.Caller, payload []by
 	ctx, stop := l.during(ctx)
 	defer stop()
 	if caller == cutcheck.CallerRegistration && payload == nil {
-		if n.sidecar.Active.Raft == 0 {
-			return errNotBootstrapped
-		}
 		if err := n.claimEpoch(); err != nil {
 			return err
+		}
+		if n.sidecar.Active.Raft == 0 {
+			return errNotBootstrapped
 		}
 		payload = n.ownRegistration()
 	}

@@ -66,7 +66,8 @@ func (k keyStore) unwrap(envelope []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	payload, err := cutcheck.Open(key, envelope[envelopeNonceAt:envelopeBodyAt], envelope[envelopeBodyAt:], additionalData(id))
+	nonce, body := envelope[envelopeNonceAt:envelopeBodyAt], envelope[envelopeBodyAt:]
+	payload, err := cutcheck.Open(key, nonce, body, additionalData(id))
 	if err != nil {
 		return nil, errAuthentication
 	}

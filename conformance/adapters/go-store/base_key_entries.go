@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,9 +10,10 @@ import (
 )
 
 var (
-	errMalformed = errors.New("no leader writes such an entry")
-	errConflict  = errors.New("the entry does not fit the keys and the registry")
-	errWrongKEK  = errors.New("a key of the entry does not unwrap under the KEK")
+	errMalformed      = errors.New("no leader writes such an entry")
+	errConflict       = errors.New("the entry does not fit the keys and the registry")
+	errForeignSidecar = errors.New("the sidecar has the keys of another log: remove it")
+	errWrongKEK       = errors.New("a key of the entry does not unwrap under the KEK")
 )
 
 // applier applies one encryption entry to a copy of a node's state, sidecar and keys.
@@ -26,7 +26,8 @@ type applier struct {
 	dirty   bool // the sidecar has to be written
 }
 
-// dryRun applies the entry at next.Applied without changing the node. After an error the applier has the earlier effects.
+// dryRun applies the entry at next.Applied without changing the node.
+// After an error the applier has the earlier effects.
 func (n *node) dryRun(next state, payload []byte) (*applier, error) {
 	a := &applier{node: n, index: next.Applied, state: next, sidecar: n.sidecar, keys: maps.Clone(n.keys)}
 	if err := a.apply(payload); err != nil {
@@ -89,12 +90,13 @@ func (a *applier) bootstrap(c *cutcheck.Change) error {
 			return errMalformed
 		}
 	}
-	if a.active() != (activeKeys{}) {
-		for _, key := range c.Keys {
-			if a.active() != active || !a.replayed() && !bytes.Equal(a.sidecar.Keys[key.ID].Wrapped, key.Wrapped) {
-				return fmt.Errorf("%w: a second bootstrap", errConflict)
-			}
-		}
+	first := a.active() == activeKeys{}
+	if !first && (a.active() != active || !a.sidecar.hasWrapped(c.Keys)) {
+		return fmt.Errorf("%w: a second bootstrap", errConflict)
+	}
+	adopted := first && !a.replayed() && a.sidecar.Active != activeKeys{}
+	if adopted && (a.sidecar.Active != active || !a.sidecar.hasWrapped(c.Keys)) {
+		return errForeignSidecar
 	}
 	if err := a.load(c.Keys); err != nil {
 		return err
@@ -131,6 +133,9 @@ func (a *applier) storageCutover(c *cutcheck.Change) error {
 	if err := a.checkCutover(c, forStorage); err != nil {
 		return err
 	}
+	if err := a.rejectAgain(c, a.state.StorageCutover); err != nil {
+		return err
+	}
 	switch {
 	case a.sidecar.StorageCutover == a.index:
 		a.registerAgain(c.Writers[0])
@@ -156,7 +161,7 @@ func (a *applier) checkCutover(c *cutcheck.Change, p purpose) error {
 }
 
 func (a *applier) checkBootstrapped() error {
-	if len(a.sidecar.Keys) == 0 || a.beforeFirstKeys() {
+	if !a.sidecar.exists() || a.node.repaired && a.active() == (activeKeys{}) {
 		return fmt.Errorf("%w: no bootstrap came before", errConflict)
 	}
 	return nil

@@ -24,7 +24,7 @@ type config struct {
 	raft       *cutcheck.Raft
 }
 
-// node is one replica without its Raft core. Exported methods take mu; the others expect it held, unless they say otherwise.
+// node is one replica without its Raft core. Exported methods take mu; the others expect it held.
 type node struct {
 	config
 	mu      sync.Mutex
@@ -51,7 +51,10 @@ type node struct {
 }
 
 func startNode(c config) (*node, error) {
-	n := &node{config: c, changed: make(chan struct{}), keys: keyStore{}, epochs: map[purpose]uint16{}, timers: map[*timer]struct{}{}}
+	n := &node{
+		config: c, changed: make(chan struct{}),
+		keys: keyStore{}, epochs: map[purpose]uint16{}, timers: map[*timer]struct{}{},
+	}
 	n.state.Chain = make([]byte, sha256.Size)
 	for _, step := range n.startUpOrder() {
 		if err := step(); err != nil {

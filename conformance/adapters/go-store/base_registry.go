@@ -32,7 +32,8 @@ func (r row) slot() uint64 { return uint64(r.Key)<<16 | uint64(uint16(r.Node)) }
 type registry []row
 
 func (r registry) search(key uint32, node uint64) (int, bool) {
-	return slices.BinarySearchFunc(r, row{Key: key, Node: node}, func(a, b row) int { return cmp.Compare(a.slot(), b.slot()) })
+	bySlot := func(a, b row) int { return cmp.Compare(a.slot(), b.slot()) }
+	return slices.BinarySearchFunc(r, row{Key: key, Node: node}, bySlot)
 }
 
 // get returns the row in a node's slot, which may belong to another node.

@@ -55,8 +55,9 @@ type snapshot struct {
 	State state
 }
 
-// header has no cutover index while the sidecar is ahead of the state.
+// header describes the applied state. It has no cutover index while the sidecar is ahead of that.
 func (n *node) header() header {
+	n.recoverLeases()
 	if n.state.Applied < n.sidecar.Cutover {
 		return header{Lease: n.lease}
 	}
@@ -77,7 +78,6 @@ func (n *node) snapshotHeader(cutcheck.NoArgs) (cutcheck.SnapshotHeaderReply, er
 }
 
 func (n *node) takeSnapshot(cutcheck.NoArgs) (cutcheck.SnapshotTakeReply, error) {
-	n.recoverLeases()
 	s := snapshot{n.log.term(n.state.Applied), n.state}
 	body, err := json.Marshal(s)
 	return cutcheck.SnapshotTakeReply{
@@ -95,7 +95,6 @@ func (n *node) compact(cutcheck.NoArgs) (reply cutcheck.CompactReply, err error)
 	if err := n.raiseWatermark(); err != nil {
 		return reply, err
 	}
-	n.recoverLeases()
 	next.Snapshot = n.header()
 	if err := n.saveState(next); err != nil {
 		return reply, err
