@@ -5,7 +5,7 @@
 import { CrashPoints } from './crash-points.ts';
 import { Translator, type OwnFormat } from './entries.ts';
 import { Past } from './past.ts';
-import { Halted, reasonsOf, Refused, type Handler, type Members, type Reasons } from './serve.ts';
+import { Halted, reasonsOf, Refused, refusing, type Handler, type Members, type Reasons } from './serve.ts';
 
 /** An entry of the log. */
 export interface Entry {
@@ -98,8 +98,10 @@ export interface Adapter<Of extends Store = Store> {
   readonly operations?: Readonly<Record<string, (store: Of, args: Members) => object | Promise<object>>>;
 }
 
+interface Kit { readonly name: string; readonly reasons: readonly string[]; readonly clauses: readonly string[] }
+
 /** What the kit answers in place of the store. */
-function kitOf({ log = false, halts = false }: Decisions): object {
+export function kitOf({ log = false, halts = false }: Decisions): Kit {
   return {
     name: 'TypeScript kit',
     reasons: [...log ? [] : ['log-gap', 'log-committed', 'commit-beyond-log'], ...halts ? [] : ['replica-halted']],
@@ -111,7 +113,15 @@ function kitOf({ log = false, halts = false }: Decisions): object {
 const REFUSED_WHEN_HALTED = ['compact', 'snapshot.header', 'snapshot.take', 'snapshot.install'];
 
 /** Answers all operations of level L1. */
-export function replicas<Of extends Store>(adapter: Adapter<Of>): Record<string, Handler> {
+export const replicas = <Of extends Store>(adapter: Adapter<Of>): Record<string, Handler> => host(adapter).handlers;
+
+/** The operations of level L1, and the open replicas, on which level L2 builds. */
+export interface Host<Of extends Store> {
+  readonly handlers: Readonly<Record<string, Handler>>;
+  readonly replica: (node: string) => Replica<Of>;
+}
+
+export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
   const { name, open, reasons, inMemory = false, decides = {}, declare = {}, format, operations = {} } = adapter;
   const nodes = new Map<string, Replica<Of>>();
   const crashes = new CrashPoints();
@@ -128,7 +138,7 @@ export function replicas<Of extends Store>(adapter: Adapter<Of>): Record<string,
     await found?.store.close();
     return {};
   };
-  return {
+  const handlers: Record<string, Handler> = {
     'hello': (args) => {
       kek = Buffer.from(String(args['kek']), 'hex');
       if (format !== undefined) translator = new Translator(format, kek, String(args['dataRoot']));
@@ -163,23 +173,14 @@ export function replicas<Of extends Store>(adapter: Adapter<Of>): Record<string,
     ...Object.fromEntries(Object.entries(operations).map(([name, operation]): [string, Handler] =>
       [name, (args, node) => replica(node).delegate(name, (store) => operation(store, args))])),
   };
-}
-
-/** An error that the table has is a refusal. */
-async function refusing<T>(reasons: Reasons, work: () => T | Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    const found = reasonsOf(error, reasons);
-    throw found.length === 0 ? error : new Refused(found);
-  }
+  return { handlers, replica };
 }
 
 /** What became of an entry. */
 interface Result { readonly index: bigint; readonly outcome: 'apply' | 'skip' | 'reapply'; readonly refused?: readonly string[] }
 
 /** One open node. */
-class Replica<Of extends Store> {
+export class Replica<Of extends Store> {
   readonly store: Of;
   readonly #past: Past;
   readonly #reasons: Reasons;
@@ -203,12 +204,24 @@ class Replica<Of extends Store> {
   }
 
   async append(entries: readonly Entry[]): Promise<object> {
-    this.#refuseIfHalted();
+    this.refuseIfHalted();
     const { fresh, refusal } = await this.#fresh(entries);
     const byStore = this.#decides.log === true;
     if (refusal !== undefined && !byStore) throw new Refused([refusal]);
+    await this.#write(fresh, (byStore ? entries : fresh).map((entry) => this.#translated(entry)));
+    const { last } = await this.store.state();
+    return { last };
+  }
+
+  /** Appends an entry that this node has made as leader. Returns it in the layout of cutcheck. */
+  async appendOwn(own: Entry): Promise<Entry> {
+    const entry = { ...own, data: this.#translator?.toSuite(own.index, own.data) ?? own.data };
+    await this.#write([entry], [own]);
+    return entry;
+  }
+
+  async #write(fresh: readonly Entry[], inTheLog: readonly Entry[]): Promise<void> {
     for (const entry of fresh) this.#past.appended(entry.index, asText(entry));
-    const inTheLog = (byStore ? entries : fresh).map((entry) => this.#translated(entry));
     try {
       if (inTheLog.length > 0) await refusing(this.#reasons, () => this.store.append(inTheLog));
     } catch (error) {
@@ -216,8 +229,16 @@ class Replica<Of extends Store> {
       if (error instanceof Refused && error.reasons.includes('store-failure')) this.#halted = error.reasons;
       throw error;
     }
+  }
+
+  /** The term of the last entry, or 0 if the kit has not seen that entry. */
+  async lastTerm(): Promise<bigint> {
     const { last } = await this.store.state();
-    return { last };
+    return BigInt(this.#past.entry(last)?.split(':')[0] ?? 0);
+  }
+
+  get isHalted(): boolean {
+    return this.#halted !== null;
   }
 
   /** Follows base/log-append: the entries that the log does not have yet, or the reason to refuse them all. */
@@ -243,7 +264,7 @@ class Replica<Of extends Store> {
   }
 
   async commit(to: bigint): Promise<object> {
-    this.#refuseIfHalted();
+    this.refuseIfHalted();
     const { log = false, halts = false } = this.#decides;
     const { last } = await this.store.state();
     if (!log && to > last) throw new Refused(['commit-beyond-log']);
@@ -254,7 +275,7 @@ class Replica<Of extends Store> {
 
   /** Runs one of the adapter's `operations`. */
   async delegate(name: string, operation: (store: Of) => object | Promise<object>): Promise<object> {
-    if (REFUSED_WHEN_HALTED.includes(name)) this.#refuseIfHalted();
+    if (REFUSED_WHEN_HALTED.includes(name)) this.refuseIfHalted();
     const reply = await refusing(this.#reasons, () => operation(this.store));
     if (name === 'snapshot.install') {
       // What a snapshot stands for is committed.
@@ -266,7 +287,7 @@ class Replica<Of extends Store> {
 
   /** Up to an index, or to the commit index; with `step` until there is a result. */
   async apply(to: bigint | null, step: boolean): Promise<object> {
-    this.#refuseIfHalted();
+    this.refuseIfHalted();
     if (this.#halted !== null && this.#next > this.#commit) throw new Refused(['replica-halted']);
     const until = to === null || to > this.#commit ? this.#commit : to;
     const results: Result[] = [];
@@ -343,7 +364,7 @@ class Replica<Of extends Store> {
     };
   }
 
-  #refuseIfHalted(): void {
+  refuseIfHalted(): void {
     if (this.#halted !== null && this.#decides.halts !== true) throw new Refused(['replica-halted']);
   }
 

@@ -34,20 +34,34 @@ export class Halted extends Refused {
 /** The store does not do this. */
 export class Unsupported extends Error {}
 
-/** Names of your errors, by class, `name` or `code`, and what cutcheck calls them. */
-export type Reasons = Readonly<Record<string, string>>;
+/**
+ * Maps your errors to the reasons of cutcheck: a table by class, `name` or `code`, or a function.
+ * The kit asks it for an error and for each `cause` of that error.
+ */
+export type Reasons = Readonly<Record<string, string>> | ((error: Error) => readonly string[]);
 
 /** The reasons of an error and of its causes, the innermost first; none when the table has none of them. A `Refused` names its own. */
 export function reasonsOf(error: unknown, reasons: Reasons): string[] {
   const found: string[] = [];
-  for (let at = error; at instanceof Error; at = at.cause) {
-    if (at instanceof Refused) found.unshift(...at.reasons);
-    for (const name of [at.constructor.name, at.name, String((at as { readonly code?: unknown }).code)]) {
-      const reason = Object.hasOwn(reasons, name) ? reasons[name] : undefined;
-      if (reason !== undefined && !found.includes(reason)) found.unshift(reason);
-    }
+  for (let at = error; at instanceof Error; at = at.cause) found.unshift(...ownReasons(at, reasons));
+  return [...new Set(found)];
+}
+
+function ownReasons(error: Error, reasons: Reasons): readonly string[] {
+  if (error instanceof Refused) return error.reasons;
+  if (typeof reasons === 'function') return reasons(error);
+  const names = [String((error as { readonly code?: unknown }).code), error.name, error.constructor.name];
+  return names.filter((name) => Object.hasOwn(reasons, name)).flatMap((name) => reasons[name] ?? []);
+}
+
+/** Runs `work`, and turns an error that has reasons into a refusal. */
+export async function refusing<T>(reasons: Reasons, work: () => T | Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    const found = reasonsOf(error, reasons);
+    throw found.length === 0 ? error : new Refused(found);
   }
-  return found;
 }
 
 /** As the protocol writes it: bytes as hex, integers of 64 bits as text. */

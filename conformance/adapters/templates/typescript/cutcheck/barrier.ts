@@ -1,0 +1,118 @@
+/** Runs a store's cutover one step at a time: it pauses in `reached` and `Raft.propose` until the suite asks. */
+import { Invocation, type Failure } from './invocation.ts';
+import type { CutoverCall, CutoverResult, Phase } from './leader.ts';
+import type { RaftCore } from './raft-core.ts';
+import type { Entry } from './replica.ts';
+import { Refused } from './serve.ts';
+
+const PHASES = ['idle', 'gated', 'drained', 'proposed', 'applied', 'switched'] as const;
+type KnownPhase = (typeof PHASES)[number];
+
+const WAITS_FOR: Partial<Record<KnownPhase, string>> = { gated: 'drain', proposed: 'apply' };
+
+type Answer = Failure | { readonly is: 'applied'; readonly index: bigint; readonly already: boolean };
+
+export class Barrier<Result extends CutoverResult = CutoverResult> {
+  readonly name: string;
+  readonly invocation = new Invocation<Result>();
+  readonly #core: RaftCore;
+  /** The last phase that the suite was told. The store may already be paused in the next. */
+  #phase: KnownPhase = 'gated';
+  #pause: { readonly phase: Phase; readonly resume: () => void } | null = null;
+  #hasBegun = false;
+  #runsFreely = false;
+  #isAbandoned = false;
+
+  constructor(name: string, core: RaftCore) {
+    this.name = name;
+    this.#core = core;
+  }
+
+  /** Has the store passed its checks, and reached a step? */
+  get hasBegun(): boolean {
+    return this.#hasBegun || this.invocation.proposal !== null || this.invocation.entry !== null;
+  }
+
+  /** Did the caller cancel without getting an answer? Then the outcome is unknown to it, whatever comes later. */
+  get isAbandoned(): boolean {
+    return this.#isAbandoned;
+  }
+
+  async start(method: (call: CutoverCall) => Promise<Result>): Promise<void> {
+    this.invocation.start((signal) => method({ signal, reached: (phase) => this.#reached(phase) }));
+    await this.#core.settle();
+  }
+
+  /** The reply to `cutover.begin`. */
+  async begin(method: (call: CutoverCall) => Promise<Result>): Promise<object> {
+    const { gate } = await this.#core.store.state();
+    const wasGated = (gate as { readonly users?: unknown } | undefined)?.users === 'closed';
+    await this.start(method);
+    const answer = this.#answer();
+    if (answer?.is === 'not-appended') throw new Refused(answer.reasons);
+    const waitsForOtherCall = wasGated && answer === undefined && !this.hasBegun;
+    return { call: this.name, ...this.poll(), ...waitsForOtherCall && { waits: 'cutover-in-progress' } };
+  }
+
+  poll(): object {
+    return { phase: this.invocation.result === null ? this.#phase : 'idle', answer: this.#answer() };
+  }
+
+  async step(): Promise<object> {
+    if (this.#pause?.phase === this.#phase) {
+      this.#resume();
+      await this.#core.settle();
+    }
+    const progress = this.invocation.result === null ? await this.#advance() : {};
+    return { ...this.poll(), ...progress };
+  }
+
+  /** Moves to the next phase if the store has reached it, or says what the store waits for. */
+  async #advance(): Promise<{ readonly entry?: Entry; readonly waits?: string }> {
+    if (this.invocation.proposal !== null && this.#phase === 'drained') {
+      const entry = await this.#core.admit(this.invocation);
+      if (entry === null) return {};
+      this.#phase = 'proposed';
+      return { entry };
+    }
+    const next = this.invocation.proposal === null ? this.#pause?.phase : 'drained';
+    if (next === undefined) return { waits: WAITS_FOR[this.#phase] ?? 'store' };
+    this.#phase = next;
+    return {};
+  }
+
+  /** The caller cancels. After the append, the suite goes on stepping the call. */
+  async cancel(): Promise<void> {
+    this.invocation.cancel();
+    if (this.invocation.entry === null) this.release();
+    await this.#core.settle();
+    if (this.invocation.result === null) this.#isAbandoned = true;
+  }
+
+  /** Pauses the store no more, so that it can answer its caller. */
+  release(): void {
+    this.#runsFreely = true;
+    this.#resume();
+  }
+
+  async #reached(phase: Phase): Promise<void> {
+    this.#hasBegun = true;
+    if (this.#runsFreely || PHASES.indexOf(phase) < PHASES.indexOf(this.#phase)) return;
+    await new Promise<void>((resume) => {
+      this.#pause = { phase, resume };
+    });
+  }
+
+  #resume(): void {
+    this.#pause?.resume();
+    this.#pause = null;
+  }
+
+  #answer(): Answer | undefined {
+    const { result } = this.invocation;
+    if (this.#isAbandoned) return { is: 'unknown' };
+    if (result === null) return undefined;
+    if ('error' in result) return this.invocation.failure(result.error, this.#core.reasons);
+    return { is: 'applied', index: result.value.index, already: result.value.wasAlreadyActive };
+  }
+}

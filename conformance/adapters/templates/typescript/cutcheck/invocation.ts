@@ -1,0 +1,93 @@
+/** A running call of one of the store's `async` methods, and how the kit waits for the store. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Entry } from './replica.ts';
+import { reasonsOf, type Reasons } from './serve.ts';
+
+/**
+ * Throw it when you cannot know whether an entry will take effect, as after losing the term with the entry appended.
+ * Mapping an error of your own to the reason `unknown` does the same. Every other error tells the caller "never".
+ */
+export class Unknown extends Error {}
+
+/** An entry that waits in `Raft.propose` for its place in the log. */
+export interface Proposal {
+  readonly data: Uint8Array;
+  readonly resolve: (entry: Entry) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** What an error tells the caller about its entry. */
+export type Failure = { readonly is: 'unknown' } | { readonly is: 'not-appended'; readonly reasons: readonly string[] };
+
+/** The errors that the kit knows without your table. */
+const BUILT_IN: Reasons = { Unknown: 'unknown', AbortError: 'call-expired', TimeoutError: 'call-expired' };
+
+const running = new AsyncLocalStorage<Invocation<unknown>>();
+const bySignal = new WeakMap<AbortSignal, Invocation<unknown>>();
+
+export class Invocation<Value> {
+  readonly #controller = new AbortController();
+  /** Null until the method has returned or thrown. */
+  result: { readonly value: Value } | { readonly error: unknown } | null = null;
+  proposal: Proposal | null = null;
+  /** The entry that was appended for this call, in the layout of cutcheck. */
+  entry: Entry | null = null;
+
+  /** The call that owns a signal. For a derived signal, the call in whose async context this runs. */
+  static of(signal: AbortSignal | undefined): Invocation<unknown> | undefined {
+    return (signal && bySignal.get(signal)) ?? running.getStore();
+  }
+
+  start(method: (signal: AbortSignal) => Value | Promise<Value>): void {
+    const { signal } = this.#controller;
+    bySignal.set(signal, this);
+    running.run(this, async () => method(signal)).then(
+      (value) => { this.result = { value }; },
+      (error: unknown) => { this.result = { error }; },
+    );
+  }
+
+  get isCancelled(): boolean {
+    return this.#controller.signal.aborted;
+  }
+
+  cancel(): void {
+    this.#controller.abort();
+  }
+
+  /** Fails the proposal that waits for its append, if there is one. */
+  reject(error: unknown): void {
+    const { proposal } = this;
+    this.proposal = null;
+    proposal?.reject(error);
+  }
+
+  /** Classifies an error of the method. Throws it again if it has no reasons, which makes the reply a `fault`. */
+  failure(error: unknown, table: Reasons): Failure {
+    const own = reasonsOf(error, table);
+    const builtIn = reasonsOf(error, BUILT_IN);
+    const reasons = own.length > 0 ? own : builtIn;
+    if (reasons.length === 0) throw error;
+    // A bare abort ends the wait, and promises nothing about an entry that is in the log.
+    const isAbortedAfterAppend = own.length === 0 && this.entry !== null;
+    if (isAbortedAfterAppend || [...own, ...builtIn].includes('unknown')) return { is: 'unknown' };
+    return { is: 'not-appended', reasons };
+  }
+}
+
+/** The kinds of `process.getActiveResourcesInfo()` that finish by themselves. */
+const PENDING_WORK = /^(Immediate|FSReq|CloseReq)/;
+const PATIENCE_MS = 5000;
+
+/** Resolves when the store has no promise callback or file operation left, and has had none for `quietMs`. */
+export async function settle(quietMs: number): Promise<void> {
+  const begun = performance.now();
+  let quietSince = begun;
+  while (performance.now() - begun < PATIENCE_MS) {
+    await nextTurn();
+    const isBusy = process.getActiveResourcesInfo().some((kind) => PENDING_WORK.test(kind));
+    if (isBusy) quietSince = performance.now();
+    else if (performance.now() - quietSince >= quietMs) return;
+  }
+}

@@ -1,0 +1,200 @@
+/** Answers the operations of L1, L2 and the capability `admin.enable`, with a store that is a `Leader`. */
+import { adminOf, EnableRpc, getCapability } from './admin.ts';
+import { Barrier } from './barrier.ts';
+import type { Caller, Configuration, Leader, LeaderAdapter } from './leader.ts';
+import { RaftCore } from './raft-core.ts';
+import { host, kitOf, type Replica } from './replica.ts';
+import { Refused, refusing, Unsupported, type Handler, type Members } from './serve.ts';
+import { Ticket } from './ticket.ts';
+
+/** Tickets and calls need names that are unique in the process. */
+let namesGiven = 0;
+
+function newName(prefix: string): string {
+  namesGiven += 1;
+  return `${prefix}${namesGiven}`;
+}
+
+function find<Item>(items: ReadonlyMap<string, Item>, name: unknown): Item {
+  const item = items.get(String(name));
+  if (item === undefined) throw new Error(`expected a name that this start has given, got ${String(name)}`);
+  return item;
+}
+
+/** What the kit keeps of one start of a node. */
+class Node {
+  readonly core: RaftCore;
+  readonly replica: () => Replica<Leader>;
+  readonly tickets = new Map<string, Ticket>();
+  readonly barriers = new Map<string, Barrier>();
+  readonly rpcs = new Map<string, EnableRpc>();
+  /** The answers to `GetCapability`, by the name of the call. */
+  readonly reports = new Map<string, object>();
+
+  constructor(replica: () => Replica<Leader>, { reasons, quietMs = 0 }: Pick<LeaderAdapter, 'reasons' | 'quietMs'>) {
+    this.replica = replica;
+    this.core = new RaftCore(replica, reasons, quietMs);
+  }
+
+  async follow(term = 0n, leader: string | null = null): Promise<void> {
+    await this.core.follow(term, leader);
+    for (const barrier of this.barriers.values()) barrier.release();
+    await this.core.settle();
+  }
+
+  async stepDown(): Promise<void> {
+    if (this.core.leads) await this.follow();
+  }
+
+  async nextOf(call: unknown): Promise<object> {
+    await this.core.settle();
+    return { next: this.reports.get(String(call)) ?? find(this.rpcs, call).next() };
+  }
+}
+
+type Operation = (node: Node, args: Members) => object | Promise<object>;
+
+/** The operations that the kit refuses for a halted replica, unless the store decides halts. */
+const COMMANDS: Readonly<Record<string, Operation>> = {
+  'role': async (node, { is, term = 0, leader }) => {
+    if (node.replica().isHalted) throw new Refused(['replica-halted']);
+    if (is === 'follower') {
+      await node.follow(BigInt(String(term)), leader === undefined ? null : String(leader));
+      return {};
+    }
+    await node.core.checkTerm(BigInt(String(term)));
+    await node.stepDown();
+    return { entry: await node.core.lead(BigInt(String(term))) };
+  },
+  'propose': async (node, { source, data }) => {
+    const ticket = new Ticket(newName('t'), node.core);
+    const reply = await ticket.propose(source as Caller, data === undefined ? null : Buffer.from(String(data), 'hex'));
+    node.tickets.set(ticket.name, ticket);
+    return reply;
+  },
+  'admit': (node, { ticket }) => find(node.tickets, ticket).admit(),
+  'cutover.begin': (node) => {
+    const barrier = new Barrier(newName('c'), node.core);
+    node.barriers.set(barrier.name, barrier);
+    return barrier.begin((call) => node.core.store.cutover(call));
+  },
+  'transfer': async ({ core }, { to }) => {
+    if (core.store.transfer === undefined) throw new Unsupported('transfer: the store has no such method');
+    await refusing(core.reasons, () => core.store.transfer?.(String(to)));
+    return {};
+  },
+  'admin': async (node, { rpc, request, forwarded }) => {
+    const call = newName('a');
+    if (rpc === 'GetCapability') {
+      node.reports.set(call, await getCapability(node.core));
+    } else if (rpc === 'EnableRaftEnvelope') {
+      const enable = new EnableRpc(call, node.core);
+      node.rpcs.set(call, enable);
+      node.barriers.set(call, enable.barrier);
+      await enable.start(request as Members, forwarded === true);
+    } else {
+      throw new Unsupported(String(rpc));
+    }
+    return { call, ...await node.nextOf(call) };
+  },
+};
+
+/** The operations that a halted replica still answers. */
+const EVENTS: Readonly<Record<string, Operation>> = {
+  'cancel': (node, { ticket }) => {
+    find(node.tickets, ticket).cancel();
+    return {};
+  },
+  'cutover.step': (node, { call }) => find(node.barriers, call).step(),
+  'cutover.poll': (node, { call }) => find(node.barriers, call).poll(),
+  'cutover.expire': async (node, { call }) => {
+    const barrier = find(node.barriers, call);
+    await barrier.cancel();
+    return barrier.poll();
+  },
+  'tick': async ({ core }, { ms }) => {
+    await core.tick(Number(ms));
+    return {};
+  },
+  'members': ({ core }, args) => {
+    const configuration = args as Omit<Configuration, 'index'>;
+    adminOf(core).setMembers({ ...configuration, index: BigInt(String(args['index'])) });
+    return {};
+  },
+  'capability': (node, { call, member, report }) => {
+    node.rpcs.get(String(call))?.answerProbe(String(member), report as Members | null);
+    return node.nextOf(call);
+  },
+  'admin.poll': (node, { call }) => node.nextOf(call),
+  'admin.expire': async (node, { call }) => {
+    await node.rpcs.get(String(call))?.barrier.cancel();
+    return node.nextOf(call);
+  },
+};
+
+export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<string, Handler> {
+  const nodes = new Map<string, Node>();
+  const kit = kitOf(adapter.decides ?? {});
+  const { handlers: replicaHandlers, replica } = host<Of>({
+    ...adapter,
+    declare: { level: 'L2', kit: { ...kit, reasons: [...kit.reasons, 'term-old'] }, ...adapter.declare },
+    open: async (place) => {
+      const node = new Node(() => replica(place.node), adapter);
+      const store = await adapter.open({ ...place, raft: node.core, timeout: (ms) => node.core.timeout(ms) });
+      nodes.set(place.node, node);
+      return store;
+    },
+  });
+
+  const handlers: Record<string, Handler> = { ...replicaHandlers };
+  /** Answers an operation of an open node. Afterwards the store reacts to it, and a halted replica steps down. */
+  const handle = (op: string, operation: (node: Node, args: Members, id: string) => object | Promise<object>): void => {
+    handlers[op] = async (args, id) => {
+      const node = nodes.get(id);
+      if (node === undefined) throw new Error(`the node ${id} is not open`);
+      try {
+        return await operation(node, args, id);
+      } finally {
+        await node.core.settle();
+        if (node.replica().isHalted) await node.stepDown();
+      }
+    };
+  };
+  const asReplica = async (op: string, args: Members, id: string): Promise<object> => {
+    const handler = replicaHandlers[op];
+    if (handler === undefined) throw new Unsupported(op);
+    return handler(args, id);
+  };
+  const stop = async (id: string): Promise<void> => {
+    await nodes.get(id)?.stepDown();
+    nodes.delete(id);
+  };
+
+  for (const [op, event] of Object.entries(EVENTS)) handle(op, event);
+  for (const [op, command] of Object.entries(COMMANDS)) {
+    handle(op, (node, args) => {
+      node.replica().refuseIfHalted();
+      return command(node, args);
+    });
+  }
+  handle('apply', (_, args, id) => asReplica('apply', args, id));
+  handle('state', async ({ core, tickets }, args, id) => ({
+    ...await asReplica('state', args, id),
+    role: core.role,
+    tickets: [...tickets.values()].map((ticket) => ticket.describe()),
+  }));
+  handle('snapshot.install', async (node, args, id) => {
+    const reply = await asReplica('snapshot.install', args, id);
+    await node.stepDown();
+    return reply;
+  });
+  handlers['close'] = async (args, id) => {
+    await stop(id);
+    return asReplica('close', args, id);
+  };
+  handlers['reset'] = async (args) => {
+    for (const id of nodes.keys()) await stop(id);
+    return asReplica('reset', args, '');
+  };
+  return handlers;
+}

@@ -1,0 +1,76 @@
+/** A call of `Leader.propose`, as a ticket of the protocol. Its final state is what the store told the caller. */
+import { Invocation } from './invocation.ts';
+import type { Caller } from './leader.ts';
+import type { RaftCore } from './raft-core.ts';
+import { reasonsOf, Refused } from './serve.ts';
+
+interface Status {
+  readonly state: 'accepted' | 'admitted' | 'done' | 'refused' | 'cancelled' | 'lost' | 'unknown';
+  readonly refused?: readonly string[];
+}
+
+export class Ticket {
+  readonly name: string;
+  readonly #core: RaftCore;
+  readonly #invocation = new Invocation<Error | void>();
+
+  constructor(name: string, core: RaftCore) {
+    this.name = name;
+    this.#core = core;
+  }
+
+  async propose(caller: Caller, payload: Uint8Array | null): Promise<object> {
+    this.#invocation.start((signal) => this.#core.store.propose(caller, payload, signal));
+    await this.#core.settle();
+    const { result, proposal } = this.#invocation;
+    if (result !== null) throw this.#refusal();
+    return proposal === null ? { ticket: this.name, waits: 'cutover-in-progress' } : { ticket: this.name };
+  }
+
+  async admit(): Promise<object> {
+    const entry = await this.#core.admit(this.#invocation);
+    if (entry === null) throw this.#refusal();
+    return { index: entry.index, term: entry.term, data: entry.data };
+  }
+
+  cancel(): void {
+    this.#invocation.cancel();
+  }
+
+  /** The item of `state.tickets`. */
+  describe(): object {
+    return { ticket: this.name, index: this.#invocation.entry?.index, ...this.#status() };
+  }
+
+  #status(): Status {
+    const { result, entry, isCancelled } = this.#invocation;
+    if (result === null) {
+      // A caller that has cancelled gets no answer, even if the store goes on waiting for its entry.
+      if (entry !== null) return { state: isCancelled ? 'unknown' : 'admitted' };
+      return { state: 'accepted' };
+    }
+    if ('value' in result) return result.value === undefined ? { state: 'done' } : this.#rejected(result.value);
+    const failure = this.#invocation.failure(result.error, this.#core.reasons);
+    if (failure.is === 'unknown') return { state: 'unknown' };
+    const { reasons } = failure;
+    const hasLostTerm = reasons.includes('not-leader') || reasons.includes('replica-halted');
+    if (hasLostTerm || entry !== null) return { state: 'lost' };
+    return reasons.includes('call-expired') ? { state: 'cancelled' } : { state: 'refused', refused: reasons };
+  }
+
+  /** The entry was applied, and the state machine answered with an error. */
+  #rejected(error: Error): Status {
+    const refused = reasonsOf(error, this.#core.reasons);
+    if (refused.length === 0) throw error;
+    return { state: 'done', refused };
+  }
+
+  /** Why nothing can be appended for this ticket. */
+  #refusal(): Error {
+    const { result, entry } = this.#invocation;
+    if (result === null || entry !== null) return new Refused([this.#core.leads ? 'call-expired' : 'not-leader']);
+    if ('value' in result) return new Error('propose returned, and no entry was appended for it');
+    const failure = this.#invocation.failure(result.error, this.#core.reasons);
+    return new Refused(failure.is === 'unknown' ? ['call-expired'] : failure.reasons);
+  }
+}
