@@ -57,11 +57,32 @@ function filesOf(language: string, safety: boolean): ReadonlyMap<string, string>
   ]);
 }
 
+/** The example store of Stage 6E, with a copy of the TypeScript kit. */
+function filesOfExample(language: string, profile: string | undefined): ReadonlyMap<string, string> {
+  if (language !== 'typescript') throw new UsageError(`--example: expected the language typescript, got ${language}`);
+  if (profile !== undefined && profile !== 'proposal') {
+    throw new UsageError(`--example follows the profile proposal, got --profile ${profile}; leave one of them out`);
+  }
+  const store = join(adapters(), 'typescript-store');
+  const kit = join(adapters(), 'templates/typescript/cutcheck');
+  return new Map([
+    ...filesIn(store).map((file) => [file, join(store, file)] as const),
+    ...filesIn(kit).map((file) => [join('cutcheck', file), join(kit, file)] as const),
+  ]);
+}
+
+const LEVELS = `
+Kits for Stage 6E:
+  go          level L2 (replica and leader), with the admin call
+  typescript  level L2 (replica and leader), with the admin call
+  python      level L1 (replica only)
+Kits for the profile safety: go, rust, typescript. That profile has no levels.`;
+
 const LINKED = 'its package.json links this installation of cutcheck; the README says how to use it on another machine';
 
-/** A project in TypeScript imports its kit from this installation. */
+/** A project in TypeScript may link this installation. */
 const content = (source: string): Buffer | string =>
-  !source.endsWith('safety/templates/typescript/package.json') ? readFileSync(source)
+  basename(source) !== 'package.json' ? readFileSync(source)
   : readFileSync(source, 'utf8').replace('"file:CUTCHECK"', () => JSON.stringify(`file:${packageRoot()}`));
 
 function writeProject(files: ReadonlyMap<string, string>, folder: string): void {
@@ -80,14 +101,16 @@ function writeProject(files: ReadonlyMap<string, string>, folder: string): void 
 }
 
 export function register(program: Command): void {
-  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, the profile safety links this installation instead')
+  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, --example and the profile safety link this installation')
     .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',
       'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
-    .action((language: string, folder: string, { profile }: { profile?: string }) => {
-      writeProject(filesOf(language, profile === 'safety'), folder);
+    .option('--example', 'typescript only: a small store that implements Stage 6E as designed; the tutorial builds it')
+    .addHelpText('after', LEVELS)
+    .action((language: string, folder: string, { profile, example }: { profile?: string; example?: boolean }) => {
+      writeProject(example ? filesOfExample(language, profile) : filesOf(language, profile === 'safety'), folder);
       printLines([`wrote ${folder}; ${join(folder, 'README.md')} has the command of the first check`]);
-      if (language === 'typescript' && profile === 'safety') printLines([LINKED]);
+      if (example || (language === 'typescript' && profile === 'safety')) printLines([LINKED]);
     });
 }

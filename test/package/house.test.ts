@@ -141,7 +141,7 @@ test('nobody goes out and comes in again by the name of the package', (t) => {
   for (const file of ['spec', 'src', 'conformance', 'docs'].flatMap(sources)) {
     const byName = ts.preProcessFile(read(file)).importedFiles.map(({ fileName }) => fileName).filter((name) => /^cutcheck(\/|$)/.test(name));
     // The skeleton is copied out of the house, and imports as its readers do.
-    if (file.startsWith('conformance/adapters/safety/templates/')) continue;
+    if (/^conformance\/adapters\/(safety\/templates|typescript-store)\//.test(file)) continue;
     t.deepEqual(byName, file.startsWith('conformance/adapters/skeleton/') ? ['cutcheck/protocol'] : [], file);
   }
 });

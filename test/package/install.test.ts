@@ -121,6 +121,15 @@ test.serial('the TypeScript project of the profile safety installs and passes, a
   t.regex(await says(t, join(home, 'store'), 'npm', ['start']), /^conformant: .*my-store, profile safety/m);
 });
 
+test.serial('the example store of Stage 6E installs and passes, as its README says', async (t) => {
+  await says(t, packed, command(packed), ['init', 'typescript', '../example', '--example']);
+  t.is(blocksOf('conformance/adapters/typescript-store/README.md')[0]?.text, 'npm install\nnpm start\n');
+  await says(t, join(home, 'example'), 'npm', ['install']);
+  // The test of the tutorial has the full run.
+  const printed = await says(t, join(home, 'example'), 'npm', ['start', '--', '--run', 'admin/whole-cutover/*']);
+  t.regex(printed, /^conformant: .*stage-6e-example, level L2, profile proposal/m);
+});
+
 test.serial('a node of the packed tarball serves, and takes the calls of an operator', async (t) => {
   const node = spawn(command(packed), ['node', '--data', 'data', '--listen', '127.0.0.1:0'], { cwd: packed, env, stdio: 'pipe' });
   let told = '';
