@@ -4,6 +4,8 @@
  */
 export const LONG: Readonly<Record<string, string>> = {
   'commands-end': 'every command ends where what it waits for never comes',
+  'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
+  'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',

@@ -16,6 +16,7 @@ import { findingPages } from './findings/pages.js';
 import { pictures } from './findings/pictures.js';
 import { readStores } from './stores/manifest.js';
 import { resultsPage } from './stores/page.js';
+import { tutorialPages } from './tutorial-pages.js';
 
 /** Those for which the reference plays scenarios: the pages of the findings, and the picture of one in the README. */
 export async function playedFiles(root: string): Promise<ReadonlyMap<string, string>> {
@@ -38,6 +39,7 @@ export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => 
   ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
   [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
   ['docs/results.md', resultsPage(readStores())],
+  ...tutorialPages(),
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,
   ...modelConfigs(),
 ]);

@@ -1,0 +1,101 @@
+/** The example store in TypeScript, and the kit's level L2 under it. The tutorial's test runs the whole suite on it. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { editFile, linkPackages } from '../support/example-project.js';
+import { EXAMPLE } from '../tools/tutorial-pages.js';
+import { home, root, run } from './kits/tools.js';
+
+const project = join(home, 'example');
+
+test.before((t) => {
+  t.is(run('cutcheck', ['init', 'typescript', project, '--example']).status, 0);
+  linkPackages(project);
+  const { status, stdout } = run('tsc', [], project);
+  t.is(status, 0, stdout);
+});
+
+type Edit = readonly [compiledFile: string, before: string, after: string];
+
+/** Runs some checks on a copy of the compiled example with edits, and returns the clauses that fail. */
+function failedClauses(t: ExecutionContext, profile: string, checks: readonly string[], edits: readonly Edit[] = []) {
+  const copy = mkdtempSync(join(home, 'edited-'));
+  for (const part of ['dist', 'package.json']) cpSync(join(project, part), join(copy, part), { recursive: true });
+  linkPackages(copy);
+  for (const [file, before, after] of edits) editFile(join(copy, 'dist', file), before, after);
+  const options = ['--json', '--slow', '10', '--profile', profile, ...checks.flatMap((check) => ['--run', check])];
+  const { stdout } = run('cutcheck', ['run', ...options, '--', 'node', 'dist/adapter.js'], copy);
+  const { summary, failures } = reportSchema.parse(JSON.parse(stdout));
+  t.true(summary.passed + summary.failed > 0, 'no check ran');
+  t.log(failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n'));
+  return [...new Set(failures.map(({ clause }) => clause))];
+}
+
+const LOST_TERM = 'barrier/term-lost-at-each-phase/lost-when-proposed';
+const TICKETS = 'intake/what-callers-are-told/*';
+
+test('the example is honest about outcomes, so the mistakes below fail for their own reason', (t) => {
+  t.deepEqual(failedClauses(t, 'repaired', [LOST_TERM, TICKETS]), []);
+});
+
+test('a cutover that reports success after losing its term fails', (t) => {
+  const success: Edit = ['6E-1/cutover-entry.js', 'await proposal.applied();',
+    'try { await proposal.applied(); } catch { return node.log.last; }'];
+  t.true(failedClauses(t, 'repaired', [LOST_TERM], [success]).includes('repair/honest-outcomes'));
+});
+
+test('a store that calls an appended entry lost fails', (t) => {
+  const definite: Edit = ['base/engine.js', 'throw new Unknown(', 'throw new StoreError("not-leader", '];
+  t.true(failedClauses(t, 'repaired', [LOST_TERM], [definite]).includes('repair/honest-outcomes'));
+});
+
+test('a store that still proposes a cancelled write fails', (t) => {
+  const deaf: Edit = ['base/engine.js', 'encodeProposal({ id, payload }), signal)', 'encodeProposal({ id, payload }))'];
+  t.true(failedClauses(t, 'proposal', [TICKETS], [deaf]).includes('6E-2/proposal-resolved-once'));
+});
+
+test('the kit waits for file operations of the store, and identifies a call by a derived signal', (t) => {
+  const propose = 'const { index } = await this.raft.propose(encodeProposal({ id, payload }), signal);';
+  const slow: Edit = ['base/engine.js', propose, `
+    for (let count = 0; count < 20; count += 1) await (await import('node:fs/promises')).readFile('package.json');
+    signal = AbortSignal.any([signal]);
+    ${propose}`];
+  const preload: Edit = ['adapter.js', 'await serve(', "await import('node:fs/promises');\nawait serve("];
+  t.deepEqual(failedClauses(t, 'proposal', ['barrier/six-steps/*', TICKETS], [slow, preload]), []);
+});
+
+test('with a check in mayAppend, as the tutorial suggests, H2 halts no replica', (t) => {
+  const appendRule: Edit = ['store.js', 'cutover: (call)', `
+    mayAppend() {
+      const isCutover = ({ data }) => data[9] === 0x05 && data[11] === 0x05;
+      if (!node.log.between(node.fsm.applied, node.log.last).some(isCutover)) return;
+      throw new Refused(['cutover-in-progress']);
+    },
+    cutover: (call)`];
+  const imports: Edit = ['store.js', 'export function', "import { Refused } from '#kit/serve';\nexport function"];
+  t.deepEqual(failedClauses(t, 'repaired', ['holes/h2/*'], [appendRule, imports]), []);
+});
+
+test('the example keeps to 100 columns, and imports nothing of the reference beyond the earlier stages', (t) => {
+  const folder = join(root, EXAMPLE);
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  t.true(files.length > 15);
+  for (const file of files) {
+    const source = readFileSync(join(folder, file), 'utf8');
+    t.deepEqual(source.split('\n').filter((line) => line.length > 100), [], file);
+    const paths = [...source.matchAll(/ from 'cutcheck([^']*)'/g)].map(([, path = '']) => path);
+    t.deepEqual(paths.filter((path) => !/^\/(base\/(?!apply-entries)|ports\/|spec\/reasons$)/.test(path)), [], file);
+  }
+});
+
+test('--example is refused for another language or profile, and nothing is written', (t) => {
+  const parent = mkdtempSync(join(home, 'refused-'));
+  for (const [language, ...more] of [['go'], ['python'], ['typescript', '--profile', 'safety']]) {
+    const { status, stderr } = run('cutcheck', ['init', language ?? '', 'project', '--example', ...more], parent);
+    t.is(status, 2);
+    t.regex(stderr, /--example/);
+  }
+  t.deepEqual(readdirSync(parent), []);
+  t.regex(run('cutcheck', ['init', '--help']).stdout, /typescript +level L2[^]*python +level L1/);
+});

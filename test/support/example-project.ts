@@ -1,0 +1,23 @@
+/** A project of `cutcheck init typescript DIR --example` that needs no download, and edits to its files. */
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../spec/common/package-root.js';
+
+/** Stands for `npm install`, which the test `install` runs. It links this clone, and its faster compiler. */
+export function linkPackages(project: string): void {
+  const [root, modules] = [packageRoot(), join(project, 'node_modules')];
+  mkdirSync(join(modules, '.bin'), { recursive: true });
+  symlinkSync(root, join(modules, 'cutcheck'));
+  for (const name of ['@types', '.bin/tsc', '.bin/cutcheck']) {
+    symlinkSync(join(root, 'node_modules', name), join(modules, name));
+  }
+}
+
+/** Replaces a text that occurs exactly once in a file. Returns a function that undoes it. */
+export function editFile(path: string, before: string, after: string): () => void {
+  const source = readFileSync(path, 'utf8');
+  const count = source.split(before).length - 1;
+  if (count !== 1) throw new Error(`${path}: expected this text once, found it ${count} times:\n${before}`);
+  writeFileSync(path, source.replace(before, () => after));
+  return () => writeFileSync(path, source);
+}
