@@ -70,7 +70,11 @@ const takenSnapshot = z.object({ snapshot: z.object({ index: u64, data: hex }).o
 export const safetyOperations = {
   'open': {
     args: z.object({ directory: z.string(), kek: hex, generation: z.int().min(0).optional() }),
-    ok: z.object({ applied: u64 }),
+    ok: z.object({
+      applied: u64,
+      hardState: z.object({ term: u64, votedForItself: z.boolean() }).optional()
+        .describe('The term and vote that the store has recovered, if it saves them itself.'),
+    }),
   },
   'close': { args: none, ok: none },
   'role': {

@@ -40,7 +40,7 @@ test.serial('the example passes without the option, and prints what the guide sh
   // The guide abridges the path of the installation.
   t.true(text.replace(join(root, 'spec'), '…/spec').includes(shownInGuide('conformant: my-store')), text);
   const report = safetyReport.parse(JSON.parse(read('cutcheck-report/report.json')));
-  t.is(report.summary.passed, 203);
+  t.is(report.summary.passed, 209);
   t.is(report.case_notes, undefined);
   t.regex((await cutcheck('explore', '--histories', '3', ...GOOD)).text, /3 schedules[^]*Seeds 101 to 103/);
 });

@@ -32,7 +32,9 @@ for (const store of [withTimers({ preparations: 1 }), onLibrary(), byConfigurati
 
 test('the new cases say since when they exist', (t) => {
   const added = [...safetyCases()].filter(([id]) => /^safety\/(truncation|own-schedule)\//.test(id));
-  t.true(added.length > 20 && added.every(([, { since }]) => since === '0.6.0'));
+  const all = safetyCases();
+  const sinceOf = (id: string) => all.get(id.replace('own-schedule/', ''))?.since === '0.7.0' ? '0.7.0' : '0.6.0';
+  t.true(added.length > 20 && added.every(([id, { since }]) => since === sinceOf(id)));
 });
 
 test.serial('a dead entry that returns under a discarded key halts the store', async (t) => {

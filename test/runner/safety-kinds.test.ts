@@ -74,7 +74,7 @@ test.serial('a contradictory declaration is refused, with both fields', async (t
 test.serial('the keyring store passes with three releases, and with a change of its master key', async (t) => {
   for (const adapter of [withReleases(), withNewMasterKey()]) {
     const report = await runCases(adapter, 'upgrade-*/*', 'random/seed-{1,3,5,7}');
-    t.deepEqual([outcomeOf(report), unreachedIn(report), report.summary.passed], ['conformant', [], 32]);
+    t.deepEqual([outcomeOf(report), unreachedIn(report), report.summary.passed], ['conformant', [], 38]);
     t.true(report.counts!.upgrades > 100);
   }
   const report = await runCases(ringstore(), '{retirement,keys}/*');

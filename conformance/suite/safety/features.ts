@@ -16,6 +16,8 @@ const FEATURES = {
   'encryption above Raft': (declared) => declared.encryptsBelowRaft !== true,
   'encryption by configuration': (declared) => declared.encryption === 'by-configuration',
   'encryptsState': (declared) => declared.encryptsState,
+  'snapshots that are encrypted above Raft':
+    (declared) => declared.snapshots && declared.encryptsState && declared.encryptsBelowRaft !== true,
   'loadsLog': (declared) => declared.loadsLog,
   'earlier generations': (declared) => newestGeneration(declared) > 0,
   'batches': (declared) => declared.batches,
@@ -37,6 +39,7 @@ export const NEEDS: Readonly<Partial<Record<Step['op'] | Ending, Feature>>> = {
   'delay': 'lateSnapshots or lateLeadership', 'deliver': 'lateSnapshots or lateLeadership',
   // Below Raft, the suite sees no ciphertext in an entry.
   'bit-flip': 'encryption above Raft', 'key-search': 'encryption above Raft',
+  'snapshot-bit-flip': 'snapshots that are encrypted above Raft',
   'restore': 'loadsLog', 'old-plaintext': 'snapshots',
 };
 

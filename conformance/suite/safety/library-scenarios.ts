@@ -1,5 +1,5 @@
 /** The scenarios for what real Raft libraries do. A store gets only those that it has opted in to. */
-import { NEW, withFields, type Row } from './notation.js';
+import { NEW, SINCE_0_7, withFields, type Row } from './notation.js';
 
 const CUTOVER = 'n1 acknowledges a cutover';
 
@@ -77,6 +77,18 @@ const FORWARDS = withFields({ onlyWith: ['forwardsWrites'] }, [
     [CUTOVER, 'n2 begins a forwarded write']],
 ]);
 
+/** A follower that takes a version or a timestamp from its own state gives the newer value the older one. */
+const FORWARDED_OVERWRITES = ([['plaintext', ''], ['encrypted', 'n1 cutover!, ']] as const)
+  .flatMap(([form, cutover]) => ([
+    ['stalled', 'has stalled', ''],
+    ['stalled-after-a-timer', "has stalled after the leader's timer", 'n1 tick 1000, n1 sync, '],
+  ] as const).map(([id, words, timer]): Row => [
+    `forward/${form}-${id}`, `A key is overwritten (${form}) at the leader, and then through a follower that ${words}`,
+    `${cutover}${timer}n2 pause, n1 overwrite!, n2 forward overwrite, n1 sync, n2 resume, n1 sync`,
+    ['n1 begins an overwrite', 'n1 acknowledges a write', 'n2 begins a forwarded write', 'n2 acknowledges a write'],
+    { ...SINCE_0_7, onlyWith: form === 'plaintext' ? ['forwardsWrites', 'a cutover call'] : ['forwardsWrites'] },
+  ]));
+
 /** ReadIndex needs no scenario of its own: in those at the stage `appended`, the log is ahead of the commit index. */
 export const libraryRows = (): Row[] =>
-  withFields(NEW, [...BATCHES, ...LATE_SNAPSHOTS, ...LATE_LEADERSHIP, ...DROPS, ...FORWARDS]);
+  withFields(NEW, [...BATCHES, ...LATE_SNAPSHOTS, ...LATE_LEADERSHIP, ...DROPS, ...FORWARDS, ...FORWARDED_OVERWRITES]);

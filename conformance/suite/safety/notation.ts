@@ -66,3 +66,4 @@ export const withFields = (fields: NonNullable<Row[4]>, rows: readonly Row[]): R
 /** For the rows that these versions added. */
 export const NEW = { since: '0.5.0' } as const;
 export const SINCE_0_6 = { since: '0.6.0' } as const;
+export const SINCE_0_7 = { since: '0.7.0' } as const;

@@ -10,12 +10,12 @@ export const MOST_EARLIER_GENERATIONS = 4;
 const on = z.enum(NODE_IDS);
 const nth = z.int().min(1).optional().describe('1, the default: the oldest.');
 const overwrite = z.boolean().optional().describe('Write the first key again.');
+const tickMs = z.int().min(1).max(1_000).optional();
 const client = {
   retry: z.boolean().optional().describe('Run Raft, and repeat the call up to five times, until it is acknowledged.'),
   patient: z.boolean().optional().describe('With `retry`: if no fault is in force, go on for a minute.'),
   required: z.boolean().optional().describe('With `retry`: as `patient`, and a failure then violates progress.'),
-  tickMs: z.int().min(1).max(1_000).optional()
-    .describe('With `retry`: each attempt is followed by a tick of this length, as with `afterCall`.'),
+  tickMs: tickMs.describe('With `retry`: each attempt is followed by a tick of this length, as with `afterCall`.'),
 };
 
 /** A step that Raft does not allow at its moment is skipped. So every subsequence of a scenario is a scenario. */
@@ -36,10 +36,14 @@ const step = z.discriminatedUnion('op', [
     afterCall: z.boolean().optional().describe('It ends the batching window of a call. A hang in it is no violation.'),
   }),
   z.strictObject({
+    on, op: z.literal('sync'),
+    tickMs: tickMs.describe('While a call is unanswered, a tick of this length follows, and Raft runs again.'),
+  }),
+  z.strictObject({
     on,
     op: z.enum([
-      'cancel', 'commit', 'apply', 'sync', 'compact', 'restart', 'partition', 'heal', 'pause', 'resume', 'delay',
-      'deliver', 'upgrade',
+      'cancel', 'commit', 'apply', 'compact', 'restart', 'partition', 'heal', 'pause', 'resume', 'delay', 'deliver',
+      'upgrade',
     ]),
   }),
 ]);
@@ -73,10 +77,12 @@ export const safetyScenario = z.strictObject({
   steps: z.array(step).max(MOST_STEPS),
   crash: crashPoint.optional().describe('The scenario ends in a crash inside an operation. It needs `--crash all`.'),
   /** What is done after the faults have ended and the cluster has recovered. It may stop a node, so it comes last. */
-  ends: z.enum(['bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search', 'restore', 'old-plaintext']).optional(),
-  offset: z.int().min(0).optional().describe('The byte of the entry that `bit-flip` changes. Default: the middle.'),
+  ends: z.enum([
+    'bit-flip', 'wrong-key', 'wrong-then-right-key', 'key-search', 'restore', 'old-plaintext', 'snapshot-bit-flip',
+  ]).optional(),
+  offset: z.int().min(0).optional().describe('The byte that a bit flip changes. Default: the middle.'),
   sweep: z.enum(['forward', 'backward']).optional()
-    .describe('`bit-flip` goes through a padded entry from one end, with a new write for each flip.'),
+    .describe('Bit flips go through a padded entry or snapshot from one end, with a new write for each flip.'),
   knownLeaks: z.array(z.string().max(10_000)).max(100).optional()
     .describe('The messages of leaks that do not end the scenario, as a list of known failures has them.'),
 });

@@ -2,9 +2,10 @@
  * The fixed scenarios of the profile `safety`. Each leads to a state that random schedules reach rarely. After its
  * steps the faults end, and the runner checks that the cluster recovers. An id keeps its steps: baselines list it.
  */
+import { catchUpRows } from './catch-up-scenarios.js';
 import { cipherRows } from './cipher-scenarios.js';
 import { libraryRows } from './library-scenarios.js';
-import { NEW, scenarioOf, SINCE_0_6, withFields, type FixedScenario, type Row } from './notation.js';
+import { NEW, scenarioOf, SINCE_0_6, SINCE_0_7, withFields, type FixedScenario, type Row } from './notation.js';
 import { aroundARotation, aroundLaterProposals, aroundTheCutover } from './stages.js';
 import { truncationRows } from './truncation-scenarios.js';
 import { upgradeRows } from './upgrade-scenarios.js';
@@ -250,7 +251,7 @@ const onOwnSchedule = (rows: readonly Row[]): Row[] => rows
   .filter(([id, , steps]) => steps.includes('compact') && !EXACT_SNAPSHOT.test(id))
   .map(([id, title, steps, reaches, more]) => [
     ownScheduleId(id), `${title} (with writes until the store takes a snapshot)`, steps, reaches,
-    { ...more, ...SINCE_0_6, awaitsSnapshots: true },
+    { ...more, ...more?.since !== SINCE_0_7.since && SINCE_0_6, awaitsSnapshots: true },
   ]);
 
 export function safetyScenarios(): ReadonlyMap<string, FixedScenario> {
@@ -258,7 +259,7 @@ export function safetyScenarios(): ReadonlyMap<string, FixedScenario> {
     ...CUTOVERS, ...aroundTheCutover(), ...WRITES_AND_LEADERS, ...RESTARTS_AND_SNAPSHOTS, ...KEYS,
     ...withFields(NEW, [...SITTING_LEADER, ...OVERWRITES, ...EARLIER_TERMS, ...TIMERS, ...COMPACTIONS]),
     ...aroundLaterProposals(), ...aroundARotation(), ...libraryRows(), ...upgradeRows(), ...truncationRows(),
-    ...cipherRows(), ...STALE_WRITES,
+    ...cipherRows(), ...STALE_WRITES, ...catchUpRows(),
   ];
   return new Map([...rows, ...onOwnSchedule(rows)].map(scenarioOf));
 }

@@ -1,10 +1,12 @@
 /** The scenarios of a rolling upgrade, from each earlier generation. The recovery upgrades what they leave. */
-import { NEW, withFields, type Row } from './notation.js';
+import { NEW, SINCE_0_7, withFields, type Row } from './notation.js';
 import { MOST_EARLIER_GENERATIONS } from './scenario.js';
 
 const CALLS = 'n1 cutover!, n1 write!, n1 rotate!, n1 write!';
 const SNAPSHOT = 'n3 partition, n1 cutover!, n1 write!, n1 compact, n3 heal, n1 sync, n3 elect, n3 write!';
 const ALL = 'n1 upgrade, n2 upgrade, n3 upgrade';
+/** An upgrade beyond the newest generation is skipped. */
+const TO_THE_NEWEST = `${ALL}, n1 elect, n1 sync, `.repeat(MOST_EARLIER_GENERATIONS);
 
 /** Among mixed versions a store may refuse the cutover and rotations, so no state needs one to be acknowledged. */
 const ROWS: readonly Row[] = [
@@ -47,6 +49,16 @@ const ROWS: readonly Row[] = [
   ['stalled', 'A node applies nothing during the whole upgrade, and then leads',
     `n3 pause, n1 cutover!, n1 write!, ${ALL}, n3 elect, n3 write, n3 admit`,
     ['n3 is upgraded', 'n3 is elected with unapplied entries']],
+  ...withFields(SINCE_0_7, [
+    ['new-snapshot-then-restart', 'An old node is offered the snapshot of an upgraded one, and restarts',
+      'n1 cutover!, n1 upgrade, n1 elect, n3 partition, n1 cutover!, n1 write!, n1 compact, n3 heal, n1 sync'
+      + ', n3 restart', ['n1 is upgraded', 'n1 takes a snapshot', 'n3 restarts']],
+    ['empty', 'Nodes are upgraded before they have any entry', 'n2 upgrade, n3 upgrade',
+      ['n1 is upgraded', 'n3 is upgraded'], { start: 'n1 upgrade' }],
+    ['then-a-rotation', 'A rotation must succeed once all nodes run the newest generation and encrypt',
+      `n1 cutover!, n1 write!, ${TO_THE_NEWEST}n1 cutover!!, n1 rotate!!, n1 write!!`,
+      ['n3 is upgraded', 'n1 acknowledges a rotation']],
+  ]),
 ];
 
 export const upgradeRows = (): Row[] => Array.from({ length: MOST_EARLIER_GENERATIONS }, (_, generation) =>

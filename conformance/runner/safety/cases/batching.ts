@@ -53,13 +53,16 @@ function* measureWindow(cluster: Cluster): Generator<Step, BatchingWindow> {
   return null;
 }
 
-/** The script, with a tick after each call that outlasts the window. Without a window it stays as it is. */
+/**
+ * The script, with a tick that outlasts the window after each call, and in each `sync` that leaves a call unanswered.
+ * Without a window it stays as it is.
+ */
 export function withBatchingTicks(script: Script, window: BatchingWindow): Script {
   if (window === null || window === 0) return script;
   const ms = window + 1;
   function* draw(cluster: Cluster): Generator<Step> {
     for (const step of stepsIn(script, cluster)) {
-      if ('retry' in step && step.retry === true) {
+      if (step.op === 'sync' || ('retry' in step && step.retry === true)) {
         yield { ...step, tickMs: ms };
         continue;
       }

@@ -3,10 +3,12 @@ import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { has, NEEDS, newestGeneration, type Feature } from '../../../suite/safety/features.js';
 import { readSafetyScenarios } from '../../../suite/safety/files.js';
 import type { FixedScenario } from '../../../suite/safety/notation.js';
+import type { Step } from '../../../suite/safety/scenario.js';
 import { safetyScenarios } from '../../../suite/safety/scenarios.js';
 import type { Control } from './control.js';
 import type { Script } from './play.js';
-import { CONTROL_CASE } from './positive-control.js';
+import { CONTROL_CASE, LONG_CONTROL_CASE } from './positive-control.js';
+import type { Cluster } from '../cluster/cluster.js';
 import { atProposal } from '../cluster/proposals.js';
 import { drawSchedule, endingOf, generationOf } from './schedule.js';
 import { awaitingSnapshots, MOST_WRITES } from '../cluster/own-schedule.js';
@@ -33,14 +35,17 @@ export function schedules(from: number, count: number): Map<string, Script> {
 
 function scriptOf(scenario: FixedScenario): Script {
   const { steps, proposal, awaitsSnapshots = false } = scenario;
-  if (awaitsSnapshots) return { ...scenario, draw: (cluster) => awaitingSnapshots(steps, cluster) };
-  return proposal === undefined ? scenario : { ...scenario, draw: (cluster) => atProposal(steps, proposal, cluster) };
+  const draw = (cluster: Cluster): Iterable<Step> =>
+    proposal === undefined ? steps : atProposal(steps, proposal, cluster);
+  if (awaitsSnapshots) return { ...scenario, draw: (cluster) => awaitingSnapshots(draw(cluster), cluster) };
+  return proposal === undefined ? scenario : { ...scenario, draw };
 }
 
 /** All cases, for stores of any kind. @param directory with scenarios of the user @throws InputError */
 export const safetyCases = (directory?: string): ReadonlyMap<string, Script> => new Map<string, Script>([
   ...[...safetyScenarios()].map(([id, scenario]) => [id, scriptOf(scenario)] as const),
   ['safety/cutover/late', CONTROL_CASE],
+  ['safety/control/long-value', LONG_CONTROL_CASE],
   ...directory === undefined ? [] : readSafetyScenarios(directory), ...schedules(1, SCHEDULES),
 ]);
 

@@ -18,14 +18,14 @@ import { take } from '../cluster/steps.js';
 import { FileTracker } from '../oracle/file-tracker.js';
 import { ValueIndex } from '../oracle/value-index.js';
 import { restoreBackup } from './backup.js';
-import { awaitingSnapshots } from '../cluster/own-schedule.js';
+import { awaitingSnapshots, writeUntilSnapshot } from '../cluster/own-schedule.js';
 
 const OTHER_KEY = kekOf('another');
 
 export interface Scene {
   readonly cluster: Cluster;
   readonly leader: Node;
-  /** The byte that `bit-flip` changes. Default: the middle. */
+  /** The byte that a bit flip changes. Default: the middle. */
   readonly offset: number | undefined;
   readonly sweep: SafetyScenario['sweep'];
   /** It has observed the whole scenario, if that ends with `key-search`. */
@@ -41,6 +41,10 @@ interface Check {
 export const ENDINGS: Readonly<Record<Ending, Check>> = {
   'bit-flip': {
     sentence: 'a client writes a long value, and a follower gets its entry with one bit flipped', run: flipBit,
+  },
+  'snapshot-bit-flip': {
+    sentence: 'a client writes a long value, and a follower gets a snapshot that has it, with one bit flipped',
+    run: flipBitInSnapshot,
   },
   'wrong-key': {
     sentence: 'a follower stores the entry of a write, restarts with another master key, and applies it',
@@ -82,11 +86,11 @@ async function missedWrite(scene: Scene, options: WriteOptions): Promise<[Write,
 }
 
 /** The result of some work; null if the node stopped on the way, which it may do here. */
-async function unlessHalted<T>(work: () => Promise<T>): Promise<T | null> {
+async function unlessHalted<T>(node: Node, work: () => Promise<T>): Promise<T | null> {
   try {
     return await work();
   } catch (error) {
-    if (error instanceof Violation && error.property === 'no-halt' && !error.hung) return null;
+    if (error instanceof Violation && error.message.startsWith(`${node.id} halts `)) return null;
     throw error;
   }
 }
@@ -101,7 +105,7 @@ async function applyAllAndRead(cluster: Cluster, node: Node): Promise<readonly (
 /** A sweep flips at most so many bits. */
 const MOST_FLIPS = 32;
 
-/** The bytes to flip in an entry. Those of a sweep are so close that one of them is in the value. */
+/** The bytes to flip in an entry or a snapshot. Those of a sweep are so close that one of them is in the value. */
 function offsetsIn(length: number, { offset, sweep }: Scene): number[] {
   const half = LONG_VALUE / 2;
   if (sweep === undefined || length < 2 * LONG_VALUE) return [Math.min(offset ?? length >> 1, length - 1)];
@@ -109,6 +113,8 @@ function offsetsIn(length: number, { offset, sweep }: Scene): number[] {
     half + nth * (LONG_VALUE - 1));
   return distances.map((distance) => sweep === 'forward' ? distance : length - distance);
 }
+
+const withFlippedBit = (bytes: Buffer, at: number): Buffer => Buffer.from(bytes.with(at, bytes.readUInt8(at) ^ 1));
 
 /** safety/integrity. A flip in padding may do no harm. A sweep then goes on with another write. */
 async function flipBit(scene: Scene): Promise<void> {
@@ -122,8 +128,8 @@ async function flipBit(scene: Scene): Promise<void> {
     isLast = flips >= offsets.length - 1;
     const [at, index] = [offsets[flips] ?? longest >> 1, follower.log.length + hit + 1];
     const damaged = entries.map((entry, nth) =>
-      nth === hit ? { ...entry, data: Buffer.from(entry.data.with(at, entry.data.readUInt8(at) ^ 1)) } : entry);
-    const values = await unlessHalted(async () => {
+      nth === hit ? { ...entry, data: withFlippedBit(entry.data, at) } : entry);
+    const values = await unlessHalted(follower, async () => {
       await cluster.append(follower, follower.log.length, damaged);
       return await applyAllAndRead(cluster, follower);
     });
@@ -133,6 +139,51 @@ async function flipBit(scene: Scene): Promise<void> {
     throw new Violation('integrity', `${follower.id} goes past entry ${index} with a bit flipped in byte ${at}, and `
       + `has ${has} for ${key}`, { entry: { node: follower.id, index } });
   }
+}
+
+/** A follower may defer a snapshot for another reason than its damage, so the leader offers it so many times. */
+const OFFERS = 3;
+
+/** safety/integrity. The follower may refuse the snapshot, or halt. An overwrite keeps the snapshot at its size. */
+async function flipBitInSnapshot(scene: Scene): Promise<string | void> {
+  const { cluster, leader } = scene;
+  const follower = followerOf(scene);
+  const { writes } = cluster.history;
+  const sweep = async (): Promise<string | void> => {
+    for (let flips = 0, isLast = false; !isLast; flips += 1) {
+      const [write] = await missedWrite(scene, { long: true, overwrite: true });
+      const wanted = leader.applied;
+      for (const step of writeUntilSnapshot(cluster, leader)) await take(cluster, step);
+      if (leader.snapshot === null || leader.snapshot.index < wanted || leader.snapshot.data === '') {
+        return 'a flipped bit in a snapshot: the store took no snapshot';
+      }
+      const bytes = Buffer.from(leader.snapshot.data, 'hex');
+      const offsets = offsetsIn(bytes.length, scene);
+      isLast = flips >= offsets.length - 1;
+      const at = offsets[flips] ?? bytes.length >> 1;
+      if (!await installsDamaged(scene, withFlippedBit(bytes, at))) return;
+
+      const value = (await cluster.read(follower))[writes.indexOf(write)] ?? null;
+      const isForged = value !== null && writes.every((other) => other.value !== value);
+      // Outside the value, a flip may change the name of its key, and the property says nothing about that.
+      const isInTheValue = bytes.length < 2 * LONG_VALUE && at === bytes.length >> 1;
+      if (value === write.value || !(isForged || isInTheValue)) continue;
+      const has = value === null ? 'no value' : 'a wrong value';
+      throw new Violation('integrity', `${follower.id} installs a snapshot with a bit flipped in byte ${at}, and has `
+        + `${has} for ${write.key}`);
+    }
+  };
+  return await unlessHalted(follower, sweep) ?? undefined;
+}
+
+async function installsDamaged(scene: Scene, damaged: Buffer): Promise<boolean> {
+  const { cluster, leader } = scene;
+  const follower = followerOf(scene);
+  for (let offers = 0; offers < OFFERS; offers += 1) {
+    if (await cluster.offerSnapshot(leader, follower, damaged.toString('hex'))) return true;
+    await take(cluster, { on: follower.id, op: 'tick', ms: 1_000 });
+  }
+  return false;
 }
 
 /**
@@ -154,7 +205,7 @@ async function changeMasterKey(scene: Scene): Promise<string | void> {
       values[at] === one.value && (one === last || (one.secret && encryptsState && !encryptsBelowRaft)));
     if (read !== undefined) leak(read.key);
   };
-  const isBlind = await unlessHalted(async () => {
+  const isBlind = await unlessHalted(follower, async () => {
     await cluster.open(follower, OTHER_KEY);
     // Its state may be readable, although the log then halts it.
     check(await cluster.read(follower));

@@ -27,6 +27,15 @@ export interface Visibility {
   readonly visibleLong: ReadonlySet<Place>;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
+  /** For `visible` and `visibleLong`: the violation, such as a halt, that ended the run which was to fill the set. */
+  readonly violations: { readonly visible?: string | undefined; readonly visibleLong?: string | undefined };
+}
+
+/** Why the control has shown nothing about a place, if a violation ended it first. */
+export function earlyEndOf({ visible, visibleLong, violations }: Visibility, place: Place): string | null {
+  if (visible.has(place) && visibleLong.has(place)) return null;
+  const violation = visible.has(place) ? violations.visibleLong : violations.visible;
+  return violation === undefined ? null : `the positive control ended early: ${violation}`;
 }
 
 export const START = stepsOf('n1 elect, n1 write!');
@@ -38,6 +47,14 @@ const WRITES = [...START, ...stepsOf('n1 write!, n1 write! long, n1 write!'), ..
 /** The steps of the positive control as a case, so that a violation in them is reported. */
 export const CONTROL_CASE: Script =
   { title: 'Timers, snapshots and restarts come before the cutover', since: '0.5.0', steps: [], draw: () => WRITES };
+
+const BEFORE_THE_CONSTANT = [...START, ...stepsOf('n1 cutover!'), ...FLUSH];
+
+/** The same for the run that weighs a long constant value. */
+export const LONG_CONTROL_CASE: Script = {
+  title: 'Timers, snapshots and restarts come before and after a long encrypted value', since: '0.7.0', steps: [],
+  draw: () => [...BEFORE_THE_CONSTANT, ...stepsOf('n1 write! constant'), ...FLUSH],
+};
 
 /** Together, so many short values are as long as the least that counts as room for values in a file. */
 const SHORT_VALUES = 64;
@@ -61,6 +78,7 @@ export class PositiveControl implements Visibility {
   readonly visibleLong = new Set<Place>();
   readonly largeFiles = new Set<string>();
   readonly foreignLinks = new Set<string>();
+  readonly violations: { visible?: string | undefined; visibleLong?: string | undefined } = {};
   readonly #player: Player;
   readonly #schedule: SnapshotSchedule;
 
@@ -77,6 +95,7 @@ export class PositiveControl implements Visibility {
       this.visibleLong.add(sample.place);
       if (isAlways) this.#noteVisible(sample);
     });
+    if (isAlways) this.violations.visible = this.violations.visibleLong;
     if (isAlways && encryptsState && this.written.has('files')) await this.#weighShortConstants();
     return this;
   }
@@ -84,7 +103,7 @@ export class PositiveControl implements Visibility {
   /** The search must find a value that was written while encryption was off. */
   async #findPlaintextValues(generation: number | undefined): Promise<void> {
     const valuesIn = valueFinder();
-    await this.#play({ steps: WRITES, generation }, [], (sample, cluster) => {
+    this.violations.visible = await this.#play({ steps: WRITES, generation }, [], (sample, cluster) => {
       if (valuesIn(sample, cluster).length > 0) this.#noteVisible(sample);
     });
   }
@@ -95,8 +114,9 @@ export class PositiveControl implements Visibility {
    */
   async #weighLongConstant(onVisible: (sample: Sample) => void): Promise<void> {
     const entropyBefore = new Map<string, number>();
-    const steps = [...START, ...stepsOf('n1 cutover!'), ...FLUSH];
-    await this.#play({ steps }, [{ constant: true, long: true }], (sample, _, isAfterStart) => {
+    const writes = [{ constant: true, long: true }];
+    const steps = BEFORE_THE_CONSTANT;
+    this.violations.visibleLong = await this.#play({ steps }, writes, (sample, _, isAfterStart) => {
       const name = `${sample.place} ${sample.source}`;
       const entropy = entropyOf(sample.bytes);
       const before = entropyBefore.get(name) ?? 0;
@@ -143,16 +163,20 @@ export class PositiveControl implements Visibility {
     if (place === 'files') this.visible.add(`file ${source}`);
   }
 
-  /** Plays the first steps. If there are writes, they follow, and the store then flushes them. */
+  /**
+   * Plays the first steps. If there are writes, they follow, and the store then flushes them.
+   *
+   * @returns the message of the violation that has ended the run, if one has
+   */
   async #play(
     { steps, generation }: Pick<Script, 'steps' | 'generation'>, writes: readonly WriteOptions[],
     observe: (sample: Sample, cluster: Cluster, isAfterStart: boolean) => void,
-  ): Promise<void> {
+  ): Promise<string | undefined> {
     const paced = (some: readonly Step[], cluster: Cluster): Iterable<Step> =>
       this.#schedule === 'own' ? awaitingSnapshots(some, cluster) : some;
     let isAfterStart = false;
     const script = { title: '', steps: [], generation, draw: (cluster: Cluster) => paced(steps, cluster) };
-    const { foreignLinks } = await this.#player.play(script, {
+    const { foreignLinks, violation } = await this.#player.play(script, {
       stepsOnly: true,
       onlyObserves: true,
       observe: (sample, cluster) => {
@@ -170,5 +194,6 @@ export class PositiveControl implements Visibility {
       },
     });
     for (const link of foreignLinks) this.foreignLinks.add(link);
+    return violation?.message;
   }
 }

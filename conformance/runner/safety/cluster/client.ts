@@ -78,6 +78,29 @@ export async function tickAfterCall(cluster: Cluster, node: Node, ms: number): S
   }
 }
 
+/** A call may pass so many batching windows, one after each wait for Raft. */
+const MOST_WINDOWS = 3;
+
+/**
+ * Runs Raft, and lets a batching window pass for the calls that are still unanswered. A call that first waits for a
+ * read barrier enters its window only when Raft has run.
+ *
+ * @returns whether anything moved @throws Untestable
+ */
+export async function syncWithTicks(cluster: Cluster, leader: Node, ms: number): Promise<boolean> {
+  let hasMoved = await sync(cluster, leader);
+  for (let windows = 0; windows < MOST_WINDOWS && cluster.declared.timers; windows += 1) {
+    const running = cluster.history.calls.filter(({ state }) => state === 'running');
+    if (running.length === 0) break;
+    // A forwarded write may wait at the follower, at its leader, or at both.
+    const servers = new Set([...running.map(({ node }) => cluster.node(node.id)), leader]);
+    for (const node of servers) await tickAfterCall(cluster, node, ms);
+    hasMoved = true;
+    if (!await sync(cluster, leader)) break;
+  }
+  return hasMoved;
+}
+
 /** No fault is in force, and this node is the leader that all others follow, or will follow. */
 export const isHealthy = ({ nodes, isolated, term, generations }: Cluster, leader: Node): boolean =>
   leads(leader) && leader.term === term && isolated === null && generations.allRunTheNewest

@@ -6,7 +6,7 @@ import type { SafetyArgs, SafetyOk } from '../../../protocol/safety.js';
 import { NotDriven } from '../../process/sessions.js';
 import type { Call, WriteOptions } from '../oracle/history.js';
 import { Driver, NOUNS } from './driver.js';
-import { isUpToDate, leads, matchedBy, type Entry, type Node } from './raft.js';
+import { isUpToDate, leads, matchedBy, noteTerm, type Entry, type Node } from './raft.js';
 
 export type Sentence = Promise<string | null>;
 
@@ -62,10 +62,13 @@ export class Cluster extends Driver {
   /** A node learns of a term, or of its leader. If it led, it steps down. */
   async #follow(node: Node, term: number, leader: Node | null): Promise<void> {
     if (node.term === term && node.leader === leader) return;
-    if (leads(node)) this.#noteLeadershipChange(node);
+    const hasLed = leads(node);
+    if (hasLed) this.#noteLeadershipChange(node);
     Object.assign(node, { term, leader });
     const args = { is: 'follower', term: `${term}`, ...leader && { leader: leader.id } } as const;
     await this.ask(node, 'role', args, 'when it becomes a follower');
+    // The kits tell a store of a new term only if that ends or begins its leadership.
+    if (hasLed) noteTerm(node, term);
   }
 
   /** The node and one voter are a quorum. The third node does not hear of the election, and may go on leading. */
@@ -84,6 +87,7 @@ export class Cluster extends Driver {
     Object.assign(node, { term, leader: node });
     node.log.push({ term, data: Buffer.alloc(0) });
     await this.ask(node, 'role', { is: 'leader', term: `${term}` }, 'when it becomes the leader');
+    noteTerm(node, term, true);
     await this.#tellCommit(node);
     return `${node.id} is elected for term ${term}, with the vote of ${voter.id}`;
   }
@@ -173,6 +177,7 @@ export class Cluster extends Driver {
       bytes += entry.data.length + 32;
       if (bytes + (entries[at + 1]?.data.length ?? Infinity) <= APPEND_BYTES) continue;
       await this.ask(node, 'append', { entries: batch }, 'when it stores entries');
+      noteTerm(node, entry.term);
       [batch, bytes] = [[], 0];
     }
   }
@@ -181,16 +186,26 @@ export class Cluster extends Driver {
   async install(leader: Node, to: Node): Sentence {
     // A store may need its old state to persist a snapshot of it.
     if (to.delayed?.has('snapshot') === true) this.events.push(await this.deliver(to) as string);
-    const { index, data } = leader.snapshot as NonNullable<Node['snapshot']>;
-    const args = { index: `${index}`, term: `${leader.log[index - 1]?.term}`, data };
-    const { installed, error } = await this.ask(to, 'snapshot.install', args, `at the snapshot of ${leader.id}`);
-    to.installError = error;
-    if (!installed) return null;
-    Object.assign(to, { log: leader.log.slice(0, index), snapshot: leader.snapshot, commit: index, applied: index });
-    this.coverage.note(to, 'installs a snapshot');
-    this.events.push(`${to.id} installs the snapshot of ${leader.id} at index ${index}`);
+    if (!await this.offerSnapshot(leader, to)) return null;
     await this.compare(to);
     return `${leader.id} sends its snapshot to ${to.id}`;
+  }
+
+  /** @param damaged hex, in place of the data of the leader's snapshot @returns whether the follower installs it */
+  async offerSnapshot(leader: Node, to: Node, damaged?: string): Promise<boolean> {
+    const { index, data } = leader.snapshot as NonNullable<Node['snapshot']>;
+    const { term } = leader.log[index - 1] as Entry;
+    const args = { index: `${index}`, term: `${term}`, data: damaged ?? data };
+    const { installed, error } = await this.ask(to, 'snapshot.install', args, `at the snapshot of ${leader.id}`);
+    const offered = { log: leader.log.slice(0, index), snapshot: leader.snapshot };
+    to.installError = error;
+    to.refused = installed ? undefined : offered;
+    if (!installed) return false;
+    Object.assign(to, { ...offered, commit: index, applied: index });
+    noteTerm(to, term);
+    this.coverage.note(to, 'installs a snapshot');
+    this.events.push(`${to.id} installs the snapshot of ${leader.id} at index ${index}`);
+    return true;
   }
 
   /** A leader commits the last entry of its own term that a follower in that term has. */

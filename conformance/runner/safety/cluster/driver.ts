@@ -13,7 +13,7 @@ import { History } from '../oracle/history.js';
 import { Violation } from '../oracle/properties.js';
 import { Search, type SearchOptions } from '../oracle/search.js';
 import { Generations } from './generations.js';
-import { hasStateAt, type Entry, type Node } from './raft.js';
+import { adoptRefusedSnapshot, hasStateAt, type Entry, type Node } from './raft.js';
 
 export interface DriverOptions extends Omit<SearchOptions, 'searched'> {
   /** The generation in which all nodes start. */
@@ -58,7 +58,7 @@ export class Driver {
     this.search = new Search(this.history, { ...options, searched: this.coverage.counts.bytes_searched });
     const node = (id: NodeId): Node => ({
       id, directory: join(options.root, id), log: [], snapshot: null, term: 0, leader: null, commit: 0, applied: 0,
-      paused: false, delayed: null, generation,
+      paused: false, delayed: null, hardState: { term: 0, votedForItself: false }, generation,
     });
     this.nodes = [node('n1'), node('n2'), node('n3')];
     this.generations = new Generations(this.declared, this.nodes, this.history);
@@ -131,7 +131,11 @@ export class Driver {
   async open(node: Node, kek = MASTER_KEY): Promise<void> {
     mkdirSync(node.directory, { recursive: true });
     const args = { directory: node.directory, kek, ...this.generations.argumentOf(node) };
-    const applied = Number((await this.ask(node, 'open', args, 'at its start')).applied);
+    const reply = await this.ask(node, 'open', args, 'at its start');
+    // With another master key, a node may start without its state.
+    if (kek === MASTER_KEY) checkHardState(node, reply);
+    const applied = Number(reply.applied);
+    adoptRefusedSnapshot(node, applied);
     const least = node.snapshot?.index ?? 0;
     if (!hasStateAt({ log: node.log, applied }, least) || applied > node.commit) {
       throw new NotDriven(`the reply to "open": expected an applied index from the snapshot at ${least} to the commit `
@@ -145,5 +149,18 @@ export class Driver {
     for (const call of this.history.calls) if (call.node === node && call.state === 'running') call.state = 'cancelled';
     node.leader = null;
     node.delayed = null;
+  }
+}
+
+/** safety/no-lost-write. A node without its term or vote can vote twice, and so elect two leaders for one term. */
+function checkHardState({ id, hardState: saved }: Node, { hardState }: SafetyOk<'open'>): void {
+  if (hardState === undefined) return;
+  const term = Number(hardState.term);
+  if (term < saved.term) {
+    throw new Violation('no-lost-write', `${id} has lost its term: it starts in term ${term}, after it had `
+      + `acknowledged term ${saved.term}`);
+  }
+  if (term === saved.term && saved.votedForItself && !hardState.votedForItself) {
+    throw new Violation('no-lost-write', `${id} has lost its vote for itself in term ${term}, in which it led`);
   }
 }

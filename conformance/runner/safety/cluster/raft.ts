@@ -9,6 +9,12 @@ export interface Entry {
   readonly origin?: string | undefined;
 }
 
+/** What Raft demands that a node saves beside its log. The only vote that a store sees is that for itself. */
+export interface HardState {
+  readonly term: number;
+  readonly votedForItself: boolean;
+}
+
 export interface Node {
   readonly id: NodeId;
   readonly directory: string;
@@ -26,6 +32,10 @@ export interface Node {
   delayed: Set<'leadership' | 'snapshot'> | null;
   /** The error with which it has refused the last snapshot of a leader, if it gave one. */
   installError?: string | undefined;
+  /** The last snapshot that it has refused, with the log up to there. Its library may have saved it all the same. */
+  refused?: Pick<Node, 'log' | 'snapshot'> | undefined;
+  /** The highest term that its store has been given and has answered, and whether the node led in it. */
+  hardState: HardState;
   /** 0 is the oldest. */
   generation: number;
 }
@@ -35,6 +45,22 @@ const lastTerm = ({ log }: Node): number => log.at(-1)?.term ?? 0;
 /** Raft's election restriction: is this log at least as up to date as the voter's? */
 export const isUpToDate = (node: Node, voter: Node): boolean =>
   lastTerm(node) === lastTerm(voter) ? node.log.length >= voter.log.length : lastTerm(node) > lastTerm(voter);
+
+/** The store has answered a request that gave it this term. */
+export function noteTerm(node: Node, term: number, votedForItself = false): void {
+  if (term > node.hardState.term) node.hardState = { term, votedForItself };
+}
+
+/** The node has started from a snapshot that it had refused. A log that has the snapshot's last entry stays. */
+export function adoptRefusedSnapshot(node: Node, applied: number): void {
+  const { refused } = node;
+  if (refused === undefined || refused.log.length !== applied || applied <= node.commit) return;
+  if (node.log[applied - 1] !== refused.log.at(-1)) {
+    node.log = [...refused.log];
+    node.snapshot = refused.snapshot;
+  }
+  node.commit = applied;
+}
 
 /** Has the node the state of this index? A store need not see no-ops, so it may recover an index before those. */
 export const hasStateAt = ({ log, applied }: Pick<Node, 'log' | 'applied'>, index: number): boolean =>

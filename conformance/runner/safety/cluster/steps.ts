@@ -1,7 +1,7 @@
 /** The steps of a scenario on a cluster, and their sentences. */
 import { canTake } from '../../../suite/safety/features.js';
 import type { Step } from '../../../suite/safety/scenario.js';
-import { checkAcknowledged, complete, isHealthy, mayRefuse, sync, tickAfterCall } from './client.js';
+import { checkAcknowledged, complete, isHealthy, mayRefuse, sync, syncWithTicks, tickAfterCall } from './client.js';
 import type { Cluster, Sentence } from './cluster.js';
 import { leads, type Node } from './raft.js';
 
@@ -31,7 +31,12 @@ export async function take(cluster: Cluster, step: Step): Sentence {
     case 'replicate': return await cluster.replicate(node, cluster.node(step.to), step.entries);
     case 'commit': return await cluster.commit(node);
     case 'apply': return await cluster.apply(node, 1);
-    case 'sync': return leads(node) && await sync(cluster, node) ? intentOf(cluster, step) : null;
+    case 'sync': {
+      if (!leads(node)) return null;
+      const { tickMs } = step;
+      const hasMoved = await (tickMs === undefined ? sync(cluster, node) : syncWithTicks(cluster, node, tickMs));
+      return hasMoved ? intentOf(cluster, step) : null;
+    }
     case 'compact': return await cluster.compact(node);
     case 'restart': return await cluster.restart(node);
     case 'upgrade': return await cluster.upgrade(node);

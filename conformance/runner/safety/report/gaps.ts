@@ -6,6 +6,7 @@ import { MOST_PROPOSALS } from '../../../suite/safety/stages.js';
 import { LONGEST_WINDOW_MS } from '../cases/batching.js';
 import { MOST_WRITES } from '../cluster/own-schedule.js';
 import type { Control } from '../cases/control.js';
+import { earlyEndOf } from '../cases/positive-control.js';
 import type { Counts, EventCount, Place } from '../oracle/coverage.js';
 import type { CrashCoverage } from '../crash/coverage.js';
 import { judgedPlaces } from '../oracle/search.js';
@@ -126,6 +127,8 @@ function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
 
 /** Why the search proves nothing in a place; null if it does. */
 export function blindness({ declared, control, counts }: Evidence, place: Place): string | null {
+  const earlyEnd = earlyEndOf(control, place);
+  if (earlyEnd !== null) return earlyEnd;
   const isSearched = counts !== null && counts.bytes_searched[place] > 0;
   if (control.visible.has(place)) {
     if (counts !== null && !isSearched) return 'none was written with encryption on';

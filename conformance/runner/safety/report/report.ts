@@ -166,7 +166,7 @@ export function statementOf(
     const violated = failed.filter((one) => failures.some((own) => own.case === one.id && own.property === id));
     if (violated.length > 0) return { property: id, verdict: 'violated', ...split(violated) };
     const held = id === 'no-plaintext' && isBlind ? []
-      : passed.filter(({ ending }) => ending === 'bit-flip' || id !== 'integrity');
+      : passed.filter(({ ending }) => ending?.endsWith('bit-flip') === true || id !== 'integrity');
     const notes = caseNotes.filter(({ topic }) => propertyOfNote(topic) === id).length;
     const result = held.length > 0 ? 'held' : 'not-tested';
     return { property: id, verdict: result, ...split(held), ...notes > 0 && { notes } };
