@@ -1,11 +1,10 @@
 /**
- * The glue for etcd's `raft.Node`, under a store that checks each Ready against the library's contract. The store uses
- * the newer import path, so this also tests the README's recipe for it. `npm run stores` tests the older one.
+ * The glue for etcd's `raft.Node`, under a store that checks each Ready against the library's contract.
  *
  * Without Go or the library, the tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -47,11 +46,7 @@ test.before((t) => {
   cpSync(join(home, 'kit/cutcheck'), join(project, 'cutcheck'), { recursive: true });
   cpSync(join(PINNED, 'go.sum'), join(project, 'go.sum'));
   copyReplacing(join(PINNED, 'go.mod'), join(project, 'go.mod'), 'cutcheck/go-store', 'example.com/store');
-  const glue = join(project, 'glue');
-  cpSync(join(root, 'conformance/adapters/safety/etcd-raft/glue'), glue, { recursive: true });
-  for (const file of readdirSync(glue).map((name) => join(glue, name))) {
-    copyReplacing(file, file, 'go.etcd.io/etcd/raft/v3', 'go.etcd.io/raft/v3');
-  }
+  cpSync(join(root, 'conformance/adapters/safety/etcd-raft/glue'), join(project, 'glue'), { recursive: true });
   done(project, 'go', 'build', '-o', 'store', '.');
 });
 
@@ -60,10 +55,16 @@ function judge(variant: string, ids: RegExp) {
   return runSafety({ target: [join(project, 'store'), '-variant', variant], cases, slow: 10, jobs: 1 });
 }
 
+const RESTARTS = /^safety\/(restart\/all|snapshot\/(own|then-restart))$/;
+
 for (const [variant, what, ids] of [
   ['', 'a plain main loop', /^safety\/(snapshot\/(then-restart|relayed)|drop\/write|random\/seed-[1-5])$/],
   ['lock', 'a lock across Propose that the main loop needs', /overtakes-an-accepted-write$|write\/concurrent$/],
   ['read-index', 'a ReadIndex before each write', /^safety\/(restart\/all|leader\/stale|random\/seed-1)$/],
+  ['applied-index', 'an applied index of its own', RESTARTS],
+  ['log-only', 'snapshots in memory, which replays its log,', RESTARTS],
+  ['late-commit', 'snapshots in memory and no saved commit index', RESTARTS],
+  ['bootstrap', 'a bootstrap snapshot at index 1', RESTARTS],
 ] as const) {
   withGo(`a store with ${what} passes`, async (t) => {
     const { verdict, headline, problem, failures } = await judge(variant, ids);
@@ -80,5 +81,13 @@ for (const [variant, what, message] of [
     const { failures } = await judge(variant, /^safety\/restart\/all$/);
     t.deepEqual(failures.map(({ property }) => property), ['no-halt']);
     t.regex(failures[0]?.got ?? '', message);
+  });
+}
+
+for (const [variant, what] of [['loses-term', 'term'], ['loses-vote', 'vote']] as const) {
+  withGo(`a store that never saves its ${what} fails`, async (t) => {
+    const { failures } = await judge(variant, /^safety\/restart\/all$/);
+    t.deepEqual(failures.map(({ property }) => property), ['no-lost-write']);
+    t.regex(failures[0]?.got ?? '', new RegExp(`^n1 has lost its ${what}`));
   });
 }

@@ -288,6 +288,7 @@ function hashicorp(t: ExecutionContext) {
     ['store.go', 'if !s.FSM.encrypts() {\n\t\tif err', 'if s.FSM.needsBarrier() {\n\t\tif err'],
     ['store.go', 's.FSM.mutex.RLock()', 'if variant != "" { return s.put(key, value) }\ns.FSM.mutex.RLock()'],
     ['adapter/main.go', 'return node{', 'go fsm.Watch(library.LeaderCh())\nreturn node{'],
+    ['adapter/main.go', 'cutcheck.Main(adapter)', 'cutcheck.Main(withReleases(adapter))'],
   ] as const) plant(t, join(folder, file), right, wrong);
   done(t, folder, 'go', 'build', '-o', 'store', './adapter');
   done(t, folder, 'go', 'test', '-vet=off', '-c', '-o', 'real', '.');
@@ -328,6 +329,18 @@ withGo(hasHashicorp, 'after an error from Restore the leader tries again, and at
   const atStart = await failureIn(/^safety\/snapshot\/own$/);
   t.is(atStart?.property, 'no-halt');
   t.regex(atStart?.got ?? '', /halts at its start: it refuses its own snapshot: the key service does not answer$/);
+});
+
+withGo(hasHashicorp, 'the library keeps a refused snapshot, which a start must restore', async (t) => {
+  const folder = hashicorp(t);
+  const id = /^safety\/upgrade-0\/new-snapshot-then-restart$/;
+  const { failures: [failure] } = await judge(storeIn(folder, 'VARIANT=new-format'), id);
+  t.regex(failure?.got ?? '', /^n3 halts at its start: its library has saved a snapshot that it refuses/);
+  await passes(t, storeIn(folder, 'VARIANT=same-format'), id);
+  // This node is upgraded before it restarts, and then starts from the snapshot that it had refused.
+  await passes(t, storeIn(folder, 'VARIANT=new-format'), /^safety\/upgrade-0\/new-snapshot$/);
+  // This one falls back on its own snapshot.
+  await passes(t, storeIn(folder, 'VARIANT=new-format'), /refused-after-an-own-snapshot$/);
 });
 
 for (const [variant, ids] of [

@@ -48,6 +48,9 @@ type file struct {
 	Hard     raftpb.HardState
 	Snapshot raftpb.Snapshot
 	Entries  []raftpb.Entry
+	// The state machine, for the variant "applied-index".
+	Values  map[string]string
+	Applied uint64
 }
 
 // A command is numbered within one run of one node.
@@ -68,6 +71,9 @@ type store struct {
 	order    sync.Mutex
 	proposed int
 	numbers  map[string]int
+	applied  uint64
+	// installed is the last snapshot that the store has not taken itself.
+	installed raftpb.Snapshot
 
 	mutex   sync.Mutex
 	values  map[string]string
@@ -103,6 +109,9 @@ func random() []byte {
 func (s *store) load() error {
 	sealed, err := os.ReadFile(s.path)
 	if os.IsNotExist(err) {
+		if *variant == "bootstrap" {
+			s.restore(raftpb.Snapshot{Data: []byte("{}"), Metadata: raftpb.SnapshotMetadata{Index: 1, Term: 1}})
+		}
 		return nil
 	}
 	plain, err := s.aead.Open(nil, sealed[:12], sealed[12:], nil)
@@ -112,6 +121,9 @@ func (s *store) load() error {
 	var f file
 	check(json.Unmarshal(plain, &f))
 	s.restore(f.Snapshot)
+	if *variant == "applied-index" {
+		s.values, s.applied = f.Values, f.Applied
+	}
 	if *variant != "loses-commit" {
 		check(s.storage.SetHardState(f.Hard))
 	} else if f.Hard.Term > 0 {
@@ -123,6 +135,18 @@ func (s *store) load() error {
 func (s *store) save() {
 	f := file{Snapshot: must(s.storage.Snapshot())}
 	f.Hard, _, _ = s.storage.InitialState()
+	switch *variant {
+	case "applied-index":
+		f.Values, f.Applied = s.values, s.applied
+	case "log-only":
+		f.Snapshot = s.installed
+	case "late-commit":
+		f.Snapshot, f.Hard.Commit = s.installed, s.installed.Metadata.Index
+	case "loses-term":
+		f.Hard.Term, f.Hard.Vote = 0, 0
+	case "loses-vote":
+		f.Hard.Vote = 0
+	}
 	if last := must(s.storage.LastIndex()); last > f.Snapshot.Metadata.Index {
 		f.Entries = must(s.storage.Entries(f.Snapshot.Metadata.Index+1, last+1, math.MaxUint64))
 	}
@@ -137,6 +161,7 @@ func (s *store) restore(snapshot raftpb.Snapshot) {
 	if !raft.IsEmptySnap(snapshot) {
 		check(s.storage.ApplySnapshot(snapshot))
 		check(json.Unmarshal(snapshot.Data, &s.values))
+		s.installed, s.applied = snapshot, snapshot.Metadata.Index
 	}
 }
 
@@ -193,6 +218,10 @@ func (s *store) handle(ready raft.Ready) {
 	}
 	check(s.storage.Append(ready.Entries))
 	for _, entry := range ready.CommittedEntries {
+		if entry.Index <= s.applied {
+			continue
+		}
+		s.applied = entry.Index
 		s.apply(entry)
 		if entry.Index%2 == 0 {
 			must(s.storage.CreateSnapshot(entry.Index, nil, must(json.Marshal(s.values))))

@@ -61,6 +61,11 @@ type (
 	BatchApplier interface{ ApplyBatch(entries []Entry) error }
 	// Recoverer has recovered an applied index from its files. Raft replays the log from there.
 	Recoverer interface{ Applied() uint64 }
+	// HardStateKeeper has recovered its term and vote from its files. It must not lose a term that it got in
+	// OnLeadership, OnAppend or Restore, nor its vote for itself in a term in which it led.
+	HardStateKeeper interface {
+		HardState() (term uint64, votedForItself bool)
+	}
 	// Rotator rotates its data key.
 	Rotator interface {
 		RotateKey(ctx context.Context) error

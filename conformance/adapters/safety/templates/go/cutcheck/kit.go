@@ -17,6 +17,8 @@ type kit struct {
 	logs   map[string]*raftLog
 	nodes  map[string]*Raft
 	others goroutines
+	// firstStart is what Raft.AtFirstStart has computed.
+	firstStart any
 
 	mutex     sync.Mutex // guards the rest
 	isolated  map[string]bool
@@ -62,7 +64,12 @@ func (k *kit) dispatch(q request) (outcome string, body object) {
 		k.reset()
 		return "ok", ok
 	case "open":
-		ok["applied"] = fmt.Sprint(k.open(q.Node, a).applied)
+		r := k.open(q.Node, a)
+		ok["applied"] = fmt.Sprint(r.applied)
+		if keeper, keeps := r.store.(HardStateKeeper); keeps {
+			term, votedForItself := keeper.HardState()
+			ok["hardState"] = object{"term": fmt.Sprint(term), "votedForItself": votedForItself}
+		}
 	case "close":
 		k.close(q.Node)
 	case "partition":
@@ -157,6 +164,9 @@ var operations = map[string]func(r *Raft, a arguments, ok object){
 		} else if err != ErrLater {
 			ok["error"] = err.Error()
 		}
+		if err != nil && r.kit.KeepsRefusedSnapshots {
+			r.log.refused = a.entry()
+		}
 		ok["installed"] = err == nil
 	},
 	"log.read": func(r *Raft, _ arguments, ok object) {
@@ -221,6 +231,9 @@ func (k *kit) open(id string, a arguments) *Raft {
 	r.guard(func() {
 		if recoverer, ok := store.(Recoverer); ok {
 			r.advance(recoverer.Applied())
+		}
+		if r.log.refused.Index > r.applied && r.log.refused.Index > r.log.snapshot.Index {
+			r.restoreRefused()
 		}
 		if r.log.snapshot.Index > r.applied {
 			r.restoreOwn()

@@ -24,6 +24,9 @@ type Options struct {
 	ForwardsWrites bool
 	// ReadIndex: Raft.Barrier waits only for the commit index and the no-op of the term.
 	ReadIndex bool
+	// KeepsRefusedSnapshots: the library saves the leader's snapshot before Restore, and keeps it if that fails. A
+	// start tries it first, and halts if Restore fails again and the node has no older snapshot.
+	KeepsRefusedSnapshots bool
 
 	// Syncs: the store fsyncs all that it must not lose. --crash all then tests power loss too.
 	Syncs bool

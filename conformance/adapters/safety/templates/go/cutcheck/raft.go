@@ -100,6 +100,18 @@ func (r *Raft) Leads() (leads bool) {
 	return leads
 }
 
+// AtFirstStart is for Open. It returns what compute has returned at the adapter's first start, which is always in an
+// empty directory. A glue learns from it how the store bootstraps.
+func (r *Raft) AtFirstStart(compute func() any) any {
+	if r == nil { // A test of the adapter opens a node without the kit.
+		return compute()
+	}
+	if r.kit.firstStart == nil {
+		r.kit.firstStart = compute()
+	}
+	return r.kit.firstStart
+}
+
 // CallLeader calls OnCall of the leader that this node knows. It fails across a partition.
 func (r *Raft) CallLeader(ctx context.Context, request []byte) (reply []byte, err error) {
 	var leader *Raft

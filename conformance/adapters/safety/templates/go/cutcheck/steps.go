@@ -12,6 +12,8 @@ type raftLog struct {
 	entries  map[uint64]Entry
 	last     uint64
 	snapshot Entry
+	// refused is the last snapshot that Restore has refused, under KeepsRefusedSnapshots.
+	refused Entry
 }
 
 func (l *raftLog) put(e Entry) {
@@ -22,7 +24,7 @@ func (l *raftLog) put(e Entry) {
 }
 
 func (l *raftLog) install(snapshot Entry) {
-	*l = raftLog{map[uint64]Entry{snapshot.Index: snapshot}, snapshot.Index, snapshot}
+	*l = raftLog{entries: map[uint64]Entry{snapshot.Index: snapshot}, last: snapshot.Index, snapshot: snapshot}
 }
 
 func loadLog(a arguments) *raftLog {
@@ -223,6 +225,18 @@ func (r *Raft) restore(snapshot Entry) error {
 	}
 	r.advance(snapshot.Index)
 	return nil
+}
+
+// restoreRefused is for the start. A log that has the last entry of the snapshot stays.
+func (r *Raft) restoreRefused() {
+	refused := r.log.refused
+	err := r.restore(refused)
+	if err != nil && r.log.snapshot.Index == 0 {
+		must(fmt.Errorf("its library has saved a snapshot that it refuses, and has no older one: %w", err))
+	}
+	if err == nil && r.log.entries[refused.Index].Term != refused.Term {
+		r.kit.locked(func() { r.log.install(refused) })
+	}
 }
 
 // restoreOwn is for the start, where no leader offers the snapshot again.
