@@ -1,6 +1,6 @@
 /** The top of report.html: the verdict by milestone, and a section for each cause. All text is escaped. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { text } from '../../shared/html.js';
+import { sentence, text } from '../../shared/html.js';
 import type { Cause, FailedCase } from './causes.js';
 import { remarksOn } from './milestones.js';
 import { causeReport } from './report-json.js';
@@ -36,7 +36,7 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
       `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
       `<summary><h2>${at + 1}. <code>${text(clause)}</code></h2> ${count(checks.length, 'check')}</summary>`,
-      ...rule === undefined ? [] : [`<blockquote>${text(rule)}</blockquote>`],
+      ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
       caseArticle(cause, tallied),
       ...others.length === 0 ? [] : ['<details>', more, ...others, '</details>'],
       '</details></section>',

@@ -6,7 +6,8 @@ export function entryKind({ entry, form, type, plain }: Standing): string {
   if (form === 'cutover') return 'the cutover entry';
   if (form === 'empty') return 'a no-op';
   if (type === 'conf-change') return 'a membership change';
-  const change = plain === null ? null : keyChange(Buffer.from(plain, 'hex'));
+  // The recordings in report.html have no payloads.
+  const change = typeof plain === 'string' ? keyChange(Buffer.from(plain, 'hex')) : null;
   const noun = change?.does === 'bootstrap' || change?.does === 'rotation' ? change.does : 'entry';
   if (form === 'sealed') return `the wrapped ${noun} "${entry}"`;
   return form === 'plain' ? `the plaintext ${noun} "${entry}"` : `the ${noun} "${entry}"`;
