@@ -5,6 +5,7 @@
  * not have the flaw. The adapter declares no parts, so the run infers them from the answers to `state`.
  */
 import { z } from 'zod';
+import { isReason, type Reason } from '../../spec/reasons.js';
 import type { Failure, PlannedCheck, RunEvent } from './report/events.js';
 
 interface Part {
@@ -38,12 +39,17 @@ const stateReply = z.object({
   }),
 });
 
+const refusal = z.object({ refused: z.object({ reasons: z.array(z.string()) }) });
+
 /** Follows the requests and replies of a run. */
 export class PartWatch {
   /** By process, the operation that it was last asked for. */
   readonly #asked = new Map<number, string>();
   readonly #reported = new Set<string>();
   readonly #filled = new Set<string>();
+  /** The published reasons with which a start was refused. They show which guards the store has. */
+  readonly startRefusals = new Set<Reason>();
+  #reasons: Readonly<Record<string, string>> = {};
   #applied = false;
   #cutOver = false;
   #stepped = false;
@@ -52,6 +58,13 @@ export class PartWatch {
     if (event.type === 'request') {
       this.#asked.set(event.process, event.op);
       this.#stepped ||= event.op === 'cutover.step';
+    }
+    if (event.type === 'hello') this.#reasons = event.declared.reasons;
+    if (event.type === 'reply' && event.reply?.['refused'] !== undefined && this.#asked.get(event.process) === 'open') {
+      const names = refusal.safeParse(event.reply).data?.refused.reasons ?? [];
+      for (const reason of names.map((name) => this.#reasons[name] ?? name).filter(isReason)) {
+        this.startRefusals.add(reason);
+      }
     }
     if (event.type !== 'reply' || this.#asked.get(event.process) !== 'state') return;
     const state = stateReply.safeParse(event.reply).data?.ok;

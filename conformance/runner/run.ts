@@ -112,6 +112,7 @@ export async function run(options: RunOptions): Promise<Report> {
       log.add({
         type: 'end', ms: Math.round(performance.now() - begun), problem, stopped,
         ...(judging.crashesLeft > 0 && { crashes_left: judging.crashesLeft }),
+        ...(parts.startRefusals.size > 0 && { start_refusals: [...parts.startRefusals].sort() }),
         ...(parts.absent.length > 0 && { absent: parts.absent }),
       });
     const judging = new Judging(options, session, selected, directories, log);

@@ -53,7 +53,7 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
   const before = played.moments.filter(({ step }) => step <= (blamed.at(-1)?.step ?? first.step));
 
   const found = earlierFault(play, followed, before, blamed);
-  const ofChecks = blamed.map(({ check, failure }) => withSays(symptomOf(check, failure), scenario));
+  const ofChecks = blamed.map(({ check, failure }) => withDemands(symptomOf(check, failure), scenario));
   const symptoms = found === null ? withNextCheck(ofChecks, failed)
     : symptomsOfFault(found, ofChecks, origin(first.step));
   const noted = symptoms.map((symptom) => {
@@ -77,9 +77,13 @@ function failedChecks({ scenario, played, verdicts, checks }: FailedPlay): Faile
   }).sort((left, right) => left.step - right.step);
 }
 
-function withSays(symptom: Symptom, { id, steps }: Scenario): Symptom {
-  const says = steps.flatMap(checksOf).find(({ check }) => `${id}/${check}` === symptom.check)?.says;
-  return says === undefined ? symptom : { ...symptom, says: printable(says, 400) };
+/** Adds what the check demands: its sentence, and the reason of a guard that had to refuse the start. */
+function withDemands(symptom: Symptom, { id, steps }: Scenario): Symptom {
+  const spec = steps.flatMap(checksOf).find(({ check }) => `${id}/${check}` === symptom.check);
+  if (spec === undefined) return symptom;
+  const wanted = spec.expect !== undefined && 'refused' in spec.expect ? spec.expect.refused : 'any';
+  const [guard] = symptom.step?.op === 'open' && wanted !== 'any' && 'exactly' in wanted ? wanted.exactly : [];
+  return { ...symptom, says: printable(spec.says, 400), ...(guard !== undefined && { guard }) };
 }
 
 /** If only invariants show the first wrong step, the next check that fails may name the rule that it breaks. */
@@ -158,6 +162,7 @@ function symptomsOfFault({ moment, fault }: Found, ofChecks: readonly Symptom[],
   };
   const reached = ofChecks.filter(({ source }) => source !== 'unreached');
   const checks = clause === undefined ? ofChecks : reached.filter(() => number === origin);
-  const own: Symptom[] = clause === undefined ? [] : [{ ...words, clause, source: 'step' }];
+  const source = fault.isOfReason === true ? 'reason' : 'step';
+  const own: Symptom[] = clause === undefined ? [] : [{ ...words, clause, source }];
   return [...own, ...checks.map((symptom) => ({ ...symptom, ...words }))];
 }

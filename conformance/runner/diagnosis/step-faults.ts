@@ -18,6 +18,8 @@ import { CALLERS, listed } from './narration.js';
 export interface StepFault {
   /** Undefined if the step alone does not show which rule is broken. */
   readonly clause: string | undefined;
+  /** The clause is only that of the store's reason, which is weak evidence. */
+  readonly isOfReason?: boolean;
   readonly expected: string;
   readonly got: string;
   /** The same for the same behaviour in any scenario. */
@@ -42,6 +44,7 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
   const clause = unwraps ? entry && unwrapClause(entry, cutoverIn(log ?? []), why) : clauseOfReasons(why);
   return {
     clause,
+    isOfReason: !unwraps,
     expected: `${node} applies ${name}`,
     got: `${node} halts at ${name} (${why.join(', ')})`,
     signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps ? '' : why.join()}`,
@@ -97,6 +100,7 @@ export function wrongRefusal(
   const isBlocked = isOfAdmin && why.includes('cutover-in-progress');
   return {
     clause: isBlocked ? '6E-2/admin-exempt' : clauseOfReasons(why) ?? clauseOf({ path: [], op }),
+    isOfReason: !isBlocked,
     expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
     got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
     signature: `${op} refused ${why.join()} ${isBlocked}`,

@@ -6,6 +6,7 @@
  * the same behaviour; then the same is done with the remaining cases.
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { isReason, reasons } from '../../../spec/reasons.js';
 import { isAboutAbsent } from '../design-parts.js';
 import type { EventOf, Symptom } from './events.js';
 import { symptomOf } from './symptoms.js';
@@ -32,7 +33,7 @@ export interface Cause {
   readonly isOfAbsent: boolean;
 }
 
-type Run = Pick<Tally, 'checks' | 'diagnoses'> & { readonly end: Pick<Tally['end'], 'absent'> };
+type Run = Pick<Tally, 'checks' | 'diagnoses'> & { readonly end: Pick<Tally['end'], 'absent' | 'start_refusals'> };
 
 /** Last come the causes about absent parts of the design, and what was not run. */
 export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
@@ -56,7 +57,7 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   });
 }
 
-function failedCases(failing: readonly TalliedCheck[], { diagnoses }: Run): FailedCase[] {
+function failedCases(failing: readonly TalliedCheck[], { diagnoses, end }: Run): FailedCase[] {
   const byId = new Map<string, { checks: TalliedCheck[]; symptoms: Symptom[] }>();
   for (const each of failing) {
     const failed = each.cases.filter(({ failure }) => failure !== undefined);
@@ -71,8 +72,16 @@ function failedCases(failing: readonly TalliedCheck[], { diagnoses }: Run): Fail
   return [...byId].map(([id, { checks, symptoms }]) => {
     const first = Math.min(...symptoms.map(stepOf));
     const diagnosis = symptoms.length === 0 ? undefined : diagnoses.get(id);
-    return { id, checks, diagnosis, symptoms: diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first) };
+    const earliest = diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first);
+    return { id, checks, diagnosis, symptoms: earliest.map((one) => withMissingGuard(one, end.start_refusals ?? [])) };
   });
+}
+
+/** A store that never refuses a start with some reason lacks that guard; the order of its guards may be right. */
+function withMissingGuard(symptom: Symptom, refusals: readonly string[]): Symptom {
+  const { clause, guard = '' } = symptom;
+  const isMissing = clause === '6E-3/start-up-order' && isReason(guard) && !refusals.includes(guard);
+  return isMissing ? { ...symptom, clause: reasons[guard].clause } : symptom;
 }
 
 const stepOf = ({ step }: Symptom): number => step?.number ?? Infinity;
@@ -118,7 +127,7 @@ const UNTOLD = 1_000;
 
 /** How much a symptom counts against its clause. An invariant is broken by many mistakes, and names none of them. */
 const WEIGHTS: Readonly<Record<Symptom['source'], number>> = {
-  vector: 1, check: 1, step: 1, invariant: 0.001, unreached: 0.0001,
+  vector: 1, check: 1, step: 1, reason: 0.01, invariant: 0.001, unreached: 0.0001,
 };
 /** Formats are more basic than a replica, and a replica than a leader. */
 const LEVEL_WEIGHTS: Readonly<Record<string, number>> = { L0: 1, L1: 1 / 2, L2: 1 / 4 };

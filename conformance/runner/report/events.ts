@@ -47,8 +47,12 @@ export type Failure = z.infer<typeof failure>;
 
 const symptom = z.object({
   clause: z.string(),
-  source: z.enum(['vector', 'check', 'invariant', 'step', 'unreached'])
-    .describe('`step`: a step went wrong, and its outcome names the clause. `unreached`: the check was never judged.'),
+  source: z.enum(['vector', 'check', 'invariant', 'step', 'reason', 'unreached']).describe([
+    '`step`: a step without a check breaks this clause.',
+    '`reason`: the store refused or halted without need, and this is the clause of its reason.',
+    '`unreached`: the check was never judged.',
+  ].join(' ')),
+  guard: z.string().optional().describe('The reason with which the start had to be refused, and was not.'),
   check: z.string().optional(),
   says: z.string().optional().describe('What the check demands.'),
   expected: z.string(),
@@ -147,6 +151,7 @@ export const events = z.discriminatedUnion('type', [
     type: z.literal('end'), ms, problem: z.string().nullable().describe('Why the adapter could not be driven, or null.'),
     stopped: z.enum(['fail-fast', 'interrupted']).nullable(),
     crashes_left: z.int().min(1).optional().describe('So many scenarios were not crashed at all points, since the time for it was over.'),
+    start_refusals: z.array(z.string()).optional().describe('The reasons with which a start was refused in this run.'),
     absent: z.array(z.string()).optional()
       .describe('Parts of the design that no answer to `state` has shown, each by its field there.'),
   }),

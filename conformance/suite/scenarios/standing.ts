@@ -60,11 +60,14 @@ export const readings = ({ form, seal }: Standing): { readonly form: Form } & Pa
 /** Index of the first cutover entry of a log whose key is the active raft key by then; null when there is none. What is sealed below it reaches no applier. */
 export function cutoverIn(log: readonly Standing[]): bigint | null {
   let active: number | null = null;
+  let bootstrapped = false;
   for (const { form, plain, index } of log) {
     const change = (form === 'plain' || form === 'cutover') && plain !== null ? keyChange(bytesOf(plain)) : null;
     if (change === null) continue;
-    if (change.does === 'bootstrap') active ??= change.raft;
-    else if (change.does === 'rotation' && change.purpose === 2) active = change.key;
+    if (change.does === 'bootstrap' && !bootstrapped) {
+      active = change.raft;
+      bootstrapped = true;
+    } else if (change.does === 'rotation' && change.purpose === 2) active = change.key;
     else if (change.does === 'cutover' && change.sound && change.key === active) return index;
   }
   return null;
