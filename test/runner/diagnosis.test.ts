@@ -49,6 +49,16 @@ test('a halt that the scenario expects is not blamed', async (t) => {
   t.regex(report.causes?.[0]?.expected ?? '', /^a halt at entry 4, the wrapped entry "tag" \(authentication-failed/);
 });
 
+test('a guard that never refuses is blamed, and not the order of the guards', async (t) => {
+  const { tallied } = await runMutant('probe-left-out', 'clause:6E-3/start-up-order');
+  const clauses = (refusals: string[]) => {
+    const run = { ...tallied, end: { ...tallied.end, start_refusals: refusals } };
+    return causesOf(newsOf(tallied), run).map(({ symptom }) => symptom?.clause);
+  };
+  t.deepEqual(clauses(tallied.end.start_refusals ?? []), ['base/filesystem-probe']);
+  t.deepEqual(clauses(['unsupported-filesystem']), ['6E-3/start-up-order']);
+});
+
 test('a run that passes makes no diagnosis', async (t) => {
   const { report, events } = await runReference([], { run: ['barrier/six-steps/*', 'halt/again-after-restart/*'] });
   t.deepEqual([report.verdict, report.causes], ['conformant', []]);

@@ -163,9 +163,11 @@ function changed(bytes: Buffer, edit: Change, what: string): Buffer {
   }
   const text = bytes.toString('latin1');
   const [wanted, by] = [edit.replace.this, edit.replace.by].map((each) => Buffer.from(each).toString('latin1')) as [string, string];
-  const places = text.split(wanted).length - 1;
+  // JSON allows any indentation, so white space in the text matches any white space, or none.
+  const pattern = new RegExp(wanted.replace(/[^\w\s]/g, '\\$&').replace(/\s+/g, '\\s*'), 'g');
+  const places = text.match(pattern)?.length ?? 0;
   if (places !== 1) throw trouble(`expected the text to replace once in ${what}, found it ${count(places, 'time')}`);
-  return Buffer.from(text.replace(wanted, () => by), 'latin1');
+  return Buffer.from(text.replace(pattern, () => by), 'latin1');
 }
 
 /** @throws an error of the disk, or Trouble */
