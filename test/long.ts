@@ -69,6 +69,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'rehearse-inputs': 'correct stores pass however they are started, and a failure names its cause',
   'rehearse-restarts': 'changes in rounds, and mistakes that keep a node or the clients out',
   'milestones': 'what each milestone requires, on the variants of the reference that stop there',
+  'design-arguments': 'the commands of the design map show the damage',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'kept-cases': 'failing cases that are kept, and sent again',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',

@@ -50,7 +50,7 @@ test('a halt that the scenario expects is not blamed', async (t) => {
 });
 
 test('a guard that never refuses is blamed, and not the order of the guards', async (t) => {
-  const { tallied } = await runMutant('probe-left-out', 'clause:6E-3/start-up-order');
+  const { tallied } = await runMutant('probe-left-out', 'guards/order-of-the-disk/disk-before-members');
   const clauses = (refusals: string[]) => {
     const run = { ...tallied, end: { ...tallied.end, start_refusals: refusals } };
     return causesOf(newsOf(tallied), run).map(({ symptom }) => symptom?.clause);
