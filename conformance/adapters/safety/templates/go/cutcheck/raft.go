@@ -103,9 +103,6 @@ func (r *Raft) Leads() (leads bool) {
 // AtFirstStart is for Open. It returns what compute has returned at the adapter's first start, which is always in an
 // empty directory. A glue learns from it how the store bootstraps.
 func (r *Raft) AtFirstStart(compute func() any) any {
-	if r == nil { // A test of the adapter opens a node without the kit.
-		return compute()
-	}
 	if r.kit.firstStart == nil {
 		r.kit.firstStart = compute()
 	}
