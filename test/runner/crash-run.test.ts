@@ -27,7 +27,7 @@ test('every passage of every point is gone through, on both disks, and what hold
 });
 
 test('a third state behind a crash, a store ahead of the sidecar, and a point that is reached for ever', async (t) => {
-  const third = await run('third-state', [one], { crash: 'fsm', run: ['invariants/*'] });
+  const third = await run('third-state', [one], { crash: 'fsm', run: ['invariants/i10*'] });
   t.like(third.report.failures[0], { check: 'invariants/i10-replay-total', kind: 'answer' });
   t.regex(third.report.failures[0]?.expected ?? '', /a store as before or after an entry of the step: applied/);
   t.true(third.report.crashes.survived < third.report.crashes.run);
@@ -54,9 +54,12 @@ test('a scenario that its node does not get through is crashed by nobody', async
 test('what a crash leaves is judged under proposal too, by a check of its own, and takes nothing else with it', async (t) => {
   const { report, events } = await run('third-state', [one], { crash: 'fsm', profile: 'proposal' });
   t.like(report, { verdict: 'nonconformant', summary: { failed: 1 }, holesExposed: [] });
-  t.deepEqual([...new Set(report.failures.map(({ check, required }) => `${check} ${required}`))].sort(), ['crashes/before-or-after true', 'invariants/i10-replay-total false']);
+  t.deepEqual([...new Set(report.failures.map(({ check, required }) => `${check} ${required}`))].sort(), [
+    // The store claims to have applied more than the log has, the cutover entry too, and does not wrap.
+    'crashes/before-or-after true', 'invariants/i10-replay-total false', 'invariants/i8-applied-means-sealing false',
+  ]);
   const text = consoleOf(tally(events), report, null, pc.createColors(false));
-  t.regex(text, /FAIL crashes\/before-or-after {3}base\/applied-index\n {5}extra\/toy\/one@(virtual:)?fsm#1 · step 4, n1\.apply\n {7}expected a store as before or after/);
+  t.regex(text, /FAIL crashes\/before-or-after {3}base\/applied-index\n[^]* {6}1\. In this case, n1 is made to crash at "fsm" during step 4 [^]*\n {5}extra\/toy\/one@(virtual:)?fsm#1 · step 4, n1\.apply\n {7}expected a store as before or after/);
   t.regex(text, /crashes at 1 point: 0 of 10 survived .*\nnot survived: extra\/toy\/one@.*fsm#1, .* and 7 more\n/);
 });
 

@@ -293,7 +293,7 @@ class Enumeration {
     const where = recovery.at === null ? '' : ` during step ${recovery.at.number} of the scenario`;
     const crash = `In this case, ${node} is made to crash at "${printable(point)}"${where}, and restarts.`;
     for (const event of survived ? [] : this.#options.context.record?.(id, scenario, played, verdicts) ?? []) {
-      this.#options.context.emit(event.type === 'diagnosis' ? { ...event, story: [...event.story, crash] } : event);
+      this.#options.context.emit(event.type === 'diagnosis' ? { ...event, story: [crash, ...event.story] } : event);
     }
     this.#options.context.ledger.settle(asked, verdicts);
     // A dead adapter must not cost hours.

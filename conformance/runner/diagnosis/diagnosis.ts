@@ -69,7 +69,9 @@ const onlyReads = (step: Step): boolean =>
 
 /** In the order of their steps; at one step, the checks of the scenario come before the invariants. */
 function failedChecks({ scenario, played, verdicts, checks }: FailedPlay): FailedCheck[] {
-  const failures = new Map([...played.verdicts].map(([slug, failure]) => [`${scenario.id}/${slug}`, failure]));
+  const unselected = [...played.verdicts].map(([slug, failure]) => [`${scenario.id}/${slug}`, failure] as const)
+    .filter(([id]) => checks.get(id)?.run === 'deselected');
+  const failures = new Map(unselected);
   for (const { check, failure } of verdicts) failures.set(check, failure);
   return [...failures].flatMap(([id, failure]) => {
     const check = checks.get(id);
