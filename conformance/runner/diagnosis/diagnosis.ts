@@ -71,7 +71,7 @@ const onlyReads = (step: Step): boolean =>
 function failedChecks({ scenario, played, verdicts, checks }: FailedPlay): FailedCheck[] {
   const unselected = [...played.verdicts].map(([slug, failure]) => [`${scenario.id}/${slug}`, failure] as const)
     .filter(([id]) => checks.get(id)?.run === 'deselected');
-  const failures = new Map(unselected);
+  const failures = new Map<string, Failure | null>(unselected);
   for (const { check, failure } of verdicts) failures.set(check, failure);
   return [...failures].flatMap(([id, failure]) => {
     const check = checks.get(id);
