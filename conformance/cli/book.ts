@@ -10,6 +10,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { milestoneNamed } from '../../spec/milestones.js';
 import { clauseNamed } from './explain.js';
 import { tell } from '../shared/exit.js';
+import { MOVED_PAGES } from '../shared/manual.js';
 import { printLines } from '../shared/print.js';
 
 /** `npm ci` in a clone leaves this to the first reader. @throws InputError where there is nothing to build it with */
@@ -40,6 +41,8 @@ export function placesOf(name: string | undefined, book: string): string[] {
   if (name === undefined) return ['index.html'];
   const milestone = milestoneNamed(name);
   if (milestone !== undefined) return [`docs/design-map.html#milestone-${milestone.toLowerCase()}`];
+  const moved = MOVED_PAGES.get(`docs/${name.toLowerCase()}.md`);
+  if (moved !== undefined) return [moved];
   const guide = /^[a-z-]+$/i.test(name) && [`docs/${name.toLowerCase()}.html`, `${name.toLowerCase()}.html`].find((page) => existsSync(join(book, page)));
   if (guide) return [guide];
   const findings = join(book, 'spec', 'findings');

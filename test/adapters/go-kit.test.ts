@@ -134,6 +134,6 @@ withGo(hasModules, 'the example store is driven at level L1, as it is', (t) => {
   done(t, wrong, 'go', 'test', '-c', '-o', 'adapter', '.');
   t.is(judged(wrong, POSSIBLE).verdict, 'nonconformant');
   const { summary } = judged(right, []);
-  const said = ['README.md', 'docs/go.md', 'docs/own-formats.md'].flatMap((page) => [...readFileSync(join(root, page), 'utf8').matchAll(/\bpasses\s+(\d+\s+of\s+\d+)\s+checks/g)].map(([, figures = '']) => figures.replace(/\s+/g, ' ')));
+  const said = ['README.md', 'docs/adapter-guide.md'].flatMap((page) => [...readFileSync(join(root, page), 'utf8').matchAll(/\bpasses\s+(\d+\s+of\s+\d+)\s+checks/g)].map(([, figures = '']) => figures.replace(/\s+/g, ' ')));
   t.deepEqual([...new Set(said)], [`${summary.passed} of ${summary.total}`], 'what the pages say of this example');
 });

@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { placesOf } from '../../conformance/cli/book.js';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
 import { editFile, linkPackages } from '../support/example-project.js';
 import { EXAMPLE } from '../tools/tutorial-pages.js';
@@ -98,4 +99,10 @@ test('--example is refused for another language or profile, and nothing is writt
   }
   t.deepEqual(readdirSync(parent), []);
   t.regex(run('cutcheck', ['init', '--help']).stdout, /typescript +level L2[^]*python +level L1/);
+});
+
+test('the names of merged guides lead to their text in the book', (t) => {
+  t.deepEqual(placesOf('go', home), ['docs/adapter-guide.html']);
+  t.deepEqual(placesOf('own-formats', home), ['docs/adapter-guide.html#your-own-entry-format']);
+  t.regex(readFileSync(join(root, 'docs/adapter-guide.md'), 'utf8'), /^### Your own entry format$/m);
 });

@@ -40,7 +40,7 @@ function directoryFor(page: string): string {
   const reference = join(root, 'dist/conformance/adapters/reference/main.js');
   writeFileSync(join(folder, 'my-node'), `#!/bin/sh\nexec '${process.execPath}' '${reference}'\n`, { mode: 0o755 });
   if (page.startsWith('conformance/')) cpSync(join(root, dirname(page)), folder, { recursive: true });
-  if (page === 'docs/adapter-guide.md') cloneBeside(folder);
+  if (page === 'docs/adapter-guide.md') cloneBeside(join(folder, 'adapter'));
   return folder;
 }
 

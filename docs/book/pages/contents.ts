@@ -5,6 +5,7 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { MOVED_PAGES } from '../../../conformance/shared/manual.js';
 import { clauses } from '../../../spec/clauses.js';
 import { MILESTONES, milestones, type Milestone } from '../../../spec/milestones.js';
 import { DESIGN_MAP } from './places.js';
@@ -81,7 +82,8 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
   const table = readFileSync(join(root, 'spec/findings/README.md'), 'utf8');
   const byDamage = [...new Set([...table.matchAll(/^\| \[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
   const guides = [...pagesTable(readFileSync(join(root, 'README.md'), 'utf8')).matchAll(/\]\(([^)]+\.md)\)/g)].flatMap(([, path = '']) => path.startsWith('spec/') || path === DESIGN_MAP ? [] : [path]);
-  const unlisted = markdownIn(root, 'docs').filter((page) => page !== DESIGN_MAP && !guides.includes(page));
+  const unlisted = markdownIn(root, 'docs')
+    .filter((page) => page !== DESIGN_MAP && !MOVED_PAGES.has(page) && !guides.includes(page));
   if (unlisted.length > 0) throw new Error(`README.md: expected every page of docs/ in the table of pages, and found none of ${unlisted.join(', ')}`);
   return {
     chapters: PARTS,

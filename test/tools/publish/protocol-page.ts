@@ -79,7 +79,7 @@ const DESIGNS = `These optional declarations describe a node that differs from w
 - **Its log does not begin at 1.** Declare \`firstIndex\`. The suite shifts every index that it sends or receives, also in the
   header of a snapshot. Reports and scenarios count from 1.
 - **Its log entries have another layout.** Declare \`"wire": "own"\`, and
-  [translate the entries](own-formats.md).
+  [translate the entries](adapter-guide.md#your-own-entry-format).
 - **Its process ends when it refuses to start a node.** Declare the status in \`exits\`. On real files only.
 - **Start-up replays applied entries.** Return these entries in \`results\` of \`open\`. Entries above the
   highest index that was ever applied wait for \`apply\`. If the start halts, return \`halted\` from the next \`apply\`.

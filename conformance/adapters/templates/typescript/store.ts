@@ -23,7 +23,7 @@ export class MyStore implements Store {
     return new MyStore(join(directory, 'example.json'));
   }
 
-  /** Puts the entries into your log, durably, in the place of all from the index of the first one on. */
+  /** Appends the entries durably. First truncates the log from the index of the first new entry. */
   async append(entries: readonly Entry[]): Promise<void> {
     const before = Number(entries[0]?.index) - 1;
     this.#kept.log = [...this.#kept.log.slice(0, before), ...entries.map(({ type, data }) => ({ type, data: Buffer.from(data).toString('hex') }))];

@@ -1,6 +1,6 @@
 /**
  * For a store whose log entries have another layout: what stands in an entry of cutcheck, and the same in the layout of the store.
- * docs/own-formats.md explains it. You write `write`, and `read` too from level L2 on.
+ * docs/adapter-guide.md explains it. You write `write`, and `read` too from level L2 on.
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
