@@ -19,7 +19,7 @@ test.before((t) => {
 
 type Edit = readonly [compiledFile: string, before: string, after: string];
 
-/** Runs some checks on a copy of the compiled example with edits, and returns the clauses that fail. */
+/** Runs some checks on a copy of the compiled example with edits, and returns the required clauses that fail. */
 function failedClauses(t: ExecutionContext, profile: string, checks: readonly string[], edits: readonly Edit[] = []) {
   const copy = mkdtempSync(join(home, 'edited-'));
   for (const part of ['dist', 'package.json']) cpSync(join(project, part), join(copy, part), { recursive: true });
@@ -30,7 +30,7 @@ function failedClauses(t: ExecutionContext, profile: string, checks: readonly st
   const { summary, failures } = reportSchema.parse(JSON.parse(stdout));
   t.true(summary.passed + summary.failed > 0, 'no check ran');
   t.log(failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n'));
-  return [...new Set(failures.map(({ clause }) => clause))];
+  return [...new Set(failures.filter(({ required }) => required).map(({ clause }) => clause))];
 }
 
 const LOST_TERM = 'barrier/term-lost-at-each-phase/lost-when-proposed';

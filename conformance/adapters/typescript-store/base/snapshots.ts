@@ -32,6 +32,7 @@ export function compact(node: Node): object {
   const { fsm, log } = node;
   fsm.save({ ...fsm.state, snapshot: currentHeader(node) });
   log.compact(fsm.applied, log.termAt(fsm.applied));
+  fsm.lease = fsm.state.ceiling; // Leases that this run has not replayed are gone from the log now.
   return { through: fsm.applied };
 }
 
