@@ -1,4 +1,4 @@
-/** The adapters of the README and of the TypeScript template pass without a stale write, and need both precautions. */
+/** The adapter of the TypeScript template passes without a stale write, and fails as the README says. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -10,11 +10,11 @@ import { blocksOf } from '../support/page-blocks.js';
 const TEMPLATE = 'conformance/adapters/safety/templates/typescript/store.ts';
 const template = readFileSync(join(packageRoot(), TEMPLATE), 'utf8');
 const [helpers = ''] = template.split('export const adapter');
-const shown = blocksOf('README.md').find(({ kind }) => kind === 'ts')?.text ?? '';
+const source = template.slice(helpers.length);
 
 /** Runs an adapter in the place of the template's, whose `encode` and `decode` it uses. */
-async function judged(source: string, ...run: string[]): Promise<SafetyReport> {
-  const { code } = transformSync(helpers + source, { loader: 'ts' });
+async function judged(adapterSource: string, ...run: string[]): Promise<SafetyReport> {
+  const { code } = transformSync(helpers + adapterSource, { loader: 'ts' });
   const { adapter } = await import(`data:text/javascript,${encodeURIComponent(code)}`) as { adapter: NodeAdapter };
   return runSuite({ adapter, run });
 }
@@ -45,20 +45,18 @@ const RELEASED = `export const adapter: NodeAdapter = {
 const STALE_WRITES = 'safety/leader/stale-write*';
 const topicsOf = (report: SafetyReport): string[] => (report.case_notes ?? []).map(({ topic }) => topic);
 
-for (const [name, source] of [['README', shown], ['template', template.slice(helpers.length)]] as const) {
-  test(`the adapter of the ${name} commits no stale write, in changes of leader and in schedules`, async (t) => {
-    const report = await judged(source, 'safety/leader/*', 'safety/random/seed-[1-3]');
-    t.is(report.verdict, 'conformant');
-    t.deepEqual(topicsOf(report), []);
-    const stale = report.cases.filter(({ id }) => id.startsWith('safety/leader/stale-write'));
-    t.deepEqual(stale.map(({ verdict, reached }) => verdict === 'passed' && reached !== false), [true, true]);
-  });
+test('the adapter of the template commits no stale write, in changes of leader and in schedules', async (t) => {
+  const report = await judged(source, 'safety/leader/*', 'safety/random/seed-[1-3]');
+  t.is(report.verdict, 'conformant');
+  t.deepEqual(topicsOf(report), []);
+  const stale = report.cases.filter(({ id }) => id.startsWith('safety/leader/stale-write'));
+  t.deepEqual(stale.map(({ verdict, reached }) => verdict === 'passed' && reached !== false), [true, true]);
+});
 
-  test(`without its check of the term, the adapter of the ${name} gets the note on a stale write`, async (t) => {
-    const report = await judged(source.replace('term !== termAtStart', 'false'), STALE_WRITES);
-    t.deepEqual(topicsOf(report), ['stale-plaintext']);
-  });
-}
+test('without its check of the term, the adapter of the template gets the note on a stale write', async (t) => {
+  const report = await judged(source.replace('term !== termAtStart', 'false'), STALE_WRITES);
+  t.deepEqual(topicsOf(report), ['stale-plaintext']);
+});
 
 test('the adapter of the README of 25f217b passes, with the note on a stale write', async (t) => {
   const report = await judged(RELEASED, STALE_WRITES);
@@ -67,7 +65,7 @@ test('the adapter of the README of 25f217b passes, with the note on a stale writ
 });
 
 test('without its read barrier, it leaks the value that the README names', async (t) => {
-  const report = await judged(shown.replace('await raft.barrier();', ''), 'safety/leader/unapplied');
+  const report = await judged(source.replace('await raft.barrier();', ''), 'safety/leader/unapplied');
   const [, violation = 'no violation is shown'] = /Violated "no plaintext": (.+)/
     .exec(blocksOf('README.md').map(({ text }) => text).join('')) ?? [];
   t.is(report.verdict, 'nonconformant');

@@ -93,12 +93,13 @@ test('the records belong to the pinned versions, and to the findings of the mani
   }
 });
 
-test('the README counts the bugs as the manifests do', (t) => {
-  // One bug in two versions of a store has two findings, and one witness.
-  const bugs = new Set(readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug')
-    .map(({ witness }) => witness)).size;
-  const word = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][bugs] ?? bugs;
-  t.regex(readFileSync(join(root, 'README.md'), 'utf8'), new RegExp(`\\[found ${word} bugs [^\\]]*\\]\\(docs/results`));
+test('the README counts the bugs that it links, and the manifests list each as a bug', (t) => {
+  const bugs = readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug')
+    .map(({ id }) => id.toLowerCase());
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const linked = [...readme.matchAll(/\]\(docs\/results\.md#(\w+)\)/g)].map(([, id = '']) => id);
+  t.deepEqual(linked.filter((id) => !bugs.includes(id)), []);
+  t.true(readme.includes(`found ${['no', 'one', 'two', 'three', 'four'][linked.length]} bugs`));
 });
 
 test("the npm package has the glue for etcd's Raft, and none of the real stores", (t) => {

@@ -28,7 +28,8 @@ const replaced = async (text: string, pattern: RegExp, by: (match: RegExpMatchAr
   return text.replace(pattern, () => parts.shift() ?? '');
 };
 
-const beginning = (line: string): string => /^\D*/.exec(line)?.[0] ?? '';
+/** The digits in the name of a milestone are no figure. */
+const beginning = (line: string): string => /^(?:6E-\d|\D)*/.exec(line)?.[0] ?? '';
 
 export const COMMAND = 'dist/conformance/cli/main.js';
 const QUICK = 'dist/test/tools/print-run.js';

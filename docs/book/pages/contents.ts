@@ -4,11 +4,11 @@
  * A page of the spec that stands nowhere here is an error of the build, so that none is forgotten.
  */
 import { readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { MOVED_PAGES } from '../../../conformance/shared/manual.js';
 import { clauses } from '../../../spec/clauses.js';
 import { MILESTONES, milestones, type Milestone } from '../../../spec/milestones.js';
-import { DESIGN_MAP } from './places.js';
+import { DESIGN_MAP, MANUAL } from './places.js';
 
 export interface Part {
   readonly id: string;
@@ -62,11 +62,10 @@ export function milestoneOf(path: string): { readonly id: Milestone; readonly re
 /** The parts that belong to one evening. */
 export const EVENING = 4;
 
-/** The part of the README that lists all pages, in reading order. The page "Guides" is made from it. */
-export function pagesTable(readme: string): string {
-  const table = /^## Pages\n([^]*?)^## /m.exec(readme)?.[1];
-  if (table === undefined) throw new Error('README.md: expected a part "## Pages" that lists all pages, and found none');
-  return table;
+/** The pages that the index of the manual links, in its order. The spec and the design map have other places. */
+function guidesOf(index: string): string[] {
+  const linked = [...index.matchAll(/\]\(([^)]+\.md)\)/g)].map(([, path = '']) => posix.join('docs', path));
+  return [...new Set(linked)].filter((path) => !path.startsWith('spec/') && path !== DESIGN_MAP);
 }
 
 const STORES = 'conformance/adapters/stores';
@@ -81,16 +80,16 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
   if (lost.length > 0) throw new Error(`docs/book/pages/contents.ts: expected a place for every page of the spec, and found none for ${lost.join(', ')}`);
   const table = readFileSync(join(root, 'spec/findings/README.md'), 'utf8');
   const byDamage = [...new Set([...table.matchAll(/^\| \[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
-  const guides = [...pagesTable(readFileSync(join(root, 'README.md'), 'utf8')).matchAll(/\]\(([^)]+\.md)\)/g)].flatMap(([, path = '']) => path.startsWith('spec/') || path === DESIGN_MAP ? [] : [path]);
+  const guides = guidesOf(readFileSync(join(root, MANUAL), 'utf8'));
   const unlisted = markdownIn(root, 'docs')
-    .filter((page) => page !== DESIGN_MAP && !MOVED_PAGES.has(page) && !guides.includes(page));
-  if (unlisted.length > 0) throw new Error(`README.md: expected every page of docs/ in the table of pages, and found none of ${unlisted.join(', ')}`);
+    .filter((page) => page !== DESIGN_MAP && page !== MANUAL && !MOVED_PAGES.has(page) && !guides.includes(page));
+  if (unlisted.length > 0) throw new Error(`${MANUAL}: expected a link to every page of docs/, and found none of ${unlisted.join(', ')}`);
   return {
     chapters: PARTS,
     findings: { id: 'findings', title: 'Findings', says: 'The flaws of the design as published, the most severe first.', pages: ['spec/findings/README.md', ...byDamage] },
     guides: {
       id: 'guides', title: 'Guides', says: 'How to test a store, run a node, and work on cutcheck.',
-      pages: [...guides, 'README.md', 'tla/assumptions.md', 'conformance/README.md',
+      pages: [...guides, 'README.md',
         'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/safety/openraft/README.md',
         ...readdirSync(join(root, STORES)).sort().flatMap((store) => markdownIn(root, `${STORES}/${store}`)),
         'conformance/adapters/safety/etcd-raft/README.md', 'conformance/adapters/go-codec/README.md',

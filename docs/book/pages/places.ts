@@ -6,8 +6,12 @@ import { posix } from 'node:path';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { anchorOf } from './anchors.js';
 
+/** The index of the manual, which lists all guides in reading order. */
+export const MANUAL = 'docs/README.md';
+
 /** The page that is made from a file of the repository. */
 export function pageOf(path: string): string {
+  if (path === MANUAL) return 'guides.html';
   const module = /^tla\/(\w+)\.tla$/.exec(path)?.[1];
   if (module !== undefined) return `model-${module.toLowerCase()}.html`;
   return path.endsWith('.md') ? path.replace(/\.md$/, '.html') : `${path}.html`;

@@ -11,13 +11,13 @@ import { fileHtml, sourceReader } from '../code/panel.js';
 import { checksOf, clauseTags, traceability } from '../code/traceability.js';
 import { chapterHtml } from './chapter.js';
 import { clausesPage } from './clauses-page.js';
-import { contentsOf, milestoneOf, pagesTable, type Part } from './contents.js';
+import { contentsOf, milestoneOf, type Part } from './contents.js';
 import { withPlayers } from './finding.js';
 import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
 import { contentsHtml, milestoneWords, openingText, type Listed } from './opening.js';
 import { pageHtml, playPage, type Neighbour, type PageParts } from './page.js';
-import { DESIGN_MAP, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
+import { DESIGN_MAP, MANUAL, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
 import { rulesPage } from './rules-page.js';
 import { namesFunctions, stepsHtml } from './steps.js';
 import { searchEntries, type Entry, type Made } from './search-index.js';
@@ -79,7 +79,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
     { page: 'index.html', title: 'What a cutover is' });
   inTurn(findings.pages.map((path, at) => ({ part: findings, path, above: at === 0 ? '' : above(pageOf(path), pageOf(findings.pages[0] ?? ''), 'Findings') })), null);
   inTurn(guides.pages.map((path) => ({ part: guides, path, above: above(pageOf(path), 'guides.html', 'Guides') })), null);
-  write({ page: 'guides.html', title: 'Guides', text: markdown.render(pagesTable(read('README.md')), envOf('README.md', 'guides.html')) });
+  write({ page: 'guides.html', title: 'Guides', text: markdown.render(body(read(MANUAL)), envOf(MANUAL)) });
 
   // Pages that are made from tables.
   const table = (name: string, text: string): void => {
