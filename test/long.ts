@@ -1,22 +1,23 @@
 /**
  * The test files that `npm test` leaves out, and what each shows. `npm run test:all` runs them too, first those in COUNTED, each group in this order.
+ * Files that compile the same Go or Rust dependencies stand apart, so that the later one finds them in the cache.
  * Keep the longest first, so that no processor is idle in the end. A new file belongs here above ten CPU seconds.
  */
 export const LONG: Readonly<Record<string, string>> = {
-  'commands-end': 'every command ends where what it waits for never comes',
   'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
-  'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
-  'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'walk-through': 'the walk-through from hashicorp/raft to a CI job: its commands, and their output',
+  'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
   'operate': 'members of a group come, go and come back while clients write',
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
+  'safety-rust': 'the Rust kit of the profile safety, under cargo test',
+  'commands-end': 'every command ends where what it waits for never comes',
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',
   'killed-node': 'a node that is killed under load, or asked by hostile callers',
   'several-groups': 'three groups are cut over while clients write and a leader dies',

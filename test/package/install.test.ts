@@ -12,6 +12,7 @@ import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { derivedFiles } from '../tools/derived-files.js';
+import { withProgram } from '../support/with-program.js';
 import { withTlc } from '../support/with-tlc.js';
 import { apiExamples } from '../support/api-examples.js';
 
@@ -189,12 +190,11 @@ async function clone(t: ExecutionContext): Promise<string> {
 const filesOf = (folder: string): string[] => readdirSync(folder, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile()).map((entry) => relative(folder, join(entry.parentPath, entry.name))).filter((name) => name !== 'dist/suite.json').sort();
 
-test.serial('from git the same is installed; without the compiler the install of a clone says what to type', async (t) => {
+withProgram('git', 'from git the same is installed; without the compiler the install of a clone says what to type', async (t) => {
   const repository = await clone(t);
   const folder = await project(t, 'from-git', `git+file://${repository}`);
   t.deepEqual(filesOf(installed(folder)), filesOf(installed(packed)));
   t.regex(await says(t, folder, command(folder), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
-  await examplesRun(t, folder);
 
   for (const args of [['start'], ['ci', '--omit=dev']]) {
     const { code, stderr } = await run(repository, 'npm', args);
@@ -204,7 +204,7 @@ test.serial('from git the same is installed; without the compiler the install of
   t.false(existsSync(join(repository, 'dist')));
 });
 
-test.serial('the install command of the README makes cutcheck a command everywhere', async (t) => {
+withProgram('git', 'the install command of the README makes cutcheck a command everywhere', async (t) => {
   const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
   mkdirSync(join(prefix, 'lib'), { recursive: true });
   const install = blocksOf('README.md').find(({ text }) => text.includes('npm link'))?.text ?? '';

@@ -7,6 +7,6 @@ const required = (process.env['CUTCHECK_REQUIRE_PROGRAMS'] ?? '') !== '';
 export function withProgram(
   program: 'git' | 'openssl', title: string, work: (t: ExecutionContext) => void | Promise<void>,
 ): void {
-  if (required || spawnSync(program, ['version']).status === 0) test(title, work);
+  if (required || spawnSync(program, ['version']).status === 0) test.serial(title, work);
   else test.skip(`${title} (not run: no ${program} on this machine)`, work);
 }
