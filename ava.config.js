@@ -5,7 +5,12 @@ import process from 'node:process';
 
 export default async function configuration({ projectDir }) {
   const args = process.argv.slice(2);
-  const common = { timeout: '30m', workerThreads: false, require: ['./dist/test/tools/test-run/worker-setup.js'] };
+  const common = {
+    timeout: '30m',
+    workerThreads: false,
+    nodeArguments: ['--stack-size=3900'],
+    require: ['./dist/test/tools/test-run/worker-setup.js'],
+  };
   // A built file runs as it is.
   if (args.some((arg) => /(^|\/)dist\//.test(arg))) return { ...common, files: ['dist/**/*.test.js'] };
 

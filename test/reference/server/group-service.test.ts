@@ -82,7 +82,8 @@ test('a client finds the leader from any member, also after its death, and a new
   await Promise.all([...nodes.values()].map((node) => node.close()));
 });
 
-test('a client asks another member when one is silent', async (t) => {
+// Alone: beside the other tests, a busy machine lets the member that answers miss the short timeout.
+test.serial('a client asks another member when one is silent', async (t) => {
   const silent = createServer((socket) => { socket.unref(); }).unref().listen(0, '127.0.0.1');
   await new Promise((resolve) => { silent.once('listening', resolve); });
   const bound = silent.address();
@@ -97,6 +98,6 @@ test('a client asks another member when one is silent', async (t) => {
   await t.throwsAsync(get, { instanceOf: CallFailed });
   // On a busy machine the other one may be too late as well. A client that did not change would fail each time.
   let answered = false;
-  for (let tries = 0; !answered && tries < 10; tries += 1) answered = await get().then(() => true, () => false);
+  for (let tries = 0; !answered && tries < 60; tries += 1) answered = await get().then(() => true, () => false);
   t.true(answered);
 });

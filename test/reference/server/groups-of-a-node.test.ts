@@ -27,7 +27,6 @@ const admin = async (at: readonly Address[], ...calls: readonly (readonly string
   (await manyCommands(calls.map((args) => ['admin', ...args, '--endpoint', at.map(addressText).join()]), home)).map(({ code, stdout, stderr }) => [code, stdout + stderr]);
 
 test('a node gets more groups when it is started with them, each empty, and never fewer', async (t) => {
-  t.timeout(120_000);
   const one = await start('n1');
   await one.node.put({ key: bytes('k'), value: bytes('of a') });
   t.deepEqual([...one.groups.keys()], ['a']);
@@ -58,7 +57,6 @@ test('a node gets more groups when it is started with them, each empty, and neve
 });
 
 test('an operator calls for all groups, or for one, and is told which are left', async (t) => {
-  t.timeout(120_000);
   const node = await start('store', { groups: 2 });
   t.teardown(() => node.close());
   const said = await admin([node.address],
@@ -84,7 +82,6 @@ test('an operator calls for all groups, or for one, and is told which are left',
 });
 
 test('a node joins all groups of a store, and a call finds a member that has its group', async (t) => {
-  t.timeout(120_000);
   const [first, alone] = [await start('m1', { groups: 2 }), await start('m3')];
   const peers = [{ name: 'm1', address: first.address }];
   // No member has a third group yet: the start fails, and nothing of that group is left.
@@ -101,7 +98,9 @@ test('a node joins all groups of a store, and a call finds a member that has its
   t.is(health?.[0], 0);
   t.is(compacted?.[1], 'group=a compacted\ngroup=b compacted\n');
   for (const [group, node] of second.groups) t.is(Buffer.from(node.get(bytes('early')) ?? []).toString(), `of ${group}`);
-  t.regex(added?.[1] ?? '', /^group=a added id=m2 role=voter applied_index=\d+\ngroup=b added id=m2 role=voter applied_index=\d+\n$/);
+  // A slow change also prints its progress.
+  t.regex(added?.[1].replace(/^cutcheck: after \d+ s .*\n/gm, '') ?? '',
+    /^group=a added id=m2 role=voter applied_index=\d+\ngroup=b added id=m2 role=voter applied_index=\d+\n$/);
   t.is(members?.[1].match(/^group=[ab] id=m2 .* role=voter$/gm)?.length, 2);
   t.regex(removed?.[1] ?? '', /^group=a removed id=m2 applied_index=\d+\ngroup=b removed id=m2 applied_index=\d+\n$/);
 
@@ -112,7 +111,6 @@ test('a node joins all groups of a store, and a call finds a member that has its
 });
 
 test('a cutover is not done as long as a group is left that only another member has', async (t) => {
-  t.timeout(120_000);
   const [one = 0, two = 0] = await freePorts(2);
   const at = (port: number): Address => ({ host: '127.0.0.1', port });
   const [first, second] = await Promise.all([

@@ -19,6 +19,8 @@ export default {
   timeout: '30m',
   // A process has a CPU time of its own, and its crash ends no other file.
   workerThreads: false,
+  // The stack of a worker thread, in KiB. Some tests build deeply nested input.
+  nodeArguments: ['--stack-size=3900'],
   // These would reorder the files, or leave some to other machines.
   cache: false,
   utilizeParallelBuilds: false,
