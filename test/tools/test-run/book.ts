@@ -1,15 +1,20 @@
-/** Some tests read the book as it was built, and `npm run build` does not build it. */
+/** Some tests read the book or its player as they were built, and `npm run build` builds neither. */
 import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
 const READERS = /^(book|install$|player(?!-columns|-report))/;
 
-/** Builds the book if one of these test files reads it, and it is older than the code. */
+/** Builds what these test files read, if it is missing or older than the code. */
 export function buildBookFor(root: string, names: readonly string[]): void {
   const builtAt = (file: string): number => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const isStale = builtAt('dist/book/index.html') < builtAt('dist/.tsbuildinfo');
-  if (isStale && names.some((name) => READERS.test(name))) {
+  const isStale = (file: string): boolean => builtAt(file) < builtAt('dist/.tsbuildinfo');
+  if (isStale('dist/book/index.html') && names.some((name) => READERS.test(name))) {
     execFileSync('npm', ['run', '--silent', 'book'], { cwd: root, stdio: 'inherit' });
+  }
+  // Every report embeds the player, but only one short file tests it there.
+  const player = 'dist/book/player.js';
+  if (builtAt(player) === 0 || (isStale(player) && names.includes('player-report'))) {
+    execFileSync(process.execPath, ['dist/docs/book/player/build.js'], { cwd: root, stdio: 'inherit' });
   }
 }
