@@ -50,7 +50,10 @@ export interface Plan {
 }
 
 /** What is judged: vectors, and scenarios where the library has them. */
-export type Judged = Library & Partial<Pick<Suite, 'scenarios' | 'scenarioChecks' | 'invariantChecks'>>;
+export type Judged = Library & Partial<Pick<Suite, 'scenarios' | 'scenarioChecks' | 'invariantChecks'>> & {
+  /** The checks of vectors that belong to a later milestone. An adapter may declare their formats. */
+  readonly laterChecks?: readonly Check[];
+};
 
 /** What an adapter with `"wire": "own"` does not have. */
 const SUITE_LAYOUT = 'the entry layout of the suite';
@@ -73,6 +76,7 @@ export function libraryUpTo(library: Judged, milestone: Milestone, profile: Prof
   const fits = (stage: Stage | undefined): boolean => stage !== undefined && !isLater(stage, milestone);
   const stages = new Map(scenarios.map(({ scenario }) => [scenario.id, stagesOf(scenario, profile)]));
   const checks = scenarioChecks.filter(({ scenario, spec }) => fits(stages.get(scenario)?.checks.get(spec.check)));
+  const isDue = ({ format, clause }: Check): boolean => fits(stageOfVectors(format, clause));
   const isWhole = (id: string): boolean => fits(stages.get(id)?.steps.at(-1));
   const shortened = (loaded: LoadedScenario): LoadedScenario => {
     const { id, steps } = loaded.scenario;
@@ -82,7 +86,8 @@ export function libraryUpTo(library: Judged, milestone: Milestone, profile: Prof
   };
   return {
     ...library,
-    checks: library.checks.filter(({ format, clause }) => fits(stageOfVectors(format, clause))),
+    checks: library.checks.filter(isDue),
+    laterChecks: library.checks.filter((check) => !isDue(check)),
     scenarios: scenarios.map(shortened).filter(({ scenario }) => scenario.steps.length > 0),
     scenarioChecks: checks,
     invariantChecks: invariantChecks.filter(({ clause }) => fits(stageOfClause(clause)))
@@ -221,10 +226,11 @@ export function requiredClauses(profile: Profile, level: Level): ClauseId[] {
 }
 
 /** What was declared and means nothing here: most often a name that is misspelt. */
-function notes(library: Library, hello: HelloReply): string[] {
-  const formats = new Set([...library.checks, ...library.unjudged].map(({ format }) => format));
+function notes(library: Judged, hello: HelloReply): string[] {
+  const checks = [...library.checks, ...library.laterChecks ?? []];
+  const formats = new Set([...checks, ...library.unjudged].map(({ format }) => format));
   const isClause = (id: string): id is ClauseId => Object.hasOwn(clauses, id);
-  const judged = new Set(library.checks.map((check) => `${check.class} of ${check.format}`));
+  const judged = new Set(checks.map((check) => `${check.class} of ${check.format}`));
   return [
     ...Object.keys(hello.formats).filter((name) => !formats.has(name))
       .map((name) => `the adapter declares the format "${printable(name)}", which this suite does not have (it has ${[...formats].sort().join(', ')})`),

@@ -18,6 +18,7 @@ test('under proposal, 6E-1 alone passes its milestone', async (t) => {
   const report = await atMilestone('6e-1', 'proposal', '6E-1');
   t.regex(report.headline, /^conformant: up to 6E-1, /);
   t.not(report.partial, null);
+  t.deepEqual(report.notes.filter((note) => note.includes('declares')), []);
   t.deepEqual(report.milestones?.map(({ name, required }) => required && name), ['base', '6E-1', false, false, false]);
 });
 
