@@ -49,7 +49,7 @@ export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
     reached = latest([reached, stageOfStep(step, scenario, profile)]);
     const before = reached;
     for (const check of checksOf(step)) {
-      const stage = latest([before, stageOfCheck(check, step)]);
+      const stage = latest([before, stageOfCheck(check, step, scenario)]);
       checks.set(check.check, stage);
       // Later steps rely on a refusal or a halt that the profile demands.
       const isDemanded = ['both', profile].includes(profileOf(check));
@@ -95,11 +95,14 @@ const allowed = ({ expect, any_of: anyOf = [] }: ScenarioCheckSpec): readonly Ex
 const allowsSuccess = (check: ScenarioCheckSpec): boolean =>
   allowed(check).length === 0 || allowed(check).some((expected) => kindExpected(expected) === 'ok');
 
-function stageOfCheck(check: ScenarioCheckSpec, step: WrittenStep): Stage {
+function stageOfCheck(check: ScenarioCheckSpec, step: WrittenStep, { steps }: Scenario): Stage {
   const isRepair = profileOf(check) === 'repaired';
   const isStart = 'op' in step && step.op === 'open';
   // A start that only the repaired design refuses needs a guard.
   if (isRepair && isStart && !allowsSuccess(check)) return '6E-3';
+  // Only a guard notices a sidecar from before the cutover.
+  const editsSidecar = steps.some((one) => 'file' in one && one.file === 'sidecar');
+  if (check.clause === 'base/older-state' && editsSidecar) return '6E-3';
   const stage = stageOfClause(check.clause);
   if (check.clause === 'repair/no-early-index') return stage;
   return latest([stage, isRepair ? '6E-2' : 'base', stageOfPattern(check.expect)]);
