@@ -46,6 +46,8 @@ export const LONG: Readonly<Record<string, string>> = {
   'rehearse-verdicts': 'rehearsals of a sound store, and of faulty ones',
   'shown-runs': 'pages say what comes of their runs',
   'walk-keys': 'the reference does what the model of the keys of a node does',
+  'go-store-whole': 'the Go store conforms under both profiles',
+  'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'upgrade': 'a group whose members become new ones, one after the other',
   'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',

@@ -25,6 +25,13 @@ for (const [language, commandOf] of Object.entries(ADAPTERS)) {
     t.is(passed, total);
     t.true(total > 250, `${total} checks`);
   });
+  withTool(language, `the kit in ${language} declares what it answers, until the store decides that`, (t) => {
+    const selected = ['--run', 'disk/log/*', '--run', 'halt/again-after-restart/*'];
+    const marked = judged(t, selected, commandOf()).kit?.checks ?? [];
+    t.true(marked.includes('disk/log/hole-is-refused'));
+    t.true(marked.includes('halt/again-after-restart/appends-nothing-more'));
+    t.deepEqual(judged(t, selected, commandOf('--decides')).kit?.checks ?? [], []);
+  });
   withTool(language, `the kit in ${language} translates entries`, (t) => {
     const { notes } = judged(t, ['--run', 'dispatch/**', '--run', 'halt/**', '--run', 'keys/**'], commandOf('--own'));
     t.regex(notes.join('\n'), /left out, since the adapter declares "wire": "own"/);
@@ -48,6 +55,18 @@ const PROJECTS: Readonly<Record<string, Project>> = {
   },
 };
 
+/** The example checks neither appends nor commits, and says that it does. */
+const DECIDES: Readonly<Record<string, readonly Edit[]>> = {
+  typescript: [
+    ['adapter.ts', '  open:', '  decides: { log: true },\n  open:'],
+    ['store.ts', '  async close(', '  commit(): void {}\n\n  async close('],
+  ],
+  python: [
+    ['adapter.py', '    open=', '    decides=["log"],\n    open='],
+    ['store.py', '    def close(', '    def commit(self, index):\n        pass\n\n    def close('],
+  ],
+};
+
 for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJECTS)) {
   /** Runs the example of a new project with some changes. */
   const changed = (t: ExecutionContext, ...edits: readonly Edit[]): ReturnType<typeof run> => {
@@ -64,6 +83,11 @@ for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJ
     const { status, stdout } = changed(t, breaks);
     t.is(status, 1);
     t.regex(stdout, /the outcome "fault": .*boom.* \(if the store refuses with this error, add it to "reasons"\)/);
+  });
+  withTool(language, `the kit in ${language} hides no mistake of a store that decides about its log`, (t) => {
+    const { status, stdout } = changed(t, ...DECIDES[language] ?? []);
+    t.is(status, 1);
+    t.regex(stdout, /FAIL disk\/log\/hole-is-refused/);
   });
   withTool(language, `a state machine in memory gets its log again from the kit in ${language}`, (t) => {
     t.is(changed(t, forgets).status, 1);

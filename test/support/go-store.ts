@@ -36,48 +36,49 @@ const UNWRAP_THEN_DECODE = `	if e.Type == "normal" && len(e.Data) > 0 && n.above
 	return payload, ok, nil
 `;
 const UNWRAP = '	payload, ok, err := n.plaintext(e)\n';
+const AWAIT = 'n.awaitResult(l.ctx, p); err != nil {\n		return ';
 const HALT = '	if err != nil {\n		return n.halt(err)\n	}\n';
 
 export const MISTAKES = {
   1: {
     title: 'the dispatch rule is not strict',
     edits: [['6e2_apply_hook.go', 'index > n.sidecar.Cutover', 'index >= n.sidecar.Cutover']],
-    fails: [],
+    fails: ['dispatch/sealed-at-or-below/below-stays-closed'],
   },
   2: {
     title: 'the unwrap comes before the proposal is decoded',
     edits: [['6e2_apply_hook.go', DECODE_THEN_UNWRAP, UNWRAP_THEN_DECODE]],
-    fails: [],
+    fails: ['dispatch/around-the-cutover/decoded-before-unwrapped'],
   },
   3: {
     title: 'the gate does not exempt the source tag of the admin',
     edits: [['6e2_intake.go', '(!blocked || from == sourceEncryptionAdmin)', '!blocked']],
-    fails: [],
+    fails: ['barrier/six-steps/step-3-passes-the-hold'],
   },
   4: {
     title: 'a start does not set the wrap switch',
     edits: [['6e3_guards.go', '		n.restoreWrapSwitch,\n', '']],
-    fails: [],
+    fails: ['barrier/restart-when-applied/switch-on-at-the-start'],
   },
   5: {
     title: 'the barrier does not drain',
     edits: [['6e2_barrier.go', 'return n.inFlight() == 0', 'return true']],
-    fails: [],
+    fails: ['barrier/waits-one-by-one/drain-waits-again'],
   },
   6: {
     title: 'an entry that does not unwrap is skipped',
     edits: [['6e2_apply_hook.go', UNWRAP + HALT, UNWRAP]],
-    fails: [],
+    fails: ['halt/what-does-not-open/flipped-tag'],
   },
   7: {
     title: 'the guard against cutover divergence is missing',
     edits: [['6e3_guards.go', '		n.guardCutoverDivergence, // 1, 13\n', '']],
-    fails: [],
+    fails: ['guards/order-of-the-sidecar/snapshot-before-flag'],
   },
   8: {
     title: 'the cutover reports success after losing its term',
-    edits: [['6e2_barrier.go', 'l.ctx, p); err != nil {\n		return 0, err', 'l.ctx, p); err != nil {\n		return p.index, nil']],
-    fails: [],
+    edits: [['6e2_barrier.go', `${AWAIT}0, err`, `${AWAIT}p.index, nil`]],
+    fails: ['holes/h6-answer/unknown', 'barrier/term-lost-at-each-phase/lost-when-proposed'],
   },
 } as const satisfies Readonly<Record<number, Mistake>>;
 

@@ -36,6 +36,7 @@ const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] =
   [/^docs\/ci\.md$/, 'sh', 'baseline'],
   [/^docs\/walk-through\.md$/, 'sh', 'walk-through'],
   [/^docs\/tutorial(-\d)?\.md$/, 'sh', 'tutorial'],
+  [/^conformance\/adapters\/go-store\//, 'sh', 'go-store-whole'],
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
   [/^conformance\/adapters\/typescript-store\//, 'sh', 'install'],
   [/^conformance\/adapters\/safety\/templates\/go\//, 'sh', 'safety-go'],

@@ -18,5 +18,6 @@ await serve(replicas({
   reasons: REASONS,
   operations: { compact: (store) => store.compact() },
   declare: { caps: ['disk.dir', 'crash.points', 'compact'], files, crashPoints: CRASH_POINTS, choices: { 'base/sidecar-json': 'strict' } },
+  ...process.argv.includes('--decides') && { decides: { log: true, halts: true } },
   ...own && { format: formatOf(aead) },
 }));

@@ -33,6 +33,9 @@ async function answer([call, id, args]: readonly [string, string, unknown]): Pro
       const refused = await store.apply(BigInt(Number(args)), (payload) => given.push(Buffer.from(payload).toString('hex')));
       return { given, refused: reasonsOf(refused, REASONS) };
     }
+    case 'commit':
+      await store.commit(BigInt(Number(args)));
+      return {};
     case 'compact': return store.compact();
     case 'state': return store.state();
     case 'close':

@@ -60,11 +60,15 @@ export class ReferenceStore implements Store {
 
   async apply(index: bigint, give: Give): Promise<Error | void> {
     this.#taps.give = give;
-    this.#replica.commit(raftIndex(index));
+    await this.commit(index);
     const { results, halted } = await telling(this.#replica.apply({ to: raftIndex(index) }));
     if (halted !== null) throw named(halted.refusal);
     const refused = results.at(-1)?.refused;
     return refused === undefined ? undefined : named(refused);
+  }
+
+  async commit(index: bigint): Promise<void> {
+    await telling(Promise.resolve().then(() => this.#replica.commit(raftIndex(index))));
   }
 
   again(index: bigint, give: Give): Promise<Error | void> {

@@ -61,6 +61,9 @@ class ReferenceStore:
 
     again = apply
 
+    def commit(self, index):
+        call("commit", self.id, index)
+
     def state(self):
         state = call("state", self.id)
         return {**state, **{name: int(state[name]) for name in ("applied", "first", "last")}}
@@ -77,6 +80,7 @@ class Own:
 
 serve(replicas(
     name="reference behind five functions", open=ReferenceStore, reasons=reasons, format=Own() if "--own" in sys.argv else None,
+    decides=["log", "halts"] if "--decides" in sys.argv else [],
     operations={"compact": lambda store, args: call("compact", store.id)}, declare={"caps": ["disk.dir", "compact"], "files": {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**", "fsm": "fsm/**"},
              "choices": {"base/sidecar-json": "strict"}},
 ))

@@ -1,0 +1,95 @@
+/** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { buildGoStore, MISTAKES, withGo, type Edit, type Mistake } from '../support/go-store.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-mistakes-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+function judge(edits: readonly Edit[], checks: readonly string[], ...options: readonly string[]): Report {
+  const { stdout } = spawnSync(process.execPath, [
+    join(packageRoot(), 'dist/conformance/cli/main.js'), 'run', '--json', '--slow', '10', '--jobs', '1', ...options,
+    ...checks.flatMap((check) => ['--run', check]), '--', buildGoStore(home, edits),
+  ], { cwd: home, encoding: 'utf8', maxBuffer: 1 << 26 });
+  return reportSchema.parse(JSON.parse(stdout));
+}
+
+const failed = ({ failures }: Report): string[] => [...new Set(failures.map(({ check }) => check))].sort();
+
+const LEAVES_ALL_TO_THE_KIT: Edit = ['main.go', '{Log: true, Halts: true, Outcomes: true}', '{}'];
+
+/** Mistakes in what the kit would decide for a store without `Decides`. */
+const IN_DECISIONS: Mistake = {
+  title: 'wrong answers that the kit could have given',
+  edits: [
+    ['base_log.go', '		return errCommitBeyondLog\n', '		return nil\n'],
+    ['base_log.go', '	if n.halted {\n		return errHalted\n	}\n', ''],
+    ['base_leader.go', 'return because(cutcheck.ErrUnknown, err)', '_ = cutcheck.ErrUnknown\n		return err'],
+    ['6e2_barrier.go', 'because(cutcheck.ErrUnknown, cause)', 'cause'],
+    ['repair_gate.go', '	case n.leader == nil:\n		return errNotLeader\n', ''],
+  ],
+  fails: [
+    'barrier/caller-goes-behind-the-append/fate-unknown',
+    'disk/log/commit-behind-the-end',
+    'halt/again-after-restart/appends-nothing-more',
+    'holes/h6-answer/unknown',
+    'intake/leader-alone/no-transfers',
+    'intake/what-callers-are-told/cancelled-behind-the-append',
+    'intake/what-callers-are-told/term-lost-behind-the-append',
+  ],
+};
+
+const IN_THE_CALL: Mistake = {
+  title: 'the call ignores a member that is not capable, and has a wrong code',
+  edits: [
+    ['6e1_capability.go', '!cutcheck.OrZero(r.EncryptionCapable), ', ''],
+    ['6e1_enable.go', '"INVALID_ARGUMENT"', '"INTERNAL"'],
+  ],
+  fails: ['admin/order-of-the-cutover/proposer-before-epoch', 'admin/stale-member/incapable-learner'],
+};
+
+for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_DECISIONS, IN_THE_CALL]) {
+  withGo(`fails: ${title}`, (t) => {
+    const report = judge(edits, fails);
+    t.is(report.verdict, 'nonconformant');
+    t.deepEqual(failed(report).filter((check) => fails.includes(check)), [...fails].sort());
+  });
+}
+
+withGo('a check that passes only because the kit answers it is marked', (t) => {
+  const report = judge([...IN_DECISIONS.edits, LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
+  t.deepEqual(failed(report), []);
+  t.deepEqual(report.kit?.checks.toSorted(), [...IN_DECISIONS.fails]);
+});
+
+withGo('a false success fails also if the store leaves outcomes to the kit', (t) => {
+  const { edits, fails } = MISTAKES[8];
+  t.deepEqual(failed(judge([...edits, LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
+});
+
+withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', (t) => {
+  const ignoresHalt: Edit = ['main.go', '		if n.halted {\n			return reply, errHalted\n		}\n', ''];
+  t.is(judge([ignoresHalt], ['clause:base/halted-replica']).verdict, 'nonconformant');
+  t.deepEqual(failed(judge([ignoresHalt, LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
+});
+
+/** The two treatments of duplicates that 6E-2/replay-from-applied allows. */
+const DUPLICATES: Readonly<Record<string, readonly Edit[]>> = {
+  'leaves duplicates out': [],
+  'reports duplicates as dropped': [['../go-kit/replica.go', 'result = Applied{}\n', 'result.Outcome = "drop"\n']],
+};
+
+for (const [treatment, edits] of Object.entries(DUPLICATES)) {
+  withGo(`a store that ${treatment} survives its crashes`, (t) => {
+    const scenarios = ['replay/from-below-the-cutover/**', 'entries/refused-without-a-halt/**'];
+    const report = judge(edits, scenarios, '--crash', 'fsm.written');
+    t.deepEqual(failed(report), []);
+    t.true(report.crashes.run > 10);
+    t.is(report.crashes.survived, report.crashes.run);
+  });
+}

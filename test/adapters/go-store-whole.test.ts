@@ -1,0 +1,44 @@
+/** The second implementation of Stage 6E passes the whole suite, with the commands of its README. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
+import { blocksOf, isRun } from '../support/page-blocks.js';
+
+const root = packageRoot();
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-store-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+/** The commands run in a copy, so that they leave nothing in the repository. */
+for (const part of ['go.mod', 'go-kit', 'go-store']) {
+  cpSync(join(root, 'conformance/adapters', part), join(home, 'conformance/adapters', part), { recursive: true });
+}
+const env = { ...GO_ENV, CLI: join(root, 'dist/conformance/cli/main.js') };
+const commands = blocksOf('conformance/adapters/go-store/README.md').filter(isRun).map(({ text }) => text);
+
+withGo('the Go store is formatted, and passes go vet', (t) => {
+  t.is(execFileSync('gofmt', ['-l', '.'], { cwd: GO_STORE, encoding: 'utf8' }), '');
+  t.is(execFileSync('go', ['vet', '.'], { cwd: GO_STORE, env, encoding: 'utf8' }), '');
+});
+
+test('the README has one command for each profile', (t) => {
+  t.is(commands.length, 2);
+});
+
+for (const [at, profile] of ['repaired', 'proposal'].entries()) {
+  withGo(`the Go store conforms under the profile ${profile}`, (t) => {
+    const command = (commands[at] ?? '').replace('npx cutcheck run', () => 'node "$CLI" run --slow 10');
+    const { status, stdout, stderr } = spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
+    t.is(status, 0, stdout + stderr);
+    t.regex(stdout, new RegExp(`^conformant: go-store, level L2, profile ${profile}`, 'm'));
+    const report = reportSchema.parse(JSON.parse(readFileSync(join(home, 'cutcheck-report/report.json'), 'utf8')));
+    t.is(report.partial, null);
+    t.is(report.milestones?.length, 5);
+    t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 30 && failed === 0));
+    t.false(report.clauses.missing.includes('6E-1/capability-check'));
+  });
+}
