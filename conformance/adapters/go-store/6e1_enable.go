@@ -78,6 +78,8 @@ func (n *node) checkMayCutOver() error {
 		return errNotLeader
 	case n.sidecar.Active.Raft == 0:
 		return errNotBootstrapped
+	case !n.repaired && n.sidecar.Cutover != 0: // the design document answers without a look at the gate
+		return nil
 	case !n.gateOpen(sourceUser):
 		return errCutoverInProgress
 	case n.sidecar.Cutover == 0 && n.groups != 1:
