@@ -21,7 +21,11 @@ function judge(edits: readonly Edit[], checks: readonly string[], ...options: re
 
 const failed = ({ failures }: Report): string[] => [...new Set(failures.map(({ check }) => check))].sort();
 
-const LEAVES_ALL_TO_THE_KIT: Edit = ['main.go', '{Log: true, Halts: true, Outcomes: true}', '{}'];
+/** The store as it would be without `Decides`: its cutover returns only when the steps have ended. */
+const LEAVES_ALL_TO_THE_KIT: readonly Edit[] = [
+  ['main.go', '{Log: true, Halts: true, Outcomes: true}', '{}'],
+  ['6e2_barrier.go', 'cause := n.await(ctx,', 'cause := n.await(context.Background(),'],
+];
 
 /** Mistakes in what the kit would decide for a store without `Decides`. */
 const IN_DECISIONS: Mistake = {
@@ -62,20 +66,20 @@ for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_D
 }
 
 withGo('a check that passes only because the kit answers it is marked', (t) => {
-  const report = judge([...IN_DECISIONS.edits, LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
+  const report = judge([...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
   t.deepEqual(failed(report), []);
   t.deepEqual(report.kit?.checks.toSorted(), [...IN_DECISIONS.fails]);
 });
 
 withGo('a false success fails also if the store leaves outcomes to the kit', (t) => {
   const { edits, fails } = MISTAKES[8];
-  t.deepEqual(failed(judge([...edits, LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
+  t.deepEqual(failed(judge([...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
 });
 
 withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', (t) => {
   const ignoresHalt: Edit = ['main.go', '		if n.halted {\n			return reply, errHalted\n		}\n', ''];
   t.is(judge([ignoresHalt], ['clause:base/halted-replica']).verdict, 'nonconformant');
-  t.deepEqual(failed(judge([ignoresHalt, LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
+  t.deepEqual(failed(judge([ignoresHalt, ...LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
 });
 
 /** The two treatments of duplicates that 6E-2/replay-from-applied allows. */
