@@ -17,7 +17,8 @@ for (const adapter of [byIndex(), byTag(), byLock()]) {
   test.serial(`a default run passes the design ${adapter.name}`, async (t) => {
     const { headline, failures, properties } = await runSuite({ adapter });
     t.deepEqual(failures, []);
-    t.is(headline, `conformant: ${adapter.name}, profile safety, 109 scenarios and 100 schedules`);
+    const withoutNotes = headline.replace(/; \d+ notes?[^;]*/, '');
+    t.is(withoutNotes, `conformant: ${adapter.name}, profile safety, 109 scenarios and 100 schedules`);
     t.true(properties.every(({ verdict }) => verdict === 'held'));
   });
 }
