@@ -3,7 +3,7 @@
  * npm fetches the dependencies where its cache does not have them.
  */
 import { execFile, spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -115,11 +115,8 @@ test.serial('the TypeScript project of the profile safety installs and passes, a
   t.is(blocksOf('conformance/adapters/safety/templates/typescript/README.md')[0]?.text, 'npm install\nnpm start\n');
   await says(t, join(home, 'store'), 'npm', ['install']);
   // The test safety-commands has the full run of this example.
-  const manifest = join(home, 'store/package.json');
-  const text = readFileSync(manifest, 'utf8');
-  t.true(text.includes('cutcheck run -- '));
-  writeFileSync(manifest, text.replace('cutcheck run -- ', "cutcheck run --run 'safety/leader/*' -- "));
-  t.regex(await says(t, join(home, 'store'), 'npm', ['start']), /^conformant: .*my-store, profile safety/m);
+  const printed = await says(t, join(home, 'store'), 'npm', ['start', '--', '--run', 'safety/leader/*']);
+  t.regex(printed, /^conformant: in part, my-store, profile safety/m);
 });
 
 test.serial('the example store of Stage 6E installs and passes, as its README says', async (t) => {
