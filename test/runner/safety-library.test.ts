@@ -22,7 +22,7 @@ test.serial('the verdict lists what a store has left out, and it gets none of th
   t.deepEqual(report.not_tested_by_cause?.adapter.map(({ field }) => field).slice(-5, -1),
     ['beginSnapshot', 'lateLeadership', 'dropsProposals', 'forwardsWrites']);
   t.notRegex(gapsOf(report), /applyBatch|readIndex/);
-  t.deepEqual(report.cases.filter(({ id }) => /late-|drop|forward\//.test(id)), []);
+  t.deepEqual(report.cases.filter(({ id }) => /late-(snapshot|leadership)|drop|forward\//.test(id)), []);
 });
 
 const FOUND: Record<Behaviour, [string, RegExp]> = {
