@@ -32,6 +32,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'safety-known-failures': 'a list of known failures is stable and hides nothing, and each cause gets its steps',
   'safety-later-keys': 'ciphers that go wrong after a rotation, behind an encoding or with a short period',
   'safety-stable-lists': 'wildcards and unreached checks in a list of known failures, and --strict',
+  'safety-rare-states': 'bugs that need a rare state, each beside the same store without it',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'safety-habits': 'stores that batch, or take snapshots on their own schedule; released cases keep their steps',
   'replay-requests': 'replay prints the requests and replies of the profile safety',
@@ -124,7 +125,7 @@ export const COUNTED: readonly string[] = [
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
-  'safety-later-keys', 'safety-stable-lists', 'crash-counterexamples',
+  'safety-later-keys', 'safety-stable-lists', 'safety-rare-states', 'crash-counterexamples',
   'safety-ciphers', 'safety-known-failures', 'released',
 ];
 

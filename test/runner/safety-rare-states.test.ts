@@ -60,6 +60,21 @@ test.serial('a halt in the positive control is reported as that, and not as comp
   t.notRegex(gaps, /compressed\?/);
 });
 
+test.serial('a counterexample names the refused start, and says whether a second one recovers', async (t) => {
+  const lastStepOf = async (bug: Bug, id: string) =>
+    (await runCases(versionedStore(bug, UPGRADES), id)).failures[0]?.steps.at(-1);
+  t.is(await lastStepOf('cannot upgrade an empty node', 'upgrade-0/empty'),
+    'n1 refuses to start in its next generation. A second start fails too.');
+  // n2 and n3 are upgraded in the recovery, and have the same bug.
+  t.regex(await lastStepOf('fails once after an upgrade', 'upgrade-0/empty') ?? '',
+    /^n1 refuses to start in its next generation\. After a second start, "no halt" is violated: n2 halts at its/);
+  t.is(await lastStepOf('fails its first restart', 'restart/all'),
+    'n1 refuses to start. A second start succeeds, and the store recovers.');
+  // A new process would not have the refused snapshot, and so would seem to recover.
+  t.notRegex(await lastStepOf('keeps a snapshot that it cannot read', 'upgrade-0/new-snapshot-then-restart') ?? '',
+    /second start/);
+});
+
 /** Plays steps on a store without values, whose last reply to `open` is given. */
 async function restartWith(t: ExecutionContext, steps: string, lastOpen: object) {
   let opens = 0;

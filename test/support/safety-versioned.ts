@@ -9,7 +9,8 @@ export type Bug =
   | 'takes a version before its barrier' | 'takes the version of a forwarded write from the follower'
   | 'misses a cutover that a snapshot brings' | 'ignores the keys of its first snapshot'
   | 'cannot rotate after an upgrade' | 'cannot upgrade an empty node' | 'keeps a snapshot that it cannot read'
-  | 'does not authenticate its snapshots' | 'halts at a slow timer once it encrypts';
+  | 'does not authenticate its snapshots' | 'halts at a slow timer once it encrypts'
+  | 'fails once after an upgrade' | 'fails its first restart';
 
 export interface Habits {
   /** A write waits for the next tick after its read barrier. */
@@ -46,6 +47,14 @@ export function versionedStore(bug?: Bug, habits: Habits = {}): NodeAdapter {
     if (isNew) writeFileSync(path('first-release'), `${release}`);
     const isUpgraded = readFileSync(path('first-release'), 'utf8') !== `${release}`;
     if (bug === 'cannot upgrade an empty node' && isUpgraded && !existsSync(path('log'))) throw new Error('no log');
+    if (bug === 'fails once after an upgrade' && isUpgraded) {
+      writeFileSync(path('first-release'), `${release}`);
+      throw new Error('the files were converted');
+    }
+    if (bug === 'fails its first restart' && id === 'n1' && !isNew && !existsSync(path('repaired'))) {
+      writeFileSync(path('repaired'), '');
+      throw new Error('the index was rebuilt');
+    }
     if (existsSync(path('received')) && release === 0) throw new Error('no snapshot can be loaded');
     rmSync(path('received'), { force: true });
     members.set(id, { raft, release });

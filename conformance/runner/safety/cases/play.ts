@@ -7,6 +7,7 @@ import type { SafetyScenario, Step } from '../../../suite/safety/scenario.js';
 import type { Directories } from '../../scenarios/directories.js';
 import { Untestable } from '../cluster/client.js';
 import { Cluster } from '../cluster/cluster.js';
+import { refuserOf } from '../cluster/cold-start.js';
 import type { Channel, Connection } from '../adapter/connection.js';
 import type { Counts } from '../oracle/coverage.js';
 import { ENDINGS } from './endings.js';
@@ -17,6 +18,7 @@ import { fits, patternsOf } from '../oracle/patterns.js';
 import { Violation } from '../oracle/properties.js';
 import { RaftInvariants } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
+import { canStartAgain, startAgain } from './second-start.js';
 import type { Sample } from '../oracle/search.js';
 import { deferralOf, intentOf, take } from '../cluster/steps.js';
 
@@ -104,8 +106,12 @@ export class Player {
       violation ??= new Violation('no-halt', 'a node halts when all are closed', { detail, stack, hung });
     }
     play.searchStderr(this.#connection.takeStderr());
-    this.#directories.done(root, violation !== null || play.cluster.findings.leaks.length > 0);
-    return play.result(violation);
+    // What a second start finds is no part of the result. Only a play that is shown to the user pays for one.
+    const played = play.result(violation);
+    const isShown = options.onFrame !== undefined;
+    if (isShown && violation !== null) await play.tellSecondStart(violation, this.#connection);
+    this.#directories.done(root, violation !== null || played.leaks.length > 0);
+    return played;
   }
 }
 
@@ -223,6 +229,20 @@ export class Play {
     await this.#options.onFrame(this.#camera.frame(sentence));
   }
 
+  /** If the violation is a refused start, a last step names that start, and says what comes of a second one. */
+  async tellSecondStart(violation: Violation, connection: Connection): Promise<void> {
+    const { cluster } = this;
+    const id = refuserOf(violation);
+    if (id === undefined || !canStartAgain(cluster, cluster.node(id))) return;
+    const start = this.stepsBegun.at(-1)?.op === 'upgrade' ? 'start in its next generation' : 'start';
+    // The frame shows the cluster at the refusal.
+    const { nodes } = new Camera(cluster).frame('');
+    const outcome = await startAgain(cluster, cluster.node(id), connection);
+    const sentence = [`${id} refuses to ${start}`, outcome].map(asSentence).join(' ');
+    this.#sentences.push(sentence);
+    await this.#options.onFrame?.({ sentence, nodes });
+  }
+
   result(violation: Violation | null): Played {
     const { title, ends, offset, sweep } = this.#script;
     const { coverage, search, hints, nodes, generations, findings: { leaks, notes } } = this.cluster;
@@ -230,7 +250,7 @@ export class Play {
     const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))]
       .map((remark) => `(${remark})`);
     return {
-      violation, remarks, leaks, notes, got: [violation?.message ?? '', ...remarks].join(' '),
+      violation, remarks, leaks: [...leaks], notes: [...notes], got: [violation?.message ?? '', ...remarks].join(' '),
       scenario: {
         title, ...this.#startsEarlier && { generation: this.#generation }, steps: this.#steps,
         ...ends && canTake(this.cluster.declared, ends) && { ends }, ...offset !== undefined && { offset },

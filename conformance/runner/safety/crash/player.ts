@@ -1,7 +1,6 @@
 /** Plays scenarios that end in a crash, so that counterexamples with crash states shrink and replay like all others. */
 import { join } from 'node:path';
 import { UsageError } from '../../../../spec/common/errors.js';
-import { printable } from '../../../../spec/common/text.js';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
 import { shrink } from '../../../shared/faults/shrink.js';
 import { NODE_IDS, type CrashPoint, type NodeId } from '../../../suite/safety/scenario.js';
@@ -9,7 +8,8 @@ import { NotDriven } from '../../process/sessions.js';
 import { requireStrace } from '../../process/strace.js';
 import type { Connection } from '../adapter/connection.js';
 import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
-import { nameOf, Violation, withoutIds } from '../oracle/properties.js';
+import { BAD_SECOND_START, secondStartWords } from '../cases/second-start.js';
+import { Violation, withoutIds } from '../oracle/properties.js';
 import { writeImage } from './image.js';
 import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
 import { restartFrom, rewind, type Restarted } from './restart.js';
@@ -136,14 +136,11 @@ export class CrashPlayer {
     return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
   }
 
-  /** One failed start is a smaller bug than a lasting outage. */
   async #startAgain(state: CrashState, node: NodeId): Promise<string[]> {
     const result = await this.restart(state, node);
-    if (result instanceof NotDriven) return ['at a second start, the adapter gives a bad reply'];
+    if (result instanceof NotDriven) return [BAD_SECOND_START];
     const { violation, refusal } = result;
-    if (violation === null) return ['a second start succeeds, and the store recovers'];
-    if (refusal?.node === node && refusal.at === 'first') return ['a second start fails too'];
-    return [`after a second start, "${nameOf(violation.property)}" is violated: ${printable(violation.message, 200)}`];
+    return [secondStartWords(violation, refusal?.node === node && refusal.at === 'first')];
   }
 
   /** The steps that lead to a state. @param result null: the adapter gave a bad reply */

@@ -1,15 +1,15 @@
 /** Restarts a cluster from a crash state, and runs the usual recovery on it. */
 import { rmSync } from 'node:fs';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
-import { NODE_IDS, type NodeId, type Step } from '../../../suite/safety/scenario.js';
+import type { NodeId, Step } from '../../../suite/safety/scenario.js';
 import { NotDriven } from '../../process/sessions.js';
 import { sync } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Channel, Connection } from '../adapter/connection.js';
 import { Play, type PlayOptions } from '../cases/play.js';
 import { Violation } from '../oracle/properties.js';
-import { loadLog, wireLogOf } from '../cluster/log-load.js';
-import { hasStateAt, isUpToDate, type Node } from '../cluster/raft.js';
+import { checkRecovered, crashAll, refuserOf, start } from '../cluster/cold-start.js';
+import { isUpToDate, type Node } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
 import { take } from '../cluster/steps.js';
 import { writeImage } from './image.js';
@@ -122,7 +122,7 @@ async function attempt(
     return { violation: null, hidesLog, hasStarted };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
-    const node = NODE_IDS.find((id) => error.message.startsWith(`${id} halts at its start`));
+    const node = refuserOf(error);
     return { violation: error, hidesLog, hasStarted, refusal: node && { node, at: lastStep?.op ?? 'first' } };
   } finally {
     await connection.reset();
@@ -151,62 +151,6 @@ function undo(request: Request, node: Node, hasSavedSnapshot: boolean): void {
     const index = Number(request.args.index);
     Object.assign(node, { log: log.slice(0, index), snapshot, commit: index });
   }
-}
-
-function crashAll(cluster: Cluster): void {
-  for (const call of cluster.history.calls) if (call.state === 'running') call.state = 'cancelled';
-  for (const node of cluster.nodes) Object.assign(node, { leader: null, paused: false, delayed: null });
-  cluster.isolated = null;
-}
-
-/**
- * Gives the kit the log that Raft has, and starts the node.
- *
- * @param sender the leader whose snapshot the node was installing, if its library has not saved that
- * @returns the snapshot that Raft has for the node
- */
-async function start(cluster: Cluster, node: Node, sender: Node | null): Promise<Node['snapshot']> {
-  const { snapshot, commit } = node;
-  if (cluster.declared.ownSnapshot === true) node.snapshot = null;
-  await loadLog(cluster, node);
-  // The store may be ahead of its library. The leader then sends the snapshot again, before any entry.
-  node.commit = sender?.snapshot?.index ?? commit;
-  await cluster.open(node);
-  node.commit = commit;
-  if (sender === null || node.applied <= commit) {
-    await cluster.compare(node);
-    return snapshot;
-  }
-  if (await cluster.install(sender, node) === null) throw new NotDriven('the store is ahead of its log.');
-  return node.snapshot;
-}
-
-/**
- * safety/no-lost-write: what the store keeps itself must be in its own files.
- *
- * @param compacted the store's own log may lack the entries up to here
- * @returns false if it keeps a log, and does not show it
- */
-async function checkRecovered(
-  cluster: Cluster, node: Node, snapshot: Node['snapshot'], compacted: number,
-): Promise<boolean> {
-  const { ownLog = false } = cluster.declared;
-  const hasSnapshot = snapshot !== null && hasStateAt(node, snapshot.index);
-  // A store may lose its snapshot as long as its own log has the entries.
-  if (snapshot !== null && !hasSnapshot && !ownLog) {
-    throw new Violation('no-lost-write', `${node.id} has lost its own snapshot at index ${snapshot.index}`);
-  }
-  if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
-  if (!ownLog) return true;
-  const { entries } = await cluster.ask(node, 'log.read', {}, 'when its log is read');
-  if (entries === undefined) return false;
-  const own = new Map(entries.map((entry) => [entry.index, entry]));
-  const lost = wireLogOf(node).slice(Math.max(node.applied, compacted, hasSnapshot ? snapshot.index : 0))
-    .find(({ index, term, data }) => own.get(index)?.term !== term || own.get(index)?.data.toLowerCase() !== data);
-  if (lost === undefined) return true;
-  const what = Number(lost.index) <= (snapshot?.index ?? 0) ? `its own snapshot at index ${snapshot?.index}`
-    : `entry ${lost.index} from its own log, after it had acknowledged it`;
-  throw new Violation('no-lost-write', `${node.id} has lost ${what}`);
 }
 
 /** The store's own log may have the entries of an unanswered request, or not. A new leader overwrites them. */
