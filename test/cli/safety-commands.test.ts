@@ -49,10 +49,10 @@ test.serial('a failure is shrunk, saved, replayed, and can be listed as known', 
   const only = ['--run', 'safety/leader/unapplied'];
   const { code, text } = await cutcheck('run', ...only, ...BAD);
   t.is(code, 1);
-  t.true(text.includes(shownInGuide('FAIL ')), text);
+  t.true(text.includes(shownInGuide('FAIL safety/')), text);
   t.regex(text, /^Coverage: 1 of \d+ cases\. The report lists \d+ things that this run has not tested\.$/m);
   t.notRegex(text, /^(Reached|Not tested|Never tested)/m);
-  t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(shownInGuide('FAIL ')));
+  t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(shownInGuide('FAIL safety/')));
   t.regex(read('cutcheck-report/report.html'), /k01 in plaintext<\/span>/);
   t.regex(read('cutcheck-report/junit.xml'), /<failure/);
   const file = 'cutcheck-report/safety/leader-unapplied.json';
