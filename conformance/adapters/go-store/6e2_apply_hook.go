@@ -30,6 +30,9 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 	if n.repaired && next.Cutover == index {
 		n.wrap = true // repair/switch-by-apply
 	}
+	if ok && result == nil {
+		n.noteRegistration(payload)
+	}
 	if n.leader != nil && n.leader.noOp == index {
 		_ = n.claimEpoch() // a proposal that needs the epoch tries again, and reports the error
 	}

@@ -38,7 +38,6 @@ type node struct {
 	// Of this run.
 	keys          keyStore
 	epochs        map[purpose]uint16
-	epochClaimed  bool
 	writeCount    uint64
 	lease         int64
 	wrap          bool // the wrap switch
@@ -48,6 +47,9 @@ type node struct {
 	timers        map[*timer]struct{}
 	proposalID    uint64
 	leader        *leadership // nil on a follower
+
+	// The raft keys under which this run has registered its epoch; nil until it has claimed one.
+	registeredUnder map[uint32]bool
 }
 
 func startNode(c config) (*node, error) {

@@ -23,6 +23,11 @@ const eitherOf = (...reasons: readonly string[]) => ({ path, expected, got }: Di
 
 export const FREEDOMS: readonly Freedom[] = [
   { clause: '6E-1/follower-call', holds: ({ path, expected, got }) => path.join() === 'is' && [expected, got].includes('forward') && [expected, got].includes('answer') },
+  {
+    clause: '6E-1/capability-check',
+    holds: ({ rpc, path, expected, got }) =>
+      rpc === 'GetCapability' && path.join('.') === 'response.local_epoch' && Number(got ?? 0) <= Number(expected),
+  },
   // A second bootstrap: refused at once, or when its entry is to be appended.
   { clause: '6E-1/admin-checks', holds: ({ rpc, path, expected, got }) => rpc === 'BootstrapEncryption' && ['is', 'code', 'outcome', 'reasons', 'response'].includes(path[0] ?? '') && !(expected === 'ticket' && got === 'answer') },
   { clause: '6E-2/barrier-2-drain', parts: true, holds: ({ op, path, expected, got }) => op === 'cutover.step' && ((path.join() === 'phase' && got === 'gated') || (path.join() === 'waits' && expected === false && got === true)) },
