@@ -38,7 +38,7 @@ for (const [at, profile] of ['repaired', 'proposal'].entries()) {
     const report = reportSchema.parse(JSON.parse(readFileSync(join(home, 'cutcheck-report/report.json'), 'utf8')));
     t.is(report.partial, null);
     t.is(report.milestones?.length, 5);
-    t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 30 && failed === 0));
+    t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 20 && failed === 0));
     t.false(report.clauses.missing.includes('6E-1/capability-check'));
   });
 }

@@ -52,7 +52,7 @@ inFolder('Java is looked for in JAVA_HOME and then on the path, and has to be 11
   const none = (home?: string): ReturnType<typeof findJava> => findJava({ ...home === undefined ? {} : { JAVA_HOME: join(folder, home) }, PATH: join(folder, 'nothing') });
   await refused(t, none(), 'NO_JAVA', /^Java 11 or newer is needed, and the path has none: install it .*, or set JAVA_HOME to one$/);
   await refused(t, none('old'), 'NO_JAVA', /JAVA_HOME has Java 8, and the path has none/);
-  command(join(folder, 'asks/bin/java'), 'exec /bin/sleep 30');
+  command(join(folder, 'asks/bin/java'), 'exec /bin/sleep 3600');
   await refused(t, findJava({ JAVA_HOME: join(folder, 'asks'), PATH: join(folder, 'nothing') }, 300), 'NO_JAVA', /JAVA_HOME has one that did not print its version within 0\.3 s/);
 });
 

@@ -16,9 +16,10 @@ import type { Expected, Scenario } from '../../conformance/suite/scenarios/schem
 import { written } from '../../conformance/suite/scenarios/standing.js';
 import { runReference, suite } from '../support/reference-run.js';
 
+/** A process runs one edited mutant at a time, so tests that call this are serial. */
 const runMutant = (id: string, ...run: string[]) => runReference(['--mutant', id], { run });
 
-test('a leader that blocks its own cutover entry is told so, and not that its gate is open', async (t) => {
+test.serial('a leader that blocks its own cutover entry is told so, not that its gate is open', async (t) => {
   const { report } = await runMutant('gate-without-exemption', 'intake/callers-behind-an-unapplied-cutover/*');
   t.deepEqual(reportSchema.parse(report).causes, report.causes);
   t.is(report.causes?.length, 1);
@@ -33,7 +34,7 @@ test('a leader that blocks its own cutover entry is told so, and not that its ga
   t.true(report.failures.every(({ step, clause }) => step?.op !== 'cutover.step' && clause !== '6E-2/admin-exempt'));
 });
 
-test('a halt at another entry comes before the difference of its reasons', async (t) => {
+test.serial('a halt at another entry comes before the difference of its reasons', async (t) => {
   const { report, tallied } = await runMutant('without-strict-greater', 'halt/**', 'replay/from-below-the-cutover/*');
   const [cause] = report.causes ?? [];
   t.is(cause?.clause, '6E-2/dispatch-is-strict');
@@ -43,13 +44,13 @@ test('a halt at another entry comes before the difference of its reasons', async
   t.regex(printed, /^ {6}1\. .*\n[^]* {7}expected n1 applies entry \d, the cutover entry\n[^]* {5}replay: cutcheck /m);
 });
 
-test('a halt that the scenario expects is not blamed', async (t) => {
+test.serial('a halt that the scenario expects is not blamed', async (t) => {
   const { report } = await runMutant('without-decode-first', 'halt/what-does-not-open/flipped-tag');
   t.is(report.causes?.[0]?.clause, '6E-2/unwrap-failure-halts');
   t.regex(report.causes?.[0]?.expected ?? '', /^a halt at entry 4, the wrapped entry "tag" \(authentication-failed/);
 });
 
-test('a guard that never refuses is blamed, and not the order of the guards', async (t) => {
+test.serial('a guard that never refuses is blamed, and not the order of the guards', async (t) => {
   const { tallied } = await runMutant('probe-left-out', 'guards/order-of-the-disk/disk-before-members');
   const clauses = (refusals: string[]) => {
     const run = { ...tallied, end: { ...tallied.end, start_refusals: refusals } };
@@ -65,7 +66,7 @@ test('a run that passes makes no diagnosis', async (t) => {
   t.false(events.some(({ type }) => type === 'diagnosis'));
 });
 
-test('the page opens the player at the step that went wrong, and keeps the text of a store as text', async (t) => {
+test.serial('the page opens the player at the failing step, and keeps the text of a store as text', async (t) => {
   const { tallied } = await runMutant('gate-without-exemption', 'leader/after-the-cutover/*');
   const [cause] = causesOf(newsOf(tallied), tallied);
   if (cause?.symptom === undefined) return t.fail('no cause');

@@ -43,14 +43,15 @@ test('the same seed and declaration give the same history, and others another', 
   const first = await drawn(1);
   t.is(await drawn(1), first);
   t.not(await drawn(2), first);
-  const less = await drawn(1, { caps: hello.caps.filter((cap) => cap !== 'admin' && cap !== 'snapshot') });
+  const less = await drawn(1, { caps: hello.caps.filter((cap) => !cap.startsWith('admin') && cap !== 'snapshot') });
   t.notRegex(less, /"op":"(admin|snapshot\.|members|sidecar\.resync)/);
   t.regex(less, /"op":"propose"/);
   t.notRegex(await drawn(1, { level: 'L1' }), /"op":"(role|propose|admit|replicate)"/);
   await player.end();
 });
 
-test('a fault becomes a short scenario that the reference passes and the store fails', async (t) => {
+// A process runs one edited mutant at a time.
+test.serial('a fault becomes a short scenario that the reference passes and the store fails', async (t) => {
   const command = mutantCommand('uncommitted-key-stays');
   const { kinds, reached } = await explore({ command, start, profile: 'repaired', slow: 20, from: 2, histories: 1 }) as Explored;
   t.true(reached.rotations > 0);
@@ -63,7 +64,7 @@ test('a fault becomes a short scenario that the reference passes and the store f
   }
 });
 
-test('a history with rejected entries finds a store that accepts them on replay', async (t) => {
+test.serial('a history with rejected entries finds a store that accepts them on replay', async (t) => {
   const findingsOf = async (command: readonly string[]) =>
     (await glance({ command, start, profile: 'repaired', slow: 20, from: 20, histories: 1 }))?.found ?? [];
   t.deepEqual(await findingsOf(baseCommand('repaired')), []);

@@ -149,10 +149,10 @@ test('a sidecar that is adopted for a shorter log opens, then and later', async 
   ports.files.remove('/n1/encryption/log-id');
   replica = await opened(ports);
   t.is(replica.state().sidecar?.index, 0n as RaftIndex);
-  await applied(replica, logOf([rotation(0x01, NEXT, 2)]));
+  await applied(replica, logOf([bootstrap(), rotation(0x01, NEXT, 2)]));
   await replica.close();
   replica = await opened(ports);
-  t.is(replica.state().sidecar?.index, 1n as RaftIndex);
+  t.is(replica.state().sidecar?.index, 2n as RaftIndex);
   await replica.close();
 });
 
