@@ -8,7 +8,7 @@ import type { Level } from './registry.js';
 /** The compositions of the reference, each with what it is. A rule is dropped from the one in which that shows. */
 export const COMPOSITIONS = {
   'proposal': 'the design document as written; where it is unclear, as the spec reads it',
-  'upstream': 'the design document with the changes that elastickv makes to it',
+  'upstream': 'our imitation of elastickv: the design document with the changes that it makes',
   'repaired': 'the design document with all repair rules: the reference as shipped',
   '6e-1': 'the first milestone alone, as proposed: it records N, and does not block, drain, wrap or unwrap',
   '6e-1-repaired': 'the first milestone alone, with the rule that it refuses the cutover',

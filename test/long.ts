@@ -116,12 +116,13 @@ export const LONG: Readonly<Record<string, string>> = {
   'book': 'the pages of the book',
   'book-and-explain': 'milestones and the book on the command line',
   'player': 'the script of the player',
+  'finding-symptoms': 'each case in the table of symptoms shows its finding, and explain leads there',
 };
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [
   'init', 'explore', 'operator-command', 'baseline', 'ports', 'rehearse-causes', 'trace', 'traced-syncs', 'book',
-  'book-and-explain', 'player',
+  'book-and-explain', 'player', 'finding-symptoms',
   'check-command', 'crash-run', 'crash-states', 'crash-time', 'damaged-store', 'from-models', 'kept-cases', 'kill-matrix', 'l1-adapter', 'leader-run', 'models', 'misbehaving', 'mutants', 'other-designs', 'rehearse-verdicts', 'safety', 'safety-commands', 'replay-scenarios', 'scenario-files', 'second-checker', 'side-by-side', 'tlc-habits', 'tlc-wrapper', 'vector-commands',
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',

@@ -10,6 +10,7 @@ import { loadSuite } from '../suite/scenarios/library.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
 import { didYouMean } from '../shared/nearest.js';
+import { casesOfClause, explainedCase, propertyLines, safetyCaseIds, type PropertyCases } from './explain-safety.js';
 import { knownFaults } from './known-faults.js';
 import { meaningOf, meanings } from './lookup.js';
 import { milestoneLines, milestoneSummary } from './milestone.js';
@@ -18,7 +19,8 @@ import { printJson, printLines } from '../shared/print.js';
 import { show } from './show.js';
 import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
-interface Explained {
+/** A property of the profile `safety` has `cases` and `findings`, and no `checks`. */
+interface Explained extends Partial<PropertyCases> {
   readonly id: string;
   readonly keyword: string;
   readonly level: string | null;
@@ -48,7 +50,8 @@ export function clauseNamed(id: string): ClauseId {
   const renamed = known.find(([name, { aliases }]) => [name, ...aliases].some((one) => one.toLowerCase() === id.toLowerCase()));
   if (renamed !== undefined) return renamed[0];
   if (/^6e[^/]*$/i.test(id)) throw new UsageError(`expected one of the milestones ${MILESTONES.join(', ')}, got "${id}"`);
-  const others = [...MILESTONES, ...meanings(), ...known.flatMap(([name, { aliases }]) => [name, ...aliases])];
+  const clauseNames = known.flatMap(([name, { aliases }]) => [name, ...aliases]);
+  const others = [...MILESTONES, ...meanings(), ...clauseNames, ...safetyCaseIds()];
   throw new UsageError(`expected a clause, a check, or another name that a run prints, got "${id}"${didYouMean(id, others)}`);
 }
 
@@ -68,6 +71,7 @@ export function explained(given: string): Explained {
     mutants: mutantsKilledBy(new Set(checks.map((check) => check.id))),
     symbols: symbolsOf(id),
     models: modelsOf(id),
+    ...casesOfClause(id),
   };
 }
 
@@ -81,7 +85,8 @@ const isCheck = (id: string): boolean => {
 
 export function register(program: Command): void {
   program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, '
-    + 'a name of the design such as wrapOnPropose, or a check, finding, invariant, reason, rule or mutant')
+    + 'a name of the design such as wrapOnPropose, a case or property of the profile safety, '
+    + 'or a check, finding, invariant, reason, rule or mutant')
     .option('--json', 'print it as JSON')
     .description('explain a milestone, or a name that a run printed; for a clause: its text, code, TLA+ models, reasons, checks and mutants')
     .action((id: string, { json = false }: { json?: boolean }) => {
@@ -92,6 +97,8 @@ export function register(program: Command): void {
       }
       const other = meaningOf(id);
       if (other !== null) return json ? printJson({ id, text: other.join('\n') }) : printLines(other);
+      const ofSafety = explainedCase(id);
+      if (ofSafety !== null) return json ? printJson(ofSafety.json) : printLines(ofSafety.lines);
       if (isCheck(id)) return show(id, json);
       const found = explained(id);
       if (json) printJson(found);
@@ -102,9 +109,14 @@ export function register(program: Command): void {
 function page(found: Explained): string[] {
   const list = (title: string, lines: readonly string[], none: string): string[] =>
     ['', lines.length === 0 ? `${title}: ${none}` : title, ...lines.map((line) => `  ${line}`)];
-  return [
+  const head = [
     `${found.id} · ${found.keyword} · ${found.level ?? 'no level'} · ${found.source}`,
     pagePath(`spec/${found.page}`), ...found.links, '', found.text,
+  ];
+  const { cases, findings = [] } = found;
+  if (cases !== undefined) return [...head, ...propertyLines({ cases, findings })];
+  return [
+    ...head,
     ...(found.choices.length === 0 ? [] : ['', `An implementation declares its choice: ${found.choices.join(' or ')}.`]),
     ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),

@@ -1,6 +1,7 @@
 /** What `explain` and `show` say of names that a run prints and that are neither clause nor check: holes, reasons, invariants and known faults. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { symptomsOf } from '../../spec/finding-symptoms.js';
 import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { pagePath } from '../shared/manual.js';
@@ -39,6 +40,7 @@ function hole(name: string): readonly string[] | null {
   return [
     title.replace(/^# /, ''), plain(facts), '', ...first.flatMap((block) => [plain(block), '']), `The whole finding: ${pagePath(`spec/findings/${found.page}`)}`,
     ...scenariosOf(found.id).map((id) => `Run its scenario: cutcheck run --run '${id}/*' -- COMMAND`),
+    ...symptomsOf(found.id).map((row) => `Under the profile safety: cutcheck explain ${row.case}`),
   ];
 }
 

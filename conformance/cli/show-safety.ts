@@ -25,7 +25,7 @@ interface ShownCase {
 }
 
 /** A list of known failures names a case together with a property. */
-function withoutProperty(id: string): string {
+export function withoutProperty(id: string): string {
   const property = PROPERTY_IDS.find((one) => id.endsWith(`/${one}`));
   return property === undefined ? id : id.slice(0, -property.length - 1);
 }

@@ -116,7 +116,7 @@ test('a finding begins with the damage, says why it happens, how it is fixed and
     const text = read(page);
     const headings = [...prose(text).matchAll(/^## (.+)$/gm)].map(([, heading]) => heading);
     t.deepEqual(headings.slice(0, 3), ['Why', 'Fix', 'Seen on elastickv'], page);
-    if (headings.includes('Why no check can show it')) {
+    if (headings.includes('Why no check can show it') || headings.includes('How to reproduce it')) {
       t.false(text.includes('sequenceDiagram'), page);
       continue;
     }

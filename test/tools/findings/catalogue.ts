@@ -3,6 +3,7 @@
  * where it was seen, and the rule that fixes it. Whether a model and the suite show it follows from the tables.
  */
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
+import { symptomsOf } from '../../../spec/finding-symptoms.js';
 import { rules, type RuleRow } from '../../../spec/rules.js';
 
 /** What a hole does to a cluster, the worst first. */
@@ -11,7 +12,10 @@ export const DAMAGES = [
 ] as const;
 
 /** Where it was seen on elastickv: the words of the page, and those of the table. */
-const SEEN = { 'seen on a running cluster': 'running cluster', 'seen in one function': 'one function', 'not seen': null } as const;
+const SEEN = {
+  'seen on a running cluster': 'running cluster', 'seen on a simulated cluster': 'simulated cluster',
+  'seen in one function': 'one function', 'not seen on elastickv': null,
+} as const;
 
 export interface Finding {
   readonly id: string;
@@ -39,21 +43,27 @@ export function findingOf(path: string, text: string): Finding {
   return { id, file: path.slice(path.lastIndexOf('/') + 1), effect, damage, seen: SEEN[seen], fix };
 }
 
-const isFinding = (path: string): boolean => !path.endsWith('/README.md');
+export const isFinding = (path: string): boolean => !path.endsWith('/README.md');
 
 /** The count in one sentence, and the table. */
 export function catalogue(pages: readonly (readonly [path: string, text: string])[], scenarios: Suite['scenarios']): string[] {
   const texts = new Map(pages.filter(([path]) => isFinding(path)).map(([path, text]) => [findingOf(path, text), text] as const));
   const findings = [...texts.keys()];
   const onCluster = findings.filter(({ seen }) => seen === 'running cluster').length;
+  const simulated = findings.filter(({ seen }) => seen === 'simulated cluster').length;
   const inFunction = findings.filter(({ seen }) => seen === 'one function');
+  const inSuite = (finding: Finding): boolean => scenarios.some(({ scenario }) => scenario.hole.includes(finding.id))
+    || (texts.get(finding) ?? '').includes('safety-scenario');
   const places = (finding: Finding): string => [
     finding.seen,
     inModel(finding.id) || (texts.get(finding) ?? '').includes('cutcheck model ') ? 'model' : null,
-    scenarios.some(({ scenario }) => scenario.hole.includes(finding.id)) ? 'suite' : null,
+    inSuite(finding) ? 'suite' : null,
+    inTestStore(finding.id) ? 'test store' : null,
   ].filter((place) => place !== null).join(', ');
   return [
-    `**${onCluster + inFunction.length} of the ${findings.length} findings were seen on elastickv**: ${onCluster} on a running cluster, and ${inFunction.map(({ id }) => id).join(' and ')} in a test of one function.`, '',
+    `**${onCluster + simulated + inFunction.length} of the ${findings.length} findings were seen on elastickv**: `
+      + `${onCluster} on a running cluster, ${simulated} only on a simulated one, `
+      + `and ${inFunction.map(({ id }) => id).join(' and ')} in a test of one function.`, '',
     '| finding | what happens | seen in | fixed by |', '|---|---|---|---|',
     ...DAMAGES.flatMap((damage) => [
       `| | **${damage}** | | |`,
@@ -65,5 +75,7 @@ export function catalogue(pages: readonly (readonly [path: string, text: string]
 
 /** Whether a model breaks when a rule against this hole is dropped. */
 const inModel = (hole: string): boolean => (Object.values(rules) as RuleRow[]).some(({ holes, models }) => holes.includes(hole) && typeof models === 'object');
+
+const inTestStore = (id: string): boolean => symptomsOf(id).some(({ seenOn }) => seenOn.includes('a test store'));
 
 const seenFirst = (left: Finding, right: Finding): number => Number(right.seen !== null) - Number(left.seen !== null) || left.id.localeCompare(right.id, 'en', { numeric: true });

@@ -6,6 +6,7 @@
  *     <!-- diagram of holes/h2 as proposal -->   the same as a sequence diagram
  *     <!-- what belongs to H2 -->                 rules, mutants, scenarios and clauses, from the tables
  *     <!-- all findings -->                       the table of the README, from the first lines of each page (catalogue.ts)
+ *     <!-- all symptoms -->                       its table of the cases of the profile safety (symptom-table.ts)
  *     <!-- counterexample cutover/proposal -->   the shortest run that a model has found, from the trace that is kept of it
  *     <!-- end -->
  */
@@ -22,12 +23,14 @@ import { INVARIANTS, type Scenario } from '../../../conformance/suite/scenarios/
 import { startsInProcess } from '../../../conformance/runner/process/in-process.js';
 import { servedInProcess } from '../../../conformance/runner/process/bundled.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { symptomsOf } from '../../../spec/finding-symptoms.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId, type RuleRow } from '../../../spec/rules.js';
 import { anchorOf } from '../../../docs/book/pages/anchors.js';
-import { catalogue } from './catalogue.js';
+import { catalogue, findingOf, isFinding } from './catalogue.js';
 import { counterexample } from './counterexample.js';
+import { symptomTable } from './symptom-table.js';
 
-const MARK = /^<!-- (steps|diagram) of ([a-z0-9-]+\/[a-z0-9-]+) as ([a-z0-9-]+) -->$|^<!-- what belongs to ([HN]\d+[a-z]?) -->$|^<!-- counterexample ([a-z0-9-]+\/[a-z0-9-]+) -->$|^<!-- (all findings) -->$/;
+const MARK = /^<!-- (steps|diagram) of ([a-z0-9-]+\/[a-z0-9-]+) as ([a-z0-9-]+) -->$|^<!-- what belongs to ([HN]\d+[a-z]?) -->$|^<!-- counterexample ([a-z0-9-]+\/[a-z0-9-]+) -->$|^<!-- all (findings|symptoms) -->$/;
 const END = '<!-- end -->';
 
 /** What the pages are made from. */
@@ -40,14 +43,18 @@ export interface Sources {
 /** The runs that pages ask for, by composition and scenario. */
 type Runs = ReadonlyMap<Composition, ReadonlyMap<string, Run>>;
 
+/** The tables of the README. */
+type Tables = Readonly<Record<'findings' | 'symptoms', readonly string[]>>;
+
 export const FINDINGS = 'spec/findings';
 
 /** The pages of the repository with their generated parts made anew: path from the root to text. @throws Error for a marker that cannot be followed */
 export async function findingPages(root: string, sources: Sources): Promise<ReadonlyMap<string, string>> {
   const pages = readdirSync(join(root, FINDINGS)).filter((name) => name.endsWith('.md')).sort().map((name) => [`${FINDINGS}/${name}`, readFileSync(join(root, FINDINGS, name), 'utf8')] as const);
   const runs = await runsFor(pages.map(([, text]) => text), sources);
-  const table = catalogue(pages, sources.scenarios);
-  return new Map(pages.map(([path, text]) => [path, madeAnew(path, text, sources, runs, table)]));
+  const findings = pages.filter(([path]) => isFinding(path)).map(([path, text]) => findingOf(path, text));
+  const tables = { findings: catalogue(pages, sources.scenarios), symptoms: symptomTable(findings) };
+  return new Map(pages.map(([path, text]) => [path, madeAnew(path, text, sources, runs, tables)]));
 }
 
 async function runsFor(pages: readonly string[], { scenarios }: Sources): Promise<Runs> {
@@ -70,7 +77,7 @@ async function runsFor(pages: readonly string[], { scenarios }: Sources): Promis
 }
 
 /** One page with its generated parts made anew. */
-function madeAnew(path: string, text: string, sources: Sources, runs: Runs, table: readonly string[]): string {
+function madeAnew(path: string, text: string, sources: Sources, runs: Runs, tables: Tables): string {
   const out: string[] = [];
   let inside: string | null = null;
   for (const line of text.split('\n')) {
@@ -81,7 +88,7 @@ function madeAnew(path: string, text: string, sources: Sources, runs: Runs, tabl
     if (found === null) continue;
     inside = line;
     const [, what, id, composition, hole, configuration, all] = found;
-    out.push('', ...all !== undefined ? table : configuration !== undefined ? counterexample(configuration) : hole !== undefined ? belongs(hole, sources) : ofRun(what ?? '', id ?? '', composition as Composition, runs), '');
+    out.push('', ...all !== undefined ? tables[all as keyof Tables] : configuration !== undefined ? counterexample(configuration) : hole !== undefined ? belongs(hole, sources) : ofRun(what ?? '', id ?? '', composition as Composition, runs), '');
   }
   if (inside !== null) throw new Error(`${path}: "${inside}" has no end`);
   return out.join('\n');
@@ -190,8 +197,10 @@ function belongs(hole: string, { scenarios, mutants }: Sources): string[] {
   const named = [...new Set([...rows.map(([, { clause }]) => clause), ...citing])];
   if (named.length === 0) throw new Error(`spec/findings: no clause belongs to ${hole}: write "finding ${hole}" in the line of facts of its clauses`);
   const others = mutants.filter(({ id, clause, caught }) => !id.startsWith('without-') && named.some((one) => one === clause) && [...caught].some((check) => ids.has(check.slice(0, check.lastIndexOf('/')))));
+  const cases = symptomsOf(hole).map((row) => `\`${row.case}\``).join(', ');
   return [
     `**Clauses**: ${named.map(linkTo).join(', ')}`, '',
+    ...cases === '' ? [] : [`**[Cases](README.md#from-a-failed-case-to-its-finding) of \`safety\`**: ${cases}`, ''],
     ...rows.length === 0 ? [] : [
       '| rule | the mutant without it | composition | check that catches it |', '|---|---|---|---|',
       ...rows.map(([id, { wrong, base, check }]) => `| \`${id}\` | \`without-${id}\` ${wrong} | \`${base}\` | \`${check.id}\` |`), '',
