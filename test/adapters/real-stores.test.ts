@@ -17,6 +17,7 @@ import { CUTCHECK, execute, goVersion, isRecentGo, Workspace, type Ended } from 
 import { readStores } from '../tools/stores/manifest.js';
 import { resultsPage } from '../tools/stores/page.js';
 import { play } from '../tools/stores/run.js';
+import { runsPage } from '../tools/stores/runs-page.js';
 
 const hasGo = isRecentGo(await goVersion()) || (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-real-stores-'));
@@ -49,7 +50,7 @@ for (const store of readStores()) {
       t.true(steps.length > 0);
       await runWitness(workspace(), finding);
     };
-    if (finding.needsCrash && hasGo) withStrace(title, confirm);
+    if (finding.needs !== 'nothing' && hasGo) withStrace(title, confirm);
     else withGo(title, confirm);
   }
 
@@ -84,6 +85,9 @@ const FINDING = {
 const declare = (...findings: readonly object[]): void => writeFileSync(join(FOLDER, 'store.json'),
   JSON.stringify({ title: 'Small', real: 'Nothing.', imitated: 'All.', runs: [RUN], findings }));
 
+const pages = (): string =>
+  [resultsPage(readStores(SMALL), null), ...readStores(SMALL).map(runsPage)].join('');
+
 async function stores(t: ExecutionContext, code: number, ...args: string[]): Promise<Ended> {
   const main = join(packageRoot(), 'dist/test/tools/stores/main.js');
   const options = ['--stores', SMALL, '--out', 'out', '--slow', `${SLOW}`];
@@ -110,7 +114,7 @@ async function writeSmallStore(): Promise<void> {
 withGo('npm run stores records a failure without a finding, and fails until a finding explains it', async (t) => {
   await writeSmallStore();
   t.regex((await stores(t, 1, '--record')).stdout, /NO FINDING EXPLAINS \d+ failures?, such as safety\//);
-  t.regex(resultsPage(readStores(SMALL)), /fails: \*\*\d+ unexplained\*\*[^]*## Unexplained failures[^]*in plaintext/);
+  t.regex(pages(), /fails: \*\*\d+ unexplained\*\*[^]*## Unexplained failures[^]*in plaintext/);
   await stores(t, 1, '--run', 'safety/leader/unapplied');
 
   declare(FINDING);
@@ -119,7 +123,7 @@ withGo('npm run stores records a failure without a finding, and fails until a fi
   const digest = store?.runs[0] && readDigest(store, store.runs[0]);
   t.true(digest !== null && digest !== undefined && digest.seconds.runner + (digest.seconds.adapter ?? 0) > 0);
   t.is(digest?.failures.reduce((sum, { cases }) => sum + cases, 0), digest?.played.failed);
-  t.regex(resultsPage(readStores(SMALL)), /fails: \[P1\]\(#p1\) \|[^]*## Planted mistakes[^]*1\. n1 is elected/);
+  t.regex(pages(), /## Failures that are not bugs[^]*fails: P1 \|[^]*1\. n1 is elected/);
   await stores(t, 0, 'store', '--run', 'safety/leader/unapplied');
 });
 

@@ -9,27 +9,35 @@ import { z } from 'zod';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { readDigest, readReplay, tiedAgain, writeRecord } from '../tools/stores/digest.js';
 import { findingsOf, withoutPaths } from '../tools/stores/findings.js';
-import { readStores, STORES, type Finding, type Run, type Store } from '../tools/stores/manifest.js';
+import { readStores, STORES, type Finding, type Impact, type Run, type Store } from '../tools/stores/manifest.js';
 import { resultsPage } from '../tools/stores/page.js';
+import { runsPage } from '../tools/stores/runs-page.js';
+import { readStage6E } from '../tools/stores/stage-6e.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-results-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-const run = (id: string, ...goFlags: string[]): Run =>
-  ({ id, title: id, module: 'example.com/m', version: 'v1.0.0', goFlags, args: [], crash: true, ci: [] });
-const [FIRST, SECOND, OTHER_BUILD] = [run('first'), run('second'), run('other-build', '-tags', 'old')];
-const finding = (id: string, more: Partial<Finding>): Finding =>
-  ({ id, title: id, run: FIRST, scenario: 's.json', kind: 'bug', message: id, cause: '.', needsCrash: false, ...more });
+const run = (id: string): Run =>
+  ({ id, title: id, module: 'example.com/m', version: 'v1.0.0', goFlags: [], args: [], crash: true, ci: [] });
+const [FIRST, SECOND, THIRD] = [run('first'), run('second'), run('third')];
+const impact = (severity: Impact['severity']): Impact => ({ severity, recovers: 'no', takes: 'a kill', known: 'yes' });
+const finding = (id: string, more: Partial<Finding>): Finding => ({
+  id, title: id, run: FIRST, alsoIn: [], scenario: 's.json', kind: 'bug', message: id, cause: '.', caveats: [],
+  impact: impact('outage'), needs: 'nothing', ...more,
+});
 const storeWith = (...findings: Finding[]): Store =>
-  ({ name: 's', folder: home, title: 'S', real: '.', imitated: '.', runs: [FIRST, SECOND, OTHER_BUILD], findings });
+  ({ name: 's', folder: home, title: 'S', real: '.', imitated: '.', runs: [FIRST, SECOND, THIRD], findings });
 
 test('a finding explains only failures that can have its cause', (t) => {
-  const store = storeWith(finding('B1', {}), finding('C1', { needsCrash: true }), finding('P1', { kind: 'planted' }));
-  const failure = { case: 'safety/restart/all', message: 'B1 C1 P1' };
+  const alsoIn = [SECOND.id];
+  const store = storeWith(finding('B1', { alsoIn }), finding('C1', { alsoIn, needs: 'crash' }),
+    finding('L1', { alsoIn, needs: 'power-loss' }), finding('P1', {}));
+  const failure = { case: 'safety/restart/all', message: 'B1 C1 L1 P1' };
   t.deepEqual(findingsOf(store, FIRST, failure), ['B1', 'P1']);
   t.deepEqual(findingsOf(store, SECOND, { ...failure, case: 'safety/crash/apply' }), ['B1', 'C1']);
-  t.deepEqual(findingsOf(store, OTHER_BUILD, failure), []);
+  t.deepEqual(findingsOf(store, SECOND, { ...failure, case: 'safety/power-loss/apply' }), ['B1', 'C1', 'L1']);
+  t.deepEqual(findingsOf(store, THIRD, failure), []);
   t.deepEqual(findingsOf(store, FIRST, { ...failure, message: 'something else' }), []);
 });
 
@@ -42,10 +50,37 @@ test('a recorded message loses the folders of the machine, and nothing else', (t
 
 test('the page shows a run without a record as such, and the text of a manifest as text', (t) => {
   const cause = `<b>[k1](x)</b> *a* | ${'and - so 1. on # '.repeat(40)}end`;
-  const html = new MarkdownIt({ html: true }).render(resultsPage([storeWith(finding('B1', { cause }))]));
+  const html = new MarkdownIt({ html: true }).render(resultsPage([storeWith(finding('B1', { cause }))], null));
   t.is(html.match(/<td><strong>not recorded<\/strong>/g)?.length, 3);
   t.true(html.replaceAll('\n', ' ').includes(cause.replaceAll('<', '&lt;').replaceAll('>', '&gt;')));
-  t.notRegex(html, /passes<|Planted mistakes/);
+  t.notRegex(html, /passes<|conformant|Failures that are not bugs/);
+});
+
+test('the page has the worst bug first, and each caveat under its claim', (t) => {
+  const mild = finding('B1', { impact: { ...impact('fixed'), newest: 'v2.0.0' }, caveats: ['It is old.'] });
+  const worst = finding('B2', { impact: impact('data-loss'), issue: 'https://example.com/1' });
+  const page = resultsPage([{ ...storeWith(mild, worst), caveat: 'One server.' }], null);
+  t.true(page.includes([
+    '| [B2](#b2) | B2 | S v1.0.0 | no | a kill | [yes](https://example.com/1) |',
+    '| [B1](#b1) | B1 | S v2.0.0 | no | a kill | yes |', '', '- **S.** One server.',
+  ].join('\n')));
+  t.regex(page, /### B2\n\n.*\n\n### B1\n\n.*\n\n- It is old\./);
+});
+
+test('the page begins with the rows of Stage 6E, and hides neither a failure nor an answer of the kit', (t) => {
+  const row = { required: true, passed: 9, failed: 0, not_run: 0, undeclared: 0, needs: [], by_kit: 0 };
+  const page = resultsPage([storeWith(finding('B1', {}))], {
+    date: '2026-01-01', cutcheck: '0.7.0',
+    results: [{
+      name: 'mine', profile: 'proposal', verdict: 'nonconformant',
+      milestones: [
+        { ...row, name: '6E-2', failed: 1, not_run: 2, by_kit: 3 }, { ...row, name: 'repairs', required: false },
+      ],
+    }],
+  });
+  t.is(/^## .*/m.exec(page)?.[0], '## Stage 6E');
+  t.true(page.includes('| 6E-2 | 9 passed, 3 of them by the kit, 1 failed, 2 not run |'));
+  t.true(page.includes('| repairs | not required: 9 passed |\n| verdict | nonconformant, profile `proposal` |'));
 });
 
 test('the page does not give one finding a failure whose message fits two', (t) => {
@@ -57,9 +92,8 @@ test('the page does not give one finding a failure whose message fits two', (t) 
     played: { scenarios: 5, schedules: 0, failed: 5 }, properties: {}, reached: {}, not_tested: [], notes: [],
     failures: [{ ...group, cases: 2, findings: ['B1'] }, { ...group, cases: 3, findings: ['B1', 'B2'] }],
   });
-  const page = resultsPage([store]);
-  t.true(page.includes('| fails: [B1](#b1), [B1](#b1) or [B2](#b2) | 5 | not tested |'));
-  t.true(page.includes('5 cases of [first](#first) (3 could also be [B2](#b2))'));
+  t.true(resultsPage([store], null).includes('| fails: B1, B1 or B2 | 5 | not tested |'));
+  t.true(runsPage(store).includes('5 cases of [first](#first) (3 could also be [B2](#b2))'));
 });
 
 test('a wrong manifest is refused with its field', (t) => {
@@ -69,6 +103,8 @@ test('a wrong manifest is refused with its field', (t) => {
   for (const [from, to, message] of [
     [/,\s*"witness": "\w+"/, '', /store\.json: findings\.0\.witness: expected a Go test that shows the bug/],
     [/"run": "[\w-]+"/, '"run": "none"', /findings\.0\.run: expected one of badger-v4, .* got "none"/],
+    [/"impact": \{[^}]*\},/, '', /findings\.0\.impact: expected how bad the bug is/],
+    ['"alsoIn": ["badger-v2"]', '"alsoIn": ["none"]', /findings\.3\.alsoIn: expected one of badger-v4, .* got "none"/],
     ['"crash"', '"crashes"', /runs\.0\.crash: /],
     ['"id": "B2"', '"id": "B1"', /got "B1" twice/],
     ['badger/v4', 'badger/v9', /go\.mod: expected a version of \S+\/v9, got none/],
@@ -79,6 +115,7 @@ test('a wrong manifest is refused with its field', (t) => {
 });
 
 test('the records belong to the pinned versions, and to the findings of the manifests', (t) => {
+  t.is(readStage6E(join(root, STORES))?.results.length, 3);
   for (const store of readStores()) {
     const again = `run "npm run stores -- ${store.name} --findings --record"`;
     for (const one of store.findings) {
@@ -93,13 +130,14 @@ test('the records belong to the pinned versions, and to the findings of the mani
   }
 });
 
-test('the README counts the bugs that it links, and the manifests list each as a bug', (t) => {
-  const bugs = readStores().flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'bug')
+test('the README cites only bugs that are current, and from which the store does not recover', (t) => {
+  const lasting = readStores().flatMap(({ findings }) => findings)
+    .filter((one) => one.impact?.severity === 'data-loss' || one.impact?.severity === 'outage')
     .map(({ id }) => id.toLowerCase());
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  const linked = [...readme.matchAll(/\]\(docs\/results\.md#(\w+)\)/g)].map(([, id = '']) => id);
-  t.deepEqual(linked.filter((id) => !bugs.includes(id)), []);
-  t.true(readme.includes(`found ${['no', 'one', 'two', 'three', 'four'][linked.length]} bugs`));
+  const linked = [...readme.matchAll(/\]\(docs\/results\.md#([a-z]+\d+)\)/g)].map(([, id = '']) => id);
+  t.true(linked.length > 0);
+  t.deepEqual(linked.filter((id) => !lasting.includes(id)), []);
 });
 
 test("the npm package has the glue for etcd's Raft, and none of the real stores", (t) => {

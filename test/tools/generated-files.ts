@@ -14,8 +14,7 @@ import { protocolPage } from './publish/protocol-page.js';
 import { cliPage } from './cli-page.js';
 import { findingPages } from './findings/pages.js';
 import { pictures } from './findings/pictures.js';
-import { readStores } from './stores/manifest.js';
-import { resultsPage } from './stores/page.js';
+import { storePages } from './stores/page.js';
 import { tutorialPages } from './tutorial-pages.js';
 
 /** Those for which the reference plays scenarios: the pages of the findings, and the picture of one in the README. */
@@ -38,7 +37,7 @@ function modelConfigs(): ReadonlyMap<string, string> {
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
   ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
   [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
-  ['docs/results.md', resultsPage(readStores())],
+  ...storePages(),
   ...tutorialPages(),
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,
   ...modelConfigs(),

@@ -6,7 +6,7 @@ import { isSchedule } from '../../../conformance/runner/safety/cases/cases.js';
 import { CRASH_CASES } from '../../../conformance/runner/safety/crash/coverage.js';
 import { withoutIds } from '../../../conformance/runner/safety/oracle/properties.js';
 import { countRows, propertyRow, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
-import { findingsOf, replayRecord, withoutPaths, type ReplayRecord } from './findings.js';
+import { faultsOf, findingsOf, replayRecord, withoutPaths, type ReplayRecord } from './findings.js';
 import { readChecked, type Finding, type Run, type Store } from './manifest.js';
 
 const n = z.int().min(0);
@@ -53,7 +53,7 @@ export function failureGroups(store: Store, run: Run, { failures }: Pick<SafetyR
   for (const failure of failures) {
     const findings = findingsOf(store, run, { case: failure.case, message: failure.got });
     const message = withoutPaths(failure.got);
-    const key = JSON.stringify([findings, CRASH_CASES.has(failure.case), withoutIds(message).replace(GENERATIONS, '')]);
+    const key = JSON.stringify([findings, faultsOf(failure.case), withoutIds(message).replace(GENERATIONS, '')]);
     const group = groups.get(key) ?? { case: failure.case, cases: 0, message, findings };
     groups.set(key, { ...group, cases: group.cases + 1 });
   }
@@ -61,6 +61,7 @@ export function failureGroups(store: Store, run: Run, { failures }: Pick<SafetyR
 }
 
 export const isUnexplained = ({ findings }: FailureGroup): boolean => findings.length === 0;
+export const casesIn = (groups: readonly FailureGroup[]): number => groups.reduce((sum, { cases }) => sum + cases, 0);
 
 /** @param report of a whole run with a verdict */
 export function digestOf(

@@ -2,20 +2,23 @@
 import { z } from 'zod';
 import { CRASH_CASES } from '../../../conformance/runner/safety/crash/coverage.js';
 import { CUTCHECK, execute, type Ended, type Workspace } from './go.js';
-import { isSameBuild, type Finding, type Run, type Store } from './manifest.js';
+import type { Finding, Run, Store } from './manifest.js';
 
 /** Keeps of each absolute path what follows the directory of a node, or else the last name. */
 export const withoutPaths = (text: string): string =>
   text.replace(/(?<![\w./])\/(?:[\w.@+-]+\/)+/g, (folder) => /\/(n\d\/.*)$/.exec(folder)?.[1] ?? '');
 
-/**
- * The ids of the findings that explain a failure. A bug may show in every run of the same build. A documented property
- * or a planted mistake belongs to its own run, and a finding that needs a crash explains only crash states.
- */
+/** The faults that a case has. A power loss is also a crash. */
+export function faultsOf(caseId: string): Finding['needs'][] {
+  if (!CRASH_CASES.has(caseId)) return ['nothing'];
+  return caseId.startsWith('safety/power-loss/') ? ['nothing', 'crash', 'power-loss'] : ['nothing', 'crash'];
+}
+
+/** The ids of the findings that explain a failure: those of its run whose fault and message it has. */
 export const findingsOf = (store: Store, run: Run, failure: { case: string; message: string }): string[] =>
   store.findings
-    .filter((one) => one.kind === 'bug' ? isSameBuild(one.run, run) : one.run.id === run.id)
-    .filter(({ needsCrash }) => !needsCrash || CRASH_CASES.has(failure.case))
+    .filter((one) => one.run.id === run.id || one.alsoIn.includes(run.id))
+    .filter(({ needs }) => faultsOf(failure.case).includes(needs))
     .filter(({ message }) => failure.message.includes(message))
     .map(({ id }) => id);
 

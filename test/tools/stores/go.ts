@@ -3,7 +3,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { isSameBuild, type Run, type Store } from './manifest.js';
+import type { Run, Store } from './manifest.js';
 
 export const CUTCHECK = join(packageRoot(), 'dist/conformance/cli/main.js');
 const SAFETY = join(packageRoot(), 'conformance/adapters/safety');
@@ -42,6 +42,8 @@ const goFilesIn = (folder: string): string[] => !existsSync(folder) ? []
 
 const linesIn = (folder: string): number => goFilesIn(folder).filter((file) => !file.endsWith('_test.go'))
   .reduce((sum, file) => sum + readFileSync(file, 'utf8').split('\n').length - 1, 0);
+
+const isSameBuild = (one: Run, other: Run): boolean => one.goFlags.join(' ') === other.goFlags.join(' ');
 
 /** A copy of a store's folder with the kit and the glue, as a user makes it. */
 export class Workspace {

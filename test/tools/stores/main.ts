@@ -15,13 +15,14 @@ import { NotConfirmed, replay, runWitness } from './findings.js';
 import { BuildError, goVersion, isRecentGo, Workspace } from './go.js';
 import { readStores, selectRuns, STORES, type Run, type Store } from './manifest.js';
 import { play } from './run.js';
+import { hasStage6E, runStage6E, STAGE_6E } from './stage-6e.js';
 
 /** The exit codes with their meanings. If runs end differently, the first of these wins. */
 const ENDS = new Map([
   [1, 'a failure is new or unexplained, or a finding was not confirmed'],
   [4, 'an adapter could not be built or driven'],
   [5, 'no case ran'],
-  [3, 'known failures pass now, or their cases are gone'],
+  [3, 'a record is out of date: known failures pass now, or the cases have changed'],
   [0, 'as expected'],
 ]);
 const worstOf = (codes: readonly number[]): number => [...ENDS.keys()].find((code) => codes.includes(code)) ?? 0;
@@ -39,8 +40,8 @@ interface Flags {
 }
 
 const command = new Command('npm run stores --')
-  .description('run the profile safety on real stores, against their lists of known failures; this needs Go 1.26')
-  .argument('[names...]', `folders of ${STORES}, or ids of runs in their store.json (default: all)`)
+  .description('run the suite on the stores of docs/results.md, and compare with their records; this needs Go 1.26')
+  .argument('[names...]', `folders of ${STORES}, such as ${STAGE_6E}, or ids of runs (default: all)`)
   .option('--record', 'rewrite the files in recorded/, from which "npm run generate" makes docs/results.md')
   .option('--findings', 'only replay the findings, and run their witnesses')
   .option('--run <pattern>', 'play only these cases, without crash states and findings (repeatable)',
@@ -144,13 +145,22 @@ class Job {
   }
 }
 
+/** Stage 6E has no findings here, and its record is of whole runs. @throws UsageError */
+function selectsStage6E(names: readonly string[], { run, findings, stores }: Flags): boolean {
+  const isWhole = run === undefined && findings === undefined;
+  if (names.includes(STAGE_6E) && !isWhole) throw new UsageError(`${STAGE_6E}: leave out --run and --findings`);
+  return names.includes(STAGE_6E) || (names.length === 0 && isWhole && hasStage6E(stores));
+}
+
 async function main(): Promise<number> {
   const flags = command.parse().opts<Flags>();
   if (flags.run !== undefined && (flags.record ?? flags.findings)) {
     throw new UsageError('--run: leave out --record and --findings, which do not work on a subset of the cases');
   }
-  const selected = selectRuns(readStores(flags.stores), command.args);
-  if (selected.length === 0) throw new UsageError(`--stores: expected a folder with a store.json in ${flags.stores}`);
+  const stores = readStores(flags.stores);
+  if (stores.length === 0) throw new UsageError(`--stores: expected a folder with a store.json in ${flags.stores}`);
+  const selected = selectRuns(stores, command.args, hasStage6E(flags.stores) ? [STAGE_6E] : []);
+  const withStage6E = selectsStage6E(command.args, flags);
   const go = await goVersion();
   if (go === null || !isRecentGo(go)) {
     throw new UsageError(`expected Go 1.26 or later on the PATH, got ${go ?? 'none'}`);
@@ -158,14 +168,15 @@ async function main(): Promise<number> {
   useTmpfs();
 
   const workspaces = new Map<Store, Workspace>();
-  const codes = new Map<Run, number>();
+  const codes = new Map<string, number>();
+  if (withStage6E) codes.set(STAGE_6E, await runStage6E(flags));
   for (const { store, run } of selected) {
     const workspace = workspaces.get(store) ?? new Workspace(store, join(flags.out, 'builds'));
     workspaces.set(store, workspace);
-    codes.set(run, await new Job(store, run, workspace, flags).all(go));
+    codes.set(run.id, await new Job(store, run, workspace, flags).all(go));
   }
-  printLines(['', ...[...codes].map(([{ id }, code]) => `${id}: ${ENDS.get(code)}`)]);
-  if (flags.record) printText('"npm run generate" now rewrites docs/results.md.');
+  printLines(['', ...[...codes].map(([id, code]) => `${id}: ${ENDS.get(code)}`)]);
+  if (flags.record) printText('"npm run generate" now rewrites docs/results.md, and runs.md of each store.');
   return worstOf([...codes.values()]);
 }
 

@@ -23,18 +23,36 @@ const run = z.strictObject({
   ci: z.array(text).min(1).describe('The --run patterns of the subset that CI plays.'),
 });
 
+/** How bad a bug is, the worst first. The results list the bugs in this order. */
+export const SEVERITIES = ['data-loss', 'outage', 'repair-by-hand', 'modelled', 'recovers', 'fixed'] as const;
+
+/** A row of the table of bugs. */
+const impact = z.strictObject({
+  severity: z.enum(SEVERITIES),
+  newest: text.optional().describe('The newest version tried, if it is not that of the run.'),
+  recovers: text.describe('What the witness shows about the next starts.'),
+  takes: text.describe('The fault that it needs, such as "nothing" or "a kill".'),
+  known: text.describe('What others had reported. The table links it to `issue`.'),
+});
+export type Impact = z.infer<typeof impact>;
+
 const finding = z.strictObject({
   id: z.string().regex(/^[A-Z]+\d+$/),
   title: text,
   run: text,
+  alsoIn: z.array(text).default([]).describe('Further runs whose failures it may explain.'),
   scenario: text,
   kind: z.enum(['bug', 'documented', 'planted']),
   message: text.describe('A failure whose message contains this text belongs to the finding.'),
   cause: text,
+  impact: impact.optional(),
+  caveats: z.array(text).default([]).describe('The limits of the claim. They stand beside it.'),
   issue: z.url({ protocol: /^https$/ }).optional(),
   witness: z.string().regex(/^Test\w+$/).optional().describe('A Go test in witness/ that passes while the bug exists.'),
 }).refine(({ kind, witness }) => kind !== 'bug' || witness !== undefined, {
   path: ['witness'], message: 'expected a Go test that shows the bug without cutcheck, got none',
+}).refine((one) => one.kind !== 'bug' || one.impact !== undefined, {
+  path: ['impact'], message: 'expected how bad the bug is, got nothing',
 });
 
 const manifest = z.strictObject({
@@ -42,6 +60,7 @@ const manifest = z.strictObject({
   glue: z.literal('etcd-raft').optional(),
   real: text,
   imitated: text,
+  caveat: text.optional().describe('A limit of all its findings. It stands below the table of bugs.'),
   runs: z.array(run).min(1),
   findings: z.array(finding),
 });
@@ -53,8 +72,8 @@ export interface Run extends z.infer<typeof run> {
 
 export interface Finding extends Omit<z.infer<typeof finding>, 'run'> {
   readonly run: Run;
-  /** Its scenario ends in a crash state. */
-  readonly needsCrash: boolean;
+  /** The kind of crash state in which its scenario ends. */
+  readonly needs: 'nothing' | 'crash' | 'power-loss';
 }
 
 export interface Store extends Omit<z.infer<typeof manifest>, 'runs' | 'findings'> {
@@ -80,18 +99,25 @@ function versionOf(folder: string, { module, goFlags }: z.infer<typeof run>): st
   return version;
 }
 
+function needsOf(scenarioFile: string): Finding['needs'] {
+  const { crash } = readSafetyScenario(scenarioFile);
+  if (crash === undefined) return 'nothing';
+  return crash.kind === 'process-crash' ? 'crash' : 'power-loss';
+}
+
 function readStore(parent: string, name: string): Store {
   const folder = join(parent, name);
   const file = join(folder, 'store.json');
   const declared = readChecked(file, manifest);
   const runs = declared.runs.map((one) => ({ ...one, version: versionOf(folder, one) }));
+  const runNamed = (field: string, wanted: string): Run => {
+    const found = runs.find(({ id }) => id === wanted);
+    if (found !== undefined) return found;
+    throw new InputError(`${file}: ${field}: expected one of ${runs.map(({ id }) => id).join(', ')}, got "${wanted}"`);
+  };
   const findings = declared.findings.map((one, at): Finding => {
-    const itsRun = runs.find(({ id }) => id === one.run);
-    if (itsRun === undefined) {
-      const ids = runs.map(({ id }) => id).join(', ');
-      throw new InputError(`${file}: findings.${at}.run: expected one of ${ids}, got "${one.run}"`);
-    }
-    return { ...one, run: itsRun, needsCrash: readSafetyScenario(join(folder, one.scenario)).crash !== undefined };
+    for (const other of one.alsoIn) runNamed(`findings.${at}.alsoIn`, other);
+    return { ...one, run: runNamed(`findings.${at}.run`, one.run), needs: needsOf(join(folder, one.scenario)) };
   });
   return { ...declared, name, folder, runs, findings };
 }
@@ -108,9 +134,15 @@ export function readStores(parent = join(packageRoot(), STORES)): Store[] {
   return stores;
 }
 
-/** @param names of folders and runs; none means all @throws UsageError */
-export function selectRuns(stores: readonly Store[], names: readonly string[]): { store: Store; run: Run }[] {
-  const known = stores.flatMap(({ name, runs }) => [name, ...runs.map(({ id }) => id)]);
+/**
+ * @param names of folders and runs; none means all
+ * @param others further names that are allowed, and select no run
+ * @throws UsageError
+ */
+export function selectRuns(
+  stores: readonly Store[], names: readonly string[], others: readonly string[],
+): { store: Store; run: Run }[] {
+  const known = [...stores.flatMap(({ name, runs }) => [name, ...runs.map(({ id }) => id)]), ...others];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     throw new UsageError(`expected a store or a run (${known.join(', ')}), got "${unknown}"`);
@@ -118,5 +150,3 @@ export function selectRuns(stores: readonly Store[], names: readonly string[]): 
   return stores.flatMap((store) => store.runs.map((one) => ({ store, run: one })))
     .filter(({ store, run: { id } }) => names.length === 0 || names.includes(store.name) || names.includes(id));
 }
-
-export const isSameBuild = (one: Run, other: Run): boolean => one.goFlags.join(' ') === other.goFlags.join(' ');

@@ -1,0 +1,110 @@
+/** runs.md in the folder of a store: the counterexample of each finding, and the details of each run. */
+import { count, shellWords } from '../../../spec/common/text.js';
+import { casesIn, isUnexplained, readDigest, readReplay, type Digest } from './digest.js';
+import type { Finding, Run, Store } from './manifest.js';
+import { bullets, linkTo, pageOf, plain, quoted, table, wrapped } from './markdown.js';
+
+const RESULTS = '../../../../docs/results.md';
+
+export interface Result { readonly run: Run; readonly digest: Digest | null }
+
+/** @throws InputError */
+export const resultsOf = (store: Store): Result[] => store.runs.map((run) => ({ run, digest: readDigest(store, run) }));
+
+/** How often the whole runs have met the finding, without its own scenario. */
+function metBy(finding: Finding, results: readonly Result[]): string {
+  const met = results.flatMap(({ run, digest }) => {
+    const groups = digest?.failures.filter(({ findings }) => findings.includes(finding.id)) ?? [];
+    const shared = groups.filter(({ findings }) => findings.length > 1);
+    const others = [...new Set(shared.flatMap(({ findings }) => findings))].filter((id) => id !== finding.id);
+    const links = others.map((id) => linkTo(id)).join(' or ');
+    const doubt = shared.length === 0 ? '' : ` (${casesIn(shared)} could also be ${links})`;
+    return groups.length === 0 ? [] : [`${count(casesIn(groups), 'case')} of ${linkTo(run.id)}${doubt}`];
+  });
+  if (met.length > 0) return `Its message appears in ${met.join(' and ')}.`;
+  return results.some(({ run, digest }) => run === finding.run && digest !== null)
+    ? 'The recorded runs have not met it; only its own scenario does.'
+    : `The run ${linkTo(finding.run.id)} is not recorded.`;
+}
+
+function findingBlocks(store: Store, finding: Finding, results: readonly Result[]): string[] {
+  const { id, title, run, witness, scenario } = finding;
+  const replayed = readReplay(store, finding);
+  return [
+    `### ${id}`,
+    wrapped(`**${plain(title)}.** Read it with [its cause and its caveats](${RESULTS}#${id.toLowerCase()}).`),
+    ...replayed === null ? ['Its steps are not recorded.'] : [
+      replayed.steps.map((step, at) => wrapped(`${at + 1}. ${plain(step)}`, '    ')).join('\n'),
+      quoted(`Violated "${replayed.property.replaceAll('-', ' ')}": ${replayed.message}`),
+    ],
+    bullets([
+      ...witness === undefined ? [] : [`Witness: \`${witness}\`.`],
+      metBy(finding, results),
+      `Replay [its scenario](${scenario}) with \`npm run stores -- ${run.id} --findings\``,
+    ]),
+  ];
+}
+
+function unexplainedBlocks(results: readonly Result[]): string[] {
+  const blocks = results.flatMap(({ run, digest }) =>
+    (digest?.failures ?? []).filter(isUnexplained).flatMap((group) => [
+      wrapped(`${count(group.cases, 'case')} of ${linkTo(run.id)}, such as ${plain(group.case)}:`),
+      quoted(group.message),
+    ]));
+  return blocks.length === 0 ? [] : [
+    '## Unexplained failures',
+    'No finding explains these failures. The fault may be in the adapter, in the suite or in the store.', ...blocks,
+  ];
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** A limit of the profile is the same in every report, so the page links to the spec instead. */
+const isOfProfile = (gap: string): boolean => /: (beyond the profile|the model of the disk has none)$/.test(gap);
+
+function runBlocks({ run, digest }: Result): string[] {
+  const flags = run.args.length === 0 ? '' : ` Flags of the adapter: \`${shellWords(run.args)}\`.`;
+  const head = [
+    `### ${run.id}`,
+    wrapped(`\`${run.module}\` ${digest?.version ?? run.version}: ${plain(run.title)}.${flags}`),
+  ];
+  if (digest === null) return [...head, `**Not recorded.** \`npm run stores -- ${run.id} --record\` records it.`];
+  const { played, seconds, lines } = digest;
+  const glue = lines.glue === 0 ? '' : `, and ${lines.glue} of reusable glue`;
+  const adapterTime = seconds.adapter === null ? '' : `, ${seconds.adapter} s in the adapter`;
+  const gaps = digest.not_tested.filter((gap) => !isOfProfile(gap));
+  return [
+    ...head,
+    table(['property', 'result'], Object.entries(digest.properties).map((row) => row.map(plain))),
+    bullets([
+      `**Played:** ${count(played.scenarios, 'scenario')} and ${count(played.schedules, 'schedule')}, of which `
+        + `${played.failed} failed. [Known failures](recorded/${run.id}.txt).`,
+      ...Object.entries(digest.reached).map(([name, text]) => `**${plain(capitalized(name))}:** ${plain(text)}.`),
+      `**Cost:** ${lines.adapter} lines of Go${glue}. CPU time: ${seconds.runner} s in the runner${adapterTime}.`,
+      `**Recorded:** ${digest.date}, with cutcheck ${digest.cutcheck} and ${plain(digest.go)}, on `
+        + `${plain(digest.machine)}.`,
+      ...digest.notes.map((note) => `**Note:** ${plain(note.replace(/^Note, /, ''))}`),
+    ]),
+    ...gaps.length === 0 ? [] : ['Not tested:', bullets(gaps.map(plain))],
+  ];
+}
+
+export function runsPage(store: Store): string {
+  const results = resultsOf(store);
+  const findings = store.findings.flatMap((finding) => findingBlocks(store, finding, results));
+  return pageOf([
+    `<!-- Made by "npm run generate" from store.json and recorded/. -->\n# Runs on ${plain(store.title)}`,
+    wrapped(`These are the details behind [the results](${RESULTS}), from [this adapter](README.md).`),
+    bullets([`**Real:** ${plain(store.real)}`, `**Imitated:** ${plain(store.imitated)}`]),
+    ...store.caveat === undefined ? [] : [wrapped(plain(store.caveat))],
+    ...unexplainedBlocks(results),
+    ...findings.length === 0 ? [] : ['## Counterexamples', ...findings],
+    '## Runs',
+    wrapped('Each run lists what it has not tested, apart from what the profile '
+      + "[never tests](../../../../spec/safety/properties.md#never-tested). The adapter's CPU time is that of all "
+      + 'child processes of the runner, strace among them, without the build.'),
+    wrapped("A note is no violation. Where it speaks of a backup, that is a copy of the node's directory, and not the "
+      + "store's own backup tool."),
+    ...results.flatMap(runBlocks),
+  ]);
+}
