@@ -22,7 +22,7 @@ const row = (error: string | null, clause: ClauseId, what: string, remedy?: stri
 
 const REPEAT = 'Repeat the call later';
 const NEWEST_COPY = 'Put the newest copy of the sidecar, encryption/keys.json, back. Without one, let the node join anew with an empty directory';
-const ONE_COPY = 'Put log, store and encryption directory back from one copy, as docs/backup.md says ("cutcheck book backup" opens it). Without one, let the node join anew with an empty directory';
+const ONE_COPY = 'Put log, store and encryption directory back from one copy, as "cutcheck book backup" explains. Without one, let the node join anew with an empty directory';
 const WRONG_ENTRY = 'If only this replica halts, let it join anew with an empty directory. If all halt, restore the newest backup';
 const DAMAGED_VALUE = 'Read the value on another replica, or restore the newest backup';
 const SEND_AGAIN = 'Let the leader send the snapshot again';

@@ -30,18 +30,21 @@ function pagesNamed(name: string, book: string): string[] {
   const file = /^[A-Z]/.test(name) ? `model-${name.toLowerCase()}.html` : `${name}.html`;
   const exact = pages.filter((page) => basename(page) === file);
   const similar = pages.filter((page) => folded(basename(page, '.html')).includes(folded(name)));
-  return (exact.length > 0 ? exact : similar).sort();
+  const moved = [...MOVED_PAGES].filter(([old]) => folded(old).includes(folded(name))).map(([, place]) => place);
+  return (exact.length > 0 ? exact : [...similar, ...moved]).sort();
 }
 
 /**
  * The page of the book for a milestone, guide, finding or clause, or else the pages with such a name; without a name,
  * its first page. The heading of a clause has its id as anchor, without the slash.
  */
-export function placesOf(name: string | undefined, book: string): string[] {
-  if (name === undefined) return ['index.html'];
+export function placesOf(given: string | undefined, book: string): string[] {
+  if (given === undefined) return ['index.html'];
+  // The kits name a guide by its path.
+  const name = given.replace(/^(?:docs\/)?([a-z0-9-]+)\.md$/i, '$1');
   const milestone = milestoneNamed(name);
   if (milestone !== undefined) return [`docs/design-map.html#milestone-${milestone.toLowerCase()}`];
-  const moved = MOVED_PAGES.get(`docs/${name.toLowerCase()}.md`);
+  const moved = MOVED_PAGES.get(name.toLowerCase());
   if (moved !== undefined) return [moved];
   const guide = /^[a-z-]+$/i.test(name) && [`docs/${name.toLowerCase()}.html`, `${name.toLowerCase()}.html`].find((page) => existsSync(join(book, page)));
   if (guide) return [guide];

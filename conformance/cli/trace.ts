@@ -36,7 +36,7 @@ export function register(program: Command): void {
     .argument('<file>', 'events.ndjson of a report, or the transcript of a failing case')
     .addOption(new Option('--design <name>', 'the design to compare with (default: that of the profile of the run)').choices(Object.keys(COMPOSITIONS)))
     .option('--scenarios <dir>', 'your own scenarios that were in the run')
-    .option('--module <file>', 'compare events of your own program with your own trace module ("cutcheck book explore")')
+    .option('--module <file>', 'compare events of your own program with your own trace module ("cutcheck book tlc")')
     .option('--config <file>', 'the configuration of that module (default: the .cfg of its name)')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', HELP)
@@ -81,7 +81,7 @@ async function verifyOwn(file: string, module: string, { config = module.replace
     else if (problem === null) {
       printLines(breaks !== null ? [`${module}: the events violate ${breaks}`] : refused
         ? [`${module} does not allow event ${explained + 1} of ${events.length}: ${printable(JSON.stringify(events[explained]), 300)}`, ...differs.map(({ what, model }) => `  the model has: ${what} = ${model}`),
-          ...silent ? [`  The module printed nothing about an event. ${pagePath('docs/explore.md')} shows what it has to print.`] : []]
+          ...silent ? [`  The module printed nothing about an event. ${pagePath('docs/tlc.md')} shows what it has to print.`] : []]
         : [`${module} allows all ${events.length} events`]);
     }
     if (problem !== null) tell(`TLC gave no result: ${problem}`);

@@ -1,6 +1,6 @@
 /**
  * The reference at level L2, as an adapter that is spoken to in lines: it leads, takes and appends, runs the cutover step by
- * step, loses its term, dies on the way, and gives and takes snapshots. The dialogues of docs/leader.md are held with it word by word.
+ * step, loses its term, dies on the way, and gives and takes snapshots. The dialogues of docs/operations.md are held with it word by word.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-const dialogues = dialoguesOf('docs/leader.md');
+const dialogues = dialoguesOf('docs/operations.md');
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;
@@ -87,12 +87,12 @@ test('so is the one about the calls of an operator', async (t) => {
   t.is(answers.problem('role', { is: 'leader', term: '2' }, { entry: { index: '2', term: '2', type: 'normal', data: '' } }), null);
   await hold(t, adapter, whole ?? [], answers);
   await adapter.leave();
-  const guide = readFileSync(join(packageRoot(), 'docs/leader.md'), 'utf8');
+  const guide = readFileSync(join(packageRoot(), 'docs/operations.md'), 'utf8');
   t.deepEqual(Object.keys(adminOperations).filter((name) => !guide.includes(`| \`${name}\` |`)), []);
 });
 
 test('the guide names every operation of the level, and every state of a ticket', (t) => {
-  const guide = readFileSync(join(packageRoot(), 'docs/leader.md'), 'utf8');
+  const guide = readFileSync(join(packageRoot(), 'docs/operations.md'), 'utf8');
   t.deepEqual(Object.keys(leaderOperations).filter((name) => !guide.includes(`\`${name}\``) && !guide.includes(`${name.split('.')[1]}`)), []);
   for (const state of ['accepted', 'admitted', 'done', 'refused', 'cancelled', 'lost', 'unknown']) t.true(guide.includes(`\`${state}\``), state);
 });

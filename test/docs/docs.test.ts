@@ -10,6 +10,8 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import picomatch from 'picomatch';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { placesOf } from '../../conformance/cli/book.js';
+import { MOVED_PAGES } from '../../conformance/shared/manual.js';
 import { failureKind } from '../../conformance/runner/report/events.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { clauses } from '../../spec/clauses.js';
@@ -43,6 +45,16 @@ test('every relative link leads to a file, and its anchor to a heading', (t) => 
     if (!existsSync(join(root, file)) || !statSync(join(root, file)).isFile()) return [`${document}: ${target} leads to no file`];
     return anchor === undefined || anchors(read(file)).includes(anchor) ? [] : [`${document}: ${target} leads to no heading`];
   })), []);
+});
+
+test('the name of a merged page leads to a heading that exists', (t) => {
+  for (const [name, place] of MOVED_PAGES) {
+    const [page = '', anchor] = place.replace('.html', '.md').split('#');
+    t.true(documents.includes(page), place);
+    t.true(anchor === undefined || anchors(read(page)).includes(anchor), place);
+    for (const given of [name, `docs/${name}.md`]) t.deepEqual(placesOf(given, join(root, 'docs')), [place], given);
+  }
+  t.deepEqual(placesOf('verdict', join(root, 'spec')), [MOVED_PAGES.get('verdicts')], 'a part of a name');
 });
 
 test('every page of the spec parses, has a title, and holds its clauses in the form of the registry', (t) => {
@@ -166,14 +178,16 @@ test('pages use the words of the glossary, in lines that a terminal shows', (t) 
       // Names in code font and the places of links stay as they are.
       const words = line.replace(/`[^`]*`|<!--.*-->/g, '').replace(/\]\([^)]*\)/g, ']');
       const wrong = ABANDONED.flatMap(([word, instead]) => word.test(words) ? [`${word.exec(words)?.[0]}: ${instead}`] : []);
-      const long = (written[at] ?? '').length > WIDTH && !line.includes('https://') ? [`${line.length} columns: break the line after at most ${WIDTH}`] : [];
+      // A row of a table cannot be broken, and one that is generated cannot be reworded either.
+      const isFixed = line.includes('https://') || (made !== undefined && line.startsWith('|'));
+      const long = (written[at] ?? '').length > WIDTH && !isFixed ? [`${line.length} columns: break the line after at most ${WIDTH}`] : [];
       return [...wrong, ...long].map((what) => `${page}:${at + 1}: ${what}${made === undefined ? '' : `. ${made}`}`);
     });
   }), []);
 });
 
 test('the page on debugging has every kind of failure, and quotes what the runner prints', (t) => {
-  const page = read('docs/debugging.md');
+  const [, page = ''] = read('docs/debugging.md').split('\n## Messages\n');
   t.deepEqual(failureKind.options.filter((kind) => !page.includes(`\`${kind}\``)), []);
   const sources = ['conformance/runner', 'conformance/suite/vectors'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts')).map((name) => read(join(folder, name)))).join('');
@@ -236,10 +250,10 @@ test('a test runs every block of commands, except those that say why not', (t) =
     ].map((line) => `conformance/adapters/stores/${line}`),
     'docs/adapter-guide.md: not run: needs the functions of your own store',
     'docs/crash-states.md: not run: COMMAND stands for your adapter; the walk-through runs it on an example',
-    'docs/explore.md: not run: needs a store of your own, and takes many minutes',
-    'docs/explore.md: not run: needs a finding in a store of your own',
-    ...Array.from({ length: 4 }, () => 'docs/group.md: not run: needs machines of your own'),
     'docs/rehearse.md: not run: needs a cluster of your own',
+    'docs/scenarios.md: not run: needs a store of your own, and takes many minutes',
+    'docs/scenarios.md: not run: needs a finding in a store of your own',
+    ...Array.from({ length: 4 }, () => 'docs/server.md: not run: needs machines of your own'),
     'docs/tlc.md: not run: needs specs of your own',
   ]);
 });

@@ -7,7 +7,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { freePorts, releasePorts } from '../../src/server/free-ports.js';
-import { blocksOf } from '../support/page-blocks.js';
+import { blocksOf, isRun } from '../support/page-blocks.js';
 import { terminal } from '../support/terminal.js';
 
 const root = packageRoot();
@@ -46,15 +46,28 @@ async function portsFor(count: number): Promise<readonly number[]> {
   }
 }
 
-const page = (name: string): string => readFileSync(join(root, 'docs', `${name}.md`), 'utf8');
+const PAGE = 'docs/server.md';
+const sections = readFileSync(join(root, PAGE), 'utf8').split(/^## /m);
+/** The commands without output: they go to an empty directory, and make a KEK. */
+const before = blocksOf(PAGE).filter((block) => block.kind === 'sh' && isRun(block)).map(({ text }) => text);
 
-for (const [name, least, settled] of [['first-cutover', 15, uncounted], ['backup', 20, uncounted], ['group', 12, unelected]] as const) test(`the commands of docs/${name}.md say what it says`, async (t) => {
-  // What the first page has a reader do at the beginning the other asks for.
-  const [steps, before] = [stepsOf(page(name)), blocksOf('docs/first-cutover.md').filter(({ kind }) => kind === 'sh').map(({ text }) => text)];
+/** A section's title, the least number of its commands, and what may differ in their output. */
+const SESSIONS = [
+  ['A first cutover', 15, uncounted], ['Back up and restore', 20, uncounted], ['Run a group', 12, unelected],
+] as const;
+
+test(`every command of ${PAGE} is in a section that is run`, (t) => {
+  const titles = sections.filter((section) => stepsOf(section).length > 0).map((section) => section.split('\n')[0]);
+  t.deepEqual(titles.sort(), SESSIONS.map(([title]) => title).sort());
+});
+
+for (const [title, least, settled] of SESSIONS) test(`the commands of "${title}" print what it shows`, async (t) => {
+  const section = sections.find((one) => one.startsWith(`${title}\n`)) ?? '';
+  const steps = stepsOf(section);
   t.true(steps.length > least);
-  t.is(before.length, 1);
+  t.is(before.length, 2);
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-guide-'));
-  const written = [...new Set(['127.0.0.1:50051', ...page(name).match(ADDRESS) ?? []])];
+  const written = [...new Set(['127.0.0.1:50051', ...section.match(ADDRESS) ?? []])];
   const taken = (await portsFor(written.length)).map((port) => `127.0.0.1:${port}`);
   const inPlace = (text: string, from: readonly string[], to: readonly string[]): string => from.reduce((all, one, at) => all.replaceAll(one, to[at] ?? one), text);
   const shell = spawn('bash', ['--noprofile', '--norc'], {

@@ -30,8 +30,8 @@ export const isRun = (block: Block): boolean => hasCommands(block) && !block.mar
 
 /** Pages whose blocks another test than `page-commands` runs, by the kind of the block. */
 const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] = [
-  [/^docs\/(first-cutover|backup|group)\.md$/, 'console', 'guide'],
-  [/^docs\/first-cutover\.md$/, 'sh', 'guide'],
+  [/^docs\/server\.md$/, 'console', 'guide'],
+  [/^docs\/server\.md$/, 'sh', 'guide'],
   [/^tla\/README\.md$/, 'console', 'questions'],
   [/^docs\/ci\.md$/, 'sh', 'baseline'],
   [/^docs\/walk-through\.md$/, 'sh', 'walk-through'],

@@ -97,7 +97,7 @@ export async function pagesWithRuns(start = QUICK): Promise<ReadonlyMap<string, 
   const [seen = ''] = SEEN.exec(read('spec/findings/README.md')) ?? [];
   return new Map(await Promise.all([
     withRuns(read('README.md').replace(SEEN, seen), start).then((text) => ['README.md', text] as const),
-    withRuns(read('docs/verdicts.md'), start).then((text) => ['docs/verdicts.md', text] as const),
+    withRuns(read('docs/debugging.md'), start).then((text) => ['docs/debugging.md', text] as const),
     followed(read(GUIDE)).then((text) => [GUIDE, text] as const),
   ]));
 }

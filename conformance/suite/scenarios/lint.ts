@@ -49,7 +49,7 @@ function expansionProblem(scenario: Scenario): string[] {
 
 // ── What can come about ─────────────────────────────────────────────────────────────────────────────────────
 
-/** What a halted node still does (docs/leader.md). */
+/** What a halted node still does (docs/operations.md). */
 const AFTER_A_HALT: ReadonlySet<string> = new Set(['state', 'cutover.poll', 'close', 'crash.now']);
 
 function stepProblems(one: Followed): string[] {

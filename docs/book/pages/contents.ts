@@ -5,7 +5,6 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { MOVED_PAGES } from '../../../conformance/shared/manual.js';
 import { clauses } from '../../../spec/clauses.js';
 import { MILESTONES, milestones, type Milestone } from '../../../spec/milestones.js';
 import { DESIGN_MAP, MANUAL } from './places.js';
@@ -82,7 +81,7 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
   const byDamage = [...new Set([...table.matchAll(/^\| \[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
   const guides = guidesOf(readFileSync(join(root, MANUAL), 'utf8'));
   const unlisted = markdownIn(root, 'docs')
-    .filter((page) => page !== DESIGN_MAP && page !== MANUAL && !MOVED_PAGES.has(page) && !guides.includes(page));
+    .filter((page) => page !== DESIGN_MAP && page !== MANUAL && !guides.includes(page));
   if (unlisted.length > 0) throw new Error(`${MANUAL}: expected a link to every page of docs/, and found none of ${unlisted.join(', ')}`);
   return {
     chapters: PARTS,

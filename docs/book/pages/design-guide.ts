@@ -8,6 +8,8 @@ import { verification } from '../../../spec/verification.js';
 import type { ClauseTag } from '../code/traceability.js';
 import { anchorOf } from './anchors.js';
 
+const WIDTH = 160;
+
 export const link = (text: string, path: string): string => `[${text}](../${path})`;
 export const clauseLink = (id: ClauseId, text = `\`${id}\``): string =>
   link(text, `spec/${clauses[id].page}#${anchorOf(id)}`);
@@ -20,6 +22,23 @@ function symbolLink(symbol: string, clause: ClauseId, tags: readonly ClauseTag[]
   throw new Error(`spec/design-*.ts: expected an export ${symbol} in src/ with "@clause ${clause}", found none`);
 }
 
+/** Breaks a paragraph or a list item at spaces outside code font, so that a terminal shows it. */
+function wrapped(text: string): string[] {
+  const [first = '', ...words] = text.match(/(?:`[^`]*`|\S)+/g) ?? [];
+  const indent = first === '-' ? '  ' : '';
+  const lines = [];
+  let line = first;
+  for (const word of words) {
+    if (line.length + word.length < WIDTH) {
+      line += ` ${word}`;
+    } else {
+      lines.push(line);
+      line = indent + word;
+    }
+  }
+  return [...lines, line];
+}
+
 function argumentLines(argument: DesignArgument, number: number, tags: readonly ClauseTag[]): string[] {
   const { claim, from, reason, clause, symbol, damage, differs } = argument;
   return [
@@ -27,7 +46,7 @@ function argumentLines(argument: DesignArgument, number: number, tags: readonly 
     `- Clause ${clauseLink(clause)}, implemented by ${symbolLink(symbol, clause, tags)}.`,
     ...damage === undefined ? [] : [`- Without it: \`npx ${damage.command}\`. ${damage.shows}`],
     ...differs === undefined ? [] : [`- ${differs}`], '',
-  ];
+  ].flatMap(wrapped);
 }
 
 export const argumentsSection = (tags: readonly ClauseTag[]): string[] => [

@@ -90,7 +90,7 @@ The others are declared in \`caps\`:
 `;
 
 const NODES = `At level L1 an adapter runs replicas, and the suite replaces the consensus layer: it appends entries, sets the commit
-index and has the entries applied. \`node\` of the request names the replica by its raft id. [Test a replica](replica.md)
+index and has the entries applied. \`node\` of the request names the replica by its raft id. [Test a replica](operations.md#l1-a-replica)
 explains the operations by example.
 
 - \`refused\`: rejected without effect.
@@ -113,7 +113,7 @@ explains the operations by example.
 
 const LEADERS = `At level L2 the suite also decides who leads. It replicates a leader's entries to the other nodes with \`append\`, and sets
 their commit index. Accepting a proposal and appending it are two requests, and each step of the cutover is one, so the
-suite can inject events between any two. [Test a leader](leader.md) explains the operations by example.
+suite can inject events between any two. [Test a leader](operations.md#l2-a-leader) explains the operations by example.
 
 - The runner never asks for a ticket or a call that the open node has not given. Answer \`fault\` if it happens.
 - \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the result is indeterminate.
@@ -125,7 +125,7 @@ suite can inject events between any two. [Test a leader](leader.md) explains the
 
 const OPERATORS = `With the capability \`admin\` the suite makes the calls of [the admin service](../spec/6E-1/admin-service.md) on a node,
 without gRPC. The node answers each call with what it needs next, and the suite supplies it.
-[Calls of an operator](leader.md#calls-of-an-operator) shows one. Omitted fields of a request are 0 or empty.
+[Calls of an operator](operations.md#calls-of-an-operator) shows one. Omitted fields of a request are 0 or empty.
 `;
 
 const FILES = `With \`disk.dir\` the suite changes the files of a closed node: it truncates them, flips bits and restores older copies.

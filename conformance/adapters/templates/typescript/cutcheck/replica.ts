@@ -45,7 +45,7 @@ export interface State {
   readonly cutover?: bigint;
   /** Whether the node encrypts what it proposes. */
   readonly wrap?: boolean;
-  /** A store that installs snapshots returns its own `chain` too: docs/replica.md. */
+  /** A store that installs snapshots returns its own `chain` too: docs/operations.md. */
   readonly [more: string]: unknown;
 }
 
