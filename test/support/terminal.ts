@@ -11,7 +11,7 @@ const root = packageRoot();
 const { bin } = z.object({ bin: z.record(z.string(), z.string()) }).parse(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')));
 
 /** The test `install` runs the first of these lines. `.ci/run` installs the packages of the second. */
-const INSTALLS = /^(npm ci --include=dev && npm (link|start)|npm test|sudo apt-get install .*)$/;
+const INSTALLS = /^(npm ci --include=dev && npm (link|start)|npm test( +#.*)?|sudo apt-get install .*)$/;
 const NEXT_BLOCK = '<next block>';
 
 /**
