@@ -60,7 +60,8 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-const dialogues = dialoguesOf('docs/operations.md');
+/** The page ends with those of level L2. */
+const dialogues = dialoguesOf('docs/operations.md').slice(-3);
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;
