@@ -11,6 +11,9 @@ import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
+import { stepsOf } from '../../conformance/suite/safety/notation.js';
+import { checkStates } from '../runner/crash-states/check.js';
+import { withStrace } from '../support/strace.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-etcd-raft-'));
@@ -64,6 +67,7 @@ for (const [variant, what, ids] of [
   ['applied-index', 'an applied index of its own', RESTARTS],
   ['log-only', 'snapshots in memory, which replays its log,', RESTARTS],
   ['late-commit', 'snapshots in memory and no saved commit index', RESTARTS],
+  ['follower-votes', 'a vote for another node in the terms in which it follows', RESTARTS],
   ['bootstrap', 'a bootstrap snapshot at index 1', RESTARTS],
 ] as const) {
   withGo(`a store with ${what} passes`, async (t) => {
@@ -84,10 +88,24 @@ for (const [variant, what, message] of [
   });
 }
 
-for (const [variant, what] of [['loses-term', 'term'], ['loses-vote', 'vote']] as const) {
-  withGo(`a store that never saves its ${what} fails`, async (t) => {
+for (const [variant, mistake, what] of [
+  ['loses-term', 'never saves its term', 'term'],
+  ['loses-vote', 'never saves its vote', 'vote'],
+  ['changes-vote', 'saves a vote for another node in a term in which it led', 'vote'],
+] as const) {
+  withGo(`a store that ${mistake} fails`, async (t) => {
     const { failures } = await judge(variant, /^safety\/restart\/all$/);
     t.deepEqual(failures.map(({ property }) => property), ['no-lost-write']);
     t.regex(failures[0]?.got ?? '', new RegExp(`^n1 has lost its ${what}`));
   });
 }
+
+/** A deposed leader gets its new term in a Ready without entries. */
+const DEPOSED = { title: 'A leader is deposed', steps: stepsOf('n1 elect, n1 replicate n2, n2 elect n1') };
+
+withStrace('crash states find a term that was not synced, and excuse a commit index', async (t) => {
+  const failuresOf = async (variant: string) =>
+    (await checkStates([join(project, 'store'), '-variant', variant], [DEPOSED], { states: 30 })).failures;
+  t.regex((await failuresOf('syncs-only-entries')).join(), /loses power.* n\d has lost its term/);
+  t.deepEqual(await failuresOf('must-sync'), []);
+}, runs);

@@ -30,8 +30,11 @@ func main() {
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
 	adapter := glue.Adapter("etcd-raft-store", open)
 	adapter.Encryption, adapter.EncryptsState, adapter.EncryptsBelowRaft = cutcheck.Always, true, true
+	adapter.Syncs = syncs()
 	cutcheck.Main(adapter)
 }
+
+func syncs() bool { return *variant == "must-sync" || *variant == "syncs-only-entries" }
 
 func must[T any](value T, err error) T {
 	check(err)
@@ -132,7 +135,7 @@ func (s *store) load() error {
 	return s.storage.Append(f.Entries)
 }
 
-func (s *store) save() {
+func (s *store) save(ready raft.Ready) {
 	f := file{Snapshot: must(s.storage.Snapshot())}
 	f.Hard, _, _ = s.storage.InitialState()
 	switch *variant {
@@ -146,6 +149,12 @@ func (s *store) save() {
 		f.Hard.Term, f.Hard.Vote = 0, 0
 	case "loses-vote":
 		f.Hard.Vote = 0
+	case "changes-vote":
+		f.Hard.Vote = 2
+	case "follower-votes":
+		if f.Hard.Vote == 0 {
+			f.Hard.Vote = 2
+		}
 	}
 	if last := must(s.storage.LastIndex()); last > f.Snapshot.Metadata.Index {
 		f.Entries = must(s.storage.Entries(f.Snapshot.Metadata.Index+1, last+1, math.MaxUint64))
@@ -154,7 +163,23 @@ func (s *store) save() {
 		f.Entries, f.Hard.Commit = nil, f.Snapshot.Metadata.Index
 	}
 	nonce := random()
-	check(os.WriteFile(s.path, s.aead.Seal(nonce, nonce, must(json.Marshal(f)), nil), 0o600))
+	sealed := s.aead.Seal(nonce, nonce, must(json.Marshal(f)), nil)
+	if !syncs() {
+		check(os.WriteFile(s.path, sealed, 0o600))
+		return
+	}
+	check(os.WriteFile(s.path+".tmp", sealed, 0o600))
+	fsync(s.path + ".tmp")
+	check(os.Rename(s.path+".tmp", s.path))
+	hasData := len(ready.Entries) > 0 || !raft.IsEmptySnap(ready.Snapshot)
+	if hasData || ready.MustSync && *variant == "must-sync" {
+		fsync(filepath.Dir(s.path))
+	}
+}
+
+func fsync(path string) {
+	opened := must(os.Open(path))
+	check(errors.Join(opened.Sync(), opened.Close()))
 }
 
 func (s *store) restore(snapshot raftpb.Snapshot) {
@@ -227,7 +252,7 @@ func (s *store) handle(ready raft.Ready) {
 			must(s.storage.CreateSnapshot(entry.Index, nil, must(json.Marshal(s.values))))
 		}
 	}
-	s.save()
+	s.save(ready)
 	for _, state := range ready.ReadStates {
 		s.answer(string(state.RequestCtx), nil)
 	}
