@@ -87,7 +87,7 @@ withBrowser('on a phone and a wide window, light and dark: nothing is wider than
 withBrowser('the page of a report plays what was recorded, and runs nothing that an adapter said', async (t, browser) => {
   const { page, errors } = await open(browser, await reportOfEvil(out, true), { width: 360 });
   await played(page);
-  t.regex(await page.locator('cut-run .says').first().innerText(), /halts? before 3/);
+  t.regex(await page.locator('cut-run .says').first().innerText(), /halts at entry 3/);
   t.true((await page.locator('cut-run .main').first().innerText()).includes(EVIL), 'the reason, as it came');
   t.is(await page.title(), 'nonconformant · cutcheck');
   t.is(await page.locator('img').count(), 0);

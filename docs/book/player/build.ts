@@ -21,6 +21,14 @@ const forBundle = (source: string): string => source.replace("import { z } from 
   .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '')
   .replace(/(?<=\.meta\(\{\s*id: '\w+'),\s*description: '(?:[^'\\]|\\.)*'/g, '');
 
+/** The player shows a clause's sentence, and links to its page for the sources. */
+const withoutSources = (clauses: string): string =>
+  clauses.replace(/"source": ".*",/g, '').replace(/"links": \[[^\]]*\],/g, '');
+
+/** Each schema of zod gets these two methods when it is made. */
+const NO_JSON_SCHEMA = `const method = () => () => { throw new Error('a page writes no JSON Schema'); };
+  export { method as createToJSONSchemaMethod, method as createStandardJSONSchemaMethod };`;
+
 const platform: Plugin = {
   name: 'platform',
   setup({ onResolve, onLoad }) {
@@ -34,8 +42,12 @@ const platform: Plugin = {
     // No module here does anything when it is loaded: of what nobody uses nothing stays.
     onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) => resolveDir.startsWith(join(root, 'dist')) ? { path: join(resolveDir, path), sideEffects: false } : undefined);
     onLoad({ filter: /\/dist\/(conformance|docs)\/.*\.js$/ }, ({ path }) => ({ contents: forBundle(readFileSync(path, 'utf8')), loader: 'js' }));
+    onLoad({ filter: /\/dist\/spec\/clauses\.js$/ }, ({ path }) =>
+      ({ contents: withoutSources(readFileSync(path, 'utf8')), loader: 'js' }));
     // A page writes no JSON Schema.
     onResolve({ filter: /\/json-schema-processors\.js$/ }, ({ path }) => ({ path, namespace: 'absent' }));
+    onResolve({ filter: /^\.\.\/core\/to-json-schema\.js$/ }, ({ path }) => ({ path, namespace: 'json-schema' }));
+    onLoad({ filter: /./, namespace: 'json-schema' }, () => ({ contents: NO_JSON_SCHEMA, loader: 'js' }));
     // zod has its messages in all languages.
     onResolve({ filter: /\/locales\/index\.js$/ }, ({ path }) => ({ path, namespace: 'locales' }));
     // Whoever calls it all the same hears so.
