@@ -15,7 +15,8 @@ export const groupMutants = edited({ format: 'scenarios' }, [
   ['one-gate-for-all-groups', 'repair/groups', 'closes the gate of all Raft groups for a call of one of them',
     leader('Leader.open(design, replica, prefix, end).then((opened) => $use.oneGate(opened, replica))')],
   ['one-raft-key-for-all-groups', 'repair/groups', 'wraps the writes of all Raft groups under the key of the first one', leader('Leader.open(design, $use.oneRaftKey(replica), prefix, end)')],
-  ['one-key-store-for-all-groups', 'repair/groups', 'keeps the keys of all Raft groups in one place, by their ids', starting('oneKeyStore')],
+  // The bootstrap of the second group halts it, so groups/snapshot ends before its checks of repair/groups.
+  ['one-key-store-for-all-groups', 'repair/no-halt', 'keeps the keys of all Raft groups in one place, by their ids', starting('oneKeyStore')],
   ['starts-with-the-index-of-another-group', 'repair/groups', 'starts a Raft group with the cutover index that another one has recorded', starting('indexOfAnother')],
   ['one-yes-for-all-groups', 'repair/groups', 'says yes for a Raft group when it has the keys of another one',
     ['6E-1/capability-fan-out', "const raftKey = sidecar?.active.raft ?? 0;\n  return adminMessage('CapabilityReport', {",
