@@ -9,7 +9,7 @@ import { profile as profiles } from '../../conformance/protocol/messages.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
 import { isTranscript, type RunEvent } from '../../conformance/runner/report/events.js';
 import { tally } from '../../conformance/runner/report/tally.js';
-import { run } from '../../conformance/runner/run.js';
+import { run, type RunOptions } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { startsInProcess } from '../../conformance/runner/process/in-process.js';
 import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
@@ -17,13 +17,18 @@ import { baseCommand, servedInProcess } from '../../conformance/runner/process/b
 Error.stackTraceLimit = 0;
 const { values } = parseArgs({
   allowPositionals: true,
-  options: { profile: { type: 'string', default: 'repaired' }, composition: { type: 'string' }, run: { type: 'string', multiple: true, default: [] }, slow: { type: 'string', default: '1' }, figures: { type: 'boolean', default: false } },
+  options: {
+    profile: { type: 'string', default: 'repaired' }, composition: { type: 'string' },
+    run: { type: 'string', multiple: true, default: [] }, slow: { type: 'string', default: '1' },
+    figures: { type: 'boolean', default: false }, milestone: { type: 'string' },
+  },
 });
 const profile = profiles.parse(values.profile);
 const events: RunEvent[] = [];
 const report = await run({
   library: loadSuite(), profile, run: values.run, skip: [], seed: '5e1f02', slow: Number(values.slow), out: null,
   command: baseCommand(values.composition as Composition | undefined ?? profile), start: startsInProcess(servedInProcess),
+  ...values.milestone !== undefined && { milestone: values.milestone as NonNullable<RunOptions['milestone']> },
   onEvent: (event) => { if (!isTranscript(event)) events.push(event); },
 });
 process.stdout.write(consoleOf(tally(events), report, null, pc.createColors(false), { figures: values.figures }));
