@@ -1,13 +1,13 @@
 ------------------------------- MODULE Rules -------------------------------
 (***************************************************************************)
-(* The decisions of the design: everything that can be decided otherwise,  *)
-(* one switch a decision.  A switch has the name of its row in the rule    *)
-(* table (spec/rules.ts): `append-behind-none` is AppendBehindNone.  TRUE  *)
-(* means that the rule is in force.  Which switches a composition has on,  *)
-(* spec/rule-switches.ts says; the configurations are made from it.        *)
+(* The rules of the design, each a Boolean constant.  TRUE means that the  *)
+(* rule is in force.  A constant is named after its rule in spec/rules.ts: *)
+(* `append-behind-none` is AppendBehindNone.  spec/rule-switches.ts says   *)
+(* which rules each design variant has, and the configurations are         *)
+(* generated from it.  `cutcheck explain RULE` explains a rule.            *)
 (*                                                                         *)
-(* The operators have the names of the decisions in the record that a node *)
-(* of the reference is built from (src/node/rules.ts).                     *)
+(* The operators are named after the functions that make the same          *)
+(* decisions in the reference implementation (src/node/rules.ts).          *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -23,7 +23,7 @@ EXTENDS Naturals
 (*   6. Open: apply has also opened the gate.  The call answers.           *)
 (* A replica that applies the entry records N and turns its wrap switch    *)
 (* on.  It unwraps exactly the entries above N.  The append rule refuses   *)
-(* any proposal behind an unapplied cutover entry, or in the wrong form.   *)
+(* any proposal after an unapplied cutover entry, or in the wrong form.    *)
 (*                                                                         *)
 (* In the design document (`proposal`) the hold lasts until step 6, step 5 *)
 (* turns the switch on, and there is no append rule: QuiescenceBarrier.    *)
@@ -33,9 +33,9 @@ CONSTANTS
     \* 6E-2, the apply hook, and 6E-1, the cutover entry
     DecodeFirst, UnwrapsAbove, StrictGreater, UnsetIsInfinity, UnwrapFailureHalts, UndecodableSkipped, OrdinaryErrorAdvances,
     FirstCutoverWins, StaleKeyNoOp,
-    \* Cold start, what is durable before what, and the wrap switch
+    \* Replay at a restart, the order of durable writes, and the wrap switch
     DuplicatesDropped, VolatileReapplied, SidecarBeforeStore, SidecarInPlace, ApplyInstallsWrap, StartupInit,
-    \* 6E-2, intake: the form of a proposal, who takes one when, and what outlives a term
+    \* 6E-2, intake: whether a proposal is encrypted, when a leader accepts one, and whether it survives the leader's term
     WrapsAbove, LeaderWaitsApplied, PendTermCheck, ExemptNoneButCutover, LeaseIsUserTraffic,
     \* 6E-2, the barrier
     GateUsers, SourceExempt, Drain, CountAtAccept, CutoverEntryPlain, WaitsForApply, BarrierSwitches, BarrierOpens, RetryFindsCutover,
@@ -48,20 +48,20 @@ CONSTANTS
     SnapCarriesCutover, SnapWaitsForCutover, SnapAdoptsCutover, SnapInstallsWrap, SnapRefusesDivergence, StartComparesSnapshot,
     \* Epochs of a leader
     SealsAfterOwnTerm, EpochAboveRow, RegisteredByThisLoad,
-    \* Keys and epochs of a replica: at its start, on replay, and behind a snapshot
+    \* Keys and epochs of a replica: at its start, on replay, and after it installs a snapshot
     StartRaisesEpochs, EveryStartRaisesRaftEpoch, StartRaisesAboveRow, BootstrapKeepsEpoch, ReplayByMarks, EveryEntryMovesApplied, VerdictFromTheLog,
     SnapNeedsKeys, SnapBringsSidecar, KeysCompleteThrough,
-    \* Entries that change keys or rows, where a leader appends them
+    \* A leader's checks before it appends an entry that changes keys or the writer registry
     RefuseBeforeAppend, OneKeyChangeAtATime,
     \* Members that join, leave, or do not support the cutover
     YesAttests, YesIsKept, AskedWhenTheyJoin, BoundToTheConfiguration, FlagFitsSidecar,
-    \* Readings, which no row drops: does a call give up its hold when its entry is appended, and what is it that keeps another one from
-    \* beginning: "nothing", a "hold", a hold or an unapplied cutover entry ("log"), or a "caller" that waits for its answer?
+    \* Choices in which the designs differ.  HoldEndsAtAppend: a call releases the gate once its entry is appended.  BusyBy: what blocks a second
+    \* call: "nothing", another call's "hold" on the gate, a hold or an unapplied cutover entry ("log"), or a "caller" that awaits its answer.
     HoldEndsAtAppend, BusyBy,
-    \* Until when a user proposal is counted in flight: "append" or "apply"; and who need not wait where LeaderWaitsApplied has the others wait.
+    \* CountedUntil: a user proposal is in flight until its "append" or its "apply".  Impatient: the callers that LeaderWaitsApplied exempts.
     CountedUntil, Impatient
 
-\* A switch that is misspelt in a configuration ends the run here, and not in the middle of a CASE.
+\* A misspelt value in a configuration fails here, and not later inside a CASE.
 ASSUME
     {DecodeFirst, UnwrapsAbove, StrictGreater, UnsetIsInfinity, UnwrapFailureHalts, UndecodableSkipped, OrdinaryErrorAdvances,
      FirstCutoverWins, StaleKeyNoOp, DuplicatesDropped, VolatileReapplied, SidecarBeforeStore, SidecarInPlace, ApplyInstallsWrap,
@@ -80,7 +80,7 @@ None == 0
 ---------------------------------------------------------------------------
 \* 6E-2, the apply hook
 
-\* An index that is not set acts as infinity: 6E-2/unset-cutover-is-infinity.  Without the rule it is what the sidecar writes for it, 0.
+\* An unset cutover index acts as infinity: 6E-2/unset-cutover-is-infinity.  Without that rule it acts as 0, the value in the sidecar.
 MustUnwrap(i, recorded) ==
     /\ UnwrapsAbove
     /\ recorded # None \/ ~UnsetIsInfinity
@@ -90,8 +90,8 @@ PlainForms == {"plain", "wrong", "lease", "cutover", "stale"}
 AcceptedForms == PlainForms \ {"wrong"}
 WrappedForms == {"sealed", "sealed-cutover"}
 
-\* What becomes of an entry of a form: "apply" and "skip" move the applied index, "halt" does not.  Sealed bytes that reach the state
-\* machine ("feed") and an entry that is passed over although others apply it ("lose") are what the design is there to prevent.
+\* What a replica does with entry i (Replica.tla lists the forms).  "apply" and "skip" advance the applied index, and "halt" does not.  The design
+\* must prevent the other two results: ciphertext reaches the state machine ("feed"), or the replica skips an entry that others apply ("lose").
 Dispatch(form, i, recorded) ==
     LET unwraps == MustUnwrap(i, recorded)
         fails == IF UnwrapFailureHalts THEN "halt" ELSE "lose"                         \* 6E-2/unwrap-failure-halts
@@ -106,7 +106,7 @@ Dispatch(form, i, recorded) ==
 
 CutoverForms == {"cutover", "sealed-cutover", "stale"}
 
-\* The cutover that is recorded behind a cutover entry: 6E-1/first-cutover-wins, 6E-1/stale-key-no-op
+\* The recorded cutover index after a replica has applied the cutover entry at i: 6E-1/first-cutover-wins, 6E-1/stale-key-no-op
 RecordedAfter(form, i, recorded) ==
     IF recorded # None /\ FirstCutoverWins THEN recorded
     ELSE IF form = "stale" /\ StaleKeyNoOp THEN recorded ELSE i
@@ -122,7 +122,7 @@ SwitchAfterInstall(before, recorded) == before \/ (SnapInstallsWrap /\ recorded 
 ---------------------------------------------------------------------------
 \* Intake
 
-\* The class of a caller.  There is one of each, and it has the name of its class, but where a trace is replayed (TraceCutover.tla).
+\* The class of a caller.  The models have one caller per class, named after it.  Trace validation (TraceCutover.tla) overrides this.
 ClassOf(caller) == caller
 
 SourceTag(caller) ==
@@ -136,11 +136,11 @@ MayWrapInTerm(ownTermApplied) == SealsAfterOwnTerm => ownTermApplied            
 OutlivesTerm == ~PendTermCheck
 
 ---------------------------------------------------------------------------
-\* The append rule, where the leader appends and in one step with it
+\* The append rule (repair/append-rule), which the leader checks atomically with the append
 
-MayAppendBehind(pending) == AppendBehindNone => ~pending                               \* (a)
-MayAppendCutover(recorded) == (OneCutoverEntry /\ Recheck) => recorded = None          \* (b)
-FormIsDue(form, recorded) == SealedWhenApplied => form = (IF recorded = None THEN "plain" ELSE "sealed")  \* (c)
+MayAppendBehind(pending) == AppendBehindNone => ~pending                               \* nothing after an unapplied cutover entry
+MayAppendCutover(recorded) == (OneCutoverEntry /\ Recheck) => recorded = None          \* no second cutover entry
+FormIsDue(form, recorded) == SealedWhenApplied => form = (IF recorded = None THEN "plain" ELSE "sealed")  \* encrypted iff a cutover is recorded
 
 ---------------------------------------------------------------------------
 \* The barrier and its gate
@@ -160,7 +160,7 @@ MayBegin(held, pending, waiting) ==
           [] BusyBy = "log" -> ~held /\ ~pending
           [] BusyBy = "caller" -> ~waiting
 
-\* Does this event of a call release a hold?
+\* Does this event of a call release its hold, which keeps the gate closed?
 HoldReleased(event) ==
     CASE event = "appended" -> HoldEndsAtAppend /\ BarrierOpens
       [] event = "abandoned" -> ~TimeoutKeepsHold
@@ -168,16 +168,16 @@ HoldReleased(event) ==
       [] event = "finished" -> BarrierOpens
       [] OTHER -> TRUE
 
-\* The hold after an event of a call; None: nobody holds the gate.
+\* The call that holds the gate after this event of a call, or None if no call does.
 HoldAfter(hold, call, event) == IF HoldReleased(event) /\ (HoldOwned => hold = call) THEN None ELSE hold
 
-\* What the caller is told whose call ends before its steps do.
+\* The answer to a call that ends early: an indeterminate result ("unknown"), or a definite failure ("not-appended").
 FateOfCall(end, appended) == IF appended /\ (HonestOutcomes \/ end # "term-lost") THEN "unknown" ELSE "not-appended"
 
 ---------------------------------------------------------------------------
 \* Snapshots
 
-\* The cutover that a snapshot carries: repair/snapshot-carries-cutover.
+\* The cutover index that a snapshot carries: repair/snapshot-carries-cutover.
 SnapshotCutover(recorded, applied) == IF SnapCarriesCutover /\ (SnapWaitsForCutover => recorded <= applied) THEN recorded ELSE None
 
 CheckSnapshotCutover(recorded, carried, index) ==
