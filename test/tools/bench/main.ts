@@ -30,7 +30,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   sizes: [benchSizes, 'start, compaction and a new member, with 26 MB and with ten times as much'],
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
-  safety: [benchSafety, 'the profile safety on the TypeScript example against a run on the reference'],
+  safety: [benchSafety, 'the wall time of a default run of each suite'],
   'crash-states': [benchCrashStates, 'the profile safety on a store on bbolt, without and with --crash all'],
   'crash-memory': [benchCrashMemory, 'the memory of the runner under --crash all, with files of 64 MiB'],
   'first-failure': [benchFirstFailure, 'how often the first cause of a run names the clause of a mutant'],

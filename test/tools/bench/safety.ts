@@ -1,10 +1,10 @@
-/** A default run of the profile `safety` on the TypeScript example, against `cutcheck run` on the reference. */
+/** The wall time of a default run of each suite. They test different stores, so the two times do not compare. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { aim, median, quotient, table } from './figures.js';
+import { median, table } from './figures.js';
 
 const ROUNDS = 3;
 
@@ -22,10 +22,9 @@ export async function benchSafety(): Promise<void> {
   }));
   rmSync(out, { recursive: true });
   const [reference, example] = [median(rounds.map((one) => one.reference)), median(rounds.map((one) => one.example))];
-  const ratio = quotient([reference, example], 1);
   console.log(`\nA default run, median of ${ROUNDS} by turns`);
-  table(['', 's', 'ratio', 'aim'], [
-    ['cutcheck run on the reference', reference.toFixed(1), '1.00', ''],
-    ['the profile safety on the example', example.toFixed(1), ratio.toFixed(2), aim(ratio, 1)],
+  table(['', 's'], [
+    ['the Stage 6E suite on the reference', reference.toFixed(1)],
+    ['the profile safety on the example', example.toFixed(1)],
   ]);
 }
