@@ -41,12 +41,14 @@ function stage6EBlocks(record: Stage6ERecord | null): string[] {
     milestoneTable(record),
     bullets([
       'The reference is the code in `src/`. [The Go store](../conformance/adapters/go-store/README.md) was written by '
-        + 'a model from the spec, without that code.',
+        + 'a language model from the spec, without that code.',
       '[The TypeScript example](../conformance/adapters/typescript-store/README.md) follows the design document '
         + 'without the repairs, and is unsafe. The profile `proposal` does not require them.',
-      'A check is not run if the store does not declare what it needs. Neither of the two stores answers the test '
-        + 'vectors, or lets the suite test its durability. The totals depend on the profile and on the adapter.',
-      'A kit stands in for the Raft core of those stores, so a check that it answers says nothing about the store.',
+      'A check is not run if the store does not declare what it needs. The Go store and the TypeScript example '
+        + 'answer no test vectors, and the suite cannot test their durability. The totals depend on the profile and on '
+        + 'the adapter.',
+      'The *kit* is our library for adapters. It stands in for the Raft core of those two stores, so a check that is '
+        + 'passed "by the kit" says nothing about the store.',
       `Recorded on ${record.date} with cutcheck ${plain(record.cutcheck)} by ${command}, without \`--crash all\`.`,
     ]),
     paragraph('elastickv has no row: this repository has no adapter for it. [The findings](../spec/findings/README.md)',
@@ -79,14 +81,17 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
   return [
     '## Bugs in public code',
     paragraph('The profile [`safety`](test-your-store.md) has found these, the worst first. Each has a witness: a Go',
-      'test that shows the bug without cutcheck, and starts the store twice to see whether it recovers.'),
+      'test that shows the bug without cutcheck. "Recovers" says whether the store works again when the witness starts',
+      'it twice. "Takes" names the fault that the bug needs, and "nothing" means that it needs no crash.'),
     table(['bug', 'what happens', 'newest version tried', 'recovers', 'takes', 'known before'], bugs.map(bugRow)),
     bullets([
       ...stores.flatMap(({ title, caveat }) => caveat === undefined ? [] : [`**${plain(title)}.** ${plain(caveat)}`]),
       '**No real power loss was tried.** [Crash states](crash-states.md) come from traced system calls and a modelled '
         + 'disk. "Observed once" marks an experiment that no command of this repository repeats.',
       '**This project has reported none of them to the maintainers.** The linked reports were filed by others. '
-        + '"Not to us" means that we know of no report; there may be one.',
+        + 'Where we know of no report, there may still be one.',
+      '**In a counterexample,** the step "crashes and restarts" is a clean stop and start. A real crash names its '
+        + 'moment, as in "crashes while it starts".',
     ]),
   ];
 }
@@ -106,14 +111,14 @@ function otherFindingBlocks(entries: readonly Entry[]): string[] {
   const others = entries.filter(({ finding }) => finding.kind !== 'bug');
   return others.length === 0 ? [] : [
     '## Failures that are not bugs',
-    'Here the code does what its documentation says, or we planted a mistake to see whether the suite finds it.',
+    'Each is a weakness that its project already warns of, or a mistake that we planted to test the suite.',
     ...others.flatMap(findingBlocks),
   ];
 }
 
 function crashCell({ crash_states: states }: Digest): string {
   if (states === null) return 'not run';
-  return states.checked === 0 ? 'not tested' : `${states.checked}`;
+  return states.checked === 0 ? 'not tested' : `${states.checked} of ${states.found}`;
 }
 
 function verdictCell({ verdict, failures, properties }: Digest): string {
@@ -139,8 +144,9 @@ const runBlocks = (stores: readonly Store[]): string[] => [
   '## The runs',
   paragraph('Each adapter imports its store as a pinned Go module. A verdict covers the part that runs under the',
     "suite's model of Raft, and says nothing about the rest of that product. A store with files gets a sample of",
-    `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. The links have the details.`),
-  table(['run', 'version', 'verdict', 'scenarios and schedules', 'crash states'],
+    `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. "J1 or J3" marks a failure`,
+    'whose message fits both. The links say what each run has not tested.'),
+  table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
   paragraph('Observed once, with adapters that this repository does not have: SQLCipher 4.19.0, SQLite3 Multiple',
     'Ciphers 2.6.1 and hashicorp/raft-wal v0.4.2 passed their scenarios and a sample of crash states.'),
@@ -149,8 +155,8 @@ const runBlocks = (stores: readonly Store[]): string[] => [
 const COMMANDS = [
   '## Run it again',
   paragraph('In a clone, with Go 1.26, a C compiler, Linux and strace. A run exits with 0 if it fails exactly as its',
-    'list of known failures says, and a finding explains each failure. Builds and reports stay in `dist/stores`. CI',
-    'replays every finding, runs its witness, and plays a few cases of each run on public code.'),
+    'list of known failures says, and each failure belongs to one of the findings above. Builds and reports stay in',
+    '`dist/stores`. CI replays every finding, runs its witness, and plays a few cases of each run on public code.'),
   table(['command', 'effect'], [
     ['`npm run stores`', 'confirms every finding, and plays every run'],
     ['`npm run stores -- NAME`', `the same for one folder of \`${STORES}\`, or one run`],
