@@ -121,10 +121,18 @@ withBrowser('the page of a passed run shows its clauses, and plays a scenario wh
   await page.keyboard.press('Escape');
   t.false(await page.locator('dialog').isVisible());
   t.true(Math.abs(await page.evaluate(() => scrollY) - place) < 900, 'the reader is where he was');
+  // The same link opens it again. The page learns of a new fragment by an event, so the test waits.
   await page.keyboard.press('Enter');
-  t.true(await page.locator('dialog').isVisible(), 'the same link opens it again');
+  await page.locator('dialog').waitFor({ state: 'visible' });
+  const fragment = await page.locator('dialog form button').first().evaluate((button: HTMLElement) => {
+    button.click();
+    return location.hash;
+  });
+  t.is(fragment, '', 'closing clears the fragment at once');
+  await link.press('Enter');
+  await page.locator('dialog').waitFor({ state: 'visible' });
   await page.goBack();
-  t.false(await page.locator('dialog').isVisible());
+  await page.locator('dialog').waitFor({ state: 'hidden' });
   t.deepEqual([await page.locator('img').count(), await page.title(), errors], [0, 'conformant · cutcheck', []]);
 });
 

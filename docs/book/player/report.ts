@@ -60,8 +60,9 @@ export function startReport(text: string): void {
 
   const dialog = document.querySelector('dialog');
   if (dialog === null) return;
-  // The link can be followed again, and the page stays where it is.
-  dialog.addEventListener('close', () => history.replaceState(null, '', '#'));
+  // Clearing the fragment lets the same link open the dialog again. The event `close` comes a frame too late for that:
+  // a link that is followed in between would do nothing.
+  for (const closing of ['cancel', 'submit']) dialog.addEventListener(closing, () => history.replaceState(null, '', '#'));
   addEventListener('hashchange', () => openAsked(dialog, data));
   openAsked(dialog, data);
 }
