@@ -1,5 +1,5 @@
 /** The table of symptoms in spec/findings is true of `upstream` and the test stores, and `explain` leads to it. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -109,6 +109,18 @@ test.serial('the scenarios on the pages of N8 and N10 show what those say', asyn
   t.regex(await outcomeOf({ ...repaired, cases: n8 }), /^page\/integrity: .* byte 0, and has no value/);
   t.regex(await outcomeOf({ ...upstream, cases: n10 }), /^page\/no-divergence: .*n3 has no value/);
   t.is(await outcomeOf({ ...repaired, cases: n10 }), 'conformant');
+});
+
+test('the scenarios on the page of N12 show both exceptions on the reference', async (t) => {
+  const text = readFileSync(join(packageRoot(), 'spec/findings/n12-sidecar-rejects-a-key.md'), 'utf8');
+  const folder = join(home, 'findings');
+  mkdirSync(folder);
+  for (const [, json] of text.matchAll(/^```json\n([^]*?)^```/gm)) {
+    writeFileSync(join(home, `${JSON.parse(json!).id}.json`), json!);
+  }
+  const [run] = await manyCommands([['run', '--json', '--slow', '10', '--scenarios', folder, '--run', 'extra/**']], home);
+  const failed = JSON.parse(run!.stdout).failures.map(({ check }: { check: string }) => check);
+  t.deepEqual(failed.sort(), ['extra/findings/reused-id/same-cutover', 'extra/findings/wrapped-again/replay']);
 });
 
 test('each row names a case', (t) => {
