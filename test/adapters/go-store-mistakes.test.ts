@@ -65,6 +65,11 @@ for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_D
   });
 }
 
+withGo('a missing guard is named, although a later guard refuses with the same reason', (t) => {
+  const [cause] = judge(MISTAKES[7].edits, ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*']).causes ?? [];
+  t.like(cause, { clause: '6E-3/start-up-order', guard: { clause: '6E-3/cutover-divergence' } });
+});
+
 withGo('a check that passes only because the kit answers it is marked', (t) => {
   const report = judge([...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
   t.deepEqual(failed(report), []);

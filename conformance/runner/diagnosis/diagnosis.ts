@@ -58,7 +58,9 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
     : symptomsOfFault(found, ofChecks, origin(first.step));
   const noted = symptoms.map((symptom) => {
     const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
-    return note === '' ? symptom : { ...symptom, got: printable(`${symptom.got}; ${note}`, 400) };
+    if (note === '') return symptom;
+    const got = note.endsWith(symptom.got) ? note : `${symptom.got}; ${note}`;
+    return { ...symptom, got: printable(got, 400) };
   });
   const story = storyOf(followed, played, found?.moment.step ?? origin(first.step));
   return { type: 'diagnosis', case: id, title: printable(scenario.title), story, symptoms: noted };

@@ -76,7 +76,7 @@ export const CALLERS: Readonly<Record<Op<'propose'>['source'], readonly [who: st
 };
 
 const PHASES: Readonly<Record<Phase, string>> = {
-  idle: 'the gate is open', gated: 'the gate is closed', drained: 'nothing is in flight', proposed: 'the cutover entry is proposed',
+  idle: 'the gate is open', gated: 'the gate is closed', drained: 'the drain has ended', proposed: 'the cutover entry is proposed',
   applied: 'this node has applied the cutover entry', switched: 'the wrap switch is on',
 };
 

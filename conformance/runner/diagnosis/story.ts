@@ -24,4 +24,7 @@ export function storyOf(followed: readonly Followed[], played: Played, last: num
 
 /** Names and answers get quotation marks in place of their Markdown; reasons get none. */
 const plainText = (markdown: string): string => markdown.replaceAll('**', '').replaceAll('*', '"')
-  .replace(/`([^`]*)`/g, (_, name: string) => isReason(name) ? name : `"${name}"`);
+  .replace(/`([^`]*)`/g, (_, name: string) => isReason(name) ? name : quoted(name));
+
+/** A piece of JSON has quotation marks of its own. */
+const quoted = (text: string): string => text.includes('"') ? `'${text}'` : `"${text}"`;

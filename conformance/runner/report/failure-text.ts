@@ -30,7 +30,7 @@ export function causeBlocks(
 }
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
-  const { check, case: id, clause, rule, title, story = [], step, says, expected, got, checks, again, replay }
+  const { check, case: id, clause, rule, guard, title, story = [], step, says, expected, got, checks, again, replay }
     = causeReport(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
   const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${clause}`;
@@ -48,6 +48,7 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   return [
     head,
     ...rule === undefined ? [] : labelled('     rule: ', rule),
+    ...guard === undefined ? [] : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
     ...cause.symptom === undefined ? ['     not run'] : body,
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],

@@ -28,7 +28,7 @@ export function milestoneHtml(rows: readonly MilestoneRow[], run: Tally['run']):
 
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
-    const { clause, rule, checks } = causeReport(cause, tallied);
+    const { clause, rule, guard, checks } = causeReport(cause, tallied);
     const others = cause.cases.filter((one) => one !== cause.shown).map((shown) =>
       caseArticle({ ...cause, shown, symptom: shown.symptoms[0] }, tallied));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
@@ -37,6 +37,10 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
       `<summary><h2>${at + 1}. <code>${text(clause)}</code></h2> ${count(checks.length, 'check')}</summary>`,
       ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
+      ...guard === undefined ? [] : [
+        `<p>The guard <code>${text(guard.clause)}</code> is missing, or runs too late.</p>`,
+        `<blockquote>${sentence(guard.rule)}</blockquote>`,
+      ],
       caseArticle(cause, tallied),
       ...others.length === 0 ? [] : ['<details>', more, ...others, '</details>'],
       '</details></section>',

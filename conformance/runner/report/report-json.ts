@@ -1,5 +1,6 @@
 /** The content of report.json, made from the events of a run. Pure. */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { isReason, reasons } from '../../../spec/reasons.js';
 import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, listNotes, newsOf } from './baseline.js';
@@ -85,6 +86,14 @@ export function reportOf(tallied: Tally): Report {
 const NO_SYNCS_SEEN = '--strace saw no answer after a write to the log, so the syncs were not judged; '
   + 'the role log must also match temporary files';
 
+/** A guard that is missing looks like one that runs too late, if a later guard refuses with the same reason. */
+function lateGuard(symptom: Cause['symptom']): Pick<CauseReport, 'guard'> {
+  const reason = symptom?.guard ?? '';
+  if (symptom?.clause !== '6E-3/start-up-order' || !isReason(reason)) return {};
+  const { clause } = reasons[reason];
+  return { guard: { clause, rule: plainSentence(clauses[clause].text) } };
+}
+
 /** A cause as report.json, the console and the page show it. */
 export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Tally): CauseReport {
   const { id, diagnosis } = shown;
@@ -95,6 +104,7 @@ export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Ta
   return {
     clause,
     ...(Object.hasOwn(clauses, clause) && { rule: plainSentence(clauses[clause as ClauseId].text) }),
+    ...lateGuard(symptom),
     checks: checks.map((each) => each.check.id),
     case: id,
     ...(diagnosis !== undefined && { title: diagnosis.title, story: diagnosis.story }),

@@ -41,6 +41,8 @@ export type MilestoneRow = z.infer<typeof milestoneRow>;
 const cause = z.object({
   clause: z.string(),
   rule: z.string().optional().describe('The sentence of the clause.'),
+  guard: z.object({ clause: z.string(), rule: z.string() }).optional()
+    .describe('If the order of the start-up guards is violated: the guard that is missing, or runs too late.'),
   checks: z.array(z.string()).describe('The failed checks that it accounts for.'),
   case: z.string().describe('The shortest case that shows it. The other fields are about this case.'),
   title: z.string().optional(),
