@@ -84,10 +84,16 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
     'cutcheck', 'replay', file, ...profile === 'repaired' ? [] : ['--profile', profile],
     ...command === null ? referenceFlags(flags) : ['--', ...command],
   ]);
+  // An interrupted run has played fewer histories than it was asked to.
+  let played = 0;
+  const onProgress: typeof bar.show = (done) => {
+    played = done.histories;
+    bar.show(done);
+  };
   const print = (kinds: Iterable<Kind>): void => {
     for (const kind of kinds) {
       const file = fileOf(out, kind);
-      printLines([...kindText(kind, histories, file, again(file)).split('\n'), '']);
+      printLines([...kindText(kind, played, file, again(file)).split('\n'), '']);
     }
   };
   const latest = new Map<string, Kind>();
@@ -101,7 +107,7 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   try {
     explored = await withSignals((signal) => explore({
       command: command ?? referenceCommand(flags, profile), profile, slow, signal, from: seed, histories,
-      onProgress: bar.show, onKind,
+      onProgress, onKind,
     }));
   } catch (error) {
     print(latest.values());

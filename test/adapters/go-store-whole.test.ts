@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
+import { buildGoStore, GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
 import { blocksOf, isRun } from '../support/page-blocks.js';
 
 const root = packageRoot();
@@ -42,3 +42,21 @@ for (const [at, profile] of ['repaired', 'proposal'].entries()) {
     t.false(report.clauses.missing.includes('6E-1/capability-check'));
   });
 }
+
+/** Random histories in which a correct store is easily wrong, or easily accused. */
+const HISTORIES = {
+  24: 'a leader raises its epoch in a later term, where the reference keeps it',
+  55: 'a follower is asked to append a proposal that had timed out',
+  62: 'the capability check asks a halted member',
+  65: 'the term ends after the cutover entry is applied, and before the call returns',
+  128: 'a member has applied the last key change, and not the leader\'s last compaction',
+};
+
+withGo('explore finds no difference in histories with rare events', (t) => {
+  const store = buildGoStore(home);
+  for (const [seed, event] of Object.entries(HISTORIES)) {
+    const explore = [env.CLI, 'explore', '--seed', seed, '--histories', '1', '--slow', '10', '--', store];
+    const { status, stdout } = spawnSync(process.execPath, explore, { cwd: home, encoding: 'utf8' });
+    t.deepEqual([status, stdout.includes('Found in')], [0, false], `${event}\n${stdout}`);
+  }
+});

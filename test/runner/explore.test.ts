@@ -10,6 +10,7 @@ import { Able } from '../../conformance/runner/explore/able.js';
 import { explore, glance, type Explored } from '../../conformance/runner/explore/explore.js';
 import { FREEDOMS } from '../../conformance/runner/explore/freedoms.js';
 import { Player } from '../../conformance/runner/explore/player.js';
+import { isSound } from '../../conformance/runner/explore/written.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { HelloReply } from '../../conformance/protocol/messages.js';
 import { DRAWN, type EventOf } from '../../conformance/runner/report/events.js';
@@ -48,6 +49,17 @@ test('the same seed and declaration give the same history, and others another', 
   t.regex(less, /"op":"propose"/);
   t.notRegex(await drawn(1, { level: 'L1' }), /"op":"(role|propose|admit|replicate)"/);
   await player.end();
+});
+
+test('a difference in the answer to a step with "if" is saved as a scenario that loads', async (t) => {
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 20 });
+  const due = await player.draw(1, new Able(await player.hello()));
+  await player.end();
+  const { step, node, op } = due.played.moments.find((moment) => moment.op === 'admit' && 'ok' in moment.outcome)!;
+  t.true('if' in due.history.steps[step - 1]!);
+  const place = { step, on: node as 'n1', op, of: 'answer', kind: 'ok', pending: false } as const;
+  const difference = { ...place, path: ['term'], expected: '1', got: '2' };
+  t.true(isSound(due, { kind: 'admit answer term', breaks: null, difference }));
 });
 
 // A process runs one edited mutant at a time.

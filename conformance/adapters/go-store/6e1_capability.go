@@ -26,7 +26,7 @@ func (n *node) Configure(c configuration) {
 	n.configuration, n.groups = c, int64(c.Groups)
 }
 
-// GetCapability says whether this node can take a cutover.
+// GetCapability says whether this node can take a cutover. A halted node answers too (base/halted-replica).
 func (n *node) GetCapability() (report, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -34,9 +34,6 @@ func (n *node) GetCapability() (report, error) {
 }
 
 func (n *node) capability() (report, error) {
-	if n.halted {
-		return report{}, errHalted
-	}
 	capable := n.encryption && n.kek != nil
 	own := report{
 		EncryptionCapable: &capable,

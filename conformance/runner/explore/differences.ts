@@ -6,6 +6,7 @@ import type { Moment } from '../scenarios/played.js';
 import type { OutcomeKind } from '../../suite/scenarios/follow.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';
+import { NodePast } from './node-past.js';
 import type { Told } from './player.js';
 
 /** Where one differs from the other. */
@@ -24,6 +25,12 @@ export interface Difference {
   readonly older?: true;
   /** The node takes a snapshot directly after its start, and has applied more or less again than the reference. */
   readonly starting?: true;
+  /** The node has raised its raft epoch where the reference, which has led before in this run, keeps it. */
+  readonly raised?: true;
+  /** The step is about a call that was still open when its node applied the cutover. */
+  readonly afterCutover?: true;
+  /** The reference finds a member not capable, while its sidecar's applied index is above its last key change. */
+  readonly sidecarAhead?: true;
   /** Of a call of the service. */
   readonly rpc?: string;
   /** The members that lead to it; none: the outcome is another one. */
@@ -47,21 +54,28 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   /** The nodes that have applied nothing since they were started. */
   const starting = new Set<string>();
   const copies = new Copies();
+  const pasts = new Map<string, NodePast>();
   /** By node, the calls that the node has not answered yet: of a cutover, or of a change of keys. */
   const waiting = new Map<string, Set<string>>();
+  const openAtCutover = new Set<string>();
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
   for (const { number, step } of due.followed) {
     const { on } = step;
     const [mine, other] = [expected.at(number, on), got.at(number, on)];
     copies.take(step, mine);
+    const past = pasts.get(on) ?? new NodePast();
+    pasts.set(on, past);
     const rpc = 'call' in step ? rpcs.get(step.call) : undefined;
     for (const [at, one] of mine.entries()) {
       const { moment: { op, outcome } } = one;
       const there = other[at];
+      past.take(one.moment);
       const calls = waiting.get(on) ?? new Set();
       waiting.set(on, calls);
       if ('call' in step && 'ok' in one.answer && !isAnswered(one)) calls.add(step.call);
       const place = { step: number, on, op, kind: kindOf(outcome) as OutcomeKind, pending: calls.size > 0 || isPending(one, changes), ...rpc !== undefined && { rpc }, ...op === 'open' && copies.isOlder(on) && { older: true as const } };
+      if (op === 'apply' && one.state?.['cutover'] !== '0') for (const call of calls) openAtCutover.add(call);
+      const afterCutover = 'call' in step && openAtCutover.has(step.call) && { afterCutover: true as const };
       if (op === 'open') starting.add(on);
       if (op === 'apply') starting.delete(on);
       if ('call' in step && isAnswered(one)) calls.delete(step.call);
@@ -74,7 +88,14 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       if (op === 'snapshot.take' && starting.has(on) && one.state !== null && there.state !== null && isBehind(one.state, there.state)) {
         yield { ...place, starting: true, of: 'state', path: ['applied'], expected: one.state['applied'], got: there.state['applied'] };
       }
-      for (const found of outcomes(one.answer, there.answer, ownWire)) yield { ...place, of: 'answer', ...found };
+      const [kept, raised] = [raftEpochOf(one), raftEpochOf(there)];
+      if (past.hasLedAgain && one.state?.['cutover'] !== '0' && raised === kept + 1) {
+        yield { ...place, raised: true, of: 'state', path: ['epochs', 'raft'], expected: kept, got: raised };
+      }
+      const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
+      for (const found of outcomes(one.answer, there.answer, ownWire)) {
+        yield { ...place, ...afterCutover, ...sidecarAhead, of: 'answer', ...found };
+      }
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
       for (const found of differing(one.state, there.state)) yield { ...place, of: 'state', kind: 'ok', ...found };
     }
@@ -120,7 +141,11 @@ class Copies {
 /** A node that starts applies again what it had applied before, at once or later. So the states are compared after the next apply. */
 const isBehind = (one: Members, other: Members): boolean => one['applied'] !== other['applied'] || one['lease_ms'] !== other['lease_ms'];
 
+/** NaN if the node does not report its epochs. */
+const raftEpochOf = ({ moment }: Heard): number => moment.states.at(-1)?.epochs?.raft ?? NaN;
+
 const okIn = ({ answer }: Heard): Members => (answer['ok'] ?? {}) as Members;
+const findsIncapable = (one: Heard): boolean => isDeepStrictEqual(okIn(one)['reasons'], ['member-not-capable']);
 const isAnswered = (one: Heard): boolean => okIn(one)['answer'] !== undefined || ['answer', 'forward'].includes(String(okIn(one)['is']));
 
 const CHANGES_KEYS: ReadonlySet<string> = new Set(['bootstrap', 'rotation', 'storage-cutover']);

@@ -21,12 +21,23 @@ const names = (meaning: Meaning, ...reasons: readonly string[]): boolean => reas
 /** Both refuse, each for one of these reasons. */
 const eitherOf = (...reasons: readonly string[]) => ({ path, expected, got }: Difference): boolean => path.at(-1) === 'reasons' && names(expected, ...reasons) && names(got, ...reasons);
 
+const EVIDENCE = ['protocol_version', 'kek_opened', 'raft_dek_loaded', 'group_count', 'applied_index'];
+
 export const FREEDOMS: readonly Freedom[] = [
   { clause: '6E-1/follower-call', holds: ({ path, expected, got }) => path.join() === 'is' && [expected, got].includes('forward') && [expected, got].includes('answer') },
   {
     clause: '6E-1/capability-check',
     holds: ({ rpc, path, expected, got }) =>
       rpc === 'GetCapability' && path.join('.') === 'response.local_epoch' && Number(got ?? 0) <= Number(expected),
+  },
+  // The design document does not have the fields of repair/bound-evidence.
+  {
+    clause: '6E-1/capability-check',
+    holds: ({ rpc, path, got }) => rpc === 'GetCapability' && EVIDENCE.includes(path.at(-1) ?? '') && got === undefined,
+  },
+  {
+    clause: 'repair/bound-evidence', parts: true,
+    holds: ({ sidecarAhead, path }) => sidecarAhead === true && path.join() === 'is',
   },
   // A second bootstrap: refused at once, or when its entry is to be appended.
   { clause: '6E-1/admin-checks', holds: ({ rpc, path, expected, got }) => rpc === 'BootstrapEncryption' && ['is', 'code', 'outcome', 'reasons', 'response'].includes(path[0] ?? '') && !(expected === 'ticket' && got === 'answer') },
@@ -35,6 +46,11 @@ export const FREEDOMS: readonly Freedom[] = [
   { clause: 'repair/gate', holds: ({ pending, path, expected }) => pending && path.join('.') === 'gate.admins' && expected === 'open' },
   { clause: 'repair/gate', holds: ({ pending, op, path, got }) => pending && op === 'cutover.begin' && path.at(-1) === 'reasons' && names(got, 'cutover-in-progress') },
   { clause: 'repair/honest-outcomes', parts: true, holds: ({ path, got }) => path.length === 0 && 'unknown' in members(got) },
+  {
+    clause: 'repair/honest-outcomes', parts: true,
+    holds: ({ afterCutover, expected, got }) => afterCutover === true
+      && ((expected === 'unknown' && got === 'applied') || (expected === 'UNKNOWN' && got === 'OK')),
+  },
   { clause: 'repair/refuse-before-append', holds: eitherOf('leader-not-ready', 'key-change-pending') },
   // A start that only one of them makes also takes epochs.
   { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
@@ -46,6 +62,8 @@ export const FREEDOMS: readonly Freedom[] = [
     holds: ({ op, path, expected, got }) =>
       op === 'role' && path[0] === 'tickets' && expected === 'accepted' && got === 'lost',
   },
+  // Later registrations name another epoch.
+  { clause: 'repair/fresh-epoch', parts: true, holds: ({ raised }) => raised === true },
   { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
 ];
 

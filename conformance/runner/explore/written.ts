@@ -4,6 +4,7 @@ import { scenarioText } from '../../suite/scenarios/text.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import { readScenario } from '../../suite/scenarios/load.js';
 import type { ScenarioCheckSpec, ScenarioFile, Step, WrittenStep } from '../../suite/scenarios/schema.js';
+import type { Difference } from './differences.js';
 import { FOLDER, scenarioOf } from './drawn.js';
 import { asAnswered, checkOf } from './expected.js';
 import type { Finding } from './findings.js';
@@ -48,7 +49,12 @@ function withCheck({ history: { steps }, played, wrapped }: Told, { difference, 
   const log = played.moments.findLast((moment) => moment.step === number && moment.node === on)?.log ?? [];
   const checks: ScenarioCheckSpec[] = [checkOf({ ...difference, path: of === 'answer' ? asAnswered(path, op) : path }, { log, wrapped })];
   if (of === 'state') return [...(path[0] === 'tickets' ? kept(path[1] ?? '') : steps).slice(0, number), { on, op: 'state', checks }, ...steps.slice(number)];
-  return steps.map((step, at): WrittenStep => at === number - 1 ? { ...step, checks } as WrittenStep : step);
+  return steps.map((step, at): WrittenStep => at === number - 1 ? checked(step, checks, difference.kind) : step);
+}
+
+/** A step with `if` may only have checks that accept a refusal. If the reference did not refuse, it needs no `if`. */
+function checked(step: WrittenStep, checks: readonly ScenarioCheckSpec[], kind: Difference['kind']): WrittenStep {
+  return { ...step, ...kind !== 'refused' && { if: undefined }, checks } as WrittenStep;
 }
 
 const ON_SEVERAL: ReadonlySet<string> = new Set(['open', 'close', 'commit', 'apply', 'replicate', 'members']);
