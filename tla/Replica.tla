@@ -1,41 +1,41 @@
 ------------------------------ MODULE Replica ------------------------------
 (***************************************************************************)
-(* One replica and its leader side: taking a proposal, appending it, the   *)
-(* steps of a call, applying, starting again, and taking a snapshot in.    *)
-(* These are the actions of a *node*: each is an operation of the          *)
-(* reference (src/node), which is held to it edge by edge.  What is        *)
-(* replicated, what is committed and who leads comes from the module that  *)
-(* extends this one: the *environment*.                                    *)
+(* The actions of one node: accept a proposal, append it, run the steps of *)
+(* a cutover call, apply an entry, restart, and install a snapshot.  Each  *)
+(* is an operation of the reference (src/node), and tests replay every     *)
+(* edge of the state graph on it.  Replication, commits and elections are  *)
+(* left to the module that extends this one: the *environment*.            *)
+(* Rules.tla has the decisions in which the designs differ.                *)
 (*                                                                         *)
 (* Accepting a proposal and appending it are two steps (6E-2/intake).      *)
 (*                                                                         *)
-(* In an action, `\E x \in {e} :` gives the value of e a name.  TLC would  *)
-(* work out a LET anew wherever it is named.  And `leaders` is declared    *)
-(* first: where nodes may be exchanged, TLC compares states by their       *)
-(* variables in this order, and the leaders tell most of them apart.       *)
+(* Two idioms make TLC faster.  In an action, `\E x \in {e} :` names the   *)
+(* value of e; TLC would evaluate a LET again at each use.  And `leaders`  *)
+(* is declared first: under symmetry, TLC compares states variable by      *)
+(* variable in this order, and most states already differ in `leaders`.    *)
 (*                                                                         *)
-(* An entry of a log is known by its term and its form:                    *)
-(*   "empty"    the empty entry with which a term begins                   *)
-(*   "plain"    a proposal as it is                                        *)
-(*   "sealed"   one that is wrapped                                        *)
-(*   "cutover"  the cutover entry, which is plain                          *)
-(*   "sealed-cutover"  one that is wrapped                                 *)
-(*   "stale"    a cutover entry whose key is not active any more           *)
-(* and, where one replica is looked at alone:                              *)
-(*   "lease"    a proposal that changes only what lives in memory          *)
-(*   "wrong"    one that the state machine refuses                         *)
-(*   "none"     data that is no proposal                                   *)
-(*   "damaged"  a sealed proposal that does not open                       *)
+(* A log entry is modelled by its term and its form:                       *)
+(*   "empty"    the no-op with which a term begins                         *)
+(*   "plain"    a plaintext proposal                                       *)
+(*   "sealed"   an encrypted proposal                                      *)
+(*   "cutover"  the cutover entry, which is plaintext                      *)
+(*   "sealed-cutover"  a cutover entry that was wrongly encrypted          *)
+(*   "stale"    a cutover entry whose key is no longer active              *)
+(* The model of a single replica (Dispatch.tla) also has:                  *)
+(*   "lease"    a proposal that changes only state in memory               *)
+(*   "wrong"    a proposal that the state machine rejects                  *)
+(*   "none"     data that does not decode as a proposal                    *)
+(*   "damaged"  an encrypted proposal that fails to decrypt                *)
 (***************************************************************************)
 EXTENDS Rules, Sequences, FiniteSets
 
 CONSTANTS
     Node,
     Caller,        \* who proposes: a subset of "write", "lease", "admin"
-    MaxCall,       \* so many calls of the cutover are made
-    MaxProposal,   \* so many proposals stand in a log
-    MaxDeath,      \* so many times a process dies
-    Answers        \* TRUE: what a call answers, and which entry was its own, is part of the state
+    MaxCall,       \* the bound on cutover calls
+    MaxProposal,   \* the bound on proposals in a log
+    MaxDeath,      \* the bound on crashes
+    Answers        \* TRUE: the state includes each call's answer and the entry that it appended
 
 VARIABLES
     leaders,       \* the nodes that lead, each in its own term
@@ -43,25 +43,25 @@ VARIABLES
     terms,         \* terms[n]: the terms of the entries in its log
     log,           \* log[n]: their forms
     call,          \* call[c]: a call of the cutover
-    committed,     \* the terms of the committed entries: raft never takes one back
-    deaths         \* so many processes have died
+    committed,     \* the terms of the committed entries: Raft never discards one
+    deaths         \* the number of crashes so far
 
 Calls == 1..MaxCall
 
-\* In so many calls, in one log, the key is rotated before the cutover entry is applied.  A configuration may set another number.
+\* The bound on stale cutover entries in one log.  A configuration may override it.
 MaxRotation == MaxCall
 
-\* A replica in which a log begins: everything before it is applied, and the keys are there.
+\* A replica's initial state: it has its keys, and has applied everything before the modelled log.
 Fresh ==
-    [ applied |-> 0, recorded |-> None,                                     \* on disk, beside the log: state, sidecar
-      base |-> 0,                                                           \* the log is cut off up to here, if anybody looks at that
+    [ applied |-> 0, recorded |-> None,                                     \* on disk: the applied index, and the sidecar's cutover index
+      base |-> 0,                                                           \* the log is compacted up to here, in models that track it
       term |-> 1, wraps |-> FALSE,
       waiting |-> {},                                                       \* proposals that are accepted and not appended: by whom, in which form
       counted |-> 0,                                                        \* the last appended one that still counts as in flight; 0: none
       hold |-> None,                                                        \* the call that holds the gate
       status |-> "runs" ]
 
-\* A call has further fields only from its beginning to where they matter no more.
+\* To keep the state space small, a call has its other fields only while they matter.
 NoCall == [phase |-> "new"]
 Begun(n) == [phase |-> "gated", on |-> n, entry |-> 0, term |-> 0, answer |-> "none"]
 
@@ -75,7 +75,7 @@ FirstCutover(entries) ==
     LET all == {i \in DOMAIN entries : entries[i] = "cutover"}
     IN IF all = {} THEN None ELSE CHOOSE i \in all : \A j \in all : i <= j
 
-\* A cutover entry stands unapplied in the own log, whoever wrote it, and whether it will have an effect or not.
+\* The node's log has an unapplied cutover entry, from any leader, stale or not.
 Pending(n) == \E i \in (node[n].applied + 1)..Len(log[n]) : log[n][i] \in {"cutover", "stale"}
 
 \* A leader has applied the first entry of its term.
@@ -90,7 +90,7 @@ GateStops(n, tag) == (node[n].hold # None /\ HoldStops(tag)) \/ (PendingStops /\
 
 Active(c) == call[c].phase \notin {"new", "over"}
 
-\* Behind the append, nothing of a call can change what happens any more, where the hold is given up there and the switch is set by apply.
+\* Can a call still affect anything after its append?  Not if it releases the gate at the append, and apply sets the wrap switch.
 StepsMatter == ~HoldEndsAtAppend \/ ~BarrierOpens \/ BarrierSwitches \/ ~HoldOwned \/ BusyBy = "caller" \/ Answers
 CallsBehindAppend == IF StepsMatter THEN Calls ELSE {}
 
@@ -98,16 +98,16 @@ Over(c, answer) ==
     IF Answers THEN [call[c] EXCEPT !.phase = "over", !.answer = IF @ = "none" THEN answer ELSE @]
     ELSE [phase |-> "over"]
 
-\* The calls on these nodes, whose terms are over ("term-lost"), or which have halted ("halted").  Only a node that leads has any.
+\* Ends the calls on the nodes S, which have lost their term ("term-lost") or halted ("halted").  Only leaders have calls.
 EndCalls(S, end) ==
     IF \A n \in S : n \notin leaders THEN call
     ELSE [c \in Calls |-> IF Active(c) /\ call[c].on \in S THEN Over(c, FateOfCall(end, call[c].entry # 0)) ELSE call[c]]
 
-\* The hold of a node after all its calls have met one event.
+\* The call that holds a node's gate after all its calls have lost their term, or None.
 HoldAfterAll(n) ==
     IF \E c \in Calls : Active(c) /\ call[c].on = n /\ HoldAfter(node[n].hold, c, "term-lost") = None THEN None ELSE node[n].hold
 
-\* A node that leads no more: its calls have ended, and so has what it had accepted.
+\* A deposed leader: its calls have ended, and it drops the proposals that it had accepted (unless OutlivesTerm).
 Deposed(n) ==
     IF n \notin leaders THEN node[n]
     ELSE [node[n] EXCEPT !.hold = HoldAfterAll(n), !.counted = 0,
@@ -133,7 +133,7 @@ Take(n, k) ==
           /\ node' = [node EXCEPT ![n].waiting = @ \union {[by |-> k, form |-> form]}]
     /\ UNCHANGED <<leaders, terms, log, call, committed, deaths>>
 
-\* 4. It is appended by the rule of the append, or refused.
+\* 4. The leader appends the proposal if the append rule allows it, and otherwise refuses it.
 Admit(n, k) ==
     /\ n \in leaders
     /\ \E w \in node[n].waiting :
@@ -147,7 +147,7 @@ Admit(n, k) ==
                   /\ UNCHANGED <<terms, log>>
     /\ UNCHANGED <<leaders, call, committed, deaths>>
 
-\* Its caller goes.
+\* The caller cancels a proposal that is not appended yet.
 Cancel(n, k) ==
     /\ \E w \in node[n].waiting : w.by = k /\ node' = [node EXCEPT ![n].waiting = @ \ {w}]
     /\ UNCHANGED <<leaders, terms, log, call, committed, deaths>>
@@ -155,7 +155,7 @@ Cancel(n, k) ==
 ---------------------------------------------------------------------------
 \* The quiescence barrier: spec/6E-2/quiescence-barrier.md
 
-\* 1. Block, once the checks of the call have passed; or the answer that it was active already.
+\* 1. Block, once the call has passed its checks.  If a cutover is already recorded, the call only answers that.
 Begin(n, c) ==
     /\ call[c].phase = "new"
     /\ \A d \in 1..(c - 1) : call[d].phase # "new"
@@ -181,7 +181,7 @@ DrainStep(n, c) ==
 \* The key that a cutover entry names may be rotated before the entry is applied.  Then it has no effect.
 StaleForm(n) == IF Cardinality({i \in DOMAIN log[n] : log[n][i] = "stale"}) < MaxRotation THEN {"stale"} ELSE {}
 
-\* 3. Propose: the cutover entry is appended by the rule of the append, or the call ends.
+\* 3. Propose: the leader appends the cutover entry if the append rule allows it.  Otherwise the call ends.
 ProposeStep(n, c) ==
     /\ call[c].phase = "drained" /\ call[c].on = n
     /\ ~HoldStops("encryption_admin")
@@ -198,7 +198,7 @@ ProposeStep(n, c) ==
             /\ call' = [call EXCEPT ![c] = Over(c, "not-appended")]
     /\ UNCHANGED <<leaders, committed, deaths>>
 
-\* 4. Wait. What was applied and had no effect ends the call.
+\* 4. Wait.  If the entry was applied without effect, because it was stale, the call fails.
 WaitStep(n, c) ==
     /\ call[c].phase = "proposed" /\ call[c].on = n
     /\ Awaited(call[c].entry, node[n].applied)
@@ -223,7 +223,7 @@ OpenStep(n, c) ==
     /\ call' = [call EXCEPT ![c] = Over(c, "applied")]
     /\ UNCHANGED <<leaders, terms, log, committed, deaths>>
 
-\* The caller goes, or its deadline comes.  Before the append the call ends with it; behind the append its steps go on.
+\* The caller cancels, or its deadline passes.  Before the append, that ends the call.  After the append, its steps go on.
 Expire(n, c) ==
     /\ Active(c) /\ call[c].on = n
     /\ IF call[c].entry = 0
@@ -234,21 +234,21 @@ Expire(n, c) ==
     /\ UNCHANGED <<leaders, terms, log, committed, deaths>>
 
 ---------------------------------------------------------------------------
-\* Applying, and starting again
+\* Applying and restarting
 
-\* The next entry to apply is committed, and is the committed one.
+\* The next index is committed, and the node's log has the committed entry there.
 MayApply(n) ==
     /\ node[n].applied < Len(committed)
     /\ \E i \in {node[n].applied + 1} : i <= Len(log[n]) /\ terms[n][i] = committed[i]
 
-\* A replica behind an entry that was applied.
+\* Replica r after it has applied entry i.
 AppliedTo(r, i, form) ==
     LET counted == IF r.counted = i THEN 0 ELSE r.counted
         recorded == RecordedAfter(form, i, r.recorded)
     IN IF form \notin CutoverForms THEN [r EXCEPT !.applied = i, !.counted = counted]
        ELSE [r EXCEPT !.applied = i, !.counted = counted, !.recorded = recorded, !.wraps = IF recorded = None THEN @ ELSE SwitchAfterApply(@)]
 
-\* A replica that stops before its next entry: it leads nothing any more, and nothing that it had accepted is appended.
+\* A replica that halts before its next entry.  It stops leading, and appends none of the proposals that it had accepted.
 Halted(n) == [Deposed(n) EXCEPT !.status = "halted", !.waiting = {}]
 
 \* One committed entry goes through the apply hook: spec/6E-2/apply-hook.md
@@ -260,20 +260,20 @@ Apply(n) ==
               CASE does = "apply" -> AppliedTo(@, i, log[n][i])
                 [] does = "skip" -> [@ EXCEPT !.applied = i]
                 [] does = "halt" -> Halted(n)
-                \* The state machine was given sealed bytes; or an entry was passed over that others apply.
+                \* Ciphertext reached the state machine, or the replica skipped an entry that others apply.
                 [] does = "feed" -> [@ EXCEPT !.applied = i, !.counted = IF @ = i THEN 0 ELSE @, !.status = "fed"]
                 [] does = "lose" -> [@ EXCEPT !.applied = i, !.counted = IF @ = i THEN 0 ELSE @, !.status = "lost"]]
           /\ call' = IF does = "halt" THEN EndCalls({n}, "halted") ELSE call
           /\ leaders' = IF does = "halt" THEN leaders \ {n} ELSE leaders
     /\ UNCHANGED <<terms, log, committed, deaths>>
 
-\* The cutover that the snapshot names with which the log was cut off, if it was.
+\* The cutover index in the snapshot that compacted the log, or None.
 Named(r, entries) == IF r.base = 0 THEN None ELSE LET N == FirstCutover(entries) IN IF N <= r.base THEN SnapshotCutover(N, r.base) ELSE None
 
-\* What is left of a replica whose process died, once it has started: what is on disk, and the switch that the start sets.  It meets again
-\* what it has applied (6E-2/replay-from-applied): leases go into memory once more, nothing else is applied twice, and what does not open
-\* halts it as it would have the first time.  A plain proposal above the recorded cutover refuses the start (repair/no-early-index), and so does
-\* a snapshot that names another cutover than the sidecar (6E-3/cutover-divergence).
+\* A replica after a crash and restart: it keeps what is on disk, and sets the wrap switch from it.  It replays the entries that it had applied
+\* (6E-2/replay-from-applied): it applies leases again and nothing else, and halts at an entry that fails to decrypt.  It refuses to start if
+\* a plaintext proposal follows the recorded cutover index (repair/no-early-index), or if its snapshot and its sidecar have different
+\* cutover indexes (6E-3/cutover-divergence).
 Started(r, entries) ==
     LET apart == StartRefusedBeside(Named(r, entries), r.recorded)
         early == NoEarlyIndex /\ r.recorded # None /\ \E i \in (r.recorded + 1)..r.applied : i > r.base /\ entries[i] \in PlainForms
@@ -286,7 +286,7 @@ Started(r, entries) ==
 
 StartedCalls(n) == [c \in Calls |-> IF Active(c) /\ call[c].on = n THEN Over(c, "unknown") ELSE call[c]]
 
-\* A process dies and starts again.  Where that changes nothing, it is no step.
+\* A node crashes and restarts.  If that changes nothing, it does not count as a step.
 Restart(n) ==
     /\ deaths < MaxDeath
     /\ \E started \in {Started(node[n], log[n])} :
@@ -297,8 +297,8 @@ Restart(n) ==
     /\ deaths' = deaths + 1
     /\ UNCHANGED <<terms, log, committed>>
 
-\* A crash between the two durable writes of a cutover entry: base/applied-index.  A sidecar that lacks what the store has taken over refuses
-\* the start (repair/sidecar-in-place).
+\* A crash between the two durable writes of a cutover entry: base/applied-index.  If the sidecar lags behind the store, the node
+\* refuses to start (repair/sidecar-in-place).
 CrashInApply(n) ==
     /\ deaths < MaxDeath
     /\ node[n].status = "runs"
@@ -314,7 +314,7 @@ CrashInApply(n) ==
     /\ deaths' = deaths + 1
     /\ UNCHANGED <<terms, log, committed>>
 
-\* A snapshot of a replica p takes the place of the state of n (and, where it is installed, of its log): spec/repair/snapshot-adoption.md
+\* The state of n after it installs a snapshot of replica p.  The environment replaces its log: spec/repair/snapshot-adoption.md
 Installed(n, p) ==
     LET recorded == CutoverAfterInstall(node[n].recorded, SnapshotCutover(p.recorded, p.applied))
     IN [Deposed(n) EXCEPT !.applied = p.applied, !.recorded = recorded, !.wraps = SwitchAfterInstall(@, recorded)]

@@ -11,7 +11,7 @@ const command = (what: string): z.ZodString => z.string().min(1).describe(`Shell
 export const clusterFile = z.strictObject({
   $schema: z.string().optional(),
   name: z.string().min(1).max(100).describe('What the report calls the cluster.'),
-  nodes: z.int().min(1).max(9).optional().describe('So many nodes, called n1, n2 and so on. Left out: 3.'),
+  nodes: z.int().min(1).max(9).optional().describe('The number of nodes, which are called n1, n2 and so on. Default: 3.'),
   before: command('runs once, before the first node starts.').optional(),
   start: command('starts a node and stays in the foreground. The same command starts it again.'),
   peer: z.string().min(1).optional().describe('The text for one other node, with {id} and {address} of that node. {peers} in "start" is this text for each of them.'),
@@ -29,7 +29,7 @@ export const clusterFile = z.strictObject({
   restart: z.union([command('starts a node with the new configuration, like "start". The change restarts one node after the other with it.'), z.array(z.string().min(1)).min(1).max(9)])
     .describe('Shell command: starts a node with the new configuration, like "start". The change restarts one node after the other with it. A list: each command is one round over all nodes.').optional(),
   downtime: z.boolean().optional().describe('True: each round of "restart" stops all nodes, and then starts all.'),
-  longest_gap: z.number().positive().max(86_400).optional().describe('So many seconds may pass without a confirmed write, while no fault lasts. Left out: 30, and no limit with "downtime".'),
+  longest_gap: z.number().positive().max(86_400).optional().describe('The longest time in seconds without an acknowledged write, outside faults. Default: 30, and 10 after the last fault; no limit with "downtime".'),
   healthy: command('exits with 0 when all nodes are there and have caught up. It is repeated until then: before the first client, and after each restart.').optional(),
   took_effect: command('exits with 0 when the node {id} works in the new way. It runs for each node at the end.').optional(),
   leader: command('prints the id of the node that leads.').optional(),

@@ -37,7 +37,7 @@ const nameList = (names: Readonly<Record<string, string>>): string[] => [...Obje
 
 const messages: readonly z.ZodType[] = [request, ...Object.values(outcomes), helloArgs, helloReply, vecArgs, vecReply, ...Object.values(operations).flatMap(({ args, ok }) => [args, ok])];
 
-const HEAD = `Version ${PROTOCOL.max}. This is the reference for stores that follow Stage 6E; start with [Write an adapter](adapter-guide.md).
+const HEAD = `Version ${PROTOCOL.max}. This is the reference for stores that follow Stage 6E; start with [Connect a Stage 6E store](adapter-guide.md).
 The profile \`safety\` has [its own protocol](safety-protocol.md).
 
 The runner starts an adapter as a child process, writes requests to its stdin and reads replies from its stdout.
@@ -90,7 +90,7 @@ The others are declared in \`caps\`:
 `;
 
 const NODES = `At level L1 an adapter runs replicas, and the suite replaces the consensus layer: it appends entries, sets the commit
-index and has the entries applied. \`node\` of the request names the replica by its raft id. [Test a replica](operations.md#l1-a-replica)
+index and has the entries applied. \`node\` of the request names the replica by its raft id. [L1: a replica](operations.md#l1-a-replica)
 explains the operations by example.
 
 - \`refused\`: rejected without effect.
@@ -113,7 +113,7 @@ explains the operations by example.
 
 const LEADERS = `At level L2 the suite also decides who leads. It replicates a leader's entries to the other nodes with \`append\`, and sets
 their commit index. Accepting a proposal and appending it are two requests, and each step of the cutover is one, so the
-suite can inject events between any two. [Test a leader](operations.md#l2-a-leader) explains the operations by example.
+suite can inject events between any two. [L2: a leader](operations.md#l2-a-leader) explains the operations by example.
 
 - The runner never asks for a ticket or a call that the open node has not given. Answer \`fault\` if it happens.
 - \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the result is indeterminate.
