@@ -66,7 +66,8 @@ for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_D
 }
 
 withGo('a missing guard is named, although a later guard refuses with the same reason', (t) => {
-  const [cause] = judge(MISTAKES[7].edits, ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*']).causes ?? [];
+  const checks = ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*'];
+  const [cause] = judge(MISTAKES[7].edits, checks).causes ?? [];
   t.like(cause, { clause: '6E-3/start-up-order', guard: { clause: '6E-3/cutover-divergence' } });
 });
 

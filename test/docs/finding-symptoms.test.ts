@@ -118,7 +118,8 @@ test('the scenarios on the page of N12 show both exceptions on the reference', a
   for (const [, json] of text.matchAll(/^```json\n([^]*?)^```/gm)) {
     writeFileSync(join(home, `${JSON.parse(json!).id}.json`), json!);
   }
-  const [run] = await manyCommands([['run', '--json', '--slow', '10', '--scenarios', folder, '--run', 'extra/**']], home);
+  const command = ['run', '--json', '--slow', '10', '--scenarios', folder, '--run', 'extra/**'];
+  const [run] = await manyCommands([command], home);
   const failed = JSON.parse(run!.stdout).failures.map(({ check }: { check: string }) => check);
   t.deepEqual(failed.sort(), ['extra/findings/reused-id/same-cutover', 'extra/findings/wrapped-again/replay']);
 });

@@ -57,6 +57,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   const pasts = new Map<string, NodePast>();
   /** By node, the calls that the node has not answered yet: of a cutover, or of a change of keys. */
   const waiting = new Map<string, Set<string>>();
+  /** The calls that were unanswered when their node applied the cutover. */
   const openAtCutover = new Set<string>();
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
   for (const { number, step } of due.followed) {

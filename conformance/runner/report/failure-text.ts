@@ -48,7 +48,8 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   return [
     head,
     ...rule === undefined ? [] : labelled('     rule: ', rule),
-    ...guard === undefined ? [] : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
+    ...guard === undefined ? []
+      : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
     ...cause.symptom === undefined ? ['     not run'] : body,
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],

@@ -62,7 +62,9 @@ export function startReport(text: string): void {
   if (dialog === null) return;
   // Clearing the fragment lets the same link open the dialog again. The event `close` comes a frame too late for that:
   // a link that is followed in between would do nothing.
-  for (const closing of ['cancel', 'submit']) dialog.addEventListener(closing, () => history.replaceState(null, '', '#'));
+  for (const closing of ['cancel', 'submit']) {
+    dialog.addEventListener(closing, () => history.replaceState(null, '', '#'));
+  }
   addEventListener('hashchange', () => openAsked(dialog, data));
   openAsked(dialog, data);
 }
