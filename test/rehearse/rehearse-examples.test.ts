@@ -25,7 +25,8 @@ function example(name: string, program: string, shown: string, leads: CheckVerdi
     test.skip(`${title} (not run: no ${name} on this machine)`, () => undefined);
     return;
   }
-  test(title, async (t) => {
+  // One cluster at a time: a real store that waits too long for a processor loses its quorum.
+  test.serial(title, async (t) => {
     const directory = join(home, name);
     const written = spawnSync('cutcheck', ['rehearse', '--example', name, directory], { env, encoding: 'utf8' });
     t.is(written.status, 0, written.stderr);
