@@ -132,6 +132,8 @@ export const events = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('scenario'), scenario: z.string(), disk: z.enum(['dir', 'virtual']), sync: z.boolean().describe('The node was asked to sync.'), ms,
     stopped: z.string().optional().describe('The step that ended it early, and why.'),
+    not_run: z.array(z.object({ check: z.string(), why: z.string() })).optional()
+      .describe('The checks that it could not judge.'),
   }).describe('A scenario was run.'),
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),

@@ -35,6 +35,7 @@ export function reportOf(tallied: Tally): Report {
   const partial = summary.deselected > 0 || (run.milestone ?? '6E-3') !== '6E-3' ? run.selection : null;
   const byKit = checks.filter(({ check, cases }) => check.kit === true && cases.length > 0).map(({ check }) => check.id);
   const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary);
+  const notRun = checks.flatMap(({ check, why }) => why === undefined ? [] : [{ check: check.id, why }]);
   const baseline = comparedWith(tallied);
 
   return {
@@ -59,6 +60,7 @@ export function reportOf(tallied: Tally): Report {
       unsupported: counted(others, 'not-declared'), not_tried: others.filter(notTried).length,
     },
     undeclared: undeclared(others),
+    ...(notRun.length > 0 && { not_run: notRun }),
     // What the proposal alone demands is no measure of one that is judged as repaired.
     chapters: { proposal: chapter(checks.filter((each) => !isRepair(each) && each.check.required)), repair: chapter(checks.filter(isRepair)) },
     holesExposed: holes(checks.filter(({ check, verdict: each }) => each === 'failed' && (check.kind !== undefined || !check.required)), end.absent),

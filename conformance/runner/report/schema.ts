@@ -83,6 +83,8 @@ export const report = z.object({
     .describe('The kit of the adapter, and the checks that it answered in place of the store.'),
   notRequired: z.object({ held: n, exposed: n, unsupported: n, not_tried: n.describe('The scenario did not reach them, because an earlier step had another outcome.') }).describe('Over all other checks.'),
   undeclared: z.array(z.object({ what: z.string().describe('A level, a capability, or the files of a role.'), checks: n })).describe('What the unsupported checks of scenarios would need.'),
+  not_run: z.array(z.object({ check: z.string(), why: z.string() })).optional()
+    .describe('Checks that their scenario could not judge. They neither pass nor fail, and are no part of `summary`.'),
   chapters: z.object({ proposal: z.object({ passed: n, run: n }), repair: z.object({ passed: n, run: n }) })
     .describe('`proposal`: the checks of all other chapters that are required. `repair`: all of that chapter, required or not.'),
   holesExposed: z.array(z.string()),

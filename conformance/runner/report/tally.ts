@@ -11,7 +11,7 @@ import {
 } from './events.js';
 import { ONCE_MORE } from './transcripts.js';
 
-export type CheckVerdict = 'passed' | 'failed' | 'unsupported' | 'deselected' | 'not-declared';
+export type CheckVerdict = 'passed' | 'failed' | 'unsupported' | 'deselected' | 'not-declared' | 'not-run';
 
 export interface TalliedCase { readonly id: string; readonly verdict: EventOf<'verdict'>['verdict']; readonly failure: Failure | undefined }
 export interface TalliedCheck {
@@ -20,6 +20,8 @@ export interface TalliedCheck {
   readonly cases: readonly TalliedCase[];
   /** Its clause was put to the test: the verdict came from answers. */
   readonly exercised: boolean;
+  /** With the verdict `not-run`: why its scenario could not judge it. */
+  readonly why?: string;
 }
 
 export interface Tally {
@@ -66,10 +68,16 @@ export function tally(events: readonly RunEvent[]): Tally {
   if (run === null || end === null) throw new Error('a log without its first or its last event is no report');
   const { stopped, absent = [] } = end;
   const { crash } = run;
+  const unjudged = new Map(events.flatMap((event) => event.type === 'scenario' ? event.not_run ?? [] : [])
+    .map(({ check, why }) => [check, why]));
   const planned = (plan?.checks ?? []).map((check): TalliedCheck => {
     const of = [...cases.get(check.id)?.values() ?? []]
       .map((one) => ({ ...one, failure: one.failure && withAbsentEpochs(one.failure, absent) }));
     if (check.id === DISKS_CHECK && check.run === 'sent' && of.length === 0) return { check: { ...check, required: false, lacks: [NOT_SEARCHED] }, cases: of, verdict: 'not-declared', exercised: false };
+    const why = unjudged.get(check.id);
+    if (why !== undefined && check.run === 'sent' && of.every(({ verdict }) => verdict === 'passed')) {
+      return { check: { ...check, required: false }, cases: [], verdict: 'not-run', exercised: false, why };
+    }
     return {
       check, cases: of,
       verdict: verdictOf(check, of, stopped !== null || (isOfCrashes(check) && crash !== 'all') || check.id === SYNCS_CHECK),

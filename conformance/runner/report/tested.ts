@@ -44,12 +44,12 @@ export function testedPart({ checks }: Tally, report: Report, scenarios: Scenari
 // ── Results of checks ───────────────────────────────────────────────────────────────────────────────────────────
 
 /** How a check is told of: what is not required never counts as failed. */
-type Outcome = 'passed' | 'failed' | 'not declared' | 'left out' | 'not required';
+type Outcome = 'passed' | 'failed' | 'not declared' | 'not run' | 'left out' | 'not required';
 const outcomeOf = ({ check, verdict }: TalliedCheck): Outcome => {
-  const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'left out', 'not-declared': 'not declared' };
-  return check.required || verdict === 'not-declared' || verdict === 'deselected' ? of[verdict] : 'not required';
+  const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'left out', 'not-declared': 'not declared', 'not-run': 'not run' };
+  return check.required || ['not-declared', 'deselected', 'not-run'].includes(verdict) ? of[verdict] : 'not required';
 };
-const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'left out', 'not required'];
+const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'not run', 'left out', 'not required'];
 
 /** `3 failed, 12 passed`. */
 function sum(checks: readonly TalliedCheck[]): string {
@@ -92,7 +92,8 @@ function checkHtml(each: TalliedCheck, scenarios: Scenarios, link: Link): string
   const known = scenarios.get(check.scenario ?? '')?.checks.get(check.id);
   const what = check.scenario !== undefined && known !== undefined ? link(wordsIn(check.scenario, known.says), check.scenario, known.step)
     : `<code>${text(check.id)}</code>: ${count(check.cases, check.kind === undefined ? 'vector' : 'scenario')}`;
-  const why = check.lacks === undefined ? '' : `: ${text(check.lacks.join(', '))}`;
+  const reason = each.why ?? check.lacks?.join(', ');
+  const why = reason === undefined ? '' : `: ${text(reason)}`;
   const byKit = check.kit === true && outcome === 'passed' ? ' <i>answered by the kit</i>' : '';
   return `<li>${what}${byKit}${outcome === 'passed' ? '' : ` <i class="${outcome.replace(' ', '-')}">${outcome}${why}</i>`}</li>`;
 }
