@@ -1,7 +1,7 @@
 /**
  * Plays one scenario: step by step a request, its outcome, and the checks that stand at the step. A check that fails
  * stops nothing; a step that does not come to what it may come to fails every check behind it, since the scenario did not
- * get there. A step whose `if` never came about is passed over.
+ * get there. A step whose `if` never came about is skipped, and its checks are not run.
  *
  * Input: a scenario written out, and nodes. Output: the verdicts on its checks, and what was seen: every outcome, and
  * what the nodes said of themselves, which the player asks for: at level L1 after each opening and each apply, above it
@@ -14,13 +14,14 @@ import type { ExpandedScenario } from '../../suite/scenarios/expand.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { judgeExpected, type MatchContext, type Outcome } from '../../suite/scenarios/match.js';
 import { mismatchWords } from '../../suite/scenarios/mismatch.js';
-import { namesMadeBy } from '../../suite/scenarios/made-names.js';
-import { isAdminOp, isLeaderOp, type ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
+import { namesMadeBy, subjectOf } from '../../suite/scenarios/made-names.js';
+import { isAdminOp, isLeaderOp, type ScenarioCheckSpec, type Step } from '../../suite/scenarios/schema.js';
 import { written } from '../../suite/scenarios/standing.js';
 import { Acting } from './acting.js';
 import { Cluster, type ClusterOptions } from './cluster.js';
 import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from './nodes.js';
 import { opOf, type Done, type Moment, type Played } from './played.js';
+import { Verdicts } from './verdicts.js';
 
 /** What is done about a node that dies within a step. */
 export interface Recovery {
@@ -69,9 +70,11 @@ export class Play {
   /** Above level L1 what a node decides can show at any step. */
   readonly #statesAtAll: boolean;
   readonly #saved = new Map<string, unknown>();
-  readonly #verdicts = new Map<string, Failure | null>();
+  readonly #verdicts = new Verdicts();
   /** By the name of what did not come about, the refusal instead. */
   readonly #refusals = new Map<string, Outcome>();
+  /** By the name of what a skipped step would have made, the first missing name that led to the skip. */
+  readonly #skipped = new Map<string, string>();
 
   constructor(nodes: Nodes, expanded: ExpandedScenario, followed: readonly Followed[], options: PlayOptions = {}) {
     this.#cluster = new Cluster(nodes, expanded, options);
@@ -115,7 +118,7 @@ export class Play {
         if (stop === 'over') return this.#played(null, number);
         if (stop !== null) stopped = { ...stop, step: number };
         if (stopped !== null) this.#reachNone(checks, stopped);
-        onlooker?.behind(followed, this.#verdicts, stop);
+        onlooker?.behind(followed, this.#verdicts.judged, stop);
         if (stopped !== null && steps !== this.#followed) break;
       } else this.#reachNone(checks, stopped);
     }
@@ -124,20 +127,22 @@ export class Play {
 
   #reachNone(checks: readonly ScenarioCheckSpec[], stopped: NonNullable<Played['stopped']>): void {
     for (const check of checks) {
-      if (!this.#verdicts.has(check.check)) this.#verdicts.set(check.check, this.#unreached(check, stopped));
+      if (!this.#verdicts.has(check.check)) this.#verdicts.add(check, this.#unreached(check, stopped));
     }
   }
 
   #played(stopped: Played['stopped'], over: number | null): Played {
-    return { moments: this.#moments, verdicts: this.#verdicts, stopped, over, before: this.#expanded.before };
+    this.#verdicts.close();
+    const { judged: verdicts, notRun } = this.#verdicts;
+    return { moments: this.#moments, verdicts, notRun, stopped, over, before: this.#expanded.before };
   }
 
   async #take(followed: Followed, checks: readonly ScenarioCheckSpec[]): Promise<Stop | 'over' | null> {
     const { step } = followed;
     const [cluster, acting] = [this.#cluster, this.#acting];
     const { recovery } = this.#options;
-    if ('if' in step && step.if !== undefined && !this.#saved.has(step.if) && !cluster.book.cameAbout(step.if, 'op' in step && isAdminOp(step.op))) {
-      this.#judge(this.#refusals.get(step.if) ?? { refused: { reasons: [] } }, followed, checks);
+    if ('if' in step && step.if !== undefined && !this.#exists(step.if, step)) {
+      this.#skip(followed, checks, step.if);
       return null;
     }
     if (recovery?.needsTheDead(cluster, followed) === true) return 'over';
@@ -155,7 +160,8 @@ export class Play {
     if (late !== null) return late;
     const { outcome } = done;
     const shown = recovery?.shown(outcome, followed, again) ?? outcome;
-    if ('refused' in shown) for (const name of [...namesMadeBy(step), ...'save' in step && step.save !== undefined ? [step.save] : []]) this.#refusals.set(name, shown);
+    if ('refused' in shown) for (const name of namesGivenBy(step)) this.#refusals.set(name, shown);
+    if ('op' in step && step.op === 'open' && step.save !== undefined) this.#verdicts.noteStart(step.save, shown);
     this.#judge(shown, followed, recovery === undefined ? checks : checks.filter((check) => !recovery.asksTheDead(followed, check)));
     if ('save' in step && step.save !== undefined && 'ok' in shown) this.#saved.set(step.save, shown['ok']);
     const stop = await this.#note(followed, done.parts);
@@ -165,10 +171,32 @@ export class Play {
     return { kind: 'setup', got: `${step.on}.${opOf(step)} returned ${outcomeText(outcome)} instead of ${may.join(' or ')}` };
   }
 
+  #exists(name: string, step: Step): boolean {
+    return this.#saved.has(name) || this.#cluster.book.cameAbout(name, 'op' in step && isAdminOp(step.op));
+  }
+
+  /** A store may refuse a proposal earlier than the scenario expects. The checks of that proposal judge the refusal. */
+  #skip(followed: Followed, checks: readonly ScenarioCheckSpec[], missing: string): void {
+    const { step } = followed;
+    for (const name of namesGivenBy(step)) this.#skipped.set(name, this.#skipped.get(missing) ?? missing);
+    const subject = subjectOf(step);
+    if (subject !== undefined && !this.#exists(subject, step) && !this.#skipped.has(subject)) {
+      this.#judge(this.#refusals.get(subject) ?? { refused: { reasons: [] } }, followed, checks);
+      return;
+    }
+    for (const { check } of checks) this.#verdicts.skip(check, this.#whyNotRun(missing));
+  }
+
+  #whyNotRun(missing: string): string {
+    const lacks = this.#skipped.get(missing) ?? missing;
+    const { got } = this.#whyItLacks({ kind: 'setup', got: `there is no "${lacks}"`, lacks });
+    return `its situation did not arise: ${got}`;
+  }
+
   /** What a step needs may be missing because the step that gives it was refused. */
   #whyItLacks({ lacks, ...stop }: Stop): Stop {
     const refusal = lacks === undefined ? undefined : this.#refusals.get(lacks);
-    const giver = this.#followed.find(({ step }) => lacks !== undefined && namesMadeBy(step).includes(lacks))?.step;
+    const giver = this.#followed.find(({ step }) => lacks !== undefined && namesGivenBy(step).includes(lacks))?.step;
     return refusal === undefined || giver === undefined ? stop : { ...stop, got: `${giver.on}.${opOf(giver)} returned ${outcomeText(refusal)} before, so there is no "${printable(lacks ?? '')}"` };
   }
 
@@ -200,23 +228,25 @@ export class Play {
     if (checks.length === 0) return;
     const context: MatchContext = { expanded: this.#expanded, saved: this.#saved, reasons: this.#cluster.nodes.hello.reasons, ownWire: this.#cluster.nodes.hello.wire === 'own', names: this.#names(followed) };
     for (const check of checks) {
-      // Of several nodes the first failure stands.
-      if ((this.#verdicts.get(check.check) ?? null) !== null) continue;
+      if (check.if !== undefined && !this.#exists(check.if, step)) {
+        this.#verdicts.skip(check.check, this.#whyNotRun(check.if));
+        continue;
+      }
       const mismatch = judgeExpected(check, outcome, context);
       if (mismatch === null) {
-        this.#verdicts.set(check.check, null);
+        this.#verdicts.add(check, null, 'refused' in outcome);
         continue;
       }
       const { kind, member } = mismatch;
       const undeclared = kind === 'absent' && opOf(step) === 'state' && member !== undefined && /^\w+$/.test(member);
       const words = mismatchWords(check, outcome, context);
-      this.#verdicts.set(check.check, {
+      this.#verdicts.add(check, {
         wording: { expected: printable(words.expected, 400), got: printable(words.got, 400) },
         kind: undeclared ? 'unsupported' : kind === 'lookup' ? 'setup' : 'answer',
         expected: printable(mismatch.expected), got: undeclared ? 'an answer without it' : printable(mismatch.got),
         ...(member !== undefined && { member: printable(member) }), ...(kind === 'reasons' && { other_reasons: true }), step: { number, node: step.on, op: opOf(step) },
         answer: { result: kindOf(outcome), reasons: reasonsOf(outcome).slice(0, MOST_REASONS).map((name) => printable(name)) },
-      });
+      }, 'refused' in outcome);
     }
   }
 
@@ -236,6 +266,10 @@ export class Play {
     };
   }
 }
+
+/** The names of what a step makes, and of its saved answer. */
+const namesGivenBy = (step: Step): readonly string[] =>
+  [...namesMadeBy(step), ...'save' in step && step.save !== undefined ? [step.save] : []];
 
 /** What changes a log or its commit index and nothing else. */
 const LOGGED: ReadonlySet<string> = new Set(['append', 'commit']);

@@ -38,6 +38,8 @@ export interface Played {
   readonly moments: readonly Moment[];
   /** The verdict on each check, by its slug; null: passed. */
   readonly verdicts: ReadonlyMap<string, Failure | null>;
+  /** The checks without a verdict, each with the cause: its situation did not arise, or its twin did not start. */
+  readonly notRun?: ReadonlyMap<string, string>;
   /** What ended it early, and at which step. */
   readonly stopped: (Stop & { readonly step: number }) | null;
   /** The step behind which there is nothing more to see, since what it needs died with a node; null: it went to its end. */

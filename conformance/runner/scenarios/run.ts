@@ -13,6 +13,7 @@ import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scen
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
+import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Directories } from './directories.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { brokenInvariants } from '../invariants/index.js';
@@ -50,11 +51,10 @@ export function prepared(batch: ScenarioBatch, kek: Uint8Array): Prepared {
   return { kek, batch, scenario, expanded: expandScenario(scenario, { kek }), followed: follow(scenario) };
 }
 
-/** Without the steps behind the last one at which a selected check stands. */
+/** Without the steps behind the last one that a selected check needs. */
 function asFarAsChecked(ready: Prepared): Prepared {
-  const selected = new Set(ready.batch.checks.map(({ id }) => id.slice(ready.scenario.id.length + 1)));
-  const last = ready.followed.findLastIndex(({ step }) => 'checks' in step && step.checks?.some(({ check }) => selected.has(check)) === true);
-  return { ...ready, followed: ready.followed.slice(0, last + 1) };
+  const last = Math.max(0, ...ready.batch.checks.map(({ spec }) => lastStepFor(ready.scenario, spec)));
+  return { ...ready, followed: ready.followed.filter(({ number }) => number <= last) };
 }
 
 /** A real directory where the adapter has one, unless the power or the disk fails: only a virtual disk loses what was not synced, or refuses to sync it. */
@@ -89,13 +89,24 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const stepwise = context.brief === true || !hasWrongChain(ready, played) ? undefined
     : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
   const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
-  emit({ type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun), ...stopped });
+  const notRun = checksNotRun(ready, played);
+  emit({
+    type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun),
+    ...stopped, ...(notRun.length > 0 && { not_run: notRun }),
+  });
   const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);
   }
   ledger.settle(asked, verdicts);
 }
+
+/** The selected checks that a play could not judge. They get no verdict. */
+export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: string; why: string }[] =>
+  batch.checks.flatMap(({ id, spec }) => {
+    const why = notRun?.get(spec.check);
+    return why === undefined ? [] : [{ check: id, why }];
+  });
 
 const isAboutChain = (failure: Failure | null): boolean =>
   failure?.kind === 'answer' && failure.member === 'chain';
@@ -210,7 +221,8 @@ export function verdictsOn(
     const wording = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
     return wording ? { ...failure, ...wording, wording } : failure;
   };
-  const ofChecks = batch.checks.flatMap(({ id, says }): ScenarioVerdict[] => {
+  const ofChecks = batch.checks.flatMap(({ id, says, spec }): ScenarioVerdict[] => {
+    if (played.notRun?.has(spec.check) === true) return [];
     const failure = played.verdicts.get(id.slice(scenario.id.length + 1));
     if (failure === null) return [{ check: id, failure: null }];
     // The check was not asked: what it asks for was lost when a node died.

@@ -11,7 +11,7 @@ import { checks, may, pattern, save } from './expectations.js';
 import { name, node, nodes, replica } from './payloads.js';
 
 const call = name.describe('The name of a call.');
-const onlyIf = name.optional().describe('Skip this step if the thing with this name (a ticket, call, entry or snapshot) does not exist. Its checks then see the refusal for which it does not exist.');
+const onlyIf = name.optional().describe('Skip this step if the thing with this name (a ticket, call, entry or snapshot) does not exist. Its checks are then not run, unless its own ticket or call was refused: they see that refusal.');
 const around = { if: onlyIf, checks, save, may };
 const message = z.record(z.string(), pattern);
 

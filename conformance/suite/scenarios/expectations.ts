@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { reasons, type Reason } from '../../../spec/reasons.js';
-import { slug } from './payloads.js';
+import { name, slug } from './payloads.js';
 
 export const clauseId = z.enum(Object.keys(clauses) as ClauseId[]);
 const reason = z.enum(Object.keys(reasons) as Reason[]);
@@ -51,6 +51,8 @@ export interface ScenarioCheckSpec {
   readonly clause: ClauseId;
   readonly profile?: z.infer<typeof profiles> | undefined;
   readonly says: string;
+  readonly if?: string | undefined;
+  readonly twin?: string | undefined;
   readonly expect?: Expected | undefined;
   readonly any_of?: readonly Expected[] | undefined;
   readonly never?: readonly Expected[] | undefined;
@@ -61,6 +63,10 @@ export const check: z.ZodType<ScenarioCheckSpec> = z.strictObject({
   clause: clauseId,
   profile: profiles.optional().describe('The profiles that require it. Default: `repaired` for a clause of that chapter, else both.'),
   says: z.string().min(1).describe('What must be true, in one line.'),
+  if: name.optional()
+    .describe('The check is not run unless the ticket, call, entry, snapshot or saved answer with this name exists.'),
+  twin: slug.optional().describe('The name under which a step `open` saves a start with the same history and no damage. '
+    + 'If both starts are refused, the check is not run.'),
   expect: expected.optional(),
   any_of: z.array(expected).min(2).optional().describe('Several answers, each of which is correct.'),
   never: z.array(expected).min(1).optional().describe('The answer must be none of these. Alone, or with `expect` or `any_of`.'),

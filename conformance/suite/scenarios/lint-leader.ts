@@ -1,7 +1,7 @@
 /** The lint of level L2: who leads, who follows, and what steps of a scenario may have beside what they do. */
 import { REMEMBERED } from '../../protocol/leader-operations.js';
 import type { Followed } from './follow.js';
-import { leads } from './made-names.js';
+import { leads, subjectOf } from './made-names.js';
 import { groupOf, nodeOf } from './payloads.js';
 import { isAdminOp, isLeaderOp, type Scenario, type WrittenStep } from './schema.js';
 
@@ -31,7 +31,7 @@ function stepShape(step: WrittenStep): string[] {
   }
   if (!('op' in step)) return found;
   // A check of one profile may forbid a refusal that the other profile allows.
-  const strict = 'if' in step && step.if !== undefined ? (step.checks ?? []).find(({ profile, expect, any_of: anyOf = [] }) => profile === undefined && ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
+  const strict = 'if' in step && step.if !== undefined && step.if === subjectOf(step) ? (step.checks ?? []).find(({ profile, expect, any_of: anyOf = [] }) => profile === undefined && ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
   if (strict !== undefined) found.push(`if: expected checks that also accept the refusal for which "${'if' in step ? step.if ?? '' : ''}" does not exist, got "${strict.check}"`);
   if (step.op === 'role' && step.is === 'leader' && step.entry === undefined) found.push('entry: expected a name for the empty entry of the new leader, got none');
   if (step.op === 'role' && step.is === 'follower' && step.entry !== undefined) found.push(`entry: expected none, since a follower appends nothing, got "${step.entry}"`);

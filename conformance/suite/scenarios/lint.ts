@@ -12,6 +12,7 @@ import { follow, indexNamed, kindExpected, lastOf, type Followed, type OutcomeKi
 import { leaderProblems, shapeProblems, termProblems } from './lint-leader.js';
 import { lintNames } from './names.js';
 import type { Expected, Scenario, ScenarioCheckSpec, Step, WrittenStep } from './schema.js';
+import { twinStepOf } from './twins.js';
 
 /** Everything that is wrong with a scenario, in the order of its steps. */
 export function lintScenario(scenario: Scenario): string[] {
@@ -92,10 +93,13 @@ function repeatedChecks(steps: readonly WrittenStep[]): string[] {
   }));
 }
 
-function checkProblems(check: ScenarioCheckSpec, { step, before, after }: Followed, { entries }: Scenario): string[] {
+function checkProblems(check: ScenarioCheckSpec, { step, number, before, after }: Followed, { entries, steps }: Scenario): string[] {
   const { expect, any_of: anyOf, never } = check;
   if (expect === undefined && anyOf === undefined && never === undefined) return ['expected expect, any_of or never, got none of them'];
   if (expect !== undefined && anyOf !== undefined) return ['expected expect or any_of, got both'];
+  if (check.twin !== undefined && [0, number].includes(twinStepOf(steps, check))) {
+    return [`twin: expected the name under which another step "open" saves its answer, got "${check.twin}"`];
+  }
   const clause = clauses[check.clause];
   if (clause.level === null) return [`expected a clause that a check can test, got ${check.clause}, which has no level`];
   if (check.clause.startsWith('repair/') && check.profile !== undefined && check.profile !== 'repaired') {

@@ -39,6 +39,9 @@ function uses(step: WrittenStep): Used[] {
   }
 }
 
+/** The ticket or call of its own node that a step continues. */
+export const subjectOf = (step: WrittenStep): string | undefined => uses(step).find(({ anywhere }) => !anywhere)?.name;
+
 /** What is wrong with the names of a step; what it brings is put to the others. `saved`: the answers that earlier steps have saved. */
 export function lintMade(step: WrittenStep, made: MadeNames, entries: Readonly<Record<string, ScenarioEntry>>, saved: ReadonlySet<string>): string[] {
   const found: string[] = [];
@@ -48,8 +51,9 @@ export function lintMade(step: WrittenStep, made: MadeNames, entries: Readonly<R
     if (given === undefined || !serves(given, what)) found.push(`${what}: expected the name of a ${what} from an earlier step (${namesOf(made, what)}), got "${name}"${given === undefined ? '' : `, which is ${article(given.what)}`}`);
     else if (!anywhere && given.node !== on) found.push(`${what}: expected a ${what} of ${on ?? 'one node'}, got "${name}", which is of ${given.node}`);
   }
-  if ('if' in step && step.if !== undefined) {
-    if (!made.has(step.if) && !saved.has(step.if)) found.push(`if: expected the name of a ticket, call, entry or snapshot from an earlier step (${[...made.keys(), ...saved].join(', ') || 'there is none'}), got "${step.if}"`);
+  const checks = 'checks' in step ? step.checks ?? [] : [];
+  for (const condition of [step, ...checks].flatMap((one) => 'if' in one ? one.if ?? [] : [])) {
+    if (!made.has(condition) && !saved.has(condition)) found.push(`if: expected the name of a ticket, call, entry or snapshot from an earlier step (${[...made.keys(), ...saved].join(', ') || 'there is none'}), got "${condition}"`);
   }
   for (const { what, name } of makes(step)) {
     const given = made.get(name);
