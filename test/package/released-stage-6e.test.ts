@@ -1,11 +1,14 @@
-/** The kits and files that 0ccedc5 wrote for Stage 6E keep working (test/released/README.md). */
+/** The kits and files that 0ccedc5 and f4d7b6f wrote for Stage 6E keep working (test/released/README.md). */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import test, { type ExecutionContext } from 'ava';
 import { buildSync } from 'esbuild';
 import { events, report } from '../../conformance/runner/report/schema.js';
-import { cutcheck, home, json, lines } from '../support/released-files.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { linkPackages } from '../support/example-project.js';
+import { cutcheck, home, json, lines, node } from '../support/released-files.js';
 
 const FOLDER = '0ccedc5/stage-6e';
 const CHECKS = ['dispatch/around-the-cutover/*', 'disk/log/*', 'extra/**'].flatMap((pattern) => ['--run', pattern]);
@@ -49,3 +52,40 @@ withProgram('go')('the released kit in Go meets its list of known failures', asy
   execFileSync('go', ['build', '-o', adapter, '.'], { cwd: join(home, FOLDER, 'go') });
   await meetsItsList(t, 'go', adapter);
 });
+
+const EXAMPLE = 'f4d7b6f/stage-6e';
+const EXAMPLE_CHECKS = ['barrier/six-steps', 'admin/whole-cutover', 'holes/h1', 'guards/other-kek']
+  .flatMap((scenario) => ['--run', `${scenario}/*`]);
+
+test('the report with milestones, and its events, are read', (t) => {
+  t.like(report.parse(json(`${EXAMPLE}/report/report.json`)).summary, { passed: 29, failed: 2 });
+  t.notThrows(() => lines(`${EXAMPLE}/report/events.ndjson`).map((event) => events.parse(event)));
+});
+
+for (const kit of ['released', 'current']) {
+  test.serial(`the example of f4d7b6f compiles with the ${kit} kit, and meets its list`, async (t) => {
+    const project = join(home, `example-${kit}`);
+    cpSync(join(home, EXAMPLE, 'typescript'), project, { recursive: true });
+    linkPackages(project);
+    if (kit === 'current') {
+      const currentKit = join(packageRoot(), 'conformance/adapters/templates/typescript/cutcheck');
+      rmSync(join(project, 'cutcheck'), { recursive: true });
+      cpSync(currentKit, join(project, 'cutcheck'), { recursive: true });
+    }
+    t.like(await node(join(project, 'node_modules/.bin/tsc'), '--project', project), { code: 0, stdout: '' });
+
+    const { code, stdout, stderr } = await cutcheck(
+      'run', ...EXAMPLE_CHECKS, '--baseline', `${EXAMPLE}/known.txt`, '--jobs', '1', '--slow', '10', '--out', kit,
+      '--', process.execPath, join(project, 'dist/adapter.js'),
+    );
+    t.is(code, 0, stdout + stderr);
+    const today = json(`${kit}/report.json`);
+    const { summary } = report.parse(today);
+    t.like(summary, { failed: 2, unsupported: 0 });
+    t.true(summary.passed >= 29, 'a scenario may gain checks, and loses none');
+
+    const schema = json(`${EXAMPLE}/report.schema.json`) as object;
+    const asReleased = new Ajv2020({ removeAdditional: true, strict: false }).compile(schema);
+    t.true(asReleased(today), JSON.stringify(asReleased.errors));
+  });
+}
