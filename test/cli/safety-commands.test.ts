@@ -37,8 +37,9 @@ test.before('init writes a project that compiles', async (t) => {
 test.serial('the example passes without the option, and prints what the guide shows', async (t) => {
   const { code, text } = await cutcheck('run', ...GOOD);
   t.is(code, 0, text);
-  // The guide abridges the path of the installation.
-  t.true(text.replace(join(root, 'spec'), '…/spec').includes(shownInGuide('conformant: my-store')), text);
+  for (const line of shownInGuide('conformant: my-store').split('\n')) {
+    t.true(text.includes(line.replace('…', '')), line);
+  }
   const report = safetyReport.parse(JSON.parse(read('cutcheck-report/report.json')));
   t.is(report.summary.passed, 209);
   t.is(report.case_notes, undefined);
@@ -52,7 +53,6 @@ test.serial('a failure is shrunk, saved, replayed, and can be listed as known', 
   t.true(text.includes(shownInGuide('FAIL safety/')), text);
   t.regex(text, /^Coverage: 1 of \d+ cases\. The report lists \d+ things that this run has not tested\.$/m);
   t.notRegex(text, /^(Reached|Not tested|Never tested)/m);
-  t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(shownInGuide('FAIL safety/')));
   t.regex(read('cutcheck-report/report.html'), /k01 in plaintext<\/span>/);
   t.regex(read('cutcheck-report/junit.xml'), /<failure/);
   const file = 'cutcheck-report/safety/leader-unapplied.json';

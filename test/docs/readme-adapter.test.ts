@@ -1,4 +1,4 @@
-/** The adapter of the TypeScript template passes without a stale write, and fails as the README says. */
+/** The adapter of the TypeScript template passes without a stale write, and fails as its guide says. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -64,10 +64,10 @@ test('the adapter of the README of 25f217b passes, with the note on a stale writ
   t.deepEqual(topicsOf(report), ['stale-plaintext']);
 });
 
-test('without its read barrier, it leaks the value that the README names', async (t) => {
+test('without its read barrier, it leaks the value that the guide names', async (t) => {
   const report = await judged(source.replace('await raft.barrier();', ''), 'safety/leader/unapplied');
   const [, violation = 'no violation is shown'] = /Violated "no plaintext": (.+)/
-    .exec(blocksOf('README.md').map(({ text }) => text).join('')) ?? [];
+    .exec(blocksOf('docs/test-your-store.md').map(({ text }) => text).join('')) ?? [];
   t.is(report.verdict, 'nonconformant');
   t.true(JSON.stringify(report).includes(violation), violation);
 });
