@@ -9,19 +9,34 @@ import { compositions } from './designs/compositions.js';
 import { designOf, type Design } from '../../../src/node/design.js';
 import type { Profile } from '../../protocol/messages.js';
 import { serveAdapter } from '../safety/kit.js';
-import { serve } from '../serve.js';
+import { serve, type Streams } from '../serve.js';
 import { aeadByName, compositionByName, profileByName, referenceAdapter } from './adapter.js';
 import { elastickvAdapter } from './elastickv.js';
 
-const { values } = parseArgs({ options: { aead: { type: 'string' }, composition: { type: 'string' }, profile: { type: 'string' }, virtual: { type: 'boolean' }, safety: { type: 'boolean' }, syncs: { type: 'boolean' } } });
-const aead = await aeadByName(values.aead);
-const composition = compositionByName(values.composition);
-const pinned = profileByName(values.profile);
+const OPTIONS = {
+  aead: { type: 'string' }, composition: { type: 'string' }, profile: { type: 'string' },
+  virtual: { type: 'boolean' }, safety: { type: 'boolean' }, syncs: { type: 'boolean' },
+} as const;
+
 /** What the whole designs claim to be; a part of one claims what is judged. */
-const claims: Readonly<Partial<Record<Composition, Profile>>> = { proposal: 'proposal', upstream: 'proposal', repaired: 'repaired' };
-const claim = composition === null ? undefined : claims[composition];
-const claimed = claim === undefined ? {} : { profile: claim };
-const compose = (profile: Profile): Design => designOf(compositions[composition ?? pinned.profile ?? profile]);
-const options = { ...claimed, ...pinned, virtual: values.virtual === true };
-if (values.safety === true) await serveAdapter((await import('./safety.js')).safetyReference(aead, composition ?? 'repaired', values.syncs));
-else await serve(composition === 'upstream' ? elastickvAdapter(aead, compositions.upstream, options) : referenceAdapter(aead, compose, options));
+const CLAIMS: Readonly<Partial<Record<Composition, Profile>>> = {
+  proposal: 'proposal', upstream: 'proposal', repaired: 'repaired',
+};
+
+/** Serves until `bye`. @param streams replace stdin and stdout, except with `--safety` */
+export async function serveCommand(args: readonly string[], streams?: Streams): Promise<void> {
+  const { values } = parseArgs({ args: [...args], options: OPTIONS });
+  const aead = await aeadByName(values.aead);
+  const composition = compositionByName(values.composition);
+  const pinned = profileByName(values.profile);
+  if (values.safety === true) {
+    const { safetyReference } = await import('./safety.js');
+    return serveAdapter(safetyReference(aead, composition ?? 'repaired', values.syncs));
+  }
+  const claim = composition === null ? undefined : CLAIMS[composition];
+  const claimed = claim === undefined ? {} : { profile: claim };
+  const options = { ...claimed, ...pinned, virtual: values.virtual === true };
+  if (composition === 'upstream') return serve(elastickvAdapter(aead, compositions.upstream, options), streams);
+  const compose = (profile: Profile): Design => designOf(compositions[composition ?? pinned.profile ?? profile]);
+  return serve(referenceAdapter(aead, compose, options), streams);
+}

@@ -3,4 +3,5 @@
 import { optimizeOnlyHotCode } from '../../shared/warm-up.js';
 
 optimizeOnlyHotCode();
-await import('./command.js');
+const { serveCommand } = await import('./command.js');
+await serveCommand(process.argv.slice(2));
