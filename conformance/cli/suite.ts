@@ -1,33 +1,5 @@
-/** The commands of the suite: one file a subcommand; here they are put together. */
-import { Command, Help } from 'commander';
-import { packageVersion } from '../../spec/common/package-root.js';
-import { COMMANDS } from './commands.js';
-import { DESCRIPTION, helpFooter, SUMMARIES } from './help.js';
-import { COMMANDER_OUTPUT } from '../shared/print.js';
+/** Runs the command of the suite that the arguments of this process name. */
+import { suiteProgram } from './program.js';
 
-const program = new Command('cutcheck')
-  .description(DESCRIPTION)
-  .version(packageVersion())
-  .showHelpAfterError('(--help lists the commands and options)')
-  .addHelpText('after', helpFooter)
-  // An option that may be repeated starts as an empty list, which is no default worth printing.
-  .configureHelp({ optionDescription: (option) => new Help().optionDescription(option).replace(' (default: [])', '') })
-  .configureOutput(COMMANDER_OUTPUT)
-  .exitOverride();
-
-const loaders = new Map(Object.entries(COMMANDS));
-const named = loaders.get(process.argv[2] ?? '');
-if (named !== undefined) (await named()).register(program);
-else {
-  for (const [name, [group, summary]] of Object.entries(SUMMARIES)) {
-    const load = loaders.get(name);
-    // The commands of a node that runs are only listed here. If the user names one, main.ts loads them without the suite.
-    if (load === undefined) program.command(name).description(summary);
-    else (await load()).register(program);
-    program.commands.find((command) => command.name() === name)?.summary(summary).helpGroup(group);
-  }
-  program.commandsGroup('Help:').helpCommand('help [command]', 'print the help of a command');
-  program.configureHelp({ subcommandTerm: (command) => command.name() });
-}
-
+const program = await suiteProgram(process.argv[2]);
 await program.parseAsync();

@@ -1,18 +1,16 @@
 /** The failing cases that a run keeps in `fail/`, and what comes when they are sent again: to the same adapter, to a sound one, and with their deaths. */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { readTranscript, transcriptLine } from '../../conformance/runner/report/transcripts.js';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
 import type { ReplayEvent, ReplayOptions } from '../../conformance/runner/replay/replay.js';
 import { replayTranscript } from '../../conformance/runner/replay/resend.js';
-import { cutcheck, stepsOf } from '../support/replay-command.js';
+import { mutantCommand as mutant } from '../support/bundled-adapters.js';
+import { cutcheck } from '../support/command.js';
+import { stepsOf } from '../support/replay-command.js';
 import { home, judged, replica, suiteOf, type Small } from '../support/puppet-run.js';
 import { boot, keys } from '../support/small-scenarios.js';
-
-const mutants = fileURLToPath(new URL('../../conformance/selftest/mutants/main.js', import.meta.url));
-const mutant = (id: string, ...more: string[]): string[] => [process.execPath, mutants, ...more, '--mutant', id];
 
 test.serial('a failing case is kept, and its replay fails in the same way with the mutant, and not with the reference', async (t) => {
   // On a virtual disk, and on real files that the scenario edits.
@@ -50,7 +48,7 @@ test.serial('a failing case is kept, and its replay fails in the same way with t
     t.regex(other.stdout, /^ {4}different now /m);
     t.regex(other.stdout, /to judge the new answer: cutcheck run --run /);
 
-    const early = await cutcheck(['replay', file, '--step', '--', ...command], '\nq\n');
+    const early = await cutcheck(['replay', file, '--step', '--', ...command], { input: '\nq\n' });
     t.is(early.code, 0);
     t.deepEqual(stepsOf(early.stdout), [1, 2]);
     t.regex(early.stdout, /^ {4}not reached /m);
