@@ -5,7 +5,7 @@ import type { Profile } from '../protocol/messages.js';
 import { consoleOf } from '../runner/report/console.js';
 import { isTranscript, type RunEvent } from '../runner/report/events.js';
 import { recordedWords } from '../runner/report/baseline.js';
-import { exitCodeOf } from '../runner/report/report-json.js';
+import { exitCodeOf, stage6EExitCode } from '../runner/report/report-json.js';
 import { tally } from '../runner/report/tally.js';
 import { MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
 import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
@@ -16,7 +16,8 @@ import { UsageError } from '../../spec/common/errors.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
 import { type ReferenceFlags } from '../runner/process/bundled.js';
 import { directoryOf } from './directory.js';
-import { EXIT_CODES, tell } from '../shared/exit.js';
+import { tell } from '../shared/exit.js';
+import { watchForHangs } from './hang-notices.js';
 import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, crashStateProgress, progressBar } from './progress.js';
@@ -78,6 +79,20 @@ const timeOf = (text: string): number => {
 
 const also = (text: string, before: readonly string[]): readonly string[] => [...before, text];
 
+const EXIT_CODES = `
+Exit codes:
+  0    conformant: required checks ran, and none failed; with --baseline, every failure is a known one
+  1    nonconformant: a required check failed, or was answered with "unsupported"; with --baseline, a failure
+       is new or has changed; with --strict, a note shows a leak or "no plaintext" was not tested
+  2    a wrong option or input file, or strace is needed and missing
+  3    with --baseline: a known failure passes now, or its check no longer exists
+  4    not-driven: the adapter did not start, or its handshake failed
+  5    nothing-ran: no required check ran, or the adapter can run no check of the --milestone;
+       under the profile safety, also if --crash all checked no state
+  70   a bug in cutcheck; please report it
+  129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM
+If several apply, their order of precedence is 2, 4, 1, 3, 5. With --record, recorded failures give 0.`;
+
 export function register(program: Command): void {
   const run = program.command('run')
     .description('test an implementation through its adapter; without a command, test the bundled reference')
@@ -96,7 +111,7 @@ export function register(program: Command): void {
     .option('--fail-fast', 'stop after the first group or scenario that fails')
     .option('--baseline <file>', 'list of known failures: exit with 0 if exactly these checks fail, in the same way')
     .option('--record', 'write the failures of this run to the baseline, keeping its comments')
-    .option('--crash <points>', 'also crash nodes inside calls: all or none; under the profile safety this needs strace, and for Stage 6E it may be one point that the adapter declares', crashOf, 'none')
+    .option('--crash <points>', '"all" also crashes nodes in the middle of calls, in the selected scenarios. The profile safety needs strace for that. For Stage 6E, you can also name one crash point of the adapter', crashOf, 'none')
     .option('--crash-time <time>', 'stop crashing nodes after this time, such as 90s, 5m or 1h; for Stage 6E the seed decides which scenarios come first', timeOf)
     .helpOption('-h, --help')
     .optionsGroup('Options for the profile safety:')
@@ -108,7 +123,7 @@ export function register(program: Command): void {
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log before it acknowledges an append (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)
-    .option('--figures', 'also print how the checks are spread over chapters, capabilities and formats');
+    .option('--figures', 'also print how to add what was not tested, and the detailed counts');
   referenceOptions(run.optionsGroup('Options for the bundled reference, under every profile:'))
     .addHelpText('after', EXIT_CODES)
     .action(async (operands: string[], flags: Flags) => {
@@ -129,6 +144,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const events: RunEvent[] = [];
   const traced = flags.strace === true ? new TracedSyncs() : null;
   const progress = progressBar();
+  const hangs = watchForHangs();
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
@@ -138,6 +154,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
       onEvent: (event) => {
         if (!isTranscript(event)) events.push(event);
         progress.onEvent(event);
+        hangs.onEvent(event);
       },
     }));
     progress.stop();
@@ -145,17 +162,17 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     if (flags.json === true) printJson(report);
     else if (report.profile === 'safety') printSafety(report, flags.out, record);
     else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
-    if (!record && report.profile === 'safety') return safetyExitCode(report);
-    if (!record) return exitCodeOf(report.verdict, report.baseline);
+    if (!record) return report.profile === 'safety' ? safetyExitCode(report) : stage6EExitCode(report);
     tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);
     if (!isRecordable(report)) return exitCodeOf(report.verdict);
-    if (report.profile !== 'safety') return 0;
+    if (report.profile !== 'safety') return report.milestone_untested === true ? exitCodeOf('nothing-ran') : 0;
     if (report.failures.some(({ repeats }) => repeats === false)) {
       tell('A failure did not repeat. So the list says #nondeterministic, and any schedule may show a listed message.');
     }
     return report.crash_states?.checked === 0 ? exitCodeOf('nothing-ran') : 0;
   } finally {
     progress.stop();
+    hangs.stop();
     traced?.end();
   }
 }

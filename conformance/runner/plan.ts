@@ -19,6 +19,7 @@ import { needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '..
 import { comparesWrapped } from '../suite/scenarios/match.js';
 import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../suite/scenarios/milestones.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
+import { lastStepFor } from '../suite/scenarios/twins.js';
 import type { Check, JudgedCase, Library } from '../suite/vectors/library.js';
 
 /** The case for which requests are sent. If one of them breaks down, this case fails. */
@@ -81,7 +82,8 @@ export function libraryUpTo(library: Judged, milestone: Milestone, profile: Prof
   const shortened = (loaded: LoadedScenario): LoadedScenario => {
     const { id, steps } = loaded.scenario;
     if (isWhole(id)) return loaded;
-    const last = checks.findLast(({ scenario }) => scenario === id)?.step ?? 0;
+    const own = checks.filter(({ scenario }) => scenario === id);
+    const last = Math.max(0, ...own.map(({ spec }) => lastStepFor(loaded.scenario, spec)));
     return { ...loaded, scenario: { ...loaded.scenario, steps: steps.slice(0, last) } };
   };
   return {
@@ -194,6 +196,21 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
       invariants: watchedIn(loaded, false),
       ofCrashes: watchedIn(loaded, true),
     })).filter((batch) => batch.checks.length + batch.invariants.length + batch.ofCrashes.length > 0),
+  };
+}
+
+/** Adds the check of crashes to the scenarios that a selection crashes, so that a crash can still fail the run. */
+export function withCrashCheck(plan: Plan, { invariantChecks = [] }: Judged): Plan {
+  const check = invariantChecks.find(({ crashes }) => crashes);
+  const planned = plan.event.checks.find(({ id }) => id === check?.id);
+  if (check === undefined || planned?.run !== 'deselected' || !planned.required) return plan;
+  const crashed = plan.scenarios.filter(({ loaded }) => check.scenarios.includes(loaded.scenario.id));
+  if (crashed.length === 0) return plan;
+  const implied: PlannedCheck = { ...planned, run: 'sent', implied: true, cases: crashed.length };
+  return {
+    ...plan,
+    event: { ...plan.event, checks: plan.event.checks.map((one) => one === planned ? implied : one) },
+    scenarios: plan.scenarios.map((batch) => crashed.includes(batch) ? { ...batch, ofCrashes: [check] } : batch),
   };
 }
 

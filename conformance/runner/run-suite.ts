@@ -15,7 +15,9 @@ import { referenceCommand, referenceFlags, safetyReferenceCommand, type Referenc
 import { SafetyOnly } from './process/handshake.js';
 import { trackProgress, type Progress } from './progress.js';
 import type { Compared } from './report/baseline.js';
-import { knownIn, readBaseline, stamped, writeBaseline, type BaselineFile } from './report/baseline-file.js';
+import {
+  knownIn, readBaseline, repairsIn, stamped, withRepairs, writeBaseline, type BaselineFile,
+} from './report/baseline-file.js';
 import type { RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
@@ -161,11 +163,15 @@ async function judgeStage6E(
   const library = loadSuite({ vectors, scenarios, cache });
   const baseline = baselineOf(options, record, checkIds(library));
   const isWhole = only.length + skip.length === 0 && !failFast && (milestone ?? '6E-3') === '6E-3';
+  const testedRepairs: string[] = [];
   const report = await run({
     ...more, library, signal, profile, milestone, run: only, skip, crash, slow, failFast,
     command: command ?? referenceCommand(more, profile),
     onEvent: (event) => {
       track(event);
+      for (const check of event.type === 'plan' ? event.checks : []) {
+        if (check.row === 'repairs' && check.run === 'sent') testedRepairs.push(check.id);
+      }
       more.onEvent?.(event);
     },
     data: options.data ?? null,
@@ -173,14 +179,18 @@ async function judgeStage6E(
     seed: options.seed?.toLowerCase() ?? randomBytes(8).toString('hex'),
     jobs: options.jobs ?? 2,
     again: { command: command ?? null, options: flagsOf(options, more) },
-    ...baseline !== null && { baseline: { file: baseline.path, known: knownIn(baseline) } },
+    ...baseline !== null && {
+      baseline: { file: baseline.path, known: knownIn(baseline), repairs: record ? 'all' : repairsIn(baseline) },
+    },
     // A whole run ends with random histories, in which the store is compared with the reference.
     ...command !== undefined && isWhole && {
       last: (tell) => tellFirst(tell, { command, profile, slow, signal, checks: library.invariantChecks }),
     },
   });
   if (record && baseline !== null && isRecordable(report)) {
-    writeBaseline(baseline, report.baseline, report.failures.filter(({ required }) => required));
+    // A part of the suite must not make an older list demand the repairs that it has left out.
+    const repairs = isWhole || !existsSync(baseline.path) ? 'all' : testedRepairs;
+    writeBaseline(profile === 'proposal' ? withRepairs(baseline, repairs) : baseline, report.baseline, report.failures);
   }
   return report;
 }

@@ -10,6 +10,7 @@ import { UsageError } from '../../spec/common/errors.js';
 import { packageVersion } from '../../spec/common/package-root.js';
 import type { Milestone } from '../../spec/milestones.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
+import { isGuarded } from './report/baseline.js';
 import { REPORT_SCHEMA, SYNCS_CHECK, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
 import { junitOf } from './report/junit.js';
 import { RunLog } from './report/log.js';
@@ -23,12 +24,13 @@ import type { About } from './report/transcripts.js';
 import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
 import { runCrashes } from './crashes/runs.js';
+import { blamableChecks } from './diagnosis/blame.js';
 import { diagnose } from './diagnosis/diagnosis.js';
 import { PartWatch } from './design-parts.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
 import { selectIds } from './patterns.js';
-import { checkIds, libraryUpTo, planFor, type Judged, type Plan } from './plan.js';
+import { checkIds, libraryUpTo, planFor, withCrashCheck, type Judged, type Plan } from './plan.js';
 import { SpawnError, type StartAdapter } from './process/process.js';
 import { recordingOf } from './scenarios/recording.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
@@ -211,13 +213,6 @@ const MOST_RECORDED = 100;
 /** Judged of the system calls alone. */
 const SYNCS: PlannedCheck = { id: SYNCS_CHECK, clause: 'base/log-append', kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' };
 
-function blamable(checks: readonly PlannedCheck[], baseline: RunOptions['baseline']): Map<string, PlannedCheck>[] {
-  const required = checks.filter((check) => check.required).map((check) => [check.id, check] as const);
-  const known = new Set(baseline?.known.map(({ check }) => check));
-  const lists = known.size === 0 ? [required] : [required.filter(([id]) => !known.has(id)), required];
-  return lists.map((list) => new Map(list));
-}
-
 class Judging {
   readonly #options: RunOptions;
   readonly #selected: ReadonlySet<string>;
@@ -231,9 +226,8 @@ class Judging {
   #workers: readonly AdapterWorker[] = [];
   /** The failed cases of scenarios as they went, for the page of the report. */
   readonly recordings = new Map<string, Recording>();
-  #required: ReadonlySet<string> = new Set();
-  /** The checks that a diagnosis may blame, in the order of preference: a known failure hides no new one. */
-  #blamable: readonly ReadonlyMap<string, PlannedCheck>[] = [];
+  /** The checks whose failures can fail the run, by id. */
+  #guarded: ReadonlyMap<string, PlannedCheck> = new Map();
   #reasons: HelloReply['reasons'] = {};
   #processes = 0;
   #failed = false;
@@ -272,15 +266,16 @@ class Judging {
     this.#log.add({ type: 'hello', declared: hello });
     const { library, milestone, profile, crash } = this.#options;
     const judged = milestone === undefined ? library : libraryUpTo(library, milestone, profile);
-    const plan = planFor(judged, hello, profile, this.#selected, crash);
+    const selection = planFor(judged, hello, profile, this.#selected, crash);
+    const plan = this.#options.run.length > 0 ? withCrashCheck(selection, judged) : selection;
     const watchesSyncs = this.#options.traced !== undefined && hello.caps.includes('disk.dir') && hello.files['log'] !== undefined;
     const blind = this.#options.traced === undefined || watchesSyncs ? [] : ['--strace has nothing to watch: the adapter declares no real files of the role log'];
     this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...watchesSyncs ? [SYNCS] : []], notes: [...blind, ...plan.event.notes] });
     this.#logFiles = watchesSyncs ? hello.files['log'] ?? null : null;
 
     const required = new Set(plan.event.checks.filter((check) => check.required).map(({ id }) => id));
-    this.#required = required;
-    this.#blamable = blamable(plan.event.checks, this.#options.baseline);
+    const guarded = plan.event.checks.filter((check) => isGuarded(check, this.#options.baseline));
+    this.#guarded = new Map(guarded.map((check) => [check.id, check]));
     this.#reasons = hello.reasons;
     const emit = (event: RunEvent): void => {
       if (event.type === 'verdict' && event.verdict !== 'passed' && required.has(event.check)) this.#failed = true;
@@ -331,11 +326,12 @@ class Judging {
   }
 
   readonly #record: Recorder = (id, scenario, played, verdicts) => {
-    const counts = verdicts.some(({ check, failure }) => failure !== null && this.#required.has(check));
-    if (counts && this.#options.out !== null && this.recordings.size < MOST_RECORDED) this.recordings.set(id, recordingOf(scenario, played, verdicts));
-    if (!counts || this.#options.brief === true) return [];
-    const play = { id, scenario, played, verdicts, reasons: this.#reasons };
-    return this.#blamable.flatMap((checks) => diagnose({ ...play, checks }) ?? []).slice(0, 1);
+    const play = { id, scenario, played, verdicts, reasons: this.#reasons, checks: this.#guarded };
+    const checks = blamableChecks(play, this.#options.baseline);
+    if (checks === null) return [];
+    if (this.#options.out !== null && this.recordings.size < MOST_RECORDED) this.recordings.set(id, recordingOf(scenario, played, verdicts));
+    const diagnosis = this.#options.brief === true ? null : diagnose({ ...play, checks });
+    return diagnosis === null ? [] : [diagnosis];
   };
 
   readonly #givenFirst: SessionsOf = (onEvent, signal) => {

@@ -1,10 +1,11 @@
 /** The verdict by milestone: what `--milestone` requires, and what the five rows say. */
 import test from 'ava';
+import pc from 'picocolors';
 import { helloReply } from '../../conformance/protocol/messages.js';
+import { selectIds } from '../../conformance/runner/patterns.js';
 import { checkIds, libraryUpTo, planFor } from '../../conformance/runner/plan.js';
-import { verdictLine } from '../../conformance/runner/report/headline.js';
-import { milestoneTable } from '../../conformance/runner/report/milestones.js';
-import { reportOf } from '../../conformance/runner/report/report-json.js';
+import { consoleOf } from '../../conformance/runner/report/console.js';
+import { reportOf, stage6EExitCode } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { runSuite } from '../../conformance/index.js';
 import { runReference, suite } from '../support/reference-run.js';
@@ -49,29 +50,61 @@ test('a check belongs to the milestone of its steps, and the milestones are cumu
 });
 
 /** The report of an adapter that declares this, and passes every check that it can run. */
-async function passingWith(declared: object) {
+async function passingWith(declared: object, milestone?: '6E-2', run: string[] = []) {
   const hello = helloReply.parse({
     protocol: 1, implementation: { name: 'store' }, level: 'L2', profile: 'proposal', formats: {}, ...declared,
   });
   const { events } = await runReference([], { profile: 'proposal', run: ['cutover/first-wins/index-stays'] });
-  const { event: plan } = planFor(suite, hello, 'proposal', new Set(checkIds(suite)));
-  const verdicts = plan.checks.filter(({ run }) => run === 'sent')
+  const { event: plan } = planFor(suite, hello, 'proposal', selectIds(checkIds(suite), run, []));
+  const verdicts = plan.checks.filter((check) => check.run === 'sent')
     .map(({ id }) => ({ type: 'verdict', check: id, case: id, verdict: 'passed' } as const));
-  const ends = events.filter(({ type }) => type === 'run' || type === 'end');
+  const ends = events.filter(({ type }) => type === 'run' || type === 'end').map((event) =>
+    event.type === 'run' ? { ...event, milestone, selection: { ...event.selection, run } } : event);
   const tallied = tally([...ends, { type: 'hello', declared: hello }, plan, ...verdicts]);
-  return { tallied, report: reportOf(tallied), plan };
+  const report = reportOf(tallied);
+  const print = (figures = false) => consoleOf(tallied, report, 'out', pc.createColors(false), { figures }).trimEnd();
+  return { report, plan, print };
 }
 
 test('a store that declares no capability is told that its guards were tested only in part', async (t) => {
-  const { tallied, report } = await passingWith({});
+  const { report, print } = await passingWith({});
   const guards = report.milestones?.find(({ name }) => name === '6E-3');
   t.true(guards !== undefined && guards.not_run > guards.passed);
   for (const need of ['disk.dir', 'start.options', 'format startup-guards']) t.true(guards?.needs.includes(need), need);
   t.regex(report.headline, /^conformant: .*; every milestone tested in part$/);
-  t.regex(verdictLine(tallied, report), /; every milestone tested in part$/);
-  const table = milestoneTable(report.milestones ?? [], tallied.run);
-  t.regex(table.join('\n'), /^ {2}6E-3 +\d+ +0 +\d+ {3}needs .*disk\.dir/m);
-  t.true(table.every((line) => line.length <= 120));
+  t.regex(print(), /^conformant: store \(profile proposal\), tested in part\n/);
+  t.regex(print(), /^Not tested: byte formats, [^]*damaged\sfiles/m);
+  t.regex(print(true), /^ {2}- power loss: declare "disk.virtual" in "caps"$/m);
+});
+
+test('a pass takes at most twelve lines of 100 columns, and one selected check at most four', async (t) => {
+  const declared = { kit: { name: 'kit', clauses: ['base/halted-replica'] }, implementation: { name: 'x'.repeat(99) } };
+  const whole = (await passingWith(declared)).print().split('\n');
+  const one = (await passingWith(declared, undefined, ['cutover/first-wins/index-stays'])).print().split('\n');
+  t.true(whole.length <= 12 && one.length <= 4, whole.join('\n'));
+  t.deepEqual([...whole, ...one].filter((line) => line.length > 100), []);
+  t.regex(one.join('\n'), /, only a selection\n1 check selected: 1 passed\.\n/);
+});
+
+test('a milestone of which the adapter can run no check is not tested, whatever is selected', async (t) => {
+  const formats = { 'kek-wrap': ['codec'] };
+  for (const run of [[], ['kek-wrap/**']]) {
+    const { report, print } = await passingWith({ level: 'L0', formats }, '6E-2', run);
+    t.deepEqual([report.verdict, stage6EExitCode(report)], ['nothing-ran', 5]);
+    t.regex(print(), /^6E-2 was not tested: /m);
+    const failed = { ...report, verdict: 'nonconformant' } as const;
+    t.is(stage6EExitCode(failed), 1);
+    t.is(stage6EExitCode({ ...failed, baseline: { file: '', differing: [], same: 1, untested: 0 } }), 5);
+  }
+  t.is(stage6EExitCode((await passingWith({ formats }, '6E-2', ['kek-wrap/**'])).report), 0);
+  const { report, print } = await passingWith({ level: 'L0', formats });
+  t.regex(report.headline, /^conformant: .*; base tested in part; 6E-1, 6E-2, 6E-3 not tested$/);
+  t.regex(print(), /^ {2}6E-1 +0 +0 +\d+ {3}not tested$/m);
+});
+
+test('at L1, the verdict says that no leader was tested', async (t) => {
+  const { report, print } = await passingWith({ level: 'L1' });
+  for (const text of [report.headline, print()]) t.regex(text, /^conformant: .*, no leader was tested/);
 });
 
 test('admin.enable runs the checks of the cutover call, and admin implies it', async (t) => {

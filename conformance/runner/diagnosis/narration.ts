@@ -166,6 +166,7 @@ function called(went: Went, step: Extract<Step, { op: AdminOp }>): Omit<Beat, 'f
   const next = okOf(went)?.['next'] as AdminNextMessage | undefined;
   const other = (says: string, ...draws: string[]): Omit<Beat, 'from' | 'to'> => ({ says, draws, kind: 'other' });
   const needs = next === undefined ? because(went) : nextWords(next);
+  const ofCall = needs.replace(/^its /, 'the call\'s ').replace(/^it /, 'the call ');
   const comes = `${on}-->>operator: ${plain(needs)}`;
   switch (step.op) {
     case 'members': {
@@ -174,7 +175,7 @@ function called(went: Went, step: Extract<Step, { op: AdminOp }>): Omit<Beat, 'f
     }
     case 'admin': return other(`The operator calls \`${step.rpc}\` on ${on} (${code(step.call)}): ${needs}.`, `operator->>${on}: ${step.rpc}`, comes);
     case 'members.add': return other(`The operator asks ${on} whether ${step.member} may join (${code(step.call)}): ${needs}.`, `operator->>${on}: may ${step.member} join?`, comes);
-    case 'capability': return other(`${step.of ?? 'Every member that was asked'} reports its capabilities: ${needs}.`, ...(step.of === undefined ? [] : [`${step.of}->>${on}: its capabilities`]), note(on, plain(needs)));
+    case 'capability': return other(`${step.of ?? 'Every member that was asked'} reports its capabilities: ${ofCall}.`, ...(step.of === undefined ? [] : [`${step.of}->>${on}: its capabilities`]), note(on, plain(needs)));
     case 'admin.poll': return other(`${code(step.call)} continues: ${needs}.`, comes);
     case 'admin.expire': return other(`The operator cancels ${code(step.call)}: ${needs}.`, `operator--x${on}: cancels`);
     case 'sidecar.resync': return other(`${on} copies the keys of the leader.`, note(on, 'copies the keys of the leader'));

@@ -88,6 +88,25 @@ export function stamped(file: BaselineFile, version: string): BaselineFile {
   return { ...file, lines: file.lines.toSpliced(file.lines[0]?.text === HEAD ? 1 : 0, 0, stamp) };
 }
 
+const REPAIRS = /^\s*#repairs(?:\s+([^\s#]+\/\S+))?\s*(?:#.*)?$/i;
+
+/** The checks of repairs that the list covers under `proposal`: `#repairs` means all, and `#repairs CHECK` one. */
+export function repairsIn({ lines }: BaselineFile): 'all' | string[] {
+  const marks = lines.map(({ text }) => REPAIRS.exec(text)).filter((mark) => mark !== null);
+  const checks = marks.flatMap(([, check]) => check?.toLowerCase() ?? []);
+  return checks.length < marks.length ? 'all' : checks;
+}
+
+/** The list, extended to cover these checks of repairs. */
+export function withRepairs(file: BaselineFile, added: 'all' | readonly string[]): BaselineFile {
+  const covered = repairsIn(file);
+  if (covered === 'all') return file;
+  const kept = file.lines.filter(({ text }) => added !== 'all' || !REPAIRS.test(text));
+  const marks = added === 'all' ? ['#repairs']
+    : added.filter((check) => !covered.includes(check)).map((check) => `#repairs ${check}`);
+  return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
+}
+
 /** The failures of a run, as its report has them. */
 type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
 

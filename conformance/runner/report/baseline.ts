@@ -5,9 +5,9 @@
  * An invariant is known case by case, so that a few harmless cases do not hide hundreds of others.
  */
 import { isReason } from '../../../spec/reasons.js';
-import { DEATHS_CHECK, DRAWN, type KnownFailure } from './events.js';
+import { DEATHS_CHECK, DRAWN, type KnownFailure, type PlannedCheck } from './events.js';
 import type { Report } from './schema.js';
-import type { Tally, TalliedCase, TalliedCheck } from './tally.js';
+import { isFailing, type Tally, type TalliedCase, type TalliedCheck } from './tally.js';
 import { count, printable } from '../../../spec/common/text.js';
 
 export type Compared = NonNullable<Report['baseline']>;
@@ -67,11 +67,20 @@ function passingCases(each: TalliedCheck, { cases = [] }: KnownFailure, { run, e
   const failing = failingOf(each);
   const judged = new Set(each.cases.map(({ id }) => listedCase(id)));
   const allCrashes = run.crash === 'all' && end.crashes_left === undefined;
-  const tested = (id: string): boolean => id.startsWith(DRAWN) ? drawn : id.includes('@') ? allCrashes : judged.has(id);
+  const crashed = (id: string): boolean => allCrashes && (each.check.implied !== true || judged.has(id));
+  const tested = (id: string): boolean => id.startsWith(DRAWN) ? drawn : id.includes('@') ? crashed(id) : judged.has(id);
   return cases.map((one) => one.case).filter((id) => !failing.has(id) && tested(id));
 }
 
-const isFailing = ({ verdict }: TalliedCheck): boolean => verdict === 'failed' || verdict === 'unsupported';
+export type KnownList = Tally['run']['baseline'];
+
+/** Does a new failure of this check fail the run? A list can cover repairs that the profile does not require. */
+export function isGuarded({ id, required, row }: PlannedCheck, list: KnownList): boolean {
+  return required || (row === 'repairs' && (list?.repairs === 'all' || list?.repairs?.includes(id) === true));
+}
+
+export const hasNews = (compared: Compared | undefined): boolean =>
+  compared?.differing.some(({ is }) => is === 'new' || is === 'changed') === true;
 
 /** Undefined: there is no list, or the adapter could not be driven. */
 export function comparedWith(tallied: Tally): Compared | undefined {
@@ -79,7 +88,7 @@ export function comparedWith(tallied: Tally): Compared | undefined {
   if (baseline === undefined || end.problem !== null) return undefined;
   const known = new Map(baseline.known.map((one) => [one.check, one]));
   const isKnown = knownBy(tallied);
-  const required = new Map(checks.filter(({ check }) => check.required).map((each) => [each.check.id, each]));
+  const guarded = new Map(checks.filter(({ check }) => isGuarded(check, baseline)).map((each) => [each.check.id, each]));
   /** A pass says nothing of a failure that this run could not show. */
   const looked = ({ fails }: KnownFailure): boolean => fails.startsWith(ONLY.crash) ? crash === 'all' && end.crashes_left === undefined : !fails.startsWith(ONLY.drawn) || drawn;
 
@@ -94,13 +103,14 @@ export function comparedWith(tallied: Tally): Compared | undefined {
     const kinds = (['new', 'changed'] as const).filter((is) => unknown[is].length > 0);
     return kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] }));
   };
-  const failing = [...required].filter(([, each]) => isFailing(each));
+  const failing = [...guarded].filter(([, each]) => isFailing(each));
   return compareWith(baseline, new Map(failing.map(([check, each]) => [check, differences(check, each)])), (one) => {
-    const each = required.get(one.check);
+    const each = guarded.get(one.check);
     const cases = each === undefined || each.verdict === 'deselected' ? [] : passingCases(each, one, tallied);
     // A run has the check of deaths only if it fails. Only a whole run shows that none is left.
     const passed = each?.verdict === 'passed' || (one.check === DEATHS_CHECK && each === undefined && isWhole);
-    const tested = one.cases === undefined || each === undefined ? looked(one) : cases.length === one.cases.length;
+    const tested = one.cases === undefined || each === undefined ? looked(one) && each?.check.implied !== true
+      : cases.length === one.cases.length;
     return (passed && tested) || cases;
   });
 }
@@ -131,21 +141,24 @@ export function compareWith(
 }
 
 /** Does a check fail as the list says? Such a failure is no news. */
-export function knownBy(tallied: Tally): (check: TalliedCheck) => boolean {
-  const known = new Map((tallied.run.baseline?.known ?? []).map((one) => [one.check, one]));
+export const knownBy = ({ run, hello }: Tally) => listedIn(run.baseline, hello?.reasons ?? {});
+
+/** The same before the run has ended. @param reasons the store's own names of reasons, with the published ones */
+export function listedIn(list: KnownList, reasons: Readonly<Record<string, string>>): (check: TalliedCheck) => boolean {
+  const known = new Map((list?.known ?? []).map((one) => [one.check, one]));
   return (each) => {
     const listed = known.get(each.check.id);
     if (listed === undefined) return false;
     const unknown = unknownCases(each, listed);
     if (unknown !== null) return unknown.new.length + unknown.changed.length === 0;
-    return listed.fails === '' || listed.fails === howItFails(each, tallied.hello?.reasons ?? {});
+    return listed.fails === '' || listed.fails === howItFails(each, reasons);
   };
 }
 
-/** The required checks that fail otherwise than the list says, each without its known cases. */
+/** The guarded checks that fail otherwise than the list says, each without its known cases. */
 export function newsOf(tallied: Tally): TalliedCheck[] {
   const isKnown = knownBy(tallied);
-  return tallied.checks.filter((each) => each.check.required && isFailing(each) && !isKnown(each)).map((each) => {
+  return tallied.checks.filter((each) => isGuarded(each.check, tallied.run.baseline) && isFailing(each) && !isKnown(each)).map((each) => {
     const unknown = unknownCases(each, tallied.run.baseline?.known.find(({ check }) => check === each.check.id));
     if (unknown === null) return each;
     const news = new Set([...unknown.new, ...unknown.changed]);
@@ -153,8 +166,19 @@ export function newsOf(tallied: Tally): TalliedCheck[] {
   });
 }
 
+/** What an older list does not guard. */
+export const listNotes = (tallied: Tally): string[] => [...caseNotes(tallied), ...repairNotes(tallied)];
+
+function repairNotes({ run: { baseline }, checks }: Tally): string[] {
+  const unguarded = checks.filter(({ check, cases }) =>
+    check.row === 'repairs' && cases.length > 0 && !isGuarded(check, baseline));
+  if (baseline === undefined || unguarded.length === 0) return [];
+  return [`${baseline.file} does not cover the repairs, so the store can lose one unnoticed; `
+    + 'the same command with --record adds them'];
+}
+
 /** A note for each failing invariant that the list has without cases, as earlier versions wrote it. */
-export function listNotes({ run: { baseline }, checks }: Tally): string[] {
+function caseNotes({ run: { baseline }, checks }: Tally): string[] {
   return (baseline?.known ?? []).filter(({ check, cases }) => isByCase(check) && cases === undefined).flatMap((one) => {
     const each = checks.find(({ check }) => check.id === one.check);
     const failing = each === undefined ? 0 : failingOf(each).size;

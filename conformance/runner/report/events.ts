@@ -76,6 +76,8 @@ const plannedCheck = z.object({
   lacks: z.array(z.string()).optional().describe('What the handshake does not declare.'),
   row: z.enum(ROWS).optional()
     .describe('Where the verdict counts it. Absent: it is for another profile, a later milestone or several groups.'),
+  implied: z.literal(true).optional()
+    .describe('`--crash` has added it to the selection. It is judged only in the selected scenarios.'),
   kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
 });
 export type PlannedCheck = z.infer<typeof plannedCheck>;
@@ -99,7 +101,11 @@ export const events = z.discriminatedUnion('type', [
     selection: z.object({ run: z.array(z.string()), skip: z.array(z.string()), fail_fast: z.boolean() }),
     milestone: z.enum(MILESTONES).optional().describe('Only the checks up to this milestone are required.'),
     crash: z.string().optional().describe('Crash points that were asked for: `all`, `none` or one by its name. Absent: none.'),
-    baseline: z.object({ file: z.string(), known: z.array(knownFailure) }).optional().describe('The list of known failures that the run is compared with.'),
+    baseline: z.object({
+      file: z.string(), known: z.array(knownFailure),
+      repairs: z.union([z.literal('all'), z.array(z.string())]).optional()
+        .describe('The checks of repairs that the list covers under the profile proposal. Absent: none.'),
+    }).optional().describe('The list of known failures that the run is compared with.'),
   }),
   z.object({ type: z.literal('hello'), declared: helloReply }),
   z.object({

@@ -1,10 +1,11 @@
 /** The causes of a run as the console prints them: a few in full, and the others in one line each. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { COLUMNS, fitLine } from '../../shared/fit-line.js';
+import { fitLine } from '../../shared/fit-line.js';
 import type { Palette } from '../../shared/print.js';
 import type { Cause } from './causes.js';
 import { caseWords, causeReport } from './report-json.js';
 import type { Tally } from './tally.js';
+import { labelled } from './wrap.js';
 
 const IN_FULL = 3;
 const IN_ONE_LINE = 20;
@@ -75,10 +76,4 @@ function vectorLines({ shown }: Cause): string[] {
     const total = count(Math.max(check.cases, cases.length), 'case');
     return failed.length > SHOWN_CASES ? [...lines, `     and ${failed.length - SHOWN_CASES} more of ${total}`] : lines;
   });
-}
-
-/** The text after its label, wrapped at spaces and indented to the width of the label. */
-function labelled(label: string, text: string): string[] {
-  const lines = text.match(new RegExp(`\\S.{0,${COLUMNS - label.length - 1}}(?= |$)|\\S+`, 'gu')) ?? [''];
-  return lines.map((line, at) => (at === 0 ? label : ' '.repeat(label.length)) + line);
 }

@@ -1,10 +1,9 @@
-/** The verdict and what it covers: as one sentence for report.json, and as a short line with details for the console. Pure. */
+/** The verdict and what it covers, as one sentence for report.json. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import { DISKS_CHECK, SYNCS_CHECK } from './events.js';
 import { milestoneRows, partlyTested } from './milestones.js';
 import type { Report, Verdict } from './schema.js';
 import { shelfOf, type Tally } from './tally.js';
-import { COLUMNS, fitLine } from '../../shared/fit-line.js';
 
 /** What a verdict holds for. A text is empty where there is nothing to say. */
 interface Scope {
@@ -83,45 +82,25 @@ export function headline(tallied: Tally, verdict: Verdict, { total, deselected }
   const scope = scopeOf(tallied, hello);
   const part = `, in part: ${total - deselected} of ${total} required checks were run${around(' (', scope.selection, ')')}`;
   return [
-    `${verdict}: ${upTo(run)}${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
-    `, profile ${run.profile}`, around(' (', scope.claimedProfile, ')'),
-    around(', ', scope.formatCount), around(': ', scope.formats), around(', not tested: ', scope.untestedClasses),
+    `${verdict}: ${upTo(run)}${declaration(scope, run)}`, scope.level === 'L1' ? `, ${levelLimit(tallied)}` : '',
     around(', without ', scope.lacking), around(', ', scope.durability), around(', ', unsearched(tallied)),
     deselected === 0 ? '' : part, ending, around('; ', partlyTested(milestoneRows(tallied))),
   ].join('');
 }
 
-/** Did the run leave out required checks or crash runs? */
-export const isPartial = ({ end }: Tally, { summary }: Report): boolean =>
-  summary.deselected > 0 || end.stopped === 'interrupted' || end.crashes_left !== undefined;
-
-/** The verdict line of the console. It fits in 120 columns: a name or command that is too long is cut. */
-export function verdictLine(tallied: Tally, report: Report): string {
-  const { run, hello } = tallied;
-  const { total, deselected } = report.summary;
-  const share = deselected === 0 ? '' : ` (${total - deselected} of ${count(total, 'check')})`;
-  const start = `${report.verdict}: ${upTo(run)}${isPartial(tallied, report) ? `in part${share}, ` : ''}`;
-  const scope = hello === null ? null : scopeOf(tallied, hello);
-  const end = scope === null ? '' : `, level ${scope.level}, profile ${run.profile}${around(', ', scope.formatCount)}`;
-  // A filtered run has said already that it is partial.
-  const inPart = isPartial(tallied, report) ? '' : around('; ', partlyTested(report.milestones ?? []));
-  return fitLine(start, scope?.name ?? shellWords(run.command), end + inPart);
+/** Below L2, the suite never sees a cutover from the side of the leader. Empty at L2. */
+export function levelLimit({ plan }: Tally): string {
+  if (plan?.level === 'L1') return 'no leader was tested';
+  return plan?.level === 'L0' ? 'no node was tested' : '';
 }
 
-/** What the verdict line has no room for, as indented lines. */
-export function verdictDetails(tallied: Tally, { summary }: Report): string[] {
-  const { hello, end } = tallied;
-  if (hello === null) return [];
-  const scope = scopeOf(tallied, hello);
-  const list = (title: string, items: string): string[] => items === '' ? []
-    : `${title}: ${items}`.match(new RegExp(`\\S.{0,${COLUMNS - 5}}(?:,(?= )|$)|\\S+`, 'g'))
-      ?.map((line, at) => at === 0 ? line : `  ${line}`) ?? [];
-  return [
-    summary.deselected === 0 ? '' : around('selected by: ', scope.selection),
-    end.stopped === 'interrupted' ? 'interrupted' : '',
-    end.crashes_left === undefined ? '' : 'only some of the crashes were run',
-    around('level: ', scope.claimedLevel), around('profile: ', scope.claimedProfile),
-    ...list('formats', scope.formats), ...list('not tested', scope.untestedClasses),
-    scope.durability, unsearched(tallied),
-  ].filter((line) => line !== '').map((line) => `  ${line}`);
+/** Name, level, profile and formats, as the adapter has declared them. */
+export function declarationLine(tallied: Tally): string {
+  return tallied.hello === null ? '' : declaration(scopeOf(tallied, tallied.hello), tallied.run);
 }
+
+const declaration = (scope: Scope, { profile }: Tally['run']): string => [
+  `${scope.name}, level ${scope.level}`, around(' (', scope.claimedLevel, ')'),
+  `, profile ${profile}`, around(' (', scope.claimedProfile, ')'),
+  around(', ', scope.formatCount), around(': ', scope.formats), around(', not tested: ', scope.untestedClasses),
+].join('');

@@ -1,5 +1,5 @@
 /** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
-import { knownBy, newsOf } from './baseline.js';
+import { isGuarded, knownBy, newsOf } from './baseline.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { again, caseWords, replay } from './report-json.js';
 import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
@@ -17,7 +17,7 @@ export function junitOf(tallied: Tally): string {
     for (const each of checks) {
       if (shelfOf(each.check) !== shelf) continue;
       const testCase = suite.testCase().className(shelf).name(each.check.id).time(secondsOf(each));
-      const { required } = each.check;
+      const required = isGuarded(each.check, run.baseline) && each.verdict !== 'not-run';
       if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
       else if (each.verdict !== 'passed') {

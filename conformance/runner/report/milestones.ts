@@ -1,9 +1,21 @@
 /** The verdict by milestone: a row each for base, 6E-1, 6E-2, 6E-3 and the repairs. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { COLUMNS } from '../../shared/fit-line.js';
 import { ROWS } from './events.js';
 import type { MilestoneRow } from './schema.js';
 import { shelfOf, type TalliedCheck, type Tally } from './tally.js';
+
+const isRequiredRow = (row: MilestoneRow['name'] | undefined, { profile }: Tally['run']): boolean =>
+  row !== undefined && (row !== 'repairs' || profile === 'repaired');
+
+/** The selected checks of the profile, including those that the adapter cannot run. */
+export const selectedChecks = ({ run, checks }: Tally): TalliedCheck[] =>
+  checks.filter(({ check }) => check.run !== 'deselected' && (check.required || isRequiredRow(check.row, run)));
+
+/** The adapter can run no check of the milestone that `--milestone` names, whatever is selected. */
+export const isMilestoneUntested = ({ run: { milestone }, plan }: Tally): boolean =>
+  milestone !== undefined && plan?.checks.some(({ row, required }) => row === milestone && required) === false;
+
+const isUntested = (row: MilestoneRow): boolean => row.passed + row.failed === 0;
 
 /** Empty if the adapter never answered the handshake. */
 export function milestoneRows({ run, plan, checks }: Tally): MilestoneRow[] {
@@ -13,13 +25,15 @@ export function milestoneRows({ run, plan, checks }: Tally): MilestoneRow[] {
     const passed = own.filter(({ verdict }) => verdict === 'passed');
     const failed = own.filter(({ verdict }) => verdict === 'failed' || verdict === 'unsupported');
     const undeclared = own.filter(({ verdict }) => verdict === 'not-declared');
+    const unjudged = own.filter(({ verdict }) => verdict === 'not-run');
     return {
       name,
-      required: own.length > 0 && (name !== 'repairs' || run.profile === 'repaired'),
+      required: own.length > 0 && isRequiredRow(name, run),
       passed: passed.length,
       failed: failed.length,
       not_run: own.length - passed.length - failed.length,
       undeclared: undeclared.length,
+      ...(unjudged.length > 0 && { unjudged: unjudged.length }),
       needs: needsOf(undeclared),
       by_kit: passed.filter(({ check }) => check.kit === true).length,
     };
@@ -41,20 +55,25 @@ function needsOf(undeclared: readonly TalliedCheck[]): string[] {
 /** Names the required rows in which the adapter cannot run every check. Empty if there is none. */
 export function partlyTested(rows: readonly MilestoneRow[]): string {
   const required = rows.filter((row) => row.required);
-  const partial = required.filter((row) => row.undeclared > 0).map((row) => row.name);
-  if (partial.length === 0) return '';
+  const lacking = required.filter((row) => row.undeclared + (row.unjudged ?? 0) > 0);
+  const partial = lacking.filter((row) => !isUntested(row));
   if (partial.length === required.length && partial.length > 2) return 'every milestone tested in part';
-  return `${partial.join(', ')} tested in part`;
+  const named = (of: readonly MilestoneRow[], words: string): string[] =>
+    of.length === 0 ? [] : [`${of.map(({ name }) => name).join(', ')} ${words}`];
+  return [...named(partial, 'tested in part'), ...named(lacking.filter(isUntested), 'not tested')].join('; ');
 }
 
 /** What a row says beside its numbers. */
 export function remarksOn(row: MilestoneRow, { milestone }: Tally['run']): string[] {
   const isEmpty = row.passed + row.failed + row.not_run === 0;
   if (isEmpty) return [milestone === undefined ? 'no checks' : `not required at milestone ${milestone}`];
-  const remarks: string[] = [];
+  const remarks = isUntested(row) ? ['not tested'] : [];
   if (!row.required) remarks.push('not required by this profile');
   if (row.needs.length > 0) remarks.push(`needs ${withFoldedFormats(row.needs).join(', ')}`);
-  if (row.not_run > row.undeclared) remarks.push(`${row.not_run - row.undeclared} not selected`);
+  const { unjudged = 0 } = row;
+  const deselected = row.not_run - row.undeclared - unjudged;
+  if (unjudged > 0) remarks.push(`the situation of ${unjudged} did not arise`);
+  if (deselected > 0) remarks.push(`${deselected} not selected`);
   if (row.by_kit > 0) remarks.push(`the kit answered ${row.by_kit}`);
   return remarks;
 }
@@ -66,17 +85,11 @@ function withFoldedFormats(needs: readonly string[]): readonly string[] {
   return formats > 2 ? [...others, count(formats, 'format')] : needs;
 }
 
-/** The rows as a table for the console. */
-export function milestoneTable(rows: readonly MilestoneRow[], run: Tally['run']): string[] {
-  if (rows.every((row) => row.passed + row.failed + row.not_run === 0)) return [];
+/** The required rows as a table for the console. */
+export function milestoneTable(rows: readonly MilestoneRow[]): string[] {
   const cells = (name: string, ...numbers: readonly (string | number)[]): string =>
     `  ${name.padEnd(7)}${numbers.map((number) => String(number).padStart(9)).join('')}`;
-  const head = cells('', 'passed', 'failed', 'not run');
-  const indent = head.length + 3;
-  const pieces = new RegExp(`\\S.{0,${COLUMNS - indent - 2}}(?:[,;](?= )|$)|\\S+`, 'g');
-  return [head, ...rows.flatMap((row) => {
-    const [first = '', ...more] = remarksOn(row, run).join('; ').match(pieces) ?? [];
-    const line = `${cells(row.name, row.passed, row.failed, row.not_run)}   ${first}`.trimEnd();
-    return [line, ...more.map((piece) => ' '.repeat(indent) + piece)];
-  })];
+  const lines = rows.filter((row) => row.required)
+    .map((row) => cells(row.name, row.passed, row.failed, row.not_run) + (isUntested(row) ? '   not tested' : ''));
+  return lines.length === 0 ? [] : [cells('', 'passed', 'failed', 'not run'), ...lines];
 }

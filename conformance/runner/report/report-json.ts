@@ -3,11 +3,12 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
-import { comparedWith, listNotes, newsOf } from './baseline.js';
+import { comparedWith, hasNews, listNotes, newsOf } from './baseline.js';
 import { causesOf, type Cause } from './causes.js';
 import { DEATHS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
-import { milestoneRows } from './milestones.js';
+import { isMilestoneUntested, milestoneRows } from './milestones.js';
 import type { CauseReport, Report, Verdict } from './schema.js';
 import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
@@ -34,7 +35,8 @@ export function reportOf(tallied: Tally): Report {
   const chapter = (of: readonly TalliedCheck[]) => ({ passed: counted(of, 'passed'), run: counted(of, 'passed', 'failed', 'unsupported') });
   const partial = summary.deselected > 0 || (run.milestone ?? '6E-3') !== '6E-3' ? run.selection : null;
   const byKit = checks.filter(({ check, cases }) => check.kit === true && cases.length > 0).map(({ check }) => check.id);
-  const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary);
+  const isUntested = isMilestoneUntested(tallied);
+  const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary, isUntested);
   const notRun = checks.flatMap(({ check, why }) => why === undefined ? [] : [{ check: check.id, why }]);
   const baseline = comparedWith(tallied);
 
@@ -53,6 +55,7 @@ export function reportOf(tallied: Tally): Report {
     partial,
     summary,
     ...(run.milestone !== undefined && { milestone: run.milestone }),
+    ...(isUntested && { milestone_untested: true }),
     milestones: milestoneRows(tallied),
     ...(hello?.kit !== undefined && { kit: { name: hello.kit.name, checks: byKit } }),
     notRequired: {
@@ -124,30 +127,18 @@ export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Ta
 const plainSentence = (markdown: string): string => markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('*', '');
 
 /** What an adapter needs so that its disks are searched for plaintext. */
-function searchNotes(tallied: Tally): string[] {
+export function searchNotes(tallied: Tally): string[] {
   if (!isUnsearched(tallied)) return [];
   return [`the disks were not searched for plaintext: ${whyUnsearched(tallied)}`];
-}
-
-function whyUnsearched({ run, hello, scenarios }: Tally): string {
-  const stopped = scenarios.find(({ scenario }) => scenario === 'disk/nothing-readable')?.stopped;
-  if (stopped !== undefined) {
-    const excuse = run.profile === 'proposal' ? '; the profile proposal allows that' : '';
-    return `disk/nothing-readable stopped at ${stopped}${excuse}`;
-  }
-  return hello?.stateEncrypted === true
-    ? 'no node came to the end of disk/nothing-readable with files and a "cutover" in its state'
-    : 'no node came to the end of disk/nothing-readable with files and a storage cutover in its sidecar; '
-      + 'if the store encrypts its state from the cutover of the log on, declare "stateEncrypted": true';
 }
 
 /** Failed by nothing but a scenario that did not get to it. */
 const notTried = ({ verdict, cases }: TalliedCheck): boolean =>
   verdict === 'failed' && cases.length > 0 && cases.every(({ failure }) => failure === undefined || failure.kind === 'setup');
 
-function verdictOf({ passed, failed, unsupported }: Report['summary']): Exclude<Verdict, 'not-driven'> {
+function verdictOf({ passed, failed, unsupported }: Report['summary'], lacksMilestone: boolean): Verdict {
   if (failed + unsupported > 0) return 'nonconformant';
-  return passed > 0 ? 'conformant' : 'nothing-ran';
+  return passed > 0 && !lacksMilestone ? 'conformant' : 'nothing-ran';
 }
 
 /**
@@ -157,7 +148,14 @@ function verdictOf({ passed, failed, unsupported }: Report['summary']): Exclude<
  */
 export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): number {
   if (baseline === undefined || verdict === 'not-driven' || verdict === 'nothing-ran') return { 'conformant': 0, 'nonconformant': 1, 'not-driven': 4, 'nothing-ran': 5 }[verdict];
-  return baseline.differing.some(({ is }) => is === 'new' || is === 'changed') ? 1 : baseline.differing.length > 0 ? 3 : 0;
+  return hasNews(baseline) ? 1 : baseline.differing.length > 0 ? 3 : 0;
+}
+
+/** The same for a run of Stage 6E. Its list may cover unrequired checks, and cannot excuse an untested milestone. */
+export function stage6EExitCode({ verdict, baseline, milestone_untested: isUntested }: Report): number {
+  const differs = baseline?.differing.some(({ is }) => is !== 'gone') === true;
+  const code = exitCodeOf(differs ? 'nonconformant' : verdict, baseline);
+  return code === 0 && isUntested === true ? exitCodeOf('nothing-ran') : code;
 }
 
 const named = (member: string | undefined, value: string): string => member === undefined ? value : `${member}: ${value}`;
@@ -224,7 +222,8 @@ function scenariosOf(required: readonly TalliedCheck[], run: Tally['scenarios'])
 }
 
 /** Crash points at which no node died, although the run asked for all points. */
-function neverReached({ crash }: EventOf<'run'>, hello: Tally['hello'], crashes: Tally['crashes']): string[] {
+function neverReached({ crash, selection }: EventOf<'run'>, hello: Tally['hello'], crashes: Tally['crashes']): string[] {
+  if (selection.run.length > 0) return [];
   const reached = new Set(crashes.map(({ point }) => point));
   const never = crash === 'all' && crashes.length > 0 ? (hello?.crashPoints ?? []).map((point) => printable(point)).filter((point) => !reached.has(point)) : [];
   return never.length === 0 ? [] : [`never reached in a scenario that is crashable: ${never.join(', ')}`];

@@ -32,7 +32,8 @@ const milestoneRow = z.object({
   passed: n,
   failed: n,
   not_run: n,
-  undeclared: n.describe('Of `not_run`: the adapter does not declare what they need. The rest was not selected.'),
+  undeclared: n.describe('Of `not_run`: the adapter does not declare what they need.'),
+  unjudged: n.optional().describe('Of `not_run`: their scenario could not judge them. The rest was not selected.'),
   needs: z.array(z.string()).describe('The levels, capabilities, file roles and formats that would run them.'),
   by_kit: n.describe('Of `passed`: answered by the kit, not by the store.'),
 });
@@ -78,6 +79,7 @@ export const report = z.object({
   summary: z.object({ total: n, passed: n, failed: n, unsupported: n, deselected: n })
     .describe('Over the checks that profile, declared level and declared formats require; the other members add up to `total`.'),
   milestone: z.enum(MILESTONES).optional().describe('Only the checks up to this milestone were required.'),
+  milestone_untested: z.literal(true).optional().describe('The adapter can run no check of that milestone.'),
   milestones: z.array(milestoneRow).optional().describe('The verdict for base, each milestone, and the repairs.'),
   kit: z.object({ name: z.string(), checks: z.array(z.string()) }).optional()
     .describe('The kit of the adapter, and the checks that it answered in place of the store.'),
@@ -100,7 +102,7 @@ export const report = z.object({
   clauses: z.object({ exercised: n, required: n, missing: z.array(z.string()) })
     .describe('Clauses of the declared levels in the chapters of the profile; exercised by at least one check that came to its verdict by answers.'),
   causes: z.array(cause).optional()
-    .describe('The failures of required checks by cause, the most basic first. Known failures are left out.'),
+    .describe('The failures by cause, the most basic first. With a list of known failures, only new and changed ones.'),
   failures: z.array(reportFailure),
   baseline: z.object({
     file: z.string(),
@@ -113,7 +115,7 @@ export const report = z.object({
       since: z.string().optional()
         .describe('Of a new failure whose case is newer than the list: the version that added the case.'),
     })),
-    same: n.describe('Required checks that fail as the list says.'), untested: n.describe('Checks of the list that this run did not test.'),
+    same: n.describe('Checks that fail as the list says.'), untested: n.describe('Checks of the list that this run did not test.'),
   }).optional().describe('What differs from the list of known failures, where the run had one (`--baseline`).'),
   unjudged: z.array(unjudgedGroup).describe('Vector groups that this version of the suite keeps and does not judge.'),
   notes: z.array(z.string()),

@@ -44,6 +44,8 @@ export interface Tally {
   readonly kept: ReadonlyMap<string, string>;
 }
 
+export const isFailing = ({ verdict }: TalliedCheck): boolean => verdict === 'failed' || verdict === 'unsupported';
+
 /** Where a check stands: its format, the folder of its scenario, the invariants or the crashes. */
 export const shelfOf = ({ id, kind, format, scenario }: PlannedCheck): string =>
   kind === 'invariant' ? id.slice(0, id.indexOf('/')) : kind === 'scenario' ? `scenarios/${(scenario ?? '').slice(0, (scenario ?? '').lastIndexOf('/'))}` : format ?? '';
@@ -80,7 +82,7 @@ export function tally(events: readonly RunEvent[]): Tally {
     }
     return {
       check, cases: of,
-      verdict: verdictOf(check, of, stopped !== null || (isOfCrashes(check) && crash !== 'all') || check.id === SYNCS_CHECK),
+      verdict: verdictOf(check, of, stopped !== null || (isOfCrashes(check) && (crash !== 'all' || check.implied === true)) || check.id === SYNCS_CHECK),
       exercised: of.length > 0 && (of.every(({ verdict }) => verdict === 'passed') || of.some(({ failure }) => failure?.kind === 'answer')),
     };
   });

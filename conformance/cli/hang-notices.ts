@@ -1,0 +1,44 @@
+/** Says on stderr that a run of Stage 6E waits for its adapter. In a pipe, there is no progress bar to show it. */
+import { printable } from '../../spec/common/text.js';
+import type { EventOf, RunEvent } from '../runner/report/events.js';
+import { tell } from '../shared/exit.js';
+
+/** Below the default timeout of a request. */
+const PATIENCE_MS = 8_000;
+/** Between two notices, as a multiple of the patience. */
+const PAUSE = 4;
+
+export function watchForHangs(say = tell, patienceMs = PATIENCE_MS) {
+  let pending: EventOf<'request'> | undefined;
+  let hasPlan = false;
+  let lastProgress = performance.now();
+  let lastNotice = -Infinity;
+
+  const notify = (sentence: string): void => {
+    if (performance.now() - lastNotice < PAUSE * patienceMs) return;
+    lastNotice = performance.now();
+    say(sentence);
+  };
+  const place = (): string => pending?.case === undefined ? '' : ` in ${printable(pending.case)}`;
+  const timer = setInterval(() => {
+    const silentMs = performance.now() - lastProgress;
+    const waiting = `waiting for the adapter for ${Math.round(silentMs / 1000)} s`;
+    if (pending !== undefined && silentMs > patienceMs) notify(`${waiting}: no answer to "${pending.op}"${place()}.`);
+    // Crash runs and random histories do not report each request.
+    else if (hasPlan && silentMs > PAUSE * patienceMs) notify(`${waiting}.`);
+  }, patienceMs / 8).unref();
+
+  return {
+    onEvent(event: RunEvent): void {
+      if (event.type === 'plan') hasPlan = true;
+      if (event.type === 'run' || event.type === 'reply' || hasPlan) lastProgress = performance.now();
+      // After a hang the timeouts get shorter, so the timer may never see the later ones.
+      if (event.type === 'breakdown' && event.kind === 'timed-out' && hasPlan) {
+        notify(`the adapter hangs${place()}: it ${event.detail}. The run continues in a fresh process.`);
+      }
+      if (event.type === 'request') pending = event;
+      else if (event.type === 'reply' || event.type === 'stop') pending = undefined;
+    },
+    stop: (): void => clearInterval(timer),
+  };
+}

@@ -1,0 +1,83 @@
+/** What `--figures` adds to the summary: how to close each gap, and the detailed counts. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { gapsOf } from './gaps.js';
+import { declarationLine } from './headline.js';
+import type { Report } from './schema.js';
+import { isFailing, type Tally } from './tally.js';
+import { labelled } from './wrap.js';
+
+const SHOWN_CASES = 3;
+const SHOWN_CLAUSES = 5;
+
+export function figureLines(tallied: Tally, report: Report): string[] {
+  const gaps = gapsOf(tallied).flatMap(({ what, remedy }) => labelled('  - ', `${what}: ${remedy}`));
+  const undeclared = report.undeclared.map(({ what, checks }) => `${what} (${count(checks, 'check')})`);
+  return [
+    ...gaps.length === 0 ? [] : ['To test more ("cutcheck book adapter-guide" explains each declaration):', ...gaps],
+    ...labelled('declared: ', declarationLine(tallied)),
+    ...undeclared.length === 0 ? [] : labelled('not declared: ', undeclared.join(', ')),
+    requiredLine(report),
+    ...missingClauses(tallied, report),
+    ...unrequiredLines(tallied, report),
+    ...scenarioLines(report, tallied.crashes),
+  ];
+}
+
+function requiredLine({ summary, clauses, vectors, scenarios, unjudged }: Report): string {
+  const verdicts = (['passed', 'failed', 'unsupported', 'deselected'] as const)
+    .filter((each) => each === 'passed' || summary[each] > 0).map((each) => `${summary[each]} ${each}`);
+  return [
+    `${count(summary.total, 'required check')}: ${verdicts.join(', ')}`,
+    `clauses ${clauses.exercised}/${clauses.required} exercised`,
+    `vectors ${vectors.passed}/${vectors.cases}`,
+    ...scenarios.run === 0 ? [] : [`scenarios ${scenarios.passed}/${scenarios.run}`],
+    ...unjudged.length === 0 ? []
+      : [`not judged yet: ${count(vectors.not_judged, 'case')} in ${count(unjudged.length, 'group')}`],
+  ].join(' · ');
+}
+
+/** Left out if a selection or an undeclared format explains them. */
+function missingClauses({ checks }: Tally, { clauses: { missing }, partial }: Report): string[] {
+  const lacksFormat = checks.some(({ check }) => check.kind === undefined && check.run === 'unsupported');
+  if (missing.length === 0 || partial !== null || lacksFormat) return [];
+  const rest = missing.length > SHOWN_CLAUSES ? ` and ${missing.length - SHOWN_CLAUSES} more, in report.json` : '';
+  return [`not exercised: ${missing.slice(0, SHOWN_CLAUSES).join(', ')}${rest}`];
+}
+
+function unrequiredLines({ checks }: Tally, { notRequired, holesExposed }: Report): string[] {
+  const { held, exposed, not_tried: untried } = notRequired;
+  const ran = held + exposed + untried;
+  const counts = `${held} passed, ${exposed} failed${untried === 0 ? '' : `, ${untried} failed in their set-up`}`;
+  // Only the checks of repairs expose findings.
+  const looked = checks.some((each) =>
+    each.check.clause.startsWith('repair/') && (each.verdict === 'passed' || isFailing(each)));
+  return [
+    ...ran === 0 ? [] : [`${count(ran, 'check')} that this profile does not require: ${counts}`],
+    ...labelled('findings exposed: ', holesExposed.join(' ') || (looked ? 'none' : 'none looked for')),
+  ];
+}
+
+/** What was done about the disk: how often it was asked to sync, and the crashes. Nothing of a run without scenarios. */
+function scenarioLines({ scenarios, crashes }: Report, made: Tally['crashes']): string[] {
+  if (scenarios.run + crashes.run === 0) return [];
+  const syncs = scenarios.run === 0 ? '' : `syncs asked for in ${scenarios.synced} of ${count(scenarios.run, 'scenario')} · `;
+  if (crashes.asked === 'none') return [`${syncs}crash points: not run (--crash all runs them)`];
+  if (crashes.run === 0) return [`${syncs}no crash was tested`];
+  const points = new Set(crashes.points.map(({ point }) => point));
+  type Point = Report['crashes']['points'][number];
+  const kinds: readonly (readonly [(point: Point) => boolean, string])[] = [
+    [({ disk, twice }) => disk === 'dir' && twice !== true, 'process killed'],
+    [({ disk, power, twice }) => disk === 'virtual' && !power && twice !== true, 'node crash'],
+    [({ power }) => power, 'power failure'],
+    [({ twice }) => twice === true, 'second crash during recovery'],
+  ];
+  const byKind = kinds.flatMap(([isOf, words]) => {
+    const of = crashes.points.filter(isOf);
+    const sum = (member: 'run' | 'survived'): number => of.reduce((total, each) => total + each[member], 0);
+    return of.length === 0 ? [] : [`${words} ${sum('survived')}/${sum('run')}`];
+  });
+  const lost = made.filter(({ survived }) => !survived).map(({ scenario, point, nth, case: id }) => id ?? `${scenario}@${point}#${nth}`);
+  const more = lost.length > SHOWN_CASES ? ` and ${lost.length - SHOWN_CASES} more` : '';
+  const named = lost.length === 0 ? [] : [`not survived: ${lost.slice(0, SHOWN_CASES).join(', ')}${more}`];
+  return [`${syncs}crashes at ${count(points.size, 'point')}: ${crashes.survived} of ${crashes.run} survived (${byKind.join(', ')})`, ...named];
+}

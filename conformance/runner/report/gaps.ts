@@ -1,0 +1,86 @@
+/** What a run has not tested, in a user's words, and how to add it. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { SYNCS_CHECK } from './events.js';
+import { isUnsearched } from './headline.js';
+import { selectedChecks } from './milestones.js';
+import { shelfOf, type Tally } from './tally.js';
+
+export interface Gap { readonly what: string; readonly remedy: string }
+
+/** By capability or level, what its checks test. */
+const SUBJECTS: Readonly<Record<string, string>> = {
+  'level L1': 'a replica',
+  'level L2': 'a leader',
+  'disk.dir': 'damaged files',
+  'disk.virtual': 'power loss',
+  'disk.faults': 'disk errors',
+  'disk.failures': 'disk errors',
+  'start.options': 'start-up options',
+  'crash.points': 'crashes',
+  'a crash point': 'crashes',
+  'snapshot.header': 'snapshot headers',
+  'snapshot': 'snapshots',
+  'compact': 'compaction',
+  'admin.enable': 'the cutover call',
+  'admin': 'other admin calls',
+  'the entry layout of the suite': 'the entry layout',
+};
+
+/** Checks that the user has deselected are no gap. */
+export function gapsOf(tallied: Tally): Gap[] {
+  const remedies = new Map<string, Set<string>>();
+  for (const { what, remedy } of [...formatGaps(tallied), ...capabilityGaps(tallied), ...runGaps(tallied)]) {
+    remedies.set(what, new Set(remedies.get(what)).add(remedy));
+  }
+  return [...remedies].map(([what, all]) => ({ what, remedy: [...all].join('; ') }));
+}
+
+const undeclaredChecks = (tallied: Tally) =>
+  selectedChecks(tallied).map(({ check }) => check).filter(({ run }) => run === 'unsupported');
+
+function formatGaps(tallied: Tally): Gap[] {
+  const vectors = undeclaredChecks(tallied).filter(({ kind, lacks }) => kind === undefined && lacks === undefined);
+  if (vectors.length === 0) return [];
+  const hasSome = tallied.checks.some(({ check }) => check.kind === undefined && check.required);
+  return [{
+    what: hasSome ? 'other byte formats' : 'byte formats',
+    remedy: `declare every class of ${[...new Set(vectors.map(shelfOf))].join(', ')} in "formats"`,
+  }];
+}
+
+function capabilityGaps(tallied: Tally): Gap[] {
+  return [...new Set(undeclaredChecks(tallied).flatMap(({ lacks }) => lacks ?? []))].map((need) => {
+    const role = /^the role (.*)/.exec(need)?.[1];
+    if (role !== undefined) return { what: `damaged ${role} files`, remedy: `declare ${need} in "files"` };
+    return { what: SUBJECTS[need] ?? need, remedy: `declare ${need.includes(' ') ? need : `"${need}" in "caps"`}` };
+  });
+}
+
+/** Gaps that follow from the options of the run, or from what happened in it. */
+function runGaps(tallied: Tally): Gap[] {
+  const { run: { crash = 'none', selection }, end, checks, scenarios } = tallied;
+  const gaps: Gap[] = [];
+  if (isUnsearched(tallied)) gaps.push({ what: 'plaintext on disk', remedy: whyUnsearched(tallied) });
+  if (checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0)) {
+    gaps.push({ what: 'fsyncs of the log', remedy: 'let the role log match every file of the log' });
+  }
+  if (crash === 'none' && scenarios.length > 0 && selection.run.length === 0) {
+    gaps.push({ what: 'crash points', remedy: 'add --crash all' });
+  }
+  if (end.crashes_left !== undefined) gaps.push({ what: 'some crash points', remedy: 'raise --crash-time' });
+  const unjudged = selectedChecks(tallied).filter(({ verdict }) => verdict === 'not-run');
+  const what = `${count(unjudged.length, 'check')} whose situation did not arise`;
+  return [...gaps, ...unjudged.map(({ check, why }) => ({ what, remedy: `${check.id}: ${why ?? ''}` }))];
+}
+
+export function whyUnsearched({ run, hello, scenarios }: Tally): string {
+  const stopped = scenarios.find(({ scenario }) => scenario === 'disk/nothing-readable')?.stopped;
+  if (stopped !== undefined) {
+    const excuse = run.profile === 'proposal' ? '; the profile proposal allows that' : '';
+    return `disk/nothing-readable stopped at ${stopped}${excuse}`;
+  }
+  return hello?.stateEncrypted === true
+    ? 'no node came to the end of disk/nothing-readable with files and a "cutover" in its state'
+    : 'no node came to the end of disk/nothing-readable with files and a storage cutover in its sidecar; '
+      + 'if the store encrypts its state from the cutover of the log on, declare "stateEncrypted": true';
+}

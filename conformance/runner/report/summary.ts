@@ -1,0 +1,133 @@
+/** The summary of a run on the console: verdict, counts, gaps and warnings, in about ten lines. Pure. */
+import { count, printable, shellWords } from '../../../spec/common/text.js';
+import type { Palette } from '../../shared/print.js';
+import { comparedLines, hasNews, listNotes } from './baseline.js';
+import { figureLines } from './figures.js';
+import { gapsOf } from './gaps.js';
+import { levelLimit } from './headline.js';
+import { milestoneTable, selectedChecks } from './milestones.js';
+import { searchNotes } from './report-json.js';
+import type { Report } from './schema.js';
+import { isFailing, type Tally } from './tally.js';
+import { wrap } from './wrap.js';
+
+const COLUMNS = 100;
+const SHORTEST_NAME = 12;
+
+export interface SummaryOptions {
+  /** The directory of the reports; null if none were written. */
+  readonly out: string | null;
+  /** The list of known failures is being written. */
+  readonly records: boolean;
+  readonly figures: boolean;
+  /** The number of causes that were printed above. */
+  readonly causes: number;
+}
+
+export function summaryLines(tallied: Tally, report: Report, colors: Palette, options: SummaryOptions): string[] {
+  const { out, records, figures, causes } = options;
+  const baseline = records ? undefined : report.baseline;
+  const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
+  const sentences = tallied.plan === null ? [] : [
+    ...countSentences(tallied), crashSentence(tallied, report), gapSentence(tallied, figures),
+    flawSentence(report), nextStep(tallied, report, causes),
+  ];
+  const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
+  return [
+    (isGreen ? colors.green : colors.red)(verdictLine(tallied, { ...report, baseline })),
+    ...tallied.run.selection.run.length > 0 ? [] : milestoneTable(report.milestones ?? []),
+    ...sentences.flatMap((sentence) => wrap(sentence, COLUMNS)),
+    ...baseline === undefined ? [] : comparedLines(baseline),
+    ...figures && tallied.plan !== null ? ['', ...figureLines(tallied, report)] : [],
+    ...warnings(tallied, report, options).map((note) => `note: ${note}`),
+    out === null ? `No report was written (${facts})` : `Report: ${out.replace(/^\.\//, '')}/report.html (${facts})`,
+  ];
+}
+
+/** A name or command that is too long for the line is cut. */
+function verdictLine(tallied: Tally, report: Report): string {
+  const { run, hello } = tallied;
+  const start = `${report.verdict}: `;
+  const end = hello === null ? '' : ` ${scopeOf(tallied, report)}`;
+  const name = printable(hello?.implementation.name ?? shellWords(run.command), Infinity);
+  const room = Math.max(COLUMNS - start.length - end.length, SHORTEST_NAME);
+  return start + (name.length <= room ? name : `${name.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`) + end;
+}
+
+/** What the verdict holds for, such as `(profile proposal), tested in part`. */
+export function scopeOf(tallied: Tally, report: Report): string {
+  const { profile, milestone } = tallied.run;
+  const limits = [earlyEnd(tallied), levelLimit(tallied)].filter((limit) => limit !== '');
+  const isPartial = tallied.end.crashes_left !== undefined
+    || report.milestones?.some((row) => row.required && row.not_run > 0) === true;
+  if (limits.length === 0 && isPartial) limits.push('tested in part');
+  if (report.verdict === 'conformant' && hasNews(report.baseline)) limits.push('but with new failures');
+  return [`(profile ${profile}${milestone === undefined ? '' : `, up to ${milestone}`})`, ...limits].join(', ');
+}
+
+function earlyEnd({ end, run: { selection } }: Tally): string {
+  if (end.stopped !== null) return end.stopped === 'fail-fast' ? 'stopped by --fail-fast' : 'interrupted';
+  return selection.run.length + selection.skip.length > 0 ? 'only a selection' : '';
+}
+
+/** A selection has one line of counts in place of the table. */
+function countSentences(tallied: Tally): string[] {
+  const checks = selectedChecks(tallied);
+  const passed = checks.filter(({ verdict }) => verdict === 'passed');
+  const byKit = passed.filter(({ check }) => check.kit === true).length;
+  if (tallied.run.selection.run.length === 0) {
+    return byKit === 0 ? [] : [`The adapter's kit answered ${byKit} of the passed checks in the store's place.`];
+  }
+  const failed = checks.filter(isFailing).length;
+  const notRun = checks.length - passed.length - failed;
+  const parts = [
+    `${passed.length} passed${byKit === 0 ? '' : ` (the kit answered ${byKit} in the store's place)`}`,
+    ...failed === 0 ? [] : [`${failed} failed`],
+    ...notRun === 0 ? [] : [`${notRun} not run`],
+  ];
+  return checks.length === 0 ? [] : [`${count(checks.length, 'check')} selected: ${parts.join(', ')}.`];
+}
+
+function crashSentence({ hello }: Tally, { crashes }: Report): string {
+  if (crashes.asked === 'none') return '';
+  if (crashes.run > 0) return `The store survived ${crashes.survived} of ${count(crashes.run, 'crash', 'crashes')}.`;
+  const hasPoints = hello?.caps.includes('crash.points') === true && hello.crashPoints.length > 0;
+  return `No crash was tested: ${hasPoints ? 'no crash point was reached' : 'the adapter declares no crash point'}.`;
+}
+
+function gapSentence(tallied: Tally, figures: boolean): string {
+  const gaps = gapsOf(tallied).map(({ what }) => what);
+  return gaps.length === 0 ? '' : `Not tested: ${gaps.join(', ')}.${figures ? '' : ' --figures says how to add them.'}`;
+}
+
+/** A store with failures may show a finding only because of its own bug. */
+function flawSentence({ profile, verdict, holesExposed }: Report): string {
+  if (profile !== 'proposal' || verdict === 'nonconformant' || holesExposed.length === 0) return '';
+  return `This store has ${count(holesExposed.length, 'known flaw')} of the published design. `
+    + `--profile repaired shows ${holesExposed.length === 1 ? 'it' : 'them'}.`;
+}
+
+/** What to do about a run that did not pass; empty otherwise. */
+export function nextStep(tallied: Tally, report: Report, causes: number): string {
+  if (report.problem !== null) return '';
+  if (causes === 1) return 'Fix the cause above, then run the command after "again:".';
+  if (causes > 1) return `Fix the first of the ${causes} causes above, then run again: one bug can be behind several.`;
+  if (report.milestone_untested === true) {
+    return `${report.milestone ?? ''} was not tested: the adapter declares nothing that its checks need.`;
+  }
+  if (report.verdict !== 'nothing-ran') return '';
+  return selectedChecks(tallied).length === 0 ? 'This profile or milestone requires none of the selected checks.'
+    : 'No required check ran, so this run says nothing about your store.';
+}
+
+/** Without `--figures`, only the notes that the user should act on. */
+function warnings(tallied: Tally, { notes }: Report, { records, figures }: SummaryOptions): string[] {
+  const stated = [...searchNotes(tallied), ...records ? listNotes(tallied) : []];
+  const others = notes.filter((note) => !stated.includes(note));
+  if (figures || !tallied.drawn) return others;
+  const differs = tallied.explored.some((note) => note.startsWith('differs'));
+  return [
+    ...others.filter((note) => !tallied.explored.includes(note)),
+    ...differs ? ['a random history differs from the reference, which fails no check. --figures shows where.'] : [],
+  ];
+}
