@@ -33,12 +33,15 @@ export function crashStateProgress(onBegin: () => void): (progress: CrashStatePr
 const HEARTBEAT_MS = 30_000;
 
 /** Without a terminal there is no bar, and CI systems end a silent job. So a timer repeats the latest status. */
-export function heartbeat(): (status: string) => void {
+export function heartbeat(ended?: AbortSignal): (status: string) => void {
   const begun = performance.now();
   let latest: string | undefined;
   const beat = (): void => tell(`still running after ${timeWords(performance.now() - begun)}: ${latest}.`);
   return (status) => {
-    if (latest === undefined && !process.stderr.isTTY) setInterval(beat, HEARTBEAT_MS).unref();
+    if (latest === undefined && !process.stderr.isTTY) {
+      const timer = setInterval(beat, HEARTBEAT_MS).unref();
+      ended?.addEventListener('abort', () => clearInterval(timer));
+    }
     latest = status;
   };
 }

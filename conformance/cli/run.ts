@@ -86,7 +86,7 @@ Exit codes:
        is new or has changed; with --strict, a note shows a leak or "no plaintext" was not tested
   2    a wrong option or input file, or strace is needed and missing
   3    with --baseline: a known failure passes now, or its check no longer exists
-  4    not-driven: the adapter did not start, or its handshake failed
+  4    not-driven: the adapter could not be driven, because it did not start or its handshake failed
   5    nothing-ran: no required check ran, or the adapter can run no check of the --milestone;
        under the profile safety, also if --crash all checked no state
   70   a bug in cutcheck; please report it
@@ -144,11 +144,12 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const events: RunEvent[] = [];
   const traced = flags.strace === true ? new TracedSyncs() : null;
   const progress = progressBar();
+  const ended = new AbortController();
   const hangs = watchForHangs();
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
-      record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop), watch: watchFailures(flags.json === true),
+      record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop), watch: watchFailures(flags.json === true, ended.signal),
       ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
       ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {
@@ -173,6 +174,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   } finally {
     progress.stop();
     hangs.stop();
+    ended.abort();
     traced?.end();
   }
 }

@@ -109,13 +109,13 @@ export function printSafety(report: SafetyReport, out: string, records = false):
 }
 
 /** Prints each failure when it is found, and at a signal the counterexamples as far as they are shrunk. */
-export function watchFailures(isJson: boolean): Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'> {
+export function watchFailures(isJson: boolean, ended?: AbortSignal): Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'> {
   const print = (lines: readonly string[]): void => isJson ? lines.forEach(tellText) : printLines(lines);
   return {
     onFailure: ({ case: id, property, got, scenario }) =>
       print([`Found in ${id}, "${nameOf(property)}": ${shortMessage({ got })}`, `  saved as ${scenario}`]),
     onInterrupt: (report) => print(counterexampleLines(report)),
-    onStatus: heartbeat(),
+    onStatus: heartbeat(ended),
   };
 }
 

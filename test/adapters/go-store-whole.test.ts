@@ -34,7 +34,7 @@ for (const [at, profile] of ['repaired', 'proposal'].entries()) {
     const command = (commands[at] ?? '').replace('npx cutcheck run', () => 'node "$CLI" run --slow 10');
     const { status, stdout, stderr } = spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
     t.is(status, 0, stdout + stderr);
-    t.regex(stdout, new RegExp(`^conformant: go-store, level L2, profile ${profile}`, 'm'));
+    t.regex(stdout, new RegExp(`^conformant: go-store \\(profile ${profile}`, 'm'));
     const report = reportSchema.parse(JSON.parse(readFileSync(join(home, 'cutcheck-report/report.json'), 'utf8')));
     t.is(report.partial, null);
     t.is(report.milestones?.length, 5);

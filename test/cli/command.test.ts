@@ -53,28 +53,19 @@ test('the headline names the level that was judged, not the one that is claimed,
   t.is(headline('L3', { undeclared: ['b/g/c'] }), 'conformant: toy 9, level L0 (it claims L3, which this version cannot test), profile repaired, 1 of 2 formats: a');
 });
 
-test('the verdict line fits in 120 columns, says "in part" beside the verdict, and has its details below it', (t) => {
-  const linesOf = (events: RunEvent[]): string[] =>
-    consoleOf(tally(events), reportOf(tally(events)), null, pc.createColors(false)).split('\n');
-  const formats = Array.from({ length: 20 }, (_, at) => `a-long-format-${at}`);
-  const crowded = told(formats.map((format) => [`${format}/g/c`, '1', 'passed']), { deselected: ['x/g/c'], undeclared: ['y/g/c'] })
-    .map((event): RunEvent => event.type !== 'hello' ? event
-      : { ...event, declared: { ...event.declared, level: 'L3', profile: 'proposal', implementation: { name: '🙂'.repeat(50) } } });
-  const lines = linesOf(crowded);
-  t.regex(lines[0] ?? '', /^conformant: in part \(20 of 21 checks\), (🙂)+…, level L0, profile repaired, 21 of 22 formats$/u);
-  t.deepEqual(lines.slice(1, 4), [
-    "  selected by: --run 'a/**'", '  level: it claims L3, which this version cannot test', '  profile: it claims proposal',
-  ]);
-  const details = lines.slice(0, lines.findIndex((line) => line.startsWith('20 required checks passed')));
-  t.deepEqual(details.filter((line) => line.length > 120), []);
-  t.is(details.slice(4).map((line) => line.trim()).join(' '), `formats: ${[...formats, 'x'].join(', ')}`);
+test('the verdict line fits in 100 columns and names its limits, and --figures has the declaration', (t) => {
+  const printed = (events: RunEvent[]): string =>
+    consoleOf(tally(events), reportOf(tally(events)), null, pc.createColors(false), { figures: true });
+  const events = told([['a/g/c', '1', 'passed']], { deselected: ['x/g/c'], undeclared: ['y/g/c'] });
+  const crowded = printed(events.map((event): RunEvent => event.type !== 'hello' ? event
+    : { ...event, declared: { ...event.declared, level: 'L3', profile: 'proposal', implementation: { name: '🙂'.repeat(50) } } }));
+  t.regex(crowded, /^conformant: (🙂)+… \(profile repaired\), only a selection, no node was tested\n/u);
+  t.true(crowded.indexOf('\n') <= 100);
+  t.regex(crowded.replace(/\s+/g, ' '), /it claims L3, .* \(it claims proposal\), 2 of 3 formats: a, x /);
 
-  const whole = told([['a/g/c', '1', 'passed']]);
-  t.is(linesOf(whole)[0], 'conformant: toy 9, level L0, profile repaired, its one format');
-  for (const [end, detail] of [[{ stopped: 'interrupted' }, 'interrupted'], [{ crashes_left: 3 }, 'only some of the crashes were run']] as const) {
-    const [verdict, below] = linesOf(whole.map((event) => event.type === 'end' ? { ...event, ...end } : event));
-    t.deepEqual([verdict?.split(', ')[0], below], ['conformant: in part', `  ${detail}`]);
-  }
+  const ended = (end: object) => printed(events.map((event) => event.type === 'end' ? { ...event, ...end } : event));
+  t.regex(ended({ stopped: 'interrupted' }), /^conformant: .*, interrupted/);
+  t.regex(ended({ crashes_left: 3 }), /^Not tested: some crash points\./m);
 });
 
 test('verdict, summary and exit code follow from the events', (t) => {
@@ -121,16 +112,16 @@ test('the three renderings tell the same', (t) => {
        got      <invalid> & "more"
      again: cutcheck run --run a/g/c -- './my node' 'it'\\''s'
 
-nonconformant: in part (2 of 3 checks), toy 9, level L0, profile repaired, 3 of 4 formats
-  selected by: --run 'a/**'
-  formats: a, b, d
-1 required check did not pass. Begin with the first cause above.
-L0 · 3 checks: 1 passed, 1 failed, 1 deselected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
-proposal 1/2 · repair 0/0 (none at this level) · findings exposed: none looked for at this level
-not required: 0 held, 1 exposed, 0 unsupported (what it does not declare)
-formats not declared: c
+nonconformant: toy (profile repaired), only a selection, no node was tested
+2 checks selected: 1 passed, 1 failed.
+Fix the cause above, then run the command after "again:".
+
+declared: toy 9, level L0, profile repaired, 3 of 4 formats: a, b, d
+3 required checks: 1 passed, 1 failed, 1 deselected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
+1 check that this profile does not require: 0 passed, 1 failed
+findings exposed: none looked for
 note: a note
-reports: out/report.html, report.json, junit.xml, events.ndjson · seed ab · 1.2 s
+Report: out/report.html (seed ab, 2 s)
 `);
   t.true(consoleOf(tallied, report, null, pc.createColors(true)).includes('\u001b[31mFAIL\u001b[39m'));
 
@@ -239,8 +230,8 @@ test.serial('help tells the exit codes, and the version is that of the package',
 test.serial('a run of the bundled reference ends with its verdict', async (t) => {
   const sound = await cutcheck(['run', '--out', join(home, 'cli-sound'), '--run', 'proposal-envelope/**', '--seed', 'AB']);
   t.is(sound.code, 0, sound.stderr);
-  t.regex(sound.stdout, /^conformant: in part \(\d+ of \d+ checks\), cutcheck reference .*, level L2, profile repaired, all \d+ formats$/m);
+  t.regex(sound.stdout, /^conformant: cutcheck reference \(profile repaired\), only a selection$/m);
   t.notRegex(sound.stdout, /\u001b/, 'no colour where it is piped');
   t.is(sound.stderr, '', 'and no progress');
-  t.regex(sound.stdout, / · seed ab · /);
+  t.regex(sound.stdout, / \(seed ab, /);
 });

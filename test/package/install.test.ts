@@ -125,7 +125,7 @@ test.serial('the example store of Stage 6E installs and passes, as its README sa
   await says(t, join(home, 'example'), 'npm', ['install']);
   // The test of the tutorial has the full run.
   const printed = await says(t, join(home, 'example'), 'npm', ['start', '--', '--run', 'admin/whole-cutover/*']);
-  t.regex(printed, /^conformant: .*stage-6e-example, level L2, profile proposal/m);
+  t.regex(printed, /^conformant: stage-6e-example \(profile proposal/m);
 });
 
 test.serial('a node of the packed tarball serves, and takes the calls of an operator', async (t) => {

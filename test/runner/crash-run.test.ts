@@ -23,7 +23,7 @@ test('every passage of every point is gone through, on both disks, and what hold
   t.true(events.some((event) => event.type === 'crash' && event.case === 'extra/toy/one@virtual:fsm#1,sidecar#1+power' && event.twice === true));
   t.true(events.some((event) => event.type === 'verdict' && event.check === 'invariants/i10-replay-total' && event.case === 'extra/toy/one@sidecar#1+power'));
   t.true(events.some((event) => event.type === 'verdict' && event.check === 'invariants/i10-replay-total' && event.case === 'extra/toy/one@sidecar#1+power-in-part'));
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), /crashes at 2 points: 26 of 26 survived \(process killed 3\/3, node crash 6\/6, power failure 12\/12, second crash during recovery 5\/5\)/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /crashes at 2 points: 26 of 26 survived \(process killed 3\/3, node crash 6\/6, power failure 12\/12, second crash during recovery 5\/5\)/);
 });
 
 test('a third state behind a crash, a store ahead of the sidecar, and a point that is reached for ever', async (t) => {
@@ -58,9 +58,20 @@ test('what a crash leaves is judged under proposal too, by a check of its own, a
     // The store claims to have applied more than the log has, the cutover entry too, and does not wrap.
     'crashes/before-or-after true', 'invariants/i10-replay-total false', 'invariants/i8-applied-means-sealing false',
   ]);
-  const text = consoleOf(tally(events), report, null, pc.createColors(false));
+  const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
   t.regex(text, /FAIL crashes\/before-or-after {3}base\/applied-index\n[^]* {6}1\. In this case, n1 is made to crash at "fsm" during step 4 [^]*\n {5}extra\/toy\/one@(virtual:)?fsm#1 · step 4, n1\.apply\n {7}expected a store as before or after/);
   t.regex(text, /crashes at 1 point: 0 of 10 survived .*\nnot survived: extra\/toy\/one@.*fsm#1, .* and 7 more\n/);
+});
+
+test('with --run, a crash that is not survived fails the run, and only the selected scenarios are crashed', async (t) => {
+  const options = { declared: DISKS.virtual, crash: 'fsm', profile: 'proposal' } as const;
+  const scenarios = [one, { ...one, id: 'toy/other' }, still];
+  const { report, events } = await run('third-state', scenarios, { ...options, run: ['extra/toy/one/*'] });
+  t.is(report.verdict, 'nonconformant');
+  t.true(report.failures.some(({ check }) => check === 'crashes/before-or-after'));
+  t.deepEqual([...new Set(tally(events).crashes.map(({ scenario }) => scenario))], ['extra/toy/one']);
+  const uncrashable = await run('third-state', scenarios, { ...options, crash: 'all', run: [`extra/${still.id}/*`] });
+  t.like(uncrashable.report, { verdict: 'conformant', crashes: { run: 0 } });
 });
 
 test('the check of the crashes is there when crashes are asked for and can be made', async (t) => {
@@ -79,7 +90,7 @@ test('the check of the crashes is there when crashes are asked for and can be ma
   t.like(never.report, { verdict: 'conformant', summary: { failed: 0, deselected: 1 } });
   const alone = await run('well', [one], { declared: DISKS.virtual, crash: 'all', run: ['crashes/*'] });
   t.like(alone.report, { verdict: 'conformant', summary: { passed: 1 } });
-  t.regex(consoleOf(tally(alone.events), alone.report, null, pc.createColors(false)), /\ncrashes at 2 points: /);
+  t.regex(consoleOf(tally(alone.events), alone.report, null, pc.createColors(false), { figures: true }), /\ncrashes at 2 points: /);
 });
 
 /** Two nodes of one process. The first one dies twice: at a step of the scenario, and at a crash point, which the scenario does not name. */

@@ -155,7 +155,7 @@ test('what nodes make is carried on under its name, whoever has it', async (t) =
   t.deepEqual(report.failures.map(({ check, got, step }) => `${check} ${step?.number ?? ''} ${got}`), []);
   t.like(report, { verdict: 'conformant', scenarios: { run: 5, passed: 5 } });
   t.regex(report.headline, /puppet, level L2, profile repaired/);
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), /^conformant: .*\n(?: {2}.*\n)*All \d+ required checks passed\.\n(?: {2}.*\n){6}L2 · /);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), /^conformant: puppet \(profile repaired\).*\n +passed +failed +not run\n/);
   const ops = events.flatMap((event) => event.type === 'request' && event.case === 'extra/toy/behind' ? [`${event.op}${event.node === undefined ? '' : ` ${event.node}`}`] : []);
   t.deepEqual(ops.slice(4, 13), ['append n1', 'state n1', 'append n2', 'commit n2', 'apply n2', 'state n2', 'role n1', 'state n1', 'commit n1']);
 });

@@ -113,7 +113,7 @@ test('a broken invariant fails under repaired, and exposes its hole under propos
   t.deepEqual((await run('state-without-wrap', [one], { profile: 'proposal' })).report.holesExposed, [], 'the scenario is not about the hole');
   const { report, events } = await run('state-without-wrap', [{ ...one, id: 'holes/h1' }], { profile: 'proposal' });
   t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 4, run: 4 }, repair: { passed: 7, run: 8 } } });
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /proposal 4\/4 · repair 7\/8 · findings exposed: H1/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /does not require: \d+ passed, 1 failed\nfindings exposed: H1/);
 });
 
 test('a node that halts breaks I2, unless the scenario says that it is its own doing', async (t) => {
@@ -128,7 +128,7 @@ test('a node that halts breaks I2, unless the scenario says that it is its own d
 test('what is not required and was not reached is exposed by nobody', async (t) => {
   const { report, events } = await run('append-refused', [one], { profile: 'proposal', run: ['extra/toy/one/epoch'] });
   t.like(report, { notRequired: { held: 0, exposed: 0, not_tried: 1, unsupported: 0 }, holesExposed: [] });
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not required: 0 held, 0 exposed, 1 not tried \(set-up failed\), 0 unsupported/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /does not require: 0 passed, 0 failed, 1 failed in their set-up/);
 });
 
 test('one point alone, and one that does not exist', async (t) => {

@@ -1,7 +1,7 @@
 /** `docs/cli.md`: every command with its options, made from what the commands say of themselves in their help. */
 import { Command, type Option } from 'commander';
 import { COMMANDS } from '../../conformance/cli/commands.js';
-import { EXIT_CODES } from '../../conformance/shared/exit.js';
+import { COMPOSITIONS } from '../../spec/rules.js';
 import { wrapped } from './publish/type-text.js';
 import { register as admin } from '../../conformance/cli/node/admin.js';
 import { register as audit } from '../../conformance/cli/node/audit.js';
@@ -10,20 +10,29 @@ import { register as log } from '../../conformance/cli/node/log.js';
 import { register as node } from '../../conformance/cli/node/node.js';
 import { register as rehearse } from '../../conformance/cli/node/rehearse.js';
 
-const HEAD = `\`cutcheck COMMAND --help\` prints the same in a terminal. [Install cutcheck](../README.md#install)
+const HEAD = `\`cutcheck COMMAND --help\` prints the same in a terminal. [Install cutcheck](../README.md#install) first.
+
+Every command exits with 2 for a wrong option or input file, and with 70 for a bug in cutcheck.
+Its other exit codes follow its options.
 `;
+
+/** The page lists the values of `--composition` once, at its end. */
+const COMPOSITION_LIST = /^Values of --composition:\n(?: {2}.*\n?)+/m;
 
 /** What the help of a command has below its options: exit codes, examples. */
 function noteOf(command: Command): string {
   let help = '';
   command.configureOutput({ writeOut: (text) => { help += text; } }).outputHelp();
   const options = command.helpInformation();
-  return help.slice(help.indexOf(options) + options.length).trim();
+  return help.slice(help.indexOf(options) + options.length).replace(COMPOSITION_LIST, '').trim();
 }
 
 const optionList = (command: Command, options: readonly Option[]): string[] => {
   const help = command.createHelp();
-  return options.length === 0 ? [] : [...options.flatMap((option) => wrapped(`\`${help.optionTerm(option)}\`: ${help.optionDescription(option).replace(' (default: [])', '')}`, '- ', '  ')), ''];
+  const description = (option: Option): string => option.argChoices?.join() === Object.keys(COMPOSITIONS).join()
+    ? `${option.description}; see [the variants](#design-variants)`
+    : help.optionDescription(option).replace(' (default: [])', '');
+  return options.length === 0 ? [] : [...options.flatMap((option) => wrapped(`\`${help.optionTerm(option)}\`: ${description(option)}`, '- ', '  ')), ''];
 };
 
 /** The same, below the headings that the help groups them by. */
@@ -57,10 +66,13 @@ export async function cliPage(): Promise<string> {
   const program = new Command('cutcheck');
   for (const load of Object.values(COMMANDS)) (await load()).register(program);
   for (const register of [node, admin, group, rehearse, audit, log]) register(program);
-  const codes = EXIT_CODES.trim();
   return [
     '<!-- Made by `npm run generate` from the help of the commands; change it there. -->',
-    '# Commands', '', HEAD, '```text', codes, '```', '',
-    ...program.commands.flatMap((command) => part(command, 'cutcheck', '##', new Set([codes]))),
+    '# Commands', '', HEAD,
+    ...wrapped(program.commands.map((one) => `[${one.name()}](#cutcheck-${one.name()})`).join(' · ')), '',
+    ...program.commands.flatMap((command) => part(command, 'cutcheck', '##', new Set())),
+    '## Design variants', '', '`--composition` selects one of these variants of the bundled reference.', '',
+    '| name | design |', '|---|---|',
+    ...Object.entries(COMPOSITIONS).map(([name, meaning]) => `| \`${name}\` | ${meaning} |`), '',
   ].join('\n');
 }

@@ -24,11 +24,16 @@ const { values } = parseArgs({
   },
 });
 const profile = profiles.parse(values.profile);
+const again = (['profile', 'composition', 'milestone'] as const).flatMap((name) => {
+  const value = values[name];
+  return value === undefined || (name === 'profile' && value === 'repaired') ? [] : [`--${name}`, value];
+});
 const events: RunEvent[] = [];
 const report = await run({
   library: loadSuite(), profile, run: values.run, skip: [], seed: '5e1f02', slow: Number(values.slow), out: null,
   command: baseCommand(values.composition as Composition | undefined ?? profile), start: startsInProcess(servedInProcess),
+  again: { command: null, options: again },
   ...values.milestone !== undefined && { milestone: values.milestone as NonNullable<RunOptions['milestone']> },
   onEvent: (event) => { if (!isTranscript(event)) events.push(event); },
 });
-process.stdout.write(consoleOf(tally(events), report, null, pc.createColors(false), { figures: values.figures }));
+process.stdout.write(consoleOf(tally(events), report, 'cutcheck-report', pc.createColors(false), { figures: values.figures }));

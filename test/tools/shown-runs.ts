@@ -1,8 +1,9 @@
 /**
- * The pages that show what a run prints, with the counts of today.
+ * The pages that show what a run prints.
  *
- * Of the reference a page may leave lines out: a line that it shows is the one that begins with the same words, up to the first number. The guide to
- * adapters is followed from its skeleton on: its code is put in place, compiled and run, and each transcript is whole.
+ * A page shows an excerpt: some of the printed lines, in their order. A line may end in `…`, or be nothing else.
+ * Only the README has totals, so only its numbers are rewritten; the excerpt of a guide is checked, and stays as it is.
+ * The guide to adapters is followed from its skeleton on: its code is put in place, compiled and run.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,7 +14,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 const root = packageRoot();
 const GUIDE = 'docs/adapter-guide.md';
 /** Its arguments stand in single quotes where a shell needs them. */
-const RUN = /^(```text\n\$ (?:npm start|npx cutcheck run (.*))\n)((?:.+\n)+?)```$/gm;
+const RUN = /^(```text\n\$ (?:npm start|(?:npx )?cutcheck run (.*))\n)((?:.*\n)+?)```$/gm;
 const wordsOf = (line: string): string[] => line.split(' ').map((word) => word.replace(/^'(.*)'$/, '$1'));
 
 interface Ran { readonly code: number; readonly stdout: string; readonly stderr: string }
@@ -28,8 +29,26 @@ const replaced = async (text: string, pattern: RegExp, by: (match: RegExpMatchAr
   return text.replace(pattern, () => parts.shift() ?? '');
 };
 
-/** The digits in the name of a milestone are no figure. */
-const beginning = (line: string): string => /^(?:6E-\d|\D)*/.exec(line)?.[0] ?? '';
+/** A line without its numbers and their padding. The digits in the name of a milestone are no figure. */
+const shapeOf = (line: string): string => line.replace(/ *(6E-\d)| *\d+/g, '$1#');
+
+/** The excerpt as the run prints it. @throws Error for a line that the run does not print */
+export function excerpt(shown: string, output: string, hasTotals: boolean): string {
+  let rest = output.split('\n');
+  return shown.replace(/^.+$/gm, (line) => {
+    if (line.trim() === '…') return line;
+    // Seeds and times stay as they are shown.
+    const start = /^(.*?)(?: ?…|\(seed \w+, \d+ s\))$/.exec(line)?.[1];
+    const at = rest.findIndex((one) => {
+      if (start !== undefined) return one.startsWith(start);
+      return hasTotals ? shapeOf(one) === shapeOf(line) : one === line;
+    });
+    const found = rest[at];
+    if (found === undefined) throw new Error(`a page shows "${line}", but its run prints:\n${output}`);
+    rest = rest.slice(at + 1);
+    return start === undefined ? found : line;
+  });
+}
 
 export const COMMAND = 'dist/conformance/cli/main.js';
 const QUICK = 'dist/test/tools/print-run.js';
@@ -43,19 +62,11 @@ async function inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   }
 }
 
-/** A page with runs of the reference. `start`: the program that `npm start` is run by. @throws Error for a line that no run prints, not even with other numbers */
-const withRuns = (page: string, start: string): Promise<string> => replaced(page, RUN, async ([, head = '', args, lines = '']) => {
+/** A page with runs of the reference. `start`: the program that `npm start` is run by. */
+const withRuns = (page: string, start: string, hasTotals = false): Promise<string> => replaced(page, RUN, async ([, head = '', args, lines = '']) => {
   const { stdout, stderr } = await inFolder((folder) => node(args === undefined ? start : QUICK, ['run', '--slow', '10', ...args === undefined ? [] : wordsOf(args)], folder));
-  const printed = [...stdout.split('\n'), '…'];
-  return `${head}${lines.replace(/^.+$/gm, (line) => {
-    const found = printed.find((one) => beginning(one) === beginning(line));
-    if (found === undefined) throw new Error(`"cutcheck run ${args ?? ''}" does not print "${line}", which a page shows. It prints:\n${stderr}${stdout}`);
-    return found;
-  })}\`\`\``;
+  return `${head}${excerpt(lines, stderr + stdout, hasTotals)}\`\`\``;
 });
-
-/** Seeds and times stay as they are shown. */
-const ENDING = / · seed [0-9a-f]+ · [\d.]+ s$/m;
 
 const followed = (guide: string): Promise<string> => inFolder(async (directory) => {
   const compile = wordsOf(/^npx tsc (.*)$/m.exec(guide)?.[1] ?? '');
@@ -65,8 +76,7 @@ const followed = (guide: string): Promise<string> => inFolder(async (directory) 
   symlinkSync(join(root, 'node_modules/@types'), join(directory, 'node_modules/@types'));
   writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
   let compiled = '';
-  let text = guide;
-  for (const [whole, marker, block = ''] of guide.matchAll(/^<!-- (run|in the place of: \w+) -->\n```\w+\n([^]*?)^```$/gm)) {
+  for (const [, marker, block = ''] of guide.matchAll(/^<!-- (run|in the place of: \w+) -->\n```\w+\n([^]*?)^```$/gm)) {
     if (marker !== 'run') {
       const place = marker === 'in the place of: formats' ? '  formats: {},\n' : /^const vectors[^]*?^\};\n/m;
       const changed = adapter.replace(place, () => block);
@@ -80,12 +90,11 @@ const followed = (guide: string): Promise<string> => inFolder(async (directory) 
       if (code !== 0) throw new Error(`${GUIDE}: its adapter does not compile:\n${stdout}`);
       compiled = adapter;
     }
-    const command = /^\$ npx cutcheck (.*)$/m.exec(block);
-    const { code, stdout } = await node(COMMAND, wordsOf(command?.[1] ?? ''), directory);
-    const printed = stdout.replace(/^note: .*\n/gm, '').replace(ENDING, ENDING.exec(block)?.[0] ?? '');
-    text = text.replace(whole, () => whole.replace(block, () => `${command?.[0] ?? ''}\n${printed}$ echo $?\n${code}\n`));
+    const [, args = '', shown = ''] = /^\$ (?:npx )?cutcheck (.*)\n([^]*)/.exec(block) ?? [];
+    const { code, stdout } = await node(COMMAND, wordsOf(args), directory);
+    excerpt(shown, `${stdout}$ echo $?\n${code}\n`, false);
   }
-  return text;
+  return guide;
 });
 
 /** How many findings were seen: the README says it too. */
@@ -96,7 +105,7 @@ export async function pagesWithRuns(start = QUICK): Promise<ReadonlyMap<string, 
   const read = (page: string): string => readFileSync(join(root, page), 'utf8');
   const [seen = ''] = SEEN.exec(read('spec/findings/README.md')) ?? [];
   return new Map(await Promise.all([
-    withRuns(read('README.md').replace(SEEN, seen), start).then((text) => ['README.md', text] as const),
+    withRuns(read('README.md').replace(SEEN, seen), start, true).then((text) => ['README.md', text] as const),
     withRuns(read('docs/debugging.md'), start).then((text) => ['docs/debugging.md', text] as const),
     followed(read(GUIDE)).then((text) => [GUIDE, text] as const),
   ]));

@@ -1,0 +1,37 @@
+/** Under the profile proposal, a list of known failures also guards the repairs that a store has. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
+import { judgeAdapter } from '../../conformance/runner/run-suite.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-repairs-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+async function judge(baseline: string, composition: 'proposal' | 'repaired', hole: string, record = false) {
+  const run = ['cutover/first-wins/index-stays', `holes/${hole}/*`];
+  const options = { profile: 'proposal', baseline, run, slow: 10, signal: new AbortController().signal } as const;
+  const report = await judgeAdapter(options, { composition, record, cache: true });
+  if (report.profile === 'safety') throw new Error('expected a report of Stage 6E');
+  return { ...report, code: stage6EExitCode(report) };
+}
+
+test('a store that loses a repair fails against a new list', async (t) => {
+  const list = join(home, 'new.txt');
+  await judge(list, 'repaired', 'h2', true);
+  t.regex(readFileSync(list, 'utf8'), /\n#repairs\n$/);
+  const lost = await judge(list, 'proposal', 'h2');
+  t.like(lost, { verdict: 'conformant', code: 1, causes: [{ case: 'holes/h2' }] });
+  t.truthy(lost.causes?.[0]?.story);
+});
+
+test('an older list gets a note, and then covers only the repairs that were recorded', async (t) => {
+  const list = join(home, 'old.txt');
+  writeFileSync(list, '#repairs come later\n');
+  await judge(list, 'proposal', 'h2', true);
+  const uncovered = await judge(list, 'proposal', '{h1,h2}');
+  t.like(uncovered, { code: 0, causes: [] });
+  t.regex(uncovered.notes.join(), /old\.txt does not cover the repairs.*--record/);
+  t.is((await judge(list, 'repaired', 'h2')).code, 3);
+});
