@@ -219,7 +219,7 @@ test('the scenarios that the guide shows are read, and the reference holds them'
   });
   t.deepEqual(checks, [1, 4]);
   const printed = execFileSync(process.execPath, [main, 'run', '--scenarios', join(home, 'own'), '--run', 'extra/mine/**', '--out', join(home, 'out')], { encoding: 'utf8', cwd: home });
-  t.regex(printed, /checks: 5 passed, \d+ deselected/);
+  t.regex(printed, /5 checks selected: 5 passed/);
 });
 
 test('the guides name only commands that exist', (t) => {
