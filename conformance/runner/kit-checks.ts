@@ -8,12 +8,38 @@ type Kit = HelloReply['kit'];
 export const isKitClause = (kit: Kit, clause: string): boolean => kit?.clauses?.includes(clause) === true;
 
 /** A check that also expects a reason of the store still tests the store. */
-export function isKitCheck(kit: Kit, check: ScenarioCheckSpec, step: WrittenStep | undefined): boolean {
+export function isKitCheck(
+  kit: Kit, check: ScenarioCheckSpec, step: WrittenStep | undefined, steps: readonly WrittenStep[] = [],
+): boolean {
   if (kit === undefined) return false;
   if (isKitClause(kit, check.clause)) return true;
   if (step !== undefined && 'op' in step && kit.operations?.includes(step.op) === true) return true;
+  if (step !== undefined && handlesTerms(kit) && dependsOnStaleProposal(step, steps)) return true;
   const expected = reasonsIn([check.expect, check.any_of]);
   return expected.length > 0 && expected.every((reason) => kit.reasons?.includes(reason) === true);
+}
+
+/** A kit that handles terms stands in for the Raft core, and drops the waiting proposals when a term ends. */
+const handlesTerms = (kit: Kit): boolean => kit?.reasons?.includes('term-old') === true;
+
+/** Is the step the `admit` of a stale proposal, or does it judge the effects of one that had no check of its own? */
+function dependsOnStaleProposal(step: WrittenStep, steps: readonly WrittenStep[]): boolean {
+  const admits = staleAdmits(steps.slice(0, steps.indexOf(step) + 1));
+  return admits.some((admit) => admit === step || !('checks' in admit) || (admit.checks ?? []).length === 0);
+}
+
+/** The steps that admit a proposal whose node has changed its role since it accepted it. */
+function staleAdmits(steps: readonly WrittenStep[]): WrittenStep[] {
+  const acceptedAt = new Map<unknown, number>();
+  const roleChangedAt = new Map<unknown, number>();
+  const stale: WrittenStep[] = [];
+  for (const [at, step] of steps.entries()) {
+    if (!('op' in step)) continue;
+    if (step.op === 'propose') acceptedAt.set(step.ticket, at);
+    if (step.op === 'role') for (const node of [step.on].flat()) roleChangedAt.set(node, at);
+    if (step.op === 'admit' && (roleChangedAt.get(step.on) ?? 0) > (acceptedAt.get(step.ticket) ?? at)) stale.push(step);
+  }
+  return stale;
 }
 
 function reasonsIn(pattern: unknown): string[] {
