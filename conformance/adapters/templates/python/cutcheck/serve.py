@@ -1,11 +1,12 @@
 """The loop of the adapter: requests of cutcheck on stdin, replies on stdout, one JSON object on each line.
 
-A handler returns the members of `ok`. What it raises becomes another outcome: `Refused`, `Halted` and `Unsupported` those of their
-names, and everything else a `fault`, which always fails the check.
+A handler returns the members of `ok`. What it raises becomes another outcome: `Refused`, `Halted`, `Unknown` and
+`Unsupported` those of their names, and everything else a `fault`, which always fails the check.
 """
 import json
 import os
 import sys
+import threading
 import traceback
 
 
@@ -26,6 +27,10 @@ class Halted(Refused):
         self.results = results
 
 
+class Unknown(Exception):
+    """The node cannot know whether a proposal, a cutover or an admin call will take effect."""
+
+
 class Unsupported(Exception):
     """The store does not do this."""
 
@@ -44,7 +49,16 @@ def reasons_of(error, reasons):
 
 
 # Integers of 64 bits, which the protocol writes as text.
-WIDE = {"applied", "commit", "cutover", "first", "full_node_id", "index", "last", "lease_ms", "storage_cutover", "term", "through"}
+WIDE = {
+    "after", "applied", "applied_after", "applied_before", "applied_index", "ceiling_ms", "commit", "commit_ts",
+    "committed", "compacted_through", "consumed_before", "cutover", "cutover_after", "cutover_index",
+    "dispatch_cutover", "durable_applied", "expire_at", "first", "firstIndex", "full_node_id", "full_node_ids",
+    "index", "last", "latest_applied_index", "leader_latest_applied_index", "lease_ms", "peer_node_id", "proposal_id",
+    "raft_applied_index", "raft_envelope_cutover_index", "raft_index", "read_ts", "request_id", "restored",
+    "restored_cutover", "set_index", "sidecar_cutover", "sidecar_index", "sidecar_index_after", "start_after",
+    "start_ceiling_ms", "start_cutover", "start_lease_ms", "storage_cutover", "storage_envelope_cutover_index",
+    "term", "through",
+}
 
 
 def written(value, name=None):
@@ -65,13 +79,33 @@ def _outcome(handler, op, args, node):
         return {"ok": handler(args, node) or {}}
     except Unsupported as error:
         return {"unsupported": {"what": str(error)}}
+    except Unknown as error:
+        return {"unknown": {"detail": str(error)}}
     except Halted as error:
-        return {"halted": {"reasons": error.reasons, "index": error.index, "results": error.results}}
+        return {"halted": {"reasons": error.reasons, "index": error.index, "results": error.results, **_detail(error)}}
     except Refused as error:
-        return {"refused": {"reasons": error.reasons}}
+        return {"refused": {"reasons": error.reasons, **_detail(error)}}
     except Exception as error:
         traceback.print_exc()
-        return {"fault": {"message": f'{error!r} (if the store refuses with this error, add it to "reasons")'}}
+        is_bug = isinstance(error, (AssertionError, AttributeError, NameError, TypeError))
+        advice = "" if is_bug else ' (if the store refuses with this error, add it to "reasons")'
+        return {"fault": {"message": f"{error!r}{advice}", "trace": traceback.format_exc()}}
+
+
+def _detail(error):
+    """The field `detail`: the message of the store's own error behind a refusal."""
+    while isinstance(error, Refused):
+        error = error.__cause__
+    return {} if error is None else {"detail": str(error)}
+
+
+def _exit_with_trace(failure):
+    """An exception in a thread ends the process, which fails the run. Python would only print it."""
+    if failure.exc_type is SystemExit:
+        return
+    traceback.print_exception(failure.exc_type, failure.exc_value, failure.exc_traceback)
+    sys.stderr.flush()
+    os._exit(1)
 
 
 def serve(handlers):
@@ -81,6 +115,8 @@ def serve(handlers):
     os.dup2(2, 1)
     sys.stdout.flush()
     sys.stdout = sys.stderr
+    if threading.excepthook.__module__ in ("_thread", "threading"):  # the store has no hook of its own
+        threading.excepthook = _exit_with_trace
     handlers = {"reset": lambda args, node: {}, "bye": lambda args, node: {}, **handlers}
     for line in sys.stdin.buffer:
         request = json.loads(line)

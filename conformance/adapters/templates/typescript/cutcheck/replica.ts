@@ -347,7 +347,7 @@ export class Replica<Of extends Store> {
     } catch (error) {
       const reasons = reasonsOf(error, this.#reasons);
       if (reasons.length === 0) throw error;
-      throw new Halted(reasons, index, results);
+      throw new Halted(reasons, index, results, { cause: error });
     }
     this.#next += 1n;
     this.#past.applied(index);

@@ -5,6 +5,7 @@
  * names, and everything else a `fault`, which always fails the check.
  */
 import { createInterface } from 'node:readline';
+import { traceOf } from './stack.ts';
 
 /** The members of a message. */
 export type Members = Readonly<Record<string, unknown>>;
@@ -14,8 +15,8 @@ export type Handler = (args: Members, node: string) => object | Promise<object>;
 /** The node says no, and nothing happened: a correct answer. The cause comes first, then the errors around it. */
 export class Refused extends Error {
   readonly reasons: readonly string[];
-  constructor(reasons: readonly string[]) {
-    super(reasons.join(', '));
+  constructor(reasons: readonly string[], options?: ErrorOptions) {
+    super(reasons.join(', '), options);
     this.reasons = reasons;
   }
 }
@@ -24,8 +25,8 @@ export class Refused extends Error {
 export class Halted extends Refused {
   readonly index: bigint;
   readonly results: readonly object[];
-  constructor(reasons: readonly string[], index: bigint, results: readonly object[] = []) {
-    super(reasons);
+  constructor(reasons: readonly string[], index: bigint, results: readonly object[] = [], options?: ErrorOptions) {
+    super(reasons, options);
     this.index = index;
     this.results = results;
   }
@@ -33,6 +34,9 @@ export class Halted extends Refused {
 
 /** The store does not do this. */
 export class Unsupported extends Error {}
+
+/** The kit cannot drive the store. The message says what to do. */
+export class AdapterFault extends Error {}
 
 /**
  * Maps your errors to the reasons of cutcheck: a table by class, `name` or `code`, or a function.
@@ -60,7 +64,7 @@ export async function refusing<T>(reasons: Reasons, work: () => T | Promise<T>):
     return await work();
   } catch (error) {
     const found = reasonsOf(error, reasons);
-    throw found.length === 0 ? error : new Refused(found);
+    throw found.length === 0 ? error : new Refused(found, { cause: error });
   }
 }
 
@@ -75,12 +79,36 @@ async function outcomeOf(handler: Handler | undefined, op: string, args: Members
     if (handler === undefined) throw new Unsupported(op);
     return { ok: await handler(args, node) };
   } catch (error) {
-    if (error instanceof Unsupported) return { unsupported: { what: error.message } };
-    if (error instanceof Halted) return { halted: { reasons: error.reasons, index: error.index, results: error.results } };
-    if (error instanceof Refused) return { refused: { reasons: error.reasons } };
-    console.error(error);
-    return { fault: { message: `${String(error)} (if the store refuses with this error, add it to "reasons")` } };
+    return outcomeOfError(error);
   }
+}
+
+function outcomeOfError(error: unknown): object {
+  if (error instanceof Unsupported) return { unsupported: { what: error.message } };
+  if (error instanceof AdapterFault) return { fault: { message: error.message } };
+  if (error instanceof Halted) {
+    return { halted: { reasons: error.reasons, index: error.index, results: error.results, detail: detailOf(error) } };
+  }
+  if (error instanceof Refused) return { refused: { reasons: error.reasons, detail: detailOf(error) } };
+  const trace = traceOf(error);
+  console.error(trace);
+  const isBug = [TypeError, ReferenceError, RangeError].some((kind) => error instanceof kind);
+  const advice = isBug ? '' : ' (if the store refuses with this error, add it to "reasons")';
+  return { fault: { message: `${String(error)}${advice}`, trace } };
+}
+
+/** The message of the store's own error behind a refusal. */
+function detailOf({ cause }: Refused): string | undefined {
+  if (cause instanceof Refused) return detailOf(cause);
+  return cause instanceof Error ? cause.message : undefined;
+}
+
+/** Ends the process as Node would, unless the store has a handler of its own. The exit fails the run. */
+function exitWithTrace(error: unknown, origin: string): void {
+  if (process.listeners('uncaughtException').some((listener) => listener !== exitWithTrace)) return;
+  const kind = origin === 'unhandledRejection' ? 'Unhandled rejection (is an await missing?)' : 'Uncaught exception';
+  console.error(`${kind}: ${traceOf(error)}`);
+  process.exit(1);
 }
 
 /**
@@ -90,6 +118,7 @@ async function outcomeOf(handler: Handler | undefined, op: string, args: Members
 export async function serve(handlers: Readonly<Record<string, Handler>>): Promise<void> {
   const reply = process.stdout.write.bind(process.stdout);
   process.stdout.write = process.stderr.write.bind(process.stderr);
+  process.on('uncaughtException', exitWithTrace);
   const all: Readonly<Record<string, Handler>> = { reset: () => ({}), bye: () => ({}), ...handlers };
   for await (const line of createInterface({ input: process.stdin })) {
     const { id, op, node = '', args } = JSON.parse(line) as { readonly id: number; readonly op: string; readonly node?: string; readonly args: Members };

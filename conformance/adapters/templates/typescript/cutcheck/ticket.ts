@@ -71,6 +71,6 @@ export class Ticket {
     if (result === null || entry !== null) return new Refused([this.#core.leads ? 'call-expired' : 'not-leader']);
     if ('value' in result) return new Error('propose returned, and no entry was appended for it');
     const failure = this.#invocation.failure(result.error, this.#core.reasons);
-    return new Refused(failure.is === 'unknown' ? ['call-expired'] : failure.reasons);
+    return new Refused(failure.is === 'unknown' ? ['call-expired'] : failure.reasons, { cause: result.error });
   }
 }
