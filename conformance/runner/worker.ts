@@ -43,12 +43,12 @@ export class AdapterWorker implements Worker {
     this.#work = work;
     this.#at = first;
     this.#emit = (event) => tell(event, this.#at);
-    this.#ledger = new Ledger(work.hello, this.#emit);
     this.#scenarios = new ScenarioLedger((event) => {
       if (event.type === 'verdict') this.#ofScenario?.push(event);
       this.#emit(event);
     });
     this.sessions = sessions(this.#emit, this.#stopping.signal);
+    this.#ledger = new Ledger(work.hello, this.sessions.profile, this.#emit);
     this.sessions.onAnsweredTwice = (asked: Asked) => asked instanceof ScenarioAsked ? this.#scenarios.answeredTwice(asked) : this.#ledger.answeredTwice(asked as Item);
   }
 

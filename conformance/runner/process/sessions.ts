@@ -48,6 +48,11 @@ export class Sessions {
     return this.#options.dataRoot;
   }
 
+  /** The profile that the run judges. */
+  get profile(): SessionsOptions['profile'] {
+    return this.#options.profile;
+  }
+
   /** The running session, or a fresh one. @throws NotDriven, Interrupted */
   async current(): Promise<Session> {
     for (;;) {

@@ -4,7 +4,7 @@
  * A group is judged only when it has ended, because a second answer to the same request can come late. One that comes
  * later still turns a verdict that was given.
  */
-import type { HelloReply } from '../../protocol/messages.js';
+import type { HelloReply, Profile } from '../../protocol/messages.js';
 import type { RunEvent } from '../report/events.js';
 import type { Breakdown } from '../process/client.js';
 import type { Item } from '../plan.js';
@@ -16,11 +16,13 @@ interface Entry { readonly item: Item; got: Kept; orderDependent: boolean; settl
 
 export class Ledger {
   readonly #hello: HelloReply;
+  readonly #profile: Profile;
   readonly #emit: (event: RunEvent) => void;
   readonly #entries = new Map<Item, Entry>();
 
-  constructor(hello: HelloReply, emit: (event: RunEvent) => void) {
+  constructor(hello: HelloReply, profile: Profile, emit: (event: RunEvent) => void) {
     this.#hello = hello;
+    this.#profile = profile;
     this.#emit = emit;
   }
 
@@ -44,7 +46,7 @@ export class Ledger {
   }
 
   passes(item: Item, got: Got): boolean {
-    return judgeCase(item, got, this.#hello) === null;
+    return judgeCase(item, got, this.#hello, this.#profile) === null;
   }
 
   /** The request of this case was answered again. The case answers for it, whenever it was judged. */
@@ -72,7 +74,7 @@ export class Ledger {
   }
 
   #judge({ item, orderDependent }: Entry, got: Got): void {
-    const failure = judgeCase(item, got, this.#hello);
+    const failure = judgeCase(item, got, this.#hello, this.#profile);
     const at = { type: 'verdict', check: item.check.id, case: item.case.id } as const;
     if (failure === null) return this.#emit({ ...at, verdict: 'passed' });
     this.#emit({ ...at, verdict: failure.kind === 'unsupported' ? 'unsupported' : 'failed', failure: { ...failure, ...(orderDependent && { order_dependent: true }) } });

@@ -4,11 +4,13 @@
  * An adapter answers a vector with `ok`, also when its result is `invalid`; any other outcome fails the case. The reply is held to the
  * protocol and its outputs to the declaration of the group, before the judge of vectors compares them.
  */
-import { vecReply, type HelloReply } from '../../protocol/messages.js';
+import { vecReply, type HelloReply, type Profile } from '../../protocol/messages.js';
 import type { Failure } from '../report/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { declaration, shapeProblem } from '../../suite/vectors/declared.js';
+import { expandInput } from '../../suite/vectors/expand.js';
 import { judge } from '../../suite/vectors/judge.js';
+import { repairedAnswer } from '../../suite/vectors/repaired-answers.js';
 import type { Expectation } from '../../suite/vectors/schema.js';
 import type { Breakdown } from '../process/client.js';
 import type { Item } from '../plan.js';
@@ -20,8 +22,19 @@ export type Got = Seen | { readonly kind: 'not-run'; readonly detail: string } |
 // Failures are held until the end of the run, and no true answer has more.
 const MOST_REASONS = 20;
 
-/** Null: the case passed. */
-export function judgeCase({ check, case: each }: Item, got: Got, hello: HelloReply): Failure | null {
+/** Null: the case passed. Under `repaired`, the answer that a repair gives passes too. */
+export function judgeCase(item: Item, got: Got, hello: HelloReply, profile: Profile = 'proposal'): Failure | null {
+  const failure = judgeByExpectation(item, got, hello);
+  const { check, case: { input, expect } } = item;
+  if (failure?.kind !== 'answer' || profile !== 'repaired' || check.profile !== 'both' || expect === null) {
+    return failure;
+  }
+  const repaired = repairedAnswer(check.format, check.group, expandInput(input), expect);
+  if (repaired === null || repaired.result !== failure.answer?.result) return failure;
+  return judgeByExpectation({ check, case: { ...item.case, expect: repaired } }, got, hello);
+}
+
+function judgeByExpectation({ check, case: each }: Item, got: Got, hello: HelloReply): Failure | null {
   const expect = each.choice === null ? each.expect : alternative(each.choice, each.alternatives ?? {}, hello);
   if (expect === null) return { kind: 'suite-fault', expected: 'a case with an expectation', got: 'a case without one' };
   if ('undeclared' in expect) return { kind: 'choice-undeclared', expected: expect.undeclared, got: expect.got };

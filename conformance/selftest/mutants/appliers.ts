@@ -29,7 +29,6 @@ export const applierMutants = [
       rotation(needed, before(noView)), storageCutover('const { sidecar } = neededParts(parts, CLAUSE);', `${noView} const { sidecar } = neededParts(parts, CLAUSE);`)],
     ['parts-checked-late', 'base/apply-bootstrap', 'checks that the node is complete only after it has checked the entry',
       bootstrap(needed, before(`if (entry.storageDekId === entry.raftDekId) ${refused}`))],
-    ['registration-lower-epoch-passes', 'base/registration-cases', 'counts a registration with a lower epoch as done', registry('localEpoch === row.lastSeen', 'true')],
     // Bootstrap
     ['bootstrap-again-taken', 'base/apply-bootstrap', 'accepts any second bootstrap', bootstrap('if (!replayed) checkSecondBootstrap(before, entry);', '')],
     ['bootstrap-again-by-ids', 'base/apply-bootstrap', 'accepts a second bootstrap with the same key ids and other wrapped keys', bootstrap(heldDiffers, 'false')],
@@ -78,6 +77,8 @@ export const applierMutants = [
     ['cutover-stale-key-halts', '6E-1/stale-key-no-op', 'halts at a cutover entry whose key is no longer active', cutover("case 'stale':", `case 'stale': ${refused}`)],
   ]),
   ...edited({ format: 'fsm-entries', base: 'proposal' }, [
+    ['registration-lower-epoch-passes', 'base/registration-cases', 'counts a registration with a lower epoch as done',
+      registry('localEpoch === row.lastSeen', 'true')],
     ['sidecar-index-follows', 'base/apply-rotation', 'writes the index of every entry into the sidecar, even a lower one', common('greater(index, before)', 'index === 0n ? before : index')],
     ['sidecar-index-unknown-lowers', 'base/apply-storage-cutover', 'treats an unknown index as a known one', common('greater(index, before)', 'index')],
     ['replay-refreshes-nothing', 'base/apply-bootstrap', 'skips entries that the sidecar has seen, which the proposal does not', common('design.doneBefore(index, mark)', 'index <= mark')],

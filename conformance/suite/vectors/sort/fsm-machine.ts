@@ -1,7 +1,7 @@
 /** Sorting of the groups of the format `fsm-entries` that need a state machine. */
 import { asProposed, bytesOf, isMembers, normative, notOurs, u64Of, type FormatSorting, type Input, type Members, type Rule } from './rules.js';
 
-const membersOf = (value: unknown): Members => isMembers(value) ? value : {};
+export const membersOf = (value: unknown): Members => isMembers(value) ? value : {};
 
 // ── First byte ──────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -38,7 +38,7 @@ export function bootstrapParts(body: Buffer): BootstrapParts | null {
 }
 
 /** Whether the body behind the first byte is that of an encryption entry, of its length, version, sub-tag and purpose. */
-function isWhole(payload: Buffer): boolean {
+export function isWhole(payload: Buffer): boolean {
   const body = payload.subarray(1);
   if (body[0] !== 0x01) return false;
   switch (payload[0]) {
@@ -68,7 +68,7 @@ const stepsOf = (input: Input): readonly Step[] => (Array.isArray(input['steps']
   .map((step) => ({ entry: bytesOf(step, 'entry'), index: u64Of(step, 'raft_index') }));
 
 /** The members of the sidecar that the node starts with; none where there is no such document. */
-function sidecarOf(input: Input): Members {
+export function sidecarOf(input: Input): Members {
   const document = membersOf(input['setup'])['document'];
   if (typeof document !== 'string') return {};
   try {
