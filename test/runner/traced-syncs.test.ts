@@ -7,6 +7,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { run } from '../../conformance/runner/run.js';
 import { TracedSyncs } from '../../conformance/runner/process/traced-syncs.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { withStrace } from '../support/strace.js';
 
 const adapter = join(packageRoot(), 'dist/test/support/unsynced-adapter.js');
 const canTrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
@@ -15,7 +16,7 @@ async function judged(...more: readonly string[]): Promise<{ readonly verdict: s
   const traced = new TracedSyncs();
   try {
     const { verdict, headline, failures } = await run({
-      command: [process.execPath, adapter, ...more], library: loadSuite(), profile: 'repaired', run: ['cutover/recorded/**', 'entries/bootstrap/**'], skip: [], out: null, seed: '5eed', slow: 10, traced,
+      command: [process.execPath, adapter, ...more], library: loadSuite(), profile: 'repaired', run: ['cutover/recorded/**'], skip: [], out: null, seed: '5eed', slow: 10, traced,
     });
     return { verdict, headline, failures: failures.map(({ check, got }) => `${check}: ${got}`) };
   } finally {
@@ -30,10 +31,22 @@ test.serial('a log that is never synced is found out, and one that is synced is 
   }
   const [sound, unsynced] = [await judged('--sync'), await judged()];
   t.deepEqual([sound.verdict, sound.failures], ['conformant', []]);
-  t.regex(sound.headline, /, durability tested only by the syncs of the log/);
+  t.regex(sound.headline, /durability tested only by the syncs of the log and the sidecar/);
   t.is(unsynced.verdict, 'nonconformant');
-  t.regex(unsynced.failures.join('\n'), /^syncs\/before-the-answer: (\d+) of \1 answers came earlier; append was answered before log\/\d+\.log was synced$/);
+  t.regex(unsynced.failures.join('\n'), /^syncs\/before-the-answer: (\d+) of \1 answers came earlier; append was answered before log\/\d+\.log was synced$/m);
 });
+
+for (const [what, path, message] of [
+  ['the sidecar', 'keys.json.tmp$', /renamed encryption\/keys.json.tmp to \S+ before the file was synced$/],
+  ['its directory', '/encryption$', /after the rename to encryption\/keys.json, before its directory was synced$/],
+] as const) {
+  withStrace(`a store that syncs everything but ${what} fails only the check of the sidecar`, async (t) => {
+    const { verdict, failures } = await judged('--sync', `--except=${path}`);
+    t.is(verdict, 'nonconformant');
+    t.deepEqual(failures.map((failure) => failure.split(':')[0]), ['syncs/sidecar']);
+    t.regex(failures.join(), message);
+  });
+}
 
 (canTrace ? test.serial : test.serial.skip)('the clock of this process may have left that of the system, which was set: nobody is accused for it', async (t) => {
   const { now } = performance;

@@ -1,0 +1,46 @@
+/** `--strace` accepts each correct way to make the sidecar durable, and judges only what it can see. */
+import test from 'ava';
+import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
+import { systemCallsIn } from '../../conformance/runner/process/system-calls.js';
+
+const callsIn = (lines: readonly string[]) => systemCallsIn(lines.map((line) => `7 1.5 ${line}`).join('\n'));
+const judged = (lines: readonly string[], files = 'keys/ring') =>
+  SYNC_RULES.sidecar.judge({ op: 'apply', directory: '/n1', calls: callsIn(lines) }, files)?.join() ?? 'not judged';
+
+const write = (name: string) => `write(3</n1/keys/${name}>, "{\\n  \\"ver"..., 683) = 683`;
+const fsync = (name: string) => `fdatasync(3</n1/keys/${name}>) = 0`;
+const RENAME = 'rename("/n1/keys/new", "/n1/keys/ring") = 0';
+const RENAME_AT = 'renameat(4</n1/keys>, "new", AT_FDCWD</n1>, "keys/ring") = 0';
+const SYNC_DIRECTORY = 'fsync(4</n1/keys>)       = 0';
+const OPEN_SYNCHRONOUS = [
+  'openat(AT_FDCWD</>, "/n1/keys/new", O_WRONLY|O_CREAT|O_SYNC, 0600 <unfinished ...>',
+  '<... openat resumed>) = 3</n1/keys/new>',
+];
+
+for (const [title, lines, expected] of [
+  ['the steps of the spec', [write('new'), fsync('new'), RENAME, SYNC_DIRECTORY], /^$/],
+  ['names relative to a descriptor', [write('new'), fsync('new'), RENAME_AT, SYNC_DIRECTORY], /^$/],
+  ['O_SYNC', [...OPEN_SYNCHRONOUS, write('new'), RENAME, SYNC_DIRECTORY], /^$/],
+  ['syncfs', [write('new'), 'syncfs(5</n1>) = 0', RENAME, 'sync() = 0'], /^$/],
+  ['a synced write in place', [write('ring'), fsync('ring')], /^$/],
+  ['a write through a memory map', [RENAME], /^not judged$/],
+  ['a rename that fails', [write('new'), RENAME.replace('= 0', '= -1 EIO (Input/output error)')], /^not judged$/],
+  ['O_SYNC without the directory', [...OPEN_SYNCHRONOUS, write('new'), RENAME], /its directory was synced$/],
+  ['an fsync of the directory too early', [write('new'), fsync('new'), SYNC_DIRECTORY, RENAME], /its directory/],
+  ['an fsync of the file too late', [write('new'), RENAME, fsync('ring'), SYNC_DIRECTORY], /before the file/],
+  ['a flush after the fsync', [write('new'), fsync('new'), write('new'), RENAME, SYNC_DIRECTORY], /before the file/],
+  ['an unsynced write in place', [write('ring')], /before keys\/ring was synced$/],
+] as const) {
+  test(`the sidecar under strace: ${title}`, (t) => {
+    t.regex(judged(lines), expected);
+  });
+}
+
+test('a lock file that matches the pattern of the sidecar needs no fsync', (t) => {
+  t.is(judged([write('lock'), write('new'), fsync('new'), RENAME, SYNC_DIRECTORY], 'keys/*'), '');
+});
+
+test('a reply may use any descriptor, and a line that the store prints is no reply', (t) => {
+  t.like(callsIn(['write(5<socket:[9]>, "{\\"id\\":12"..., 40 <unfinished ...>']), [{ does: 'reply' }]);
+  t.deepEqual(callsIn(['write(1<socket:[8]>, "saving t"..., 19) = 19']), []);
+});
