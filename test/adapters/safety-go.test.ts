@@ -339,7 +339,7 @@ withGo(hasHashicorp, 'the library keeps a refused snapshot, which a start must r
   await passes(t, storeIn(folder, 'VARIANT=same-format'), id);
   // This node is upgraded before it restarts, and then starts from the snapshot that it had refused.
   await passes(t, storeIn(folder, 'VARIANT=new-format'), /^safety\/upgrade-0\/new-snapshot$/);
-  // This one falls back on its own snapshot.
+  // This one falls back on its own snapshot, which the real library keeps only for fewer refusals than `retain`.
   await passes(t, storeIn(folder, 'VARIANT=new-format'), /refused-after-an-own-snapshot$/);
 });
 

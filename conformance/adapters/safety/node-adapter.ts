@@ -143,7 +143,7 @@ export interface NodeWithoutCutover {
   tick?(ms: number): Awaitable<void>;
   /** For a store that keeps its own log: these entries replace it from the first one's index on. */
   onAppend?(entries: readonly Entry[]): Awaitable<void>;
-  /** For a store that keeps its own log: the entries in it. `--crash all` checks that none is lost. */
+  /** For a store that keeps its own log: the entries in it. The suite checks that a restart loses none. */
   readLog?(): Awaitable<readonly Entry[]>;
   /** Answers `Raft.callLeader` of another node. If it throws, that call rejects. */
   onCall?(request: Uint8Array): Awaitable<Uint8Array>;

@@ -71,6 +71,7 @@ export class Judge {
   readonly untested = new Set<string>();
   /** The cases that a known failure has ended before their last step. */
   endedEarly = 0;
+  hidesLog = false;
   /** The cases that have reached their state, and were played to their end. */
   readonly #completed = new Set<string>();
   readonly #withLongValues = new Set<string>();
@@ -242,6 +243,7 @@ export class Judge {
     addCounts(this.counts, played.counts);
     for (const source of played.largeFiles) this.largeFiles.add(source);
     for (const source of played.foreignLinks) this.foreignLinks.add(source);
+    this.hidesLog ||= played.hidesLog;
     if (untested !== null) this.untested.add(untested);
     const hasPassed = violation === null && untested === null && played.problem === undefined;
     // The flipped bit is the last step of its case.

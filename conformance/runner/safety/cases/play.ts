@@ -66,6 +66,8 @@ export interface Played {
   readonly missing: NodeEvent | null;
   /** What it could not test, and why. */
   readonly untested: string | null;
+  /** A node keeps its own log, and has not shown it after a restart. */
+  readonly hidesLog: boolean;
   readonly counts: Counts;
   readonly largeFiles: ReadonlySet<string>;
   readonly foreignLinks: ReadonlySet<string>;
@@ -245,7 +247,7 @@ export class Play {
 
   result(violation: Violation | null): Played {
     const { title, ends, offset, sweep } = this.#script;
-    const { coverage, search, hints, nodes, generations, findings: { leaks, notes } } = this.cluster;
+    const { coverage, search, hints, nodes, generations, findings: { leaks, notes, hidesLog } } = this.cluster;
     const running = nodes.map((node) => `${node.id} runs ${generations.nameOf(node)}`).join(', ');
     const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))]
       .map((remark) => `(${remark})`);
@@ -257,7 +259,7 @@ export class Play {
         ...sweep && { sweep }, ...leaks.length > 0 && { knownLeaks: patternsOf(leaks, this.#script.knownLeaks) },
       },
       recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
-      counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks,
+      counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks, hidesLog,
     };
   }
 }

@@ -6,6 +6,7 @@ import type { SafetyArgs, SafetyOk } from '../../../protocol/safety.js';
 import { NotDriven } from '../../process/sessions.js';
 import type { Call, WriteOptions } from '../oracle/history.js';
 import { Driver, NOUNS } from './driver.js';
+import { checkOwnLog } from './own-log.js';
 import { isUpToDate, leads, matchedBy, noteTerm, type Entry, type Node } from './raft.js';
 
 export type Sentence = Promise<string | null>;
@@ -21,6 +22,8 @@ export class Cluster extends Driver {
   isolated: Node | null = null;
   /** The highest term of any node. */
   term = 0;
+  /** After a cold start, `checkRecovered` judges the logs: only it knows what an unanswered request has dropped. */
+  hadColdStart = false;
 
   othersOf(node: Node): Node[] {
     return this.nodes.filter((other) => other !== node);
@@ -35,6 +38,7 @@ export class Cluster extends Driver {
     await this.open(node);
     this.coverage.note(node, 'restarts');
     await this.compare(node);
+    if (!this.hadColdStart) await checkOwnLog(this, node);
     return `${node.id} crashes and restarts`;
   }
 

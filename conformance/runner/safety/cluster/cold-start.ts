@@ -3,7 +3,8 @@ import { NODE_IDS, type NodeId } from '../../../suite/safety/scenario.js';
 import { NotDriven } from '../../process/sessions.js';
 import { Violation } from '../oracle/properties.js';
 import type { Cluster } from './cluster.js';
-import { loadLog, wireLogOf } from './log-load.js';
+import { loadLog } from './log-load.js';
+import { compareOwnLog, violationOf } from './own-log.js';
 import { hasStateAt, type Node } from './raft.js';
 
 /** The node whose refused start is this violation, if it is one. */
@@ -24,6 +25,7 @@ export function crashAll(cluster: Cluster): void {
  */
 export async function start(cluster: Cluster, node: Node, sender: Node | null): Promise<Node['snapshot']> {
   const { snapshot, commit } = node;
+  cluster.hadColdStart = true;
   if (cluster.declared.ownSnapshot === true) node.snapshot = null;
   await loadLog(cluster, node);
   // The store may be ahead of its library. The leader then sends the snapshot again, before any entry.
@@ -55,13 +57,11 @@ export async function checkRecovered(
   }
   if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
   if (!ownLog) return true;
-  const { entries } = await cluster.ask(node, 'log.read', {}, 'when its log is read');
-  if (entries === undefined) return false;
-  const own = new Map(entries.map((entry) => [entry.index, entry]));
-  const lost = wireLogOf(node).slice(Math.max(node.applied, compacted, hasSnapshot ? snapshot.index : 0))
-    .find(({ index, term, data }) => own.get(index)?.term !== term || own.get(index)?.data.toLowerCase() !== data);
-  if (lost === undefined) return true;
-  const what = Number(lost.index) <= (snapshot?.index ?? 0) ? `its own snapshot at index ${snapshot?.index}`
-    : `entry ${lost.index} from its own log, after it had acknowledged it`;
-  throw new Violation('no-lost-write', `${node.id} has lost ${what}`);
+  const covered = Math.max(node.applied, compacted, hasSnapshot ? snapshot.index : 0);
+  const differences = await compareOwnLog(cluster, node, covered);
+  if (differences === null) return false;
+  const [first] = differences;
+  if (first === undefined) return true;
+  if (snapshot === null || first.index > snapshot.index) throw violationOf(node, first);
+  throw new Violation('no-lost-write', `${node.id} has lost its own snapshot at index ${snapshot.index}`);
 }

@@ -5,7 +5,7 @@ import type { Node } from './raft.js';
 
 type WireEntry = SafetyArgs<'log.load'>['entries'][number];
 
-export const wireLogOf = ({ log }: Node): WireEntry[] =>
+const wireLogOf = ({ log }: Node): WireEntry[] =>
   log.map(({ term, data }, at) => ({ index: `${at + 1}`, term: `${term}`, data: data.toString('hex') }));
 
 /** The node must be closed. */

@@ -5,7 +5,7 @@ import type { Violation } from './properties.js';
 /** A run prints one note of each topic and place. */
 export const NOTE_TOPICS = [
   'key-stream-overwritten', 'key-stream-after-restore', 'refusal-after-restore', 'old-plaintext', 'stderr',
-  'stale-plaintext',
+  'stale-plaintext', 'changed-entry',
 ] as const;
 export type NoteTopic = (typeof NOTE_TOPICS)[number];
 
@@ -26,6 +26,8 @@ export class Findings {
   readonly notes: Note[] = [];
   /** The first of each message, in their order. */
   readonly leaks: Violation[] = [];
+  /** A node keeps its own log, and has not shown it after a restart. */
+  hidesLog = false;
   readonly #goesOnAfter: (leak: Violation) => boolean;
 
   constructor(goesOnAfter: (leak: Violation) => boolean) {

@@ -9,7 +9,11 @@ const FILE_NAME = /(?<=\bthe file )(\S+)(?= of n#)/;
 
 export const hasWildcard = (pattern: string): boolean => pattern.endsWith(ANY_WORDS) || pattern.includes(ANY_NAME);
 
-export function fits(pattern: string, { pattern: actual }: Pick<Violation, 'pattern'>): boolean {
+export function fits(pattern: string, violation: Pick<Violation, 'pattern' | 'formerPattern'>): boolean {
+  return [violation.pattern, violation.formerPattern].some((one) => one !== undefined && fitsText(pattern, one));
+}
+
+function fitsText(pattern: string, actual: string): boolean {
   if (pattern.endsWith(ANY_WORDS)) return actual.startsWith(pattern.slice(0, -1));
   if (!pattern.includes(ANY_NAME)) return pattern === actual;
   const literals = pattern.split(ANY_NAME).map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));

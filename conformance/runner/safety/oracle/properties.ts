@@ -39,6 +39,8 @@ interface Circumstances {
   readonly entry?: EntryAt | undefined;
   /** True if the adapter hung. Each further try would take as long. */
   readonly hung?: boolean | undefined;
+  /** The message that earlier versions gave, if it was another. */
+  readonly formerly?: string | undefined;
 }
 
 export class Violation extends Error {
@@ -50,6 +52,8 @@ export class Violation extends Error {
   readonly kind: string;
   /** The same without the property, as lists of known failures have it. */
   readonly pattern: string;
+  /** The pattern in lists of earlier versions, if it was another. */
+  readonly formerPattern?: string | undefined;
   /** What the store said, as it said it. */
   readonly detail: string;
   readonly storeStack: string | undefined;
@@ -57,7 +61,8 @@ export class Violation extends Error {
   readonly hung: boolean;
 
   /** @param what one sentence, without what the store said */
-  constructor(property: Property, what: string, { detail = '', stack, entry, hung = false }: Circumstances = {}) {
+  constructor(property: Property, what: string, circumstances: Circumstances = {}) {
+    const { detail = '', stack, entry, hung = false, formerly } = circumstances;
     super(detail === '' ? what : `${what}: ${detail}`);
     this.property = property;
     // Shrinking may turn a batch into one entry, and the second write of a key into its only one.
@@ -66,6 +71,7 @@ export class Violation extends Error {
     this.symptom = `${property}: ${withoutIds(general)}`;
     this.kind = `${this.symptom}: ${withoutIds(detail)}`;
     this.pattern = patternOf(detail === '' ? general : `${general}: ${detail}`);
+    this.formerPattern = formerly && patternOf(formerly);
     this.detail = detail;
     this.storeStack = stack;
     this.entry = entry;

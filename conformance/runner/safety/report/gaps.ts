@@ -22,6 +22,8 @@ export interface Evidence {
   readonly untested: ReadonlySet<string>;
   /** Null: no crash state was looked for. */
   readonly crashCoverage: CrashCoverage | null;
+  /** A node keeps its own log, and has not shown it after a restart. */
+  readonly hidesLog: boolean;
   readonly searchedKeys: boolean;
   /** The scenarios that passed without reaching their state, with the first event of it that did not happen. */
   readonly unreached: readonly { readonly id: string; readonly missing: string }[];
@@ -53,6 +55,7 @@ const BEYOND_THE_PROFILE = [
   'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC',
   'races with background work that ends before the node is idle',
   'outages of a key service', 'I/O errors', 'downgrades', 'restores into another cluster',
+  'switching encryption off', 'restarts of a part of a node',
 ];
 const BEYOND_THE_PROFILE_BELOW_RAFT = [
   'integrity: below Raft, the suite could damage only plaintext entries, and never edits files',
@@ -104,7 +107,7 @@ export const gapLines = ({ adapter, run, profile }: Gaps): string[] => [
   ...profile.map((what) => what.includes(': ') ? what : `${what}: beyond the profile`),
 ];
 
-function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
+function optInsOf({ declared, crashCoverage, hidesLog }: Evidence): OptIn[] {
   const hasCrashed = (crashCoverage?.taken ?? 0) > 0;
   const all: [isOn: boolean | undefined, what: string, field: string][] = [
     [declared.encryptsState, 'plaintext in snapshots and files', 'encryptsState'],
@@ -118,7 +121,7 @@ function optInsOf({ declared, crashCoverage }: Evidence): OptIn[] {
       [declared[flag], what, field]),
     [crashCoverage !== null, 'crashes inside a call, loss of unsynced writes', '--crash all'],
     [!hasCrashed || declared.syncs, 'power loss', 'syncs'],
-    [crashCoverage?.hidesLog !== true, "entries that a crash loses from the store's own log", 'readLog'],
+    [!hidesLog && crashCoverage?.hidesLog !== true, 'entries that the store loses from its own log', 'readLog'],
     [!hasCrashed || !declared.snapshots || declared.ownSnapshot, "a crash that loses the store's own snapshot",
       'ownSnapshot'],
   ];

@@ -96,7 +96,8 @@ export type CaseResult = SafetyReport['cases'][number] & {
 };
 
 /** What a run has learnt, before it is put into words. */
-interface Outcome extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCoverage' | 'endedEarly'> {
+interface Outcome
+  extends Pick<Evidence, 'largeFiles' | 'foreignLinks' | 'untested' | 'crashCoverage' | 'endedEarly' | 'hidesLog'> {
   readonly hello: SafetyHello | null;
   readonly control: Evidence['control'] | null;
   readonly results: ReadonlyMap<string, CaseResult>;
@@ -204,8 +205,10 @@ export function statementOf(
   };
 }
 
-const propertyOfNote = (topic: CaseNote['topic']): Property =>
-  topic === 'refusal-after-restore' ? 'progress' : 'no-plaintext';
+function propertyOfNote(topic: CaseNote['topic']): Property {
+  if (topic === 'changed-entry') return 'no-lost-write';
+  return topic === 'refusal-after-restore' ? 'progress' : 'no-plaintext';
+}
 
 function notesInHeadline(notes: readonly CaseNote[]): string {
   if (notes.length === 0) return '';

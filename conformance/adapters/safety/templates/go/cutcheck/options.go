@@ -25,7 +25,8 @@ type Options struct {
 	// ReadIndex: Raft.Barrier waits only for the commit index and the no-op of the term.
 	ReadIndex bool
 	// KeepsRefusedSnapshots: the library saves the leader's snapshot before Restore, and keeps it if that fails. A
-	// start tries it first, and halts if Restore fails again and the node has no older snapshot.
+	// start tries it first, and halts if Restore fails again and the node has no older snapshot. The kit never deletes
+	// that older snapshot, but a library may: see the README of the glue for hashicorp/raft.
 	KeepsRefusedSnapshots bool
 
 	// Syncs: the store fsyncs all that it must not lose. --crash all then tests power loss too.
