@@ -22,31 +22,31 @@ export const profile = z.enum(['proposal', 'repaired']);
 export type Profile = z.infer<typeof profile>;
 
 const reason = z.string().min(1).describe('A published reason, or a name that `reasons` of the handshake maps to one.');
-const id = z.int().min(0).describe('Chosen by the runner; the reply repeats it.');
+const id = z.int().min(0).describe('The runner chooses this number. Repeat it in the reply.');
 
 // ── Requests ────────────────────────────────────────────────────────────────────────────────────────────────
 
 export const helloArgs = z.object({
-  protocol: z.object({ min: z.int().min(1), max: z.int().min(1) }).describe('The protocol numbers that the runner speaks.'),
-  suite: z.string().describe('Version of the suite.'),
-  digest: z.string().describe('Digest over the vectors and the spec of the suite.'),
+  protocol: z.object({ min: z.int().min(1), max: z.int().min(1) }).describe('The range of protocol versions that the runner supports.'),
+  suite: z.string().describe('The version of the suite.'),
+  digest: z.string().describe('A hash of the vectors and the spec of the suite.'),
   profile: profile.describe('The profile that this run judges.'),
-  seed: hex.describe('Seed of the run.'),
+  seed: hex.describe('The seed of the run. Derive simulated faults from it, so that a run can be repeated.'),
   dataRoot: z.string().describe('A directory for the adapter, removed after the run. The directories of nodes are below it.'),
   kek: hex.describe('The key-encryption key for the nodes of this run, 32 bytes. It is made for the run, and is no secret.'),
-  nodeIds: z.array(z.string()).describe('Raft ids of the nodes that the run may open. `node` of a request is one of them, or begins with one.'),
+  nodeIds: z.array(z.string()).describe('The raft ids of the nodes that the run may open. `node` of a request is one of them, or begins with one.'),
 }).meta({ id: 'HelloArgs' });
 
 export const vecArgs = z.object({
   format: z.string(),
   group: z.string(),
-  input: z.record(z.string(), z.unknown()).describe('As the group defines it. Long repetitions are written out.'),
+  input: z.record(z.string(), z.unknown()).describe('The input that docs/formats.md defines for the group. It is never abbreviated, even if the vector file is.'),
 }).meta({ id: 'VecArgs', description: 'One vector. The expectation and the id of the case are never sent.' });
 
 export const request = z.object({
   id,
   op: z.string().min(1).describe('`hello`, `vec`, `reset`, `bye`, or an operation of a node. If the adapter does not support an operation, it answers `unsupported`.'),
-  node: z.string().optional().describe('The raft id of the node, if the operation belongs to one. For a further Raft group also its name: `n1/b`.'),
+  node: z.string().optional().describe('The raft id of the node, if the operation belongs to one. If the node runs several Raft groups, the name of each further one follows a slash: `n1/b`.'),
   args: z.record(z.string(), z.unknown()),
 }).meta({ id: 'Request' });
 export type Request = z.infer<typeof request>;
@@ -54,29 +54,29 @@ export type Request = z.infer<typeof request>;
 // ── Replies ─────────────────────────────────────────────────────────────────────────────────────────────────
 
 export const helloReply = z.object({
-  protocol: z.int().min(1).describe('The highest number that both sides speak.'),
+  protocol: z.int().min(1).describe('The highest protocol version that both sides support.'),
   implementation: z.object({
     name: z.string().min(1), version: z.string().optional(), language: z.string().optional(), issues: z.string().optional(),
-  }).describe('What the adapter tests. `issues` is where its maintainers take reports.'),
+  }).describe('The store under test, as the report names it. `issues` is the address of its issue tracker.'),
   level: level.describe('The highest level that the adapter can answer.'),
   profile: profile.describe('The profile that the implementation claims.'),
-  formats: z.record(z.string(), z.array(vectorClass)).describe('The vector formats that it answers, each with its classes. All of them are required.'),
+  formats: z.record(z.string(), z.array(vectorClass)).describe('Maps each vector format that the adapter answers to its classes. The store must pass every one that you declare.'),
   caps: z.array(z.string()).default([]).describe(`Capabilities beyond the level: ${Object.keys({ ...CAPABILITIES, ...WAYS }).map((name) => `\`${name}\``).join(', ')}. Others are ignored.`),
   limits: z.object({
     maxLine: z.int().min(MIN_LINE).max(MAX_LINE).optional(), maxNodes: z.int().min(1).optional(),
-  }).default({}),
+  }).default({}).describe('The longest request line that the adapter can read, in bytes, and the most nodes that it can run.'),
   files: z.record(z.string(), z.string()).default({})
-    .describe(`Role of a file (${Object.keys(FILE_ROLES).map((name) => `\`${name}\``).join(', ')}) to its path below the directory of a node, or to a pattern with \`*\` and \`**\`.`),
+    .describe(`Maps each file role (${Object.keys(FILE_ROLES).map((name) => `\`${name}\``).join(', ')}) to its path below the directory of a node, or to a pattern with \`*\` and \`**\`.`),
   crashPoints: z.array(z.string()).default([]).describe('The points at which a node can crash on request. Put one after each effect that is visible on the disk.'),
-  choices: z.record(z.string(), z.string()).default({}).describe('For each clause that leaves a choice, the alternative of the implementation. The suite tests that one.'),
-  reasons: z.record(z.string(), z.string()).default({}).describe("The implementation's own error names to reasons of the table."),
+  choices: z.record(z.string(), z.string()).default({}).describe('For each clause that leaves a choice, name the alternative that your store implements. The suite tests only that one.'),
+  reasons: z.record(z.string(), z.string()).default({}).describe("Maps your store's own error names to the reasons of docs/reasons.md."),
   firstIndex: positiveU64.optional().describe('The index of the first entry that a new node accepts, if it is above 1.'),
   wire: z.literal('own').optional()
-    .describe('`own`: the log entries of the store have another layout than those of the suite, and the adapter translates them. Any reason is right then for an entry that does not open.'),
+    .describe('`own`: the log entries of the store have another layout than those of the suite, and the adapter translates them. The suite then accepts any reason for an entry that fails to decrypt.'),
   stateEncrypted: z.boolean().optional()
     .describe('True: the store encrypts its state too, from the cutover of the log on. The search for plaintext then needs no `sidecar` in `state`.'),
   exits: z.record(z.string().regex(/^[0-9]{1,3}$/), reason).optional()
-    .describe('Exit statuses with which the process refuses to start a node, each with the reason. Any other exit is a crash.'),
+    .describe('If your process exits when it refuses to start a node, map each such exit status to its reason. Any other exit counts as a crash.'),
   kit: z.object({
     name: z.string().min(1),
     reasons: z.array(z.string()).optional().describe('The kit refuses with these reasons, without asking the store.'),
@@ -92,27 +92,27 @@ export type HelloAnswer = z.input<typeof helloReply>;
 /** Verdict on one vector. */
 export const vecReply = z.object({
   result: z.enum(['valid', 'invalid', 'skip', 'halt']),
-  reasons: z.array(reason).default([]).describe('The cause first, then the errors that wrap it. Compared as a set.'),
+  reasons: z.array(reason).default([]).describe('List the root cause first, then the errors that wrap it. The suite compares them as a set, so a surplus reason fails too.'),
   observed: z.record(z.string(), z.unknown()).default({}).describe('The outputs of the group.'),
 }).meta({ id: 'VecReply' });
 export type VecReply = z.infer<typeof vecReply>;
 /** The same as an adapter writes it. */
 export type VecAnswer = z.input<typeof vecReply>;
 
-const reasonsOfNo = z.array(reason).min(1).describe('The cause first, then the errors that wrap it.');
+const reasonsOfNo = z.array(reason).min(1).describe('List the root cause first, then the errors that wrap it.');
 const text = z.string().optional();
 
 /** The six outcomes. */
 export const outcomes = {
-  ok: z.record(z.string(), z.unknown()).describe('Done. The fields depend on the operation.'),
-  refused: z.object({ reasons: reasonsOfNo, detail: text }).describe('The node refuses, and nothing happened. That is a correct answer.'),
+  ok: z.record(z.string(), z.unknown()).describe('The operation succeeded. The fields depend on the operation.'),
+  refused: z.object({ reasons: reasonsOfNo, detail: text }).describe('The node refused the operation, and changed nothing. Many checks expect this outcome.'),
   halted: z.object({
-    reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('Of `apply`: the entries before it.'), detail: text,
+    reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('In a reply to `apply`, the results of the entries before the halt.'), detail: text,
     trace: text,
   }).describe('The replica halted before the entry at this index.'),
   unsupported: z.object({ what: z.string() }).describe('The adapter does not support this. If the handshake declared it, that is a failure.'),
-  unknown: z.object({ detail: text }).describe('The node does not know whether it happened. Allowed for proposals, the cutover and calls of an operator.'),
-  fault: z.object({ message: z.string(), trace: text }).describe('The adapter itself failed. That is always a failure.'),
+  unknown: z.object({ detail: text }).describe('The node cannot tell whether the operation took effect, as after a failed log write. Use it only for proposals, the cutover and admin calls.'),
+  fault: z.object({ message: z.string(), trace: text }).describe('The adapter itself failed, which always fails the check. Put the stack trace into `trace`.'),
 };
 export type OutcomeKind = keyof typeof outcomes;
 

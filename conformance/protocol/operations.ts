@@ -17,8 +17,8 @@ const reason = z.string().min(1);
 /** The capabilities that this version asks of an adapter, beside its level. */
 export const CAPABILITIES = {
   'disk.dir': 'Nodes keep real files below the directory that `open` names. `files` says where.',
-  'disk.virtual': 'Nodes can also run on a disk of their own that loses what was not synced: `open` with `disk` "virtual", and `disk.list`, `disk.read`, `disk.write`, `disk.remove`.',
-  'disk.faults': 'The virtual disk can refuse to sync: `open` with `fails`.',
+  'disk.virtual': 'Nodes can also run on a simulated disk, which can lose data that was not fsynced: `open` with `disk` "virtual", and `disk.list`, `disk.read`, `disk.write`, `disk.remove`.',
+  'disk.faults': 'The virtual disk can make fsync fail: `open` with `fails`.',
   'start.options': 'Nodes can start with encryption off, with another KEK or none, and with members and raft groups: `open` with `as`.',
   'crash.points': 'Nodes crash at the points in `crashPoints`: `crash.arm`, `crash.disarm` and `crash.now`.',
   'snapshot.header': 'Nodes return the header of a snapshot taken now.',
@@ -26,7 +26,7 @@ export const CAPABILITIES = {
   'compact': 'Nodes remove the applied part of their log: `compact`.',
   'admin.enable': 'Nodes serve the admin RPCs `EnableRaftEnvelope` and `GetCapability`.',
   'admin': 'Nodes serve all eight admin RPCs, `members.add` and `sidecar.resync`. It implies `admin.enable`.',
-  'disk.failures': 'Writes of a node that runs can fail: `disk.fail` and `disk.heal`.',
+  'disk.failures': 'The adapter can make the disk writes of a running node fail: `disk.fail` and `disk.heal`.',
   'groups': 'A node runs several Raft groups in one process, each with its own log, keys and cutover: `open` with `group`.',
 } as const;
 export type Capability = keyof typeof CAPABILITIES;
@@ -41,8 +41,8 @@ export const hasCapability = (declared: readonly string[], capability: Capabilit
 /** Honest designs that differ from the usual one. An adapter declares them among its capabilities. No scenario needs them. */
 export const WAYS = {
   'text.encode': 'The adapter makes the payload of a client request from its text: `text.encode`. Otherwise it is `00` and the text in UTF-8.',
-  'members.kept': 'Nodes store their members and the number of Raft groups. `as` of `open` names them only when they change, and they hold until it names others.',
-  'call.outlives-term': 'A call of the cutover continues when its node loses the term. The suite then takes its steps to the end. If the call waits, its caller cancels.',
+  'members.kept': 'Nodes store their members and the number of Raft groups. The suite sends them in `as` of `open` only when they change, so keep the last values across restarts.',
+  'call.outlives-term': 'A cutover call keeps running after its node has lost the leadership. The suite then steps the call until it ends, and cancels it if it waits.',
 } as const;
 export type Way = keyof typeof WAYS;
 
@@ -52,8 +52,8 @@ export { CRASH_STATUS };
 export const FILE_ROLES = {
   sidecar: 'The sidecar.',
   identity: 'The file beside the sidecar that holds the identity of the log.',
-  log: 'The log: all files of its store.',
-  fsm: 'The state of the state machine: all files of its store.',
+  log: 'All files of the Raft log.',
+  fsm: 'All files of the state machine.',
 } as const;
 export type FileRole = keyof typeof FILE_ROLES;
 
@@ -67,40 +67,40 @@ export type DiskFault = (typeof DISK_FAULTS)[number];
 /** How a node is started. */
 export const startOptions = z.object({
   encryption: z.boolean().optional().describe('False: encryption is off.'),
-  kek: z.enum(['none', 'other']).optional().describe('`none`: no KEK is configured. `other`: a KEK that does not fit the keys of this run.'),
+  kek: z.enum(['none', 'other']).optional().describe('`none`: no KEK is configured. `other`: start with any KEK but that of `hello`.'),
   members: z.array(z.string().min(1)).optional().describe('The raft ids of all members of the group, this node among them. Empty: none are known.'),
-  groups: z.int().min(0).max(64).optional().describe('The number of Raft groups that share the sidecar. 1 if left out.'),
+  groups: z.int().min(0).max(64).optional().describe('The number of Raft groups that share the sidecar. The default is 1.'),
 }).meta({ id: 'StartOptions', description: 'Start options. Without them a node starts with encryption on, with the KEK of the run, and without a list of members.' });
 export type StartOptions = z.infer<typeof startOptions>;
 export const openArgs = z.object({
-  disk: z.enum(['dir', 'virtual']).describe('"dir": real files. "virtual": a disk of the node\'s own, empty at first, which it keeps until `reset`.'),
-  directory: z.string().describe('Only for this node. With "dir" the path of an existing directory below `dataRoot`. With "virtual" only a name.'),
+  disk: z.enum(['dir', 'virtual']).describe('With "dir", use real files. With "virtual", give the node a simulated disk, which starts empty and lasts until `reset`.'),
+  directory: z.string().describe('The data directory of this node. With "dir" it exists, below `dataRoot`. With "virtual" it is only a name.'),
   sync: z.boolean().describe('False: the scenario is not about the disk, so the node may skip fsync.'),
-  fails: z.enum(DISK_FAULTS).optional().describe('With "virtual", until the node is closed: no file in the directory of the sidecar can be synced ("file-sync"), or the directory itself cannot ("directory-sync"). All else works.'),
+  fails: z.enum(DISK_FAULTS).optional().describe('Make fsync fail on the virtual disk until the node is closed: for every file in the directory of the sidecar ("file-sync"), or for that directory itself ("directory-sync"). Everything else works.'),
   as: startOptions.optional(),
-  group: z.string().optional().describe('The Raft group of this replica. Left out: the first group of the node. For another one `node` of the requests is the raft id, `/` and this name.'),
+  group: z.string().optional().describe('The Raft group of this replica. It is absent for the first group of a node. Requests for any other group have a `node` such as `n1/b`.'),
 }).meta({ id: 'OpenArgs' });
 export const appendArgs = z.object({ entries: z.array(logEntry).min(1) }).meta({ id: 'AppendArgs' });
 export const commitArgs = z.object({ to: u64 }).meta({ id: 'CommitArgs' });
 export const applyArgs = z.object({
-  to: u64.optional().describe('Apply up to this index, but never above the commit index. Absent: up to the commit index.'),
+  to: u64.optional().describe('Apply up to this index, but never above the commit index. The default is the commit index.'),
   step: z.boolean().optional().describe('True: apply entries until one produces a result. Empty `results` mean that nothing is left.'),
 }).meta({ id: 'ApplyArgs' });
 export const crashArmArgs = z.object({
   point: z.string().describe('One of `crashPoints`.'),
   nth: z.int().min(1).describe('Crash when the point is reached this many times, counted from now.'),
-  power: z.boolean().optional().describe('True: the power fails too, and what was not synced is lost: all of it, or a part if `chance` is there. Only on a virtual disk.'),
-  chance: z.string().min(1).optional().describe('Only beside `power`. The loss is drawn from this text and the seed of the handshake, the same from the same: of what was not synced a part survives, as a disk may have it (in another order, or torn in the middle of a write). A node that knows no such loss loses all.'),
+  power: z.boolean().optional().describe('If true, simulate a power loss: drop all data that was not fsynced, or only some if `chance` is set. The suite sends it only for a virtual disk.'),
+  chance: z.string().min(1).optional().describe('With `power`, let a random part of the unsynced data survive, with reordered or torn writes. Seed that choice with this text and the seed of `hello`, so that it can be repeated. If your disk cannot lose only a part, drop everything.'),
 }).meta({ id: 'CrashArmArgs' });
 export const crashNowArgs = z.object({
-  power: z.boolean().optional().describe('True: the power fails too, and what was not synced is lost. Only on a virtual disk.'),
+  power: z.boolean().optional().describe('If true, simulate a power loss: drop all data that was not fsynced. The suite sends it only for a virtual disk.'),
 }).meta({ id: 'CrashNowArgs' });
-export const diskPathArgs = z.object({ path: z.string().describe('Below the directory of the node, with `/` between its parts.') }).meta({ id: 'DiskPathArgs' });
+export const diskPathArgs = z.object({ path: z.string().describe('The path is relative to the directory of the node, with `/` as separator.') }).meta({ id: 'DiskPathArgs' });
 /** What of a node can fail to be written. */
 export const WRITTEN = ['log', 'fsm', 'sidecar'] as const;
 export const diskFailArgs = z.object({
   what: z.enum(WRITTEN).describe('The role whose files cannot be written.'),
-  from: z.int().min(1).describe('1: the next write fails. 2: the next one is done, and the one after it fails.'),
+  from: z.int().min(1).describe('The first write that fails, counted from now. With 2, one more write succeeds.'),
 }).meta({ id: 'DiskFailArgs' });
 export const textArgs = z.object({ text: z.string() }).meta({ id: 'TextEncodeArgs' });
 export const diskWriteArgs = diskPathArgs.extend({ data: hex }).meta({ id: 'DiskWriteArgs' });
@@ -110,19 +110,19 @@ export const diskWriteArgs = diskPathArgs.extend({ data: hex }).meta({ id: 'Disk
 /** The result of applying one entry. */
 export const applied = z.object({
   index: u64,
-  outcome: z.enum(['apply', 'skip', 'drop', 'reapply']).describe('`apply`: the state machine got it. `skip`: passed over, and applied from now on. `drop`, `reapply`: it was applied before; the state machine did not get it again, or did.'),
+  outcome: z.enum(['apply', 'skip', 'drop', 'reapply']).describe('`apply`: the state machine got the entry. `skip`: it did not, but the applied index advanced, as for a no-op. `drop`: the entry was applied before, and is ignored. `reapply`: it was applied before, and the state machine got it again.'),
   refused: z.array(reason).optional().describe('The reasons, if the state machine refused it with an ordinary error.'),
 }).meta({ id: 'Applied' });
 export type AppliedMessage = z.infer<typeof applied>;
 
 export const openReply = z.object({
-  results: z.array(applied).optional().describe('The entries that the start applied again. Only entries that were applied before.'),
+  results: z.array(applied).optional().describe('If your start replays entries, list their results. It may replay only entries that were applied before.'),
   crashed,
 }).meta({ id: 'OpenReply' });
-export const appendReply = z.object({ last: u64.optional().describe('Index of the last entry of the log.'), crashed }).meta({ id: 'AppendReply' });
+export const appendReply = z.object({ last: u64.optional().describe('The index of the last entry of the log.'), crashed }).meta({ id: 'AppendReply' });
 export const applyReply = z.object({
   applied: u64.optional().describe('The applied index afterwards.'),
-  results: z.array(applied).default([]).describe('In the order of the log. Empty if there was nothing to apply. A `drop` may be left out.'),
+  results: z.array(applied).default([]).describe('List one result for each entry, in log order. You may leave out those with the outcome `drop`.'),
   crashed,
 }).meta({ id: 'ApplyReply' });
 export const compactReply = z.object({ through: u64.optional().describe('The applied index: the log was removed up to here.'), crashed }).meta({ id: 'CompactReply' });
@@ -131,15 +131,15 @@ export const headerReply = z.object({ header: hex }).meta({ id: 'SnapshotHeaderR
 /** What a node says of itself. Members that a node does not know are left out, never null; checks that need them then fail as unsupported. */
 export const stateReply = z.object({
   applied: u64,
-  cutover: u64.describe('The cutover index that the node uses. "0" is none.'),
-  wrap: z.boolean().describe('The wrap switch.'),
+  cutover: u64.describe('The cutover index that the node uses, or "0" before the cutover.'),
+  wrap: z.boolean().describe('The wrap switch: true if the node would encrypt a proposal now.'),
   halted: z.array(reason).nullable().describe('The reasons for which the node halted, or null.'),
-  sidecar: z.object({ index: u64, cutover: u64, storage: z.boolean(), storage_cutover: u64 }).nullable().describe('The content of the file, or null if there is none.'),
+  sidecar: z.object({ index: u64, cutover: u64, storage: z.boolean(), storage_cutover: u64 }).nullable().describe('What the sidecar on disk records, or null if there is none: its applied index, its cutover index, whether the storage envelope is active, and since which index.'),
   keys: z.array(z.object({ id: u32, purpose: z.enum(['storage', 'raft']), epoch: u16, loaded: z.boolean(), active: z.boolean() })).describe('The keys in the sidecar, by ascending id. `loaded` says whether the node has the key in memory.'),
-  epochs: z.object({ storage: u16, raft: u16 }).describe('The epochs of this run of the process.'),
-  registry: z.array(z.object({ dek_id: u32, full_node_id: u64, first_seen: u16, last_seen: u16 })).describe('By ascending dek_id, then by the low 16 bits of full_node_id.'),
-  lease_ms: u64.describe('The lease ceiling.'),
-  log: z.object({ first: u64, last: u64, commit: u64 }).describe('First and last index of the log ("0" if it is empty) and the commit index. After a snapshot `first` is the next index, and `last` is at least the index of the snapshot.'),
+  epochs: z.object({ storage: u16, raft: u16 }).describe('The epochs that the node puts into its nonces now.'),
+  registry: z.array(z.object({ dek_id: u32, full_node_id: u64, first_seen: u16, last_seen: u16 })).describe('The rows of the writer registry. Sort them by dek_id, then by the low 16 bits of full_node_id.'),
+  lease_ms: u64.describe('The lease ceiling: the highest lease that the state machine has seen, in milliseconds.'),
+  log: z.object({ first: u64, last: u64, commit: u64 }).describe('The first and last index of the log ("0" if it is empty) and the commit index. After a snapshot `first` is the next index, and `last` is at least the index of the snapshot.'),
   chain: hex.describe('A hash over all payloads that the state machine got. docs/operations.md defines it.'),
   ...leaderState,
 }).partial().required({ applied: true }).meta({ id: 'StateReply' });
@@ -147,31 +147,31 @@ export type StateMessage = z.infer<typeof stateReply>;
 
 const reached = z.object({ reached: z.boolean() }).meta({ id: 'CrashDisarmReply' });
 const diedNow = z.object({ crashed }).meta({ id: 'CrashNowReply' });
-const paths = z.object({ paths: z.array(z.string()).describe('In any order.') }).meta({ id: 'DiskListReply' });
+const paths = z.object({ paths: z.array(z.string()).describe('The order does not matter.') }).meta({ id: 'DiskListReply' });
 const payload = z.object({ data: hex.describe('The payload with its first byte, as the state machine gets it.') }).meta({ id: 'TextEncodeReply' });
 const content = z.object({ data: hex.nullable() }).meta({ id: 'DiskReadReply' });
 
 /** The operations by name: arguments, members of `ok`, the level or capability that they need, and what they do. */
 export const operations = {
-  'open': { args: openArgs, ok: openReply, needs: 'L1', about: 'Start the node from its directory. It applies nothing, and knows of no commit index. If it cannot start, it refuses with the reason.' },
+  'open': { args: openArgs, ok: openReply, needs: 'L1', about: 'Start the node from its directory. Apply no new entry before the suite sends `commit` and `apply`. If the node cannot start, answer `refused` with the reason.' },
   'close': { args: noArgs, ok: nothing, needs: 'L1', about: 'Stop the node cleanly, also a halted one. If it is not open, answer `ok`.' },
-  'append': { args: appendArgs, ok: appendReply, needs: 'L1', about: 'Put entries into the log. They are durable when the node answers. They overwrite what is not committed, from the first given index on.' },
+  'append': { args: appendArgs, ok: appendReply, needs: 'L1', about: 'Truncate the uncommitted part of the log from the first given index on, and append these entries. They must be durable before you answer.' },
   'commit': { args: commitArgs, ok: nothing, needs: 'L1', about: 'Set the commit index. The suite sends it again after every `open`.' },
   'apply': { args: applyArgs, ok: applyReply, needs: 'L1', about: 'Apply committed entries. If the node halts, it answers `halted` with the index, and with the `results` before it.' },
-  'state': { args: noArgs, ok: stateReply, needs: 'L1', about: 'The state of the node, also of a halted one. All fields but `applied` are optional.' },
-  'snapshot.header': { args: noArgs, ok: headerReply, needs: 'snapshot.header', about: 'The first bytes of a snapshot taken now.' },
+  'state': { args: noArgs, ok: stateReply, needs: 'L1', about: 'Report the state of the node, even if it has halted. All fields but `applied` are optional.' },
+  'snapshot.header': { args: noArgs, ok: headerReply, needs: 'snapshot.header', about: 'Return the header that a snapshot would have if the node took one now.' },
   'compact': { args: noArgs, ok: compactReply, needs: 'compact', about: 'Remove the log up to the applied index, durably. The node keeps a snapshot instead. Later entries stay.' },
-  'text.encode': { args: textArgs, ok: payload, needs: 'text.encode', about: 'The payload of a client request with this text. The node need not be open. Put the text into a value, not into a key: the suite searches the disk for it, and keys stay readable.' },
+  'text.encode': { args: textArgs, ok: payload, needs: 'text.encode', about: 'Build the payload of a client request that contains this text. The node need not be open. Put the text into a value, not into a key: the suite searches the disk for it, and keys stay readable.' },
   ...leaderOperations,
   ...adminOperations,
-  'crash.arm': { args: crashArmArgs, ok: nothing, needs: 'crash.points', about: `Crash at a point. The node need not be open yet.` },
+  'crash.arm': { args: crashArmArgs, ok: nothing, needs: 'crash.points', about: `Arm a crash point, so that the node crashes when it gets there. The node need not be open yet.` },
   'crash.disarm': { args: noArgs, ok: reached, needs: 'crash.points', about: 'Disarm the point, and say whether this process has reached it.' },
   'crash.now': { args: crashNowArgs, ok: diedNow, needs: 'crash.points', about: `Crash now. On real files the process exits and does not answer. Afterwards nothing is armed.` },
-  'disk.list': { args: noArgs, ok: paths, needs: 'disk.virtual', about: 'The paths of all files on the virtual disk of the node, below its directory.' },
-  'disk.read': { args: diskPathArgs, ok: content, needs: 'disk.virtual', about: 'The bytes of a file, or null if there is none.' },
+  'disk.list': { args: noArgs, ok: paths, needs: 'disk.virtual', about: 'List all files on the virtual disk of the node, relative to its directory.' },
+  'disk.read': { args: diskPathArgs, ok: content, needs: 'disk.virtual', about: 'Return the bytes of a file, or null if there is none.' },
   'disk.write': { args: diskWriteArgs, ok: nothing, needs: 'disk.virtual', about: 'Write a file, durably, while the node is closed. Make missing directories.' },
-  'disk.fail': { args: diskFailArgs, ok: nothing, needs: 'disk.failures', about: 'Writes to these files fail from now on, or after some more. A failed write changes nothing. Reads work. The node continues to run.' },
-  'disk.heal': { args: noArgs, ok: nothing, needs: 'disk.failures', about: 'All writes work again. The node may be open or closed.' },
+  'disk.fail': { args: diskFailArgs, ok: nothing, needs: 'disk.failures', about: 'Make the writes to the files of one role fail, until `disk.heal`. A failed write changes nothing, and reads still work. Do not stop the node.' },
+  'disk.heal': { args: noArgs, ok: nothing, needs: 'disk.failures', about: 'Let all writes succeed again. The node may be open or closed.' },
   'disk.remove': { args: diskPathArgs, ok: nothing, needs: 'disk.virtual', about: 'Remove a file, durably, while the node is closed. A missing file is no error.' },
 } as const satisfies Readonly<Record<string, { readonly args: z.ZodType; readonly ok: z.ZodType; readonly needs: 'L1' | 'L2' | Capability | Way; readonly about: string }>>;
 export type OperationName = keyof typeof operations;

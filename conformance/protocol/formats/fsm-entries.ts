@@ -20,23 +20,23 @@ const setup = z.strictObject({
   has_key_store: z.boolean(),
   has_sidecar_path: z.boolean(),
   document: z.string().nullable().describe('The text of the sidecar when the node starts. `null`: there is no file.'),
-  document_later: z.string().optional().describe('The text that replaces it after the start.'),
+  document_later: z.string().optional().describe('After the start, replace the sidecar with this text.'),
   rows: z.array(registryRow).max(64),
-  store_fault: z.enum(['read', 'write']).optional().describe('Every read of the registry fails, or every write.'),
+  store_fault: z.enum(['read', 'write']).optional().describe('Make every read of the registry fail, or every write.'),
   preloaded: loadedKeys,
   storage_epoch: u16.describe('The epoch of this run under the storage key.'),
   raft_epoch: u16,
-  installer: z.enum(['none', 'accepts', 'refuses']).describe('`refuses`: it refuses every call, without a reason of the table.'),
-}).meta({ id: 'ApplierSetup', description: 'The parts of a node, with their content.' });
+  installer: z.enum(['none', 'accepts', 'refuses']).describe('The test double for the callback that turns wrapping on. With `refuses`, it fails every call with an error that has no published reason.'),
+}).meta({ id: 'ApplierSetup', description: 'The node to build. Leave out each part whose `has_…` field is false.' });
 
 export type ApplierSetup = z.infer<typeof setup>;
 export type RowFields = z.infer<typeof registryRow>;
 
 const step = z.strictObject({
-  raft_index: u64.describe('0: the index is not known.'),
+  raft_index: u64.describe('The index of the entry, or 0 if the state machine is not told it.'),
   clock: z.string().regex(/^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]Z$/)
     .describe('The time of the clock of the node, UTC.'),
-  entry: hex.describe('With its opcode byte.'),
+  entry: hex.describe('The payload, including its opcode byte.'),
 });
 
 const stepOutcome = z.object({
@@ -44,7 +44,7 @@ const stepOutcome = z.object({
   reasons: z.array(z.string()).optional(),
   installer_calls: z.array(z.object({ cutover_index: u64, raft_dek_id: u32 })).describe('The calls of the installer in this step.'),
   cached_has_storage_dek: z.boolean(),
-  cached_storage_dek_id: u32.describe('0: the view of the node has none.'),
+  cached_storage_dek_id: u32.describe('The active storage key that the node has in memory after this step, or 0.'),
   cached_storage_active: z.boolean(),
 });
 
@@ -65,10 +65,10 @@ export const fsmEntries = format('fsm-entries', 'Encryption entries of the state
   'first-byte': group(
     'Give a payload to a state machine whose applier is a test double. The result is `halt` if the state machine demands a halt, and `invalid` if it refuses with an ordinary error.',
     {
-      payload: hex.describe('With its opcode byte.'),
+      payload: hex.describe('The payload, including its opcode byte.'),
       raft_index: u64,
-      applier: z.enum(['none', 'recording', 'failing']).describe('`none`: there is no applier. `recording`: it accepts everything. `failing`: it refuses everything, without a reason of the table.'),
-      start_lease_ms: u64.describe('The lease ceiling at first.'),
+      applier: z.enum(['none', 'recording', 'failing']).describe('`none`: there is no applier. `recording`: it accepts everything. `failing`: it refuses everything, with an error that has no published reason.'),
+      start_lease_ms: u64.describe('The lease ceiling before the payload.'),
     },
     {
       handed: handed.nullable().describe('The call of the applier. `null`: there was none.'),
@@ -77,13 +77,13 @@ export const fsmEntries = format('fsm-entries', 'Encryption entries of the state
       kv_write: z.boolean().describe('Whether a request has written something.'),
     }),
   'applier-script': group(
-    'Start a node with the given parts, and give entries to its state machine, up to the first halt. Answer all outputs after a halt too.',
+    'Start a node with the given parts, and give entries to its state machine, up to the first halt. Answer all outputs after a halt too. A repaired node takes its replicated keys from `document`, and reports a rejected entry as `apply`.',
     { setup, steps: z.array(step).max(64) },
     {
-      construction: z.literal('refused').describe('The node does not start. Then this is the only output.'),
+      construction: z.literal('refused').describe('Return only this field if the node does not start.'),
       outcomes: z.array(stepOutcome),
       sidecar: z.string().nullable().describe('The text of the sidecar afterwards. `null`: there is no file.'),
-      rows: z.array(registryRow).describe('By ascending key.'),
-      loaded: z.array(loadedKey).describe('By ascending id.'),
+      rows: z.array(registryRow).describe('The registry rows afterwards, by ascending key.'),
+      loaded: z.array(loadedKey).describe('The keys in memory afterwards, by ascending id.'),
     }),
 });

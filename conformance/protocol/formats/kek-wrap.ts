@@ -8,12 +8,12 @@ const unwrap = { kek: hex, wrapped: hex };
 export const kekWrap = format('kek-wrap', 'Data keys wrapped under the key-encryption key.', {
   'file-checks': fileGroup('Load a key-encryption key from the file at a path, or refuse the file.', {
     input: z.strictObject({ path }),
-    observed: { provider_name: z.string().describe('`file:` and the path, exactly as given.') },
+    observed: { provider_name: z.string().describe('Return `file:` followed by the path, exactly as given.') },
     laid: z.strictObject({
       path: z.string().regex(/^[\w-][\w.-]*$/),
       kind: z.enum(['file', 'directory', 'fifo', 'symlink', 'nothing']).describe('`symlink`: a link to a file.'),
       content: hex.optional(),
-      mode: mode.optional().describe('Of the file. If it is a link, of its target.'),
+      mode: mode.optional().describe('The permissions of the file, or of the target of the link.'),
     }),
   }),
   'unwrap': group('Unwrap a data key.', unwrap, { dek: hex }),

@@ -16,25 +16,25 @@ const wrapperOperation = z.discriminatedUnion('op', [
 export type WrapperOperation = z.infer<typeof wrapperOperation>;
 
 export const raftEnvelope = format('raft-envelope', 'The form of a payload after the cutover, with the nonces and node ids that it needs.', {
-  'aad': group('The additional data.', { version: u8, key_id: u32 }, { aad: hex }),
+  'aad': group('Build the additional authenticated data of an envelope.', { version: u8, key_id: u32 }, { aad: hex }),
   'wrap': group('Wrap a payload.', wrap, { envelope: hex }),
-  'wrap-rejects': group('Refuse to wrap.', wrap, { envelope: hex }),
+  'wrap-rejects': group('Refuse to wrap with an invalid key id or nonce.', wrap, { envelope: hex }),
   'unwrap': group('Unwrap a payload.', unwrap, { payload: hex }),
-  'unwrap-rejects': group('Refuse to unwrap. `keys: []` is a cipher with an empty key store.', unwrap, { payload: hex }),
-  'nonce': group('Make a nonce factory with the counter `consumed_before`, and call it. Each call has one outcome. The case itself is valid.',
+  'unwrap-rejects': group('Refuse an envelope that does not unwrap. `keys: []` is a cipher with an empty key store.', unwrap, { payload: hex }),
+  'nonce': group('Make a nonce factory with the counter `consumed_before`, and call it `calls` times. Return one outcome for each call. The result of the case is `valid`, even if a call is refused.',
     { node_id16: u16, local_epoch: u16, consumed_before: u64, calls: z.int().min(0).max(10_000) },
     { outcomes: z.array(outcome({ nonce: hex.optional() })) }),
   'node-id': group('Derive the ids of a node from its raft id.', { raft_id: z.string() },
     { full_node_id: u64, full_node_id_hex: hex, node_id16: u16 }),
-  'proposal-wrapping': group('The wrapper of one node, from its start on. Each operation has one outcome. The result is `invalid` if the node does not start.', {
-    raft_id: z.string(), raft_epoch: u16.describe('Of this run.'), keys: loadedKeys,
-    start_cutover: u64.describe('0: there is none.'), start_raft_dek_id: u32.describe('0: there is none.'),
+  'proposal-wrapping': group('Start the part of a node that wraps proposals, and run the operations on it. Return one outcome for each. The result is `invalid` if the node does not start.', {
+    raft_id: z.string(), raft_epoch: u16.describe('The raft epoch that the node has started with.'), keys: loadedKeys,
+    start_cutover: u64.describe('The cutover index at the start, or 0.'), start_raft_dek_id: u32.describe('The active raft key at the start, or 0.'),
     commits: z.enum(['unset', 'known', 'unknown']).describe('The answer of the registry when a key is installed. `known`: the registration of this run has committed.'),
     operations: z.array(wrapperOperation).max(64).optional(),
   }, {
     outcomes: z.array(outcome({
-      dispatch_cutover: u64.describe('Entries above this index are unwrapped from now on. 18446744073709551615: none is.'),
-      sent: z.enum(['clear', 'sealed']).optional().describe('Of a proposal: the form of the payload. `clear` is plaintext, `sealed` is wrapped.'),
+      dispatch_cutover: u64.describe('Entries above this index are unwrapped from now on. Before the cutover, return 18446744073709551615.'),
+      sent: z.enum(['clear', 'sealed']).optional().describe('For `propose`, say whether the payload was sent in plaintext (`clear`) or wrapped (`sealed`).'),
       envelope: hex.optional(),
     })),
   }),

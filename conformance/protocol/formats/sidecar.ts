@@ -4,8 +4,8 @@ import { hex, loadedKey, loadedKeys, mode, path, u16, u32, u64 } from '../values
 import { fileGroup, format, group } from './format.js';
 
 const entry = z.object({
-  purpose: z.string().describe('Any text.'),
-  wrapped: hex.nullable().describe('`null` means that there is none. That is not the same as empty.'),
+  purpose: z.string().describe('The purpose as written, which may be invalid.'),
+  wrapped: hex.nullable().describe('The wrapped key. Keep `null` apart from empty bytes.'),
   created: z.string(),
   local_epoch: u16,
 }).meta({ id: 'SidecarEntry', description: 'One data key of a sidecar.' });
@@ -17,7 +17,7 @@ export const sidecarState = z.object({
   storage_envelope_cutover_index: u64,
   raft_envelope_cutover_index: u64,
   active: z.object({ storage: u32, raft: u32 }),
-  keys: z.record(z.string(), entry).nullable().describe('By key id, exactly as written. `null` means that there is no map. That is not the same as empty.'),
+  keys: z.record(z.string(), entry).nullable().describe('Maps each key id, exactly as written, to its entry. Keep `null` apart from an empty map.'),
 }).meta({ id: 'SidecarState', description: 'The content of a sidecar.' });
 
 /** A file, as its text or, where that is not UTF-8, as its bytes; and what else a group takes. */
@@ -55,10 +55,10 @@ export const sidecar = format('sidecar', 'The sidecar: its text, its validation,
   'read-accepts': group('Read a document, and write its state again.', document, read),
   'read-rejects': group('Refuse a document because of its text, its version, an entry or an active id.', document, read),
   'json-rules': group(
-    'Read a document, or refuse it, by the rules of JSON. For what the choice `base/sidecar-json` covers, the declared alternative binds.', document, read),
+    'Read a document, or refuse it, by the rules of JSON. Where `base/sidecar-json` leaves a choice, the suite expects the alternative that you declared.', document, read),
   'hydrate': group('Unwrap every key of a sidecar, and set it in a key store. `loaded` is the key store afterwards, by ascending id.',
     file({ kek: hex, preloaded: loadedKeys.describe('The keys that the key store has at first.') }), { loaded: z.array(loadedKey) }),
-  'file-state': fileGroup('Read the sidecar at a path without a readable one. Answer `not_found` with the refusal.', {
+  'file-state': fileGroup('Try to read a sidecar that is missing or unreadable. Refuse, and return `not_found` too.', {
     input: z.strictObject({ path }),
     observed: { not_found: notFound },
     laid: z.strictObject({ at_path: z.enum(['nothing', 'directory', 'parent directory missing']) }),
@@ -70,7 +70,7 @@ export const sidecar = format('sidecar', 'The sidecar: its text, its validation,
     seen: { after: z.array(after).describe('The content of the directory afterwards, by name.') },
   }),
   'bump-epoch': fileGroup('Raise the epoch of one key in the sidecar at a path by 1. A refusal leaves the file as it was.', {
-    input: z.strictObject({ path: path.or(z.literal('')).describe('Empty: there is no path.'), ...u32Id }),
+    input: z.strictObject({ path: path.or(z.literal('')).describe('An empty text means that no path is configured.'), ...u32Id }),
     observed: { local_epoch: u16.describe('The new epoch.'), not_found: notFound },
     laid: z.union([file(u32Id), z.strictObject({ path: z.literal(''), ...u32Id }), z.strictObject({ at_path: z.enum(['nothing', 'directory']), ...u32Id })]),
     seen: { text: z.string().describe('The text of the file afterwards.') },

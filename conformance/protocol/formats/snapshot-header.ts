@@ -6,7 +6,7 @@ import { fileGroup, format, group } from './format.js';
 const stream = {
   kind: z.enum(['v1', 'v2', 'headerless', 'unknown']).optional().describe('The kind of header. It is for human readers, not for the adapter.'),
   stream: hex,
-  source_fails: z.boolean().optional().describe('True: the source fails after these bytes instead of ending.'),
+  source_fails: z.boolean().optional().describe('If true, make the read after these bytes fail with an I/O error, instead of ending the stream.'),
 };
 const header = {
   ceiling_ms: u64,
@@ -24,9 +24,9 @@ export const snapshotHeader = format('snapshot-header',
   'read-rejects': group('Refuse a stream whose header is cut short or unusable, or whose source fails.', stream, header),
   'write': group('Take snapshots one after the other in one run, and return their headers.',
     {
-      has_source: z.boolean().describe('Whether the node has a source for the cutover index.'),
+      has_source: z.boolean().describe('Whether the snapshot writer has a source for the cutover index, such as a function that reads the sidecar.'),
       snapshots: z.array(z.strictObject({
-        ceiling_ms: u64, cutover: u64.optional().describe('The answer of the source at this moment. Absent: there is no source.'),
+        ceiling_ms: u64, cutover: u64.optional().describe('The index that the source returns for this snapshot. It is absent if there is no source.'),
       })).max(64),
     },
     { headers: z.array(hex) }),
@@ -36,8 +36,8 @@ export const snapshotHeader = format('snapshot-header',
     {
       header: hex,
       inner_ok: z.boolean().describe('Whether the store stream after the header is usable.'),
-      start_ceiling_ms: u64.describe('The lease ceiling at first.'),
-      start_cutover: u64.describe('The restored cutover index at first.'),
+      start_ceiling_ms: u64.describe('The lease ceiling before the restore.'),
+      start_cutover: u64.describe('The cutover index that an earlier restore has left.'),
     },
     {
       ceiling_ms: u64,
@@ -56,7 +56,7 @@ export const snapshotHeader = format('snapshot-header',
       z.strictObject({ operation: z.literal('write'), path, payload: hex }),
       z.strictObject({ operation: z.literal('verify'), path, token_crc32c: token }),
     ]),
-    observed: { file_name: z.string(), crc32c: u32.describe('Of the written payload.') },
+    observed: { file_name: z.string(), crc32c: u32.describe('For `write`, return the checksum of the payload.') },
     laid: z.discriminatedUnion('operation', [
       nameOf,
       z.strictObject({ operation: z.literal('write'), payload: hex }),

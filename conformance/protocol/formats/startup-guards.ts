@@ -7,27 +7,27 @@ const row = hex.nullable().describe('The value of the registry row under this ke
 const document = z.string().nullable().describe('The text of the sidecar. `null`: there is no file.');
 const enabled = z.boolean().describe('Whether encryption is on.');
 const hasPath = z.boolean().describe('Whether a path for the sidecar is configured.');
-const kek = hex.nullable().describe('`null`: the KEK is not loaded.');
+const kek = hex.nullable().describe('The KEK, or `null` if none is loaded.');
 const sidecarPath = path.nullable().describe('Path of the sidecar, which need not exist. `null`: no path is configured.');
 const logged = z.array(z.strictObject({ index: u64, type: z.enum(['normal', 'conf-change']), data: hex })).max(64);
-const log = { compacted_through: u64.optional().describe('The log begins after this index.'), log: logged.nullable().optional().describe('`null`: there is none.') };
+const log = { compacted_through: u64.optional().describe('The log begins after this index.'), log: logged.nullable().optional().describe('The entries of the log, or `null` if there is no log. An empty range needs none.') };
 const runtime = z.boolean().describe('Whether this process runs the Raft group. If not, there is nothing to check.');
 const machine = z.enum(['reports', 'cannot-report', 'absent']).describe('Whether the state machine can say which cutover index it restored.');
 
 export const startupGuards = format('startup-guards', 'The guards that refuse a start: each alone, and some of them in their order.', {
   'epoch-against-registry': group(
     'Compare the epoch of the active storage key with the registry row of the node. The result of the case is that of `before_bump`.',
-    { dek_id: u32, full_node_id: u64, local_epoch: u16, row, storage_envelope_active: z.boolean(), store_fault: z.boolean().optional().describe('The registry cannot be read.') },
+    { dek_id: u32, full_node_id: u64, local_epoch: u16, row, storage_envelope_active: z.boolean(), store_fault: z.boolean().optional().describe('If true, make every read of the registry fail.') },
     {
-      before_bump: outcome({}).describe('Before the epoch of this start is raised.'),
-      after_replay: outcome({}).describe('The same epoch, after the start has raised it.'),
+      before_bump: outcome({}).describe('The verdict of step 8 of the start, which allows an epoch equal to that of the row.'),
+      after_replay: outcome({}).describe('The verdict of step 11, which refuses an equal epoch. Use `local_epoch` as it is, without adding 1.'),
       strict: outcome({}).describe('The verdict of the exported function of elastickv: as `after_replay`, but the row of another node counts as missing.'),
     }),
-  'node-id-collision': group('Find two different node ids with the same low 16 bits.', { full_node_ids: z.array(u64).max(64) }, {}),
+  'node-id-collision': group('Refuse if there are two different node ids with the same low 16 bits.', { full_node_ids: z.array(u64).max(64) }, {}),
   'member-collision': group(
-    'The same for members by their names. An empty name is not a member. A process without a Raft group has no members.',
+    'Derive the node ids from the names of the members, and refuse if two collide. An empty name is not a member. A process without a Raft group has no members.',
     { groups: z.int().min(0).max(64), members: z.array(z.string()).max(64) }, {}),
-  'start': fileGroup('The guards from the flag to the file system, in their order.', {
+  'start': fileGroup('Run steps 3 to 6 of the start in their order, from the encryption flag to the probe of the file system.', {
     input: z.strictObject({ enabled, path: sidecarPath, key_source: z.boolean().describe('Whether a KEK is configured.'), kek }),
     observed: {},
     laid: z.strictObject({
@@ -39,50 +39,50 @@ export const startupGuards = format('startup-guards', 'The guards that refuse a 
   }),
   'cutover-against-snapshot-stream': group(
     'Compare the header of the newest snapshot with the sidecar.',
-    { sidecar_cutover: u64.describe('0: the sidecar records none, or does not exist.'), stream: hex.describe('The beginning of the snapshot.') }, {}),
+    { sidecar_cutover: u64.describe('The cutover index of the sidecar, or 0 if it has none or does not exist.'), stream: hex.describe('The beginning of the snapshot.') }, {}),
   'cutover-against-restored': group(
     'Compare the cutover index that the state machine restored with the sidecar.',
     { document, enabled, path: hasPath, restored: u64, runtime, state_machine: machine }, {}),
   'sidecar-behind-log-start': group(
-    'The guards for a lagging sidecar and for the restored cutover index, one after the other.',
+    'Run steps 12 and 13 of the start: the guard for a lagging sidecar, then that for the restored cutover index.',
     {
       applied_index: u64, document, enabled, path: hasPath, restored: u64, runtime,
       engine: z.boolean().describe('Whether there is a Raft core that can be asked for the log.'),
-      scan: z.enum(['hit', 'no-hit', 'fails', 'absent']).describe('The result of a search of the entries.'),
+      scan: z.enum(['hit', 'no-hit', 'fails', 'absent']).describe('Make the search for key changes find one (`hit`), find none, or fail. With `absent`, the log cannot be searched.'),
       earlier_error: z.boolean().describe('True: an earlier step of this start has refused.'),
     }, {}),
-  'load-epochs': fileGroup('The steps of a start from the guard for the recorded cutover to the raised epochs.', {
+  'load-epochs': fileGroup('Run steps 9 and 10 of the start: check the recorded cutover, load the keys, and raise the epochs.', {
     input: z.strictObject({ enabled, path: sidecarPath, groups: z.int().min(0).max(64).describe('The number of Raft groups that share the sidecar.'), kek, raft_id: z.string() }),
     observed: {
-      wired: z.boolean().describe('Whether the node encrypts anything.'),
+      wired: z.boolean().describe('Whether encryption is set up: it is on, and the node has a KEK and a path for its sidecar.'),
       storage_epoch: u16, raft_epoch: u16,
       first_storage_nonce: hex, first_raft_nonce: hex,
-      dispatch_cutover: u64.describe('Entries above this index are unwrapped. 18446744073709551615: none is.'),
+      dispatch_cutover: u64.describe('Entries above this index are unwrapped. Before the cutover, return 18446744073709551615.'),
       wraps_proposals: z.boolean(),
-      loaded_key_ids: z.array(u32).describe('Answer it with a refusal too, if the keys were loaded before.'),
-      cached_has_storage_dek: z.boolean(), cached_storage_dek_id: u32.describe('0: there is none.'), cached_storage_active: z.boolean(),
+      loaded_key_ids: z.array(u32).describe('The ids of the keys in memory, in ascending order. Always return it, also with a refusal, and as `[]` if no key was loaded.'),
+      cached_has_storage_dek: z.boolean(), cached_storage_dek_id: u32.describe('The active storage key that the node has in memory, or 0.'), cached_storage_active: z.boolean(),
     },
     laid: z.strictObject({ document, enabled, path: hasPath, groups: z.int().min(0).max(64), kek: kek.optional(), raft_id: z.string() }),
     seen: { sidecar: z.string().nullable().describe('The text of the file afterwards.') },
   }),
   'raft-epoch-against-registry': group(
-    'Compare the raft epoch of this run with the registry row of the active raft key.',
-    { active_raft_dek_id: u32, cutover: u64.describe('0: none is recorded.'), raft_epoch: u16, raft_id: z.string(), row }, {}),
+    'Compare the raft epoch of this run with the registry row of the active raft key. Without a cutover or a raft key, the result is `valid`.',
+    { active_raft_dek_id: u32, cutover: u64.describe('The recorded cutover index, or 0.'), raft_epoch: u16, raft_id: z.string(), row }, {}),
   'process-start-registration': group(
-    'Decide whether this run must register before it encrypts its first value.',
-    { active_storage_dek_id: u32.describe('0: none.'), local_epoch: u16, raft_id: z.string(), row, storage_envelope_active: z.boolean(), wired: z.boolean().describe('Whether the node encrypts anything.') },
+    'Run step 15 of the start: compare the storage epoch with the last one in the row, where a missing row counts as 0. Skip the comparison, and return false for `registered` and `waits`, unless the node is wired, has a storage key, and its storage envelope is active.',
+    { active_storage_dek_id: u32.describe('The active storage key, or 0.'), local_epoch: u16, raft_id: z.string(), row, storage_envelope_active: z.boolean(), wired: z.boolean().describe('Whether encryption is set up: it is on, and the node has a KEK and a path for its sidecar.') },
     {
       committed_at_this_epoch: z.boolean().describe('Whether the row names exactly this node and this epoch.'),
-      registered: z.boolean().describe('True: no registration is necessary.'), waits: z.boolean().describe('True: the run must register first.'),
+      registered: z.boolean().describe('True if the epochs were compared, and are equal.'), waits: z.boolean().describe('True if they were compared, and the row is lower: the node must register first.'),
     }),
   'registration-committed': group(
     'Decide whether exactly this registration has committed: this node and this epoch.',
     { dek_id: u32, full_node_id: u64, local_epoch: u16, row }, { committed: z.boolean() }),
   'log-scan': group(
     'Look for an entry that changes keys. The answer is `halt` if the range ends after the end of the log. The node then does not start.',
-    { after: u64.describe('Search the entries after this index …'), through: u64.describe('… up to this index.'), ...log },
-    { hit: z.boolean(), aborts: z.boolean().describe('With a `halt`: true.') }),
+    { after: u64.describe('Search the entries after this index.'), through: u64.describe('End the search with the entry at this index.'), ...log },
+    { hit: z.boolean(), aborts: z.boolean().describe('Return true if the result is `halt`.') }),
   'sidecar-behind-log': group(
-    'Refuse a sidecar that has missed an applied change of keys.',
+    'Refuse a sidecar that has missed an applied change of keys. Search even if `sidecar_index` is 0: only the start, which calls this function, exempts that index.',
     { applied_index: u64, sidecar_index: u64, scanner: z.enum(['present', 'absent']).describe('`absent`: the log cannot be searched.'), ...log }, {}),
 });

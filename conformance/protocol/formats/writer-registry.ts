@@ -14,11 +14,11 @@ export const writerRegistry = format('writer-registry', 'The rows of the writer 
   'value-decode': group('Read the value of a row, or refuse it.', { value: hex }, value),
   'node-id16': group('Reduce a node id to the 16 bits that a row key contains.', { full_node_id: u64 }, { node_id16: u16 }),
   'apply': group(
-    'Apply registrations to a registry, up to the first that halts. The suite calls the applier itself, so refusals have no outer reason.',
+    'Apply registrations to a registry, up to the first that halts. Call your applier directly, without the dispatch on the first byte, which would add an outer reason.',
     {
       rows: z.array(registryRow).max(64),
       entries: z.array(z.strictObject({ dek_id: u32, full_node_id: u64, local_epoch: u16 })).max(64),
-      store_fault: z.enum(['read', 'write']).optional().describe('Every read of the store fails, or every write.'),
+      store_fault: z.enum(['read', 'write']).optional().describe('Make every read of the registry fail, or every write.'),
     },
     {
       outcomes: z.array(z.object({

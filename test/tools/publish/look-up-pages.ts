@@ -21,6 +21,22 @@ The *class* says what a group needs. An adapter declares the classes of each for
 | \`machine\` | test doubles inside the node |
 
 [The protocol](protocol.md#notation) explains the notation. \`cutcheck show CHECK\` prints the vectors of a check.
+Do not return the fields of \`looked_up_by_the_runner\`: the suite reads them from the directory. "Steps of the start" are
+those of [the start-up guards](../spec/6E-3/start-up-guards.md#6e-3start-up-order).
+
+## Vectors and repairs
+
+The vectors record functions of elastickv, which has no repairs. A repaired store needs no second code path for them.
+Checks whose ids end in \`-as-proposed\` are required only under the profile \`proposal\`. In the cases below, \`proposal\`
+requires the recorded answer, and \`repaired\` also accepts the answer of the repair:
+
+| groups | the recorded answer | also accepted under \`repaired\` |
+|---|---|---|
+| \`applier-script\`, \`with-state-machine\` | a key entry whose values do not fit halts the replica, or takes effect before the bootstrap | the entry is [rejected](../spec/repair/refuse-before-append.md), and changes nothing |
+| \`load-epochs\` | the first nonce has the count 1 | [any count](../spec/repair/fresh-epoch.md#repaircopies-apart), with the same node id and epoch |
+| those of \`raft-dispatch\` | an envelope reaches the state machine unopened, or is skipped behind a damaged header above the cutover | the replica halts at that entry |
+
+A malformed key entry must halt the replica under both profiles. So must a fault of its own, such as a damaged registry row.
 `;
 
 const groupPart = (name: string, group: Group, kind: string | undefined): string[] => [
@@ -41,7 +57,7 @@ export function formatsPage(): string {
       `## ${format.name}`, '', ...wrapped(format.about), '',
       ...Object.entries<Group>(format.groups).flatMap(([name, group]) => groupPart(name, group, sorting[format.name]?.[name]?.class)),
     ]),
-    '## Types', '', ...typeBlock(typesOf(all.flatMap(({ input, observed }) => [input, observed])).filter(([name]) => !DECLARED.includes(name))),
+    '## Types', '', ...typeBlock(typesOf(all.flatMap(({ input, observed, seen }) => [input, observed, ...seen ? [seen] : []])).filter(([name]) => !DECLARED.includes(name))),
   ].join('\n');
 }
 
@@ -50,34 +66,26 @@ your errors have names of their own, [map them once](adapter-guide.md#reasons) i
 
 \`cutcheck explain REASON\` prints one reason, and \`cutcheck explain CLAUSE\` the clause that demands it.
 
-## What to do
+## Reasons by name
 
-Operators and clients can see these reasons. They are grouped by remedy.
-`;
-
-const OF_FORMATS = `## Reasons of formats
-
-Only code that reads or writes bytes sees these. Correct that code or its input.
+The last column tells an operator or a client what to do. Where it is empty, only code sees the reason: correct that
+code or its input.
 `;
 
 const IN_ELASTICKV = `## Errors in elastickv
 
-For readers of elastickv's code.
+This table gives the reason for each named error in elastickv's code.
 `;
 
 /** `docs/reasons.md` in Markdown. */
 export function reasonsPage(): string {
   const all = Object.entries<ReasonRow>(reasons);
-  const remedies = new Set(all.flatMap(({ 1: { remedy } }) => remedy ?? []));
   return [
     '<!-- Made by `npm run generate` from spec/reasons.ts and test/tools/publish; change it there. -->',
     '# Reasons', '', REASONS,
-    ...[...remedies].flatMap((one) => [
-      ...wrapped(`**${one}.**`, '- ', '  '),
-      ...all.flatMap(([slug, { clause, what, remedy }]) => remedy === one ? wrapped(`\`${slug}\`: ${what} (\`${clause}\`)`, '  - ', '    ') : []),
-    ]), '',
-    OF_FORMATS, '| reason | meaning | clause |', '|---|---|---|',
-    ...all.flatMap(([slug, { clause, what, remedy }]) => remedy === undefined ? [`| \`${slug}\` | ${cell(what)} | \`${clause}\` |`] : []), '',
+    '| reason | meaning | remedy |', '|---|---|---|',
+    ...all.toSorted(([one], [other]) => one < other ? -1 : 1).map(([slug, { clause, what, remedy = '' }]) =>
+      `| \`${slug}\` | ${cell(what)} (\`${clause}\`) | ${cell(remedy)} |`), '',
     IN_ELASTICKV, '| error | reason |', '|---|---|',
     ...all.flatMap(([slug, { error }]) => error === null ? [] : [`| \`${error}\` | \`${slug}\` |`]).sort(), '',
   ].join('\n');

@@ -1,7 +1,7 @@
 /** The reference page of the protocol, `docs/protocol.md`, made from the same schemas as everything else. */
 import type { z } from 'zod';
-import { adminNext, adminOperations } from '../../../conformance/protocol/admin-operations.js';
-import { CALLERS, leaderOperations, REMEMBERED, TICKET_STATES } from '../../../conformance/protocol/leader-operations.js';
+import { adminOperations } from '../../../conformance/protocol/admin-operations.js';
+import { leaderOperations, REMEMBERED } from '../../../conformance/protocol/leader-operations.js';
 import { helloArgs, helloReply, level, MAX_DEPTH, MAX_LINE, MIN_LINE, outcomes, PROTOCOL, request, vecArgs, vecReply } from '../../../conformance/protocol/messages.js';
 import { CAPABILITIES, CRASH_STATUS, FILE_ROLES, operations, WAYS, type OperationName } from '../../../conformance/protocol/operations.js';
 import { cell, schemaOf, typeBlock, typesOf, wrapped, type Node } from './type-text.js';
@@ -57,6 +57,7 @@ The same types are in \`schemas/\` as JSON Schema.
 - **64-bit integers** are decimal strings, since JSON numbers lose precision. Smaller integers are numbers.
 - **\`null\`** means "not there". It is not the same as an empty string, list or object.
 - \`name?\` is an optional field. \`[X]\` is a list of X. \`{name: X}\` is a map.
+- A name with a capital letter, such as \`LogEntry\`, is defined under [Types](#types).
 
 \`\`\`
 → {"id":0,"op":"hello","args":{"protocol":{"min":1,"max":1},…}}
@@ -80,7 +81,7 @@ const DESIGNS = `These optional declarations describe a node that differs from w
   header of a snapshot. Reports and scenarios count from 1.
 - **Its log entries have another layout.** Declare \`"wire": "own"\`, and
   [translate the entries](adapter-guide.md#your-own-entry-format).
-- **Its process ends when it refuses to start a node.** Declare the status in \`exits\`. On real files only.
+- **Its process ends when it refuses to start a node.** Declare the status in \`exits\`. This works only with real files.
 - **Start-up replays applied entries.** Return these entries in \`results\` of \`open\`. Entries above the
   highest index that was ever applied wait for \`apply\`. If the start halts, return \`halted\` from the next \`apply\`.
 - **It blocks a call instead of refusing it.** Return \`waits\` from \`propose\` or \`cutover.begin\`. The suite cancels
@@ -126,6 +127,19 @@ suite can inject events between any two. [L2: a leader](operations.md#l2-a-leade
 const OPERATORS = `With the capability \`admin\` the suite makes the calls of [the admin service](../spec/6E-1/admin-service.md) on a node,
 without gRPC. The node answers each call with what it needs next, and the suite supplies it.
 [Calls of an operator](operations.md#calls-of-an-operator) shows one. Omitted fields of a request are 0 or empty.
+
+| call | fields of its response |
+|---|---|
+| \`GetCapability\` | those of \`CapabilityReport\` |
+| \`GetSidecarState\` | \`wrapped_deks_by_id\`, \`active_storage_id\`, \`active_raft_id\`, \`storage_envelope_active\`, \`raft_envelope_cutover_index\`, \`writer_registry_for_caller\`, \`latest_applied_index\` |
+| \`ResyncSidecar\` | the same, but \`leader_latest_applied_index\` in place of the last; also \`storage_envelope_cutover_index\` and \`purposes_by_id\` |
+| \`RotateDEK\`, \`RegisterEncryptionWriter\` | \`applied_index\` |
+| \`BootstrapEncryption\` | \`applied_index\`, \`was_already_active\` |
+| \`EnableRaftEnvelope\` | \`applied_index\`, \`was_already_active\`, \`capability_summary\` |
+| \`EnableStorageEnvelope\` | the same, and \`cutover_index_unknown\` |
+
+The maps have a key id as the name. In \`purposes_by_id\`, 1 means storage and 2 raft. \`writer_registry_for_caller\` has
+the caller's last epoch under each key.
 `;
 
 const FILES = `With \`disk.dir\` the suite changes the files of a closed node: it truncates them, flips bits and restores older copies.
@@ -135,14 +149,14 @@ const FILES = `With \`disk.dir\` the suite changes the files of a closed node: i
 
 const CRASHES = `With \`crash.points\` a node crashes at a point that the suite names. Put a point after each effect that is visible on the
 disk. The suite arms a point for its first hit, then for its second, and so on, until \`crash.disarm\` says that it
-was not reached. An armed point is good for one crash.
+was not reached. A crash disarms the point.
 
 - On real files the adapter process exits with status ${CRASH_STATUS} in the middle of the operation. It answers nothing
   and closes nothing. The suite starts another process and opens the node in the same directory.
 - On a virtual disk the process continues. The operation answers \`{"crashed": "NAME OF THE POINT"}\`, also where a type
   below has no such field. The node is closed, and its disk stays as it was at that moment.
-- With \`power\` the virtual disk also loses data that was not fsynced: all of it, or a part of the bytes, names, sectors of 512
-  bytes, and batches.
+- With \`power\` the virtual disk also loses data that was not fsynced: all of it, or with \`chance\` a random part. That part
+  may consist of bytes, 512-byte sectors, directory entries or whole batches.
 
 The interrupted step must be atomic for the sidecar and for the state, separately. The state is never newer
 than the sidecar. When the suite repeats the step, the node ends where it would have been without the crash.
@@ -168,8 +182,7 @@ export const protocolPage = (): string => [
   '## The operations of a node', '', NODES, ...operationParts((name) => !isOfLeaders(name) && !isOfOperators(name)),
   '### Crashes', '', CRASHES,
   '### A node that leads', '', LEADERS, ...operationParts(isOfLeaders),
-  'Callers, `source`:', '', ...nameList(CALLERS), 'States of a ticket, in `state.tickets`:', '', ...nameList(TICKET_STATES),
   '### Calls of an operator', '', OPERATORS, ...operationParts(isOfOperators),
   '## `reset`, `bye`', '', END,
-  '## Types', '', ...typeBlock(typesOf([...messages, adminNext]).filter(([name]) => name !== 'Caller')),
+  '## Types', '', ...typeBlock(typesOf(messages)),
 ].join('\n');

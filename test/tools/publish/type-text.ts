@@ -19,11 +19,10 @@ export function schemaOf(schema: z.ZodType): Node {
   return root.$ref === undefined ? root : root.$defs?.[nameOf(root.$ref)] ?? root;
 }
 
-/** The named types that these schemas use, without the schemas themselves, by name. */
+/** The named types that these schemas refer to, by name. */
 export function typesOf(schemas: readonly z.ZodType[]): readonly (readonly [string, Node])[] {
-  const roots = schemas.map(jsonSchema);
-  const own = new Set(roots.flatMap(({ $ref }) => $ref === undefined ? [] : [nameOf($ref)]));
-  const types = new Map(roots.flatMap(({ $defs = {} }) => Object.entries($defs)).filter(([name]) => !own.has(name)));
+  const types = new Map(schemas.map(jsonSchema).flatMap(({ $ref = '', $defs = {} }) =>
+    Object.entries($defs).filter(([name]) => name !== nameOf($ref))));
   return [...types].sort(([a], [b]) => a < b ? -1 : 1);
 }
 
@@ -40,6 +39,10 @@ export function wrapped(text: string, first = '', next = first): string[] {
   }
   return [...lines, line.trimEnd()];
 }
+
+/** The description of a type or a field, as a comment. A line break in it stays. */
+const commentOf = ({ description }: Node, indent: string): string[] =>
+  description?.split('\n').flatMap((line) => wrapped(line, `${indent}// `)) ?? [];
 
 const variantsOf = (node: Node): readonly Node[] | undefined => node.anyOf ?? node.oneOf;
 
@@ -69,7 +72,7 @@ function long(node: Node, indent: string): string[] {
   if (variants !== undefined) {
     return ['', ...variants.flatMap((variant) => {
       const [first = '', ...rest] = long(variant, `${indent}    `);
-      return [`${indent}  | ${first}`, ...rest];
+      return [...commentOf(variant, `${indent}  `), `${indent}  | ${first}`, ...rest];
     })];
   }
   if (node.type === 'array' && node.items !== undefined) {
@@ -83,7 +86,7 @@ function long(node: Node, indent: string): string[] {
 function membersOf(node: Node, indent: string): string[] {
   return Object.entries(node.properties ?? {}).flatMap(([name, member]) => {
     const [first = '', ...rest] = long(member, indent);
-    return [...member.description === undefined ? [] : wrapped(member.description, `${indent}// `), `${indent}${named(node, name)}: ${first}`.trimEnd(), ...rest];
+    return [...commentOf(member, indent), `${indent}${named(node, name)}: ${first}`.trimEnd(), ...rest];
   });
 }
 
@@ -92,7 +95,7 @@ export const typeBlock = (types: readonly (readonly [string, Node])[]): string[]
   '```ts', ...types.flatMap(([name, node]) => {
     const [first = '', ...rest] = long(node, '');
     const range = node.type === 'integer' && node.maximum !== undefined ? `  // ${node.minimum ?? 0} to ${node.maximum}` : '';
-    return [...node.description === undefined ? [] : wrapped(node.description, '// '), `${name} = ${first}${range}`.trimEnd(), ...rest];
+    return [...commentOf(node, ''), `${name} = ${first}${range}`.trimEnd(), ...rest];
   }), '```', '',
 ];
 

@@ -1,0 +1,31 @@
+/** An adapter's author finds every type and every reason on the reference pages, without the JSON Schemas. */
+import test from 'ava';
+import { adminResponse, capabilityReport } from '../../conformance/protocol/admin-operations.js';
+import { reasons } from '../../spec/reasons.js';
+import { formatsPage, reasonsPage } from '../tools/publish/look-up-pages.js';
+import { protocolPage } from '../tools/publish/protocol-page.js';
+
+function undefinedTypes(page: string): string[] {
+  const code = page.match(/^```ts$[^]*?^```$/gm)?.join('\n').replace(/\/\/.*|"[^"]*"/g, '') ?? '';
+  const used = new Set(code.match(/\b[A-Z]\w*/g));
+  return [...used].filter((name) => !code.includes(`\n${name} =`));
+}
+
+const protocol = protocolPage();
+
+test('the pages on the protocol and on the formats define every type that they use', (t) => {
+  t.deepEqual(undefinedTypes(protocol), []);
+  t.deepEqual(undefinedTypes(protocol + formatsPage()), []);
+  t.deepEqual(undefinedTypes(protocol.replace('\nAdminNext =', '\n')), ['AdminNext']);
+});
+
+test('the page on the protocol assigns each field of an admin response to a call', (t) => {
+  const table = /^\| call \| fields[^]*?\n\n/m.exec(protocol)?.[0] ?? '';
+  const fields = Object.keys(adminResponse.shape).filter((name) => !Object.hasOwn(capabilityReport.shape, name));
+  t.deepEqual(fields.filter((name) => !table.includes(`\`${name}\``)), []);
+});
+
+test('the page on reasons lists all of them in alphabetical order', (t) => {
+  const [table = ''] = reasonsPage().split('## Errors in elastickv');
+  t.deepEqual([...table.matchAll(/^\| `(.+?)`/gm)].map(([, name]) => name), Object.keys(reasons).sort());
+});
