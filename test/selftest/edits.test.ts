@@ -1,20 +1,13 @@
-/** The mutants that are edits: each text stands where its row says, and one process serves many of them. */
+/** The mutants that are edits: the build names those that are broken, and one process serves many of them. */
 import test from 'ava';
-import { packageRoot } from '../../spec/common/package-root.js';
 import { switches } from '../../conformance/selftest/mutants/switches.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { drive, vectorsAlone } from '../../conformance/selftest/drive.js';
 import { startsInProcess } from '../../conformance/runner/process/in-process.js';
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
-import { editedFiles } from '../tools/edited-files.js';
+import { unknownProperties } from '../tools/missing-names.js';
 import { withEdits } from '../tools/with-edits.js';
-
-test('each text of an edit stands exactly once in its file, and inside a function', (t) => {
-  const { files, problems } = editedFiles(packageRoot());
-  t.deepEqual(problems, []);
-  t.true(files.size > 100);
-});
 
 /** What a module says whose functions have edits, with one of them on. */
 async function runs(text: string, edits: Parameters<typeof withEdits>[1], on: string, call: string): Promise<unknown> {
@@ -60,6 +53,26 @@ test('a text that stands elsewhere, or more than once, is told with its mutant',
   t.deepEqual(await told('one'), ['m: "one" stands there 3 times, expected once']);
   // More of the text than the function holds finds its place.
   t.is(await runs(text, [{ mutant: 'm', text: 'twice = (one: number) => one + one', instead: 'twice = (one: number) => one - one' }], 'm', 'twice(2)'), 0);
+});
+
+test('after a rename, exactly the mutants that use the old name are named', (t) => {
+  const text = 'class Sum { #all = 0; add(next: number) { return next + 1; } other(old: number) { return old + 2; } }';
+  const { problems } = withEdits(text, [
+    { mutant: 'variable', text: '+ 1', instead: '+ old' },
+    { mutant: 'shorthand', text: '+ 1', instead: '+ Number({ old })' },
+    { mutant: 'field', text: '+ 1', instead: '+ this.#total' },
+    { mutant: 'in-scope', text: '+ 2', instead: '+ Math.abs(old) + this.#all' },
+    { mutant: 'declares-it', text: 'return next', instead: 'const old = 3; return old' },
+  ], '');
+  t.deepEqual(problems.map((problem) => /^(\S+): .*?"(.+?)"/.exec(problem)?.slice(1)),
+    [['variable', 'old'], ['shorthand', 'old'], ['field', '#total']]);
+  t.deepEqual(withEdits(text, [{ mutant: 'm', text: '+ 1', instead: '+ old' }], '').problems,
+    ['m: it uses "old", which is not declared there']);
+});
+
+test('a property is unknown unless the reference, JavaScript or the edit itself has it', (t) => {
+  const code = "node.seen ??= [...rest]; node.seen.toReversed(); node.kept?.renamed('file.tmp')";
+  t.deepEqual(unknownProperties(code, new Set(['kept'])), ['renamed']);
 });
 
 test('one process serves one mutant after the other, and the reference beside them', async (t) => {

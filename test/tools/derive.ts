@@ -20,7 +20,8 @@ if (!isFresh) {
   // A mutant without its edit is the reference itself, so the self-test would get weaker unseen.
   if (edited.problems.length > 0) {
     for (const problem of edited.problems) console.error(`the edit of a mutant does not apply: ${problem}`);
-    console.error('Correct the row of each mutant, so that its text occurs once in the source, inside a function.');
+    console.error('Correct the row of each mutant: its text must occur once in the source, inside a function, '
+      + 'and its replacement may use only names that exist there.');
     process.exit(1);
   }
   const files = new Map([...derivedFiles(), ...edited.files, ...forwarders(root)]);

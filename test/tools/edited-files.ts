@@ -5,11 +5,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { mutants } from '../../conformance/selftest/mutants/index.js';
+import { unknownProperties, wordsIn } from './missing-names.js';
 import { withEdits, type FileEdit } from './with-edits.js';
 
 const COPIED = /^(src\/(?!server\/)|conformance\/adapters\/reference\/|conformance\/selftest\/mutants\/(reference|used-by-edits)\.js$)/;
 const SWITCHES = 'conformance/selftest/mutants/switches.js';
 const USED = 'conformance/selftest/mutants/used-by-edits.js';
+const COMMENTS = /^ *(\/\/|\/?\*[ *]).*$/gm;
 
 /** How a file imports another: by a path that begins with a dot. */
 const path = (from: string, to: string): string => relative(dirname(from), to).replace(/^(?!\.)/, './');
@@ -31,16 +33,24 @@ export function editedFiles(root: string): { readonly files: ReadonlyMap<string,
   }
   const problems: string[] = [];
   const files = new Map<string, string>();
+  const known = new Set<string>();
   for (const file of readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js') && COPIED.test(name)).sort()) {
     const here = edits.get(file);
     edits.delete(file);
     const source = file.replace(/\.js$/, '.ts');
-    const done = here === undefined ? { built: readFileSync(join(root, 'dist', file), 'utf8'), problems: [] }
+    const built = readFileSync(join(root, 'dist', file), 'utf8');
+    for (const word of wordsIn(built.replace(COMMENTS, ''))) known.add(word);
+    const done = here === undefined ? { built, problems: [] }
       : withEdits(readFileSync(join(root, source), 'utf8'), here, `import { $edited, $passed, $value } from '${path(file, SWITCHES)}';${
         here.some(({ instead }) => instead.includes('$use.')) ? ` import * as $use from '${path(file, USED)}';` : ''}`);
     files.set(`dist/edited/${file}`, moved(file, done.built));
     problems.push(...done.problems.map((problem) => `${source}: ${problem}`));
   }
   for (const [file, [edit]] of edits) problems.push(`${file.replace(/\.js$/, '.ts')}: ${edit?.mutant ?? ''}: there is no such file`);
+  for (const mutant of mutants.filter((one) => 'edits' in one)) {
+    for (const name of unknownProperties(mutant.edits.map(([, , instead]) => instead).join('\n'), known)) {
+      problems.push(`${mutant.id}: it reads the property "${name}", which occurs nowhere in the reference`);
+    }
+  }
   return { files, problems };
 }

@@ -4,9 +4,9 @@
  *
  * What is right notes where an edit would come to something else, so that a mutant need not be played where it does not.
  */
-import { transformSync } from 'esbuild';
 import type { Block, Expression, Node } from 'typescript';
 import { ts } from '../../docs/book/code/typescript.js';
+import { transpile, wordsIn } from './missing-names.js';
 import { mayAct } from './mutate/mutations.js';
 
 /** An edit of this file. */
@@ -75,11 +75,13 @@ export function withEdits(text: string, edits: readonly FileEdit[], imports: str
     }
     return out + text.slice(at, to);
   };
-  // Every build waits for this, and TypeScript's own transpiler takes seconds.
-  const { code } = transformSync(`${imports} ${written(0, text.length)}`, {
-    loader: 'ts', target: 'es2023', charset: 'utf8', tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
-  });
-  return { built: code, problems };
+  const names = edits.flatMap(({ instead }) => wordsIn(instead));
+  const together = transpile(`${imports} ${written(0, text.length)}`, names);
+  if (together.problems.length === 0) return { built: together.code, problems };
+  // Only now is each mutant transpiled alone, to name those that are broken.
+  const alone = [...new Set(placed.map(({ mutant }) => mutant))].flatMap((mutant) =>
+    transpile(`${imports} ${editedBy(mutant, 0, text.length)}`, names).problems.map((one) => `${mutant}: ${one}`));
+  return { built: together.code, problems: [...problems, ...alone.length > 0 ? alone : together.problems] };
 }
 
 /** An edit without what both texts begin and end with: it may say more, to be found, than the function holds. */
