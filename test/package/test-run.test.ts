@@ -1,12 +1,17 @@
 /** The test command itself: it loses no failure, names the command that repeats each, and times each worker. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import fc from 'fast-check';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { SEED } from '../support/seed.js';
 import { runAva } from '../tools/test-run/ava.js';
+import { FAILURE_LOG } from '../tools/test-run/failure-log.js';
+import { watchSources } from '../tools/test-run/rebuild.js';
 import { Results } from '../tools/test-run/results.js';
 import { writeSharedWorkers } from '../tools/test-run/shared-workers.js';
 
@@ -29,7 +34,16 @@ test('the last lines name each failed test and crashed file with its command, al
     crashed: "throw new Error('at load');",
     killed: "test('d', () => new Promise(() => setTimeout(() => process.kill(process.pid, 'SIGKILL'), 100)));",
     bad: "test('one is two', (t) => t.is(1, 2));",
-    good: "test('a', (t) => t.pass()); test.skip('b', () => {});",
+    // It passes only if the other failure is logged while the run goes on.
+    good: `import { readFile } from 'node:fs/promises';
+      test('a', async (t) => {
+        t.timeout(120_000);
+        while (!(await readFile('${FAILURE_LOG}', 'utf8').catch(() => '')).includes('one is two')) {
+          await new Promise((resolve) => setTimeout(resolve, 20));
+        }
+        t.pass();
+      });
+      test.skip('b', () => {});`,
   });
   const printed: string[] = [];
   const results = new Results();
@@ -40,6 +54,7 @@ test('the last lines name each failed test and crashed file with its command, al
   for (const name of ['crashed', 'killed']) t.true(summary.includes(`  npx ava test/unit/${name}.test.ts\n`), name);
   t.regex(summary, /\n1 passed, [3-9] failed, 1 skipped$/);
   t.regex(printed.join('\n'), /at load/);
+  t.regex(readFileSync(join(root, FAILURE_LOG), 'utf8'), /one is two\nDifference.*\n- 1\n\+ 2\n[^]*bad\.test\.js/);
   t.true(results.times.some(({ name, cpuSeconds }) => name === 'shared-unit' && cpuSeconds > 0));
 });
 
@@ -59,4 +74,20 @@ test('the most expensive file is listed first', (t) => {
 
 test('a property test takes the seed of the run', (t) => {
   t.is(fc.check(fc.property(fc.nat(), () => true)).seed, SEED);
+});
+
+test('watch mode sees every save by rename, also in a new directory', async (t) => {
+  t.timeout(120_000);
+  const { root } = project(t, {});
+  const changed = new Set<string>();
+  watchSources(root, (path) => changed.add(path));
+  for (const folder of ['dist/test', 'dist/test', 'dist/test', 'new/deep', 'new/deep', 'new/deep']) {
+    const source = join(root, folder, 'source.ts');
+    changed.clear();
+    mkdirSync(join(root, folder), { recursive: true });
+    writeFileSync(`${source}~`, '');
+    renameSync(`${source}~`, source);
+    while (changed.size === 0) await setTimeout(20);
+    t.deepEqual([...changed], [source]);
+  }
 });

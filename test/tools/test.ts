@@ -20,6 +20,7 @@ import { notCovered } from './covered.js';
 import { runAva } from './test-run/ava.js';
 import { buildBookFor } from './test-run/book.js';
 import { cpuSeconds } from './test-run/cpu-time.js';
+import { FAILURE_LOG } from './test-run/failure-log.js';
 import { Results } from './test-run/results.js';
 import { useTmpfs } from './test-run/scratch.js';
 import { writeSharedWorkers } from './test-run/shared-workers.js';
@@ -54,6 +55,9 @@ useTmpfs();
 const cargoTarget = mkdtempSync(join(tmpdir(), 'cutcheck-cargo-'));
 process.env['CUTCHECK_CARGO_TARGET'] = cargoTarget;
 process.once('exit', () => rmSync(cargoTarget, { recursive: true, force: true }));
+
+writeFileSync(join(root, FAILURE_LOG), '');
+if (all) console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);
 
 const results = new Results();
 const long = Object.keys(LONG);

@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
+import { logFailure } from './failure-log.js';
 
 const plan = z.object({ files: z.array(z.string()), concurrency: z.number(), serial: z.boolean(), out: z.string() });
 export type Plan = z.infer<typeof plan>;
@@ -28,6 +29,7 @@ export default {
   nonSemVerExperiments: { observeRunsFromConfig: true },
   async observeRun({ events }: { readonly events: AsyncIterable<object> }): Promise<void> {
     for await (const event of events) {
+      logFailure(event);
       appendFileSync(join(out, 'events'), `${JSON.stringify(event, ['type', 'testFile', 'title', 'skip'])}\n`);
     }
   },
