@@ -1,49 +1,35 @@
 /**
  * The Go adapter: built by the Go tool, and judged through the command like every other adapter. It was written from the
  * spec and the protocol alone, so it shows that these suffice.
- *
- * Where there is no `go`, the test says so and is skipped; with CUTCHECK_REQUIRE_GO set it fails instead.
  */
-import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import test, { type ExecutionContext } from 'ava';
+import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { cutcheck } from '../support/command.js';
+import { withGo } from '../support/with-go.js';
 
 const source = join(packageRoot(), 'conformance/adapters/go-codec');
-const cli = fileURLToPath(new URL('../../conformance/cli/main.js', import.meta.url));
 const FORMATS = [
   'aead-envelope', 'fsm-entries', 'kek-wrap', 'proposal-envelope', 'raft-envelope', 'sidecar', 'snapshot-header',
   'storage-envelope', 'writer-registry',
 ];
 
-const run = (command: string, args: readonly string[], cwd: string): SpawnSyncReturns<string> => spawnSync(command, args, {
-  cwd, encoding: 'utf8', maxBuffer: 1 << 26, env: { ...process.env, GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'local' },
-});
 const go = (t: ExecutionContext, ...args: string[]): void => {
-  const { error, status, stdout, stderr } = run('go', args, source);
+  const { error, status, stdout, stderr } = spawnSync('go', args, { cwd: source, encoding: 'utf8' });
   t.is(status, 0, `go ${args.join(' ')}: ${error?.message ?? stdout + stderr}`);
 };
 
-const hasGo = run('go', ['version'], source).status === 0;
-const required = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
-
-/** A test that needs the Go tool. */
-const withGo = (title: string, work: (t: ExecutionContext) => void): void => {
-  if (hasGo || required) test(title, work);
-  else test.skip(`${title} (not run: no go on this machine)`, work);
-};
-
-withGo('the Go adapter builds, and conforms with every check of the class codec', (t) => {
+withGo('the Go adapter builds, and conforms with every check of the class codec', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cutcheck-go-'));
   try {
     const binary = join(directory, 'go-codec');
     go(t, 'build', '-o', binary, '.');
-    const { status, stdout, stderr } = run(process.execPath, [cli, 'run', '--json', '--out', join(directory, 'report'), '--', binary], directory);
-    t.is(status, 0, stderr);
+    const { code, stdout, stderr } = await cutcheck(['run', '--json', '--', binary], { cwd: directory });
+    t.is(code, 0, stderr);
     const report = reportSchema.parse(JSON.parse(stdout));
 
     t.is(report.verdict, 'conformant', report.headline);

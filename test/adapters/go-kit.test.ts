@@ -1,33 +1,24 @@
 /**
  * The kit for adapters in Go: its own tests, a store that leads under it, and the example store of the rehearsals at
  * level L1. A copy of each store with one wrong line has to fail, so that the kit hides nothing.
- *
- * Where there is no Go, or the modules of the example store cannot be had, the test says so and is skipped; with CUTCHECK_REQUIRE_GO set it fails instead.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { cutcheck } from '../support/command.js';
+import { withGo, withGoModules } from '../support/with-go.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-kit-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-const env = { ...process.env, PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env['PATH'] ?? ''}`, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
-const run = (cwd: string, command: string, ...args: readonly string[]): SpawnSyncReturns<string> => spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
+const run = (cwd: string, command: string, ...args: readonly string[]): SpawnSyncReturns<string> => spawnSync(command, args, { cwd, encoding: 'utf8', maxBuffer: 1 << 26 });
 
 const EXAMPLE = join(root, 'conformance/rehearse/examples/go-store');
-const required = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
-const hasGo = run(root, 'go', 'version').status === 0;
-const hasModules = hasGo && run(EXAMPLE, 'go', 'mod', 'download').status === 0;
-
-function withGo(there: boolean, title: string, work: (t: ExecutionContext) => void): void {
-  if (there || required) test(title, work);
-  else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
-}
 
 /** A project with the kit in it, as its readers have it, and with some texts changed. */
 function project(name: string, sources: readonly string[], ...changes: readonly (readonly [file: string, right: string, wrong: string])[]): string {
@@ -48,11 +39,17 @@ function done(t: ExecutionContext, folder: string, ...command: readonly [string,
   return stdout;
 }
 
-const judged = (folder: string, patterns: readonly string[], ...more: readonly string[]): Report =>
-  reportSchema.parse(JSON.parse(run(folder, 'cutcheck', 'run', '--json', '--slow', '10', ...patterns.flatMap((pattern) => ['--run', pattern]), '--', './adapter', ...more).stdout));
+async function judged(
+  cwd: string, patterns: readonly string[], adapterArgs: readonly string[] = [], flags: readonly string[] = [],
+): Promise<Report> {
+  const options = ['--json', '--slow', '10', ...patterns.flatMap((pattern) => ['--run', pattern]), ...flags];
+  const { stdout } = await cutcheck(['run', ...options, '--', './adapter', ...adapterArgs], { cwd });
+  return reportSchema.parse(JSON.parse(stdout));
+}
+
 const failures = ({ headline, failures: all }: Report): string => [headline, ...all.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`)].join('\n');
 
-withGo(hasGo, 'the template is formatted, and passes go vet', (t) => {
+withGo('the template is formatted, and passes go vet', (t) => {
   const folder = project('template', [join(root, 'conformance/adapters/templates/go')]);
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   done(t, folder, 'go', 'vet', './...');
@@ -60,29 +57,29 @@ withGo(hasGo, 'the template is formatted, and passes go vet', (t) => {
 
 const LEADER = [join(root, 'test/adapters/go-kit/leader')];
 
-withGo(hasGo, 'a store leads under the kit, and conforms at level L2', (t) => {
+withGo('a store leads under the kit, and conforms at level L2', async (t) => {
   const folder = project('leader', LEADER);
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   done(t, folder, 'go', 'vet', './...');
   done(t, folder, 'go', 'test', '-count=1', '.');
   done(t, folder, 'go', 'build', '-o', 'adapter', '.');
-  const whole = judged(folder, []);
+  const whole = await judged(folder, []);
   t.is(whole.verdict, 'conformant', failures(whole));
   t.is(whole.partial, null);
   t.true(whole.summary.passed === whole.summary.total && whole.summary.total > 500, `${whole.summary.passed} of ${whole.summary.total} checks`);
   // The same with a layout of its own, which the kit translates both ways.
-  const own = judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**'], 'own');
+  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**'], ['own']);
   t.is(own.verdict, 'conformant', failures(own));
   // And with the death of its process.
-  const crashed = reportSchema.parse(JSON.parse(run(folder, 'cutcheck', 'run', '--json', '--run', 'cutover/stale-key/**', '--crash', 'state.renamed', '--', './adapter').stdout));
+  const crashed = await judged(folder, ['cutover/stale-key/**'], [], ['--crash', 'state.renamed']);
   t.is(crashed.verdict, 'conformant', failures(crashed));
   t.true(crashed.crashes.run > 0);
 });
 
-withGo(hasGo, 'the kit hides no fault of a leader', (t) => {
+withGo('the kit hides no fault of a leader', async (t) => {
   const folder = project('wrong-leader', LEADER, ['leading.go', 'return s.unapplied(func(does string) bool { return does == cutcheck.Cutover })', 'return false']);
   done(t, folder, 'go', 'build', '-o', 'adapter', '.');
-  const { verdict, holesExposed } = judged(folder, ['holes/h2/**', 'holes/h21/**']);
+  const { verdict, holesExposed } = await judged(folder, ['holes/h2/**', 'holes/h21/**']);
   t.is(verdict, 'nonconformant');
   t.deepEqual(holesExposed, ['H2', 'H21']);
 });
@@ -106,13 +103,13 @@ const DRAIN = `	for empty := false; !empty; {
 	}
 `;
 
-withGo(hasGo, 'a store that waits for two things at once has the same failures each time', (t) => {
+withGo('a store that waits for two things at once has the same failures each time', async (t) => {
   const folder = project('two-at-once', LEADER,
     ['leading.go', '	if err := s.wait(limited, func() bool { return s.inFlight == 0 }); err != nil {\n		return 0, release(err)\n	}\n', DRAIN],
     ['leading.go', 's.leads, s.held = false, false', 's.leads = false']);
   done(t, folder, 'go', 'build', '-o', 'adapter', '.');
   for (let times = 5; times > 0; times -= 1) {
-    t.deepEqual(judged(folder, ['barrier/drain-that-fails/**', 'gate/**', 'leader/during-the-hold/**', 'barrier/term-lost-at-each-phase/**']).failures.map(({ check }) => check).sort(), [
+    t.deepEqual((await judged(folder, ['barrier/drain-that-fails/**', 'gate/**', 'leader/during-the-hold/**', 'barrier/term-lost-at-each-phase/**'])).failures.map(({ check }) => check).sort(), [
       'barrier/drain-that-fails/another-call-succeeds', 'barrier/drain-that-fails/appends-nothing-any-more', 'barrier/drain-that-fails/opens-again',
       'barrier/drain-that-fails/sealed-behind-the-second-call', 'barrier/drain-that-fails/takes-writes-again',
     ]);
@@ -124,16 +121,16 @@ const POSSIBLE = ['disk/log/**', 'replay/a-long-log/**', 'incidents/twelve-rotat
 const example = (name: string, rule: string): string =>
   project(name, [EXAMPLE, join(root, 'test/adapters/go-kit/go-store')], ['log.go', 'return l.cutover != 0 && index > l.cutover', rule]);
 
-withGo(hasModules, 'the example store is driven at level L1, as it is', (t) => {
+withGoModules(EXAMPLE)('the example store is driven at level L1, as it is', async (t) => {
   const right = example('store', 'return l.cutover != 0 && index > l.cutover');
   done(t, right, 'go', 'test', '-c', '-o', 'adapter', '.');
-  const report = judged(right, POSSIBLE);
+  const report = await judged(right, POSSIBLE);
   t.is(report.verdict, 'conformant', failures(report));
   t.true(report.summary.passed >= 15, `${report.summary.passed} checks`);
   const wrong = example('wrong-store', 'return l.cutover != 0 && index >= l.cutover');
   done(t, wrong, 'go', 'test', '-c', '-o', 'adapter', '.');
-  t.is(judged(wrong, POSSIBLE).verdict, 'nonconformant');
-  const { summary } = judged(right, []);
+  t.is((await judged(wrong, POSSIBLE)).verdict, 'nonconformant');
+  const { summary } = await judged(right, []);
   const said = ['README.md', 'docs/adapter-guide.md'].flatMap((page) => [...readFileSync(join(root, page), 'utf8').matchAll(/\bpasses\s+(\d+\s+of\s+\d+)\s+checks/g)].map(([, figures = '']) => figures.replace(/\s+/g, ' ')));
   t.deepEqual([...new Set(said)], [`${summary.passed} of ${summary.total}`], 'what the pages say of this example');
 });

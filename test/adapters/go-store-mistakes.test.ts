@@ -1,21 +1,20 @@
 /** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
-import { packageRoot } from '../../spec/common/package-root.js';
 import { buildGoStore, MISTAKES, withGo, type Edit, type Mistake } from '../support/go-store.js';
+import { cutcheck } from '../support/command.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-mistakes-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-function judge(edits: readonly Edit[], checks: readonly string[], ...options: readonly string[]): Report {
-  const { stdout } = spawnSync(process.execPath, [
-    join(packageRoot(), 'dist/conformance/cli/main.js'), 'run', '--json', '--slow', '10', '--jobs', '1', ...options,
+async function judge(edits: readonly Edit[], checks: readonly string[], ...options: string[]): Promise<Report> {
+  const { stdout } = await cutcheck([
+    'run', '--json', '--slow', '10', '--jobs', '1', ...options,
     ...checks.flatMap((check) => ['--run', check]), '--', buildGoStore(home, edits),
-  ], { cwd: home, encoding: 'utf8', maxBuffer: 1 << 26 });
+  ], { cwd: home });
   return reportSchema.parse(JSON.parse(stdout));
 }
 
@@ -58,34 +57,34 @@ const IN_THE_CALL: Mistake = {
 };
 
 for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_DECISIONS, IN_THE_CALL]) {
-  withGo(`fails: ${title}`, (t) => {
-    const report = judge(edits, fails);
+  withGo(`fails: ${title}`, async (t) => {
+    const report = await judge(edits, fails);
     t.is(report.verdict, 'nonconformant');
     t.deepEqual(failed(report).filter((check) => fails.includes(check)), [...fails].sort());
   });
 }
 
-withGo('a missing guard is named, although a later guard refuses with the same reason', (t) => {
+withGo('a missing guard is named, although a later guard refuses with the same reason', async (t) => {
   const checks = ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*'];
-  const [cause] = judge(MISTAKES[7].edits, checks).causes ?? [];
+  const [cause] = (await judge(MISTAKES[7].edits, checks)).causes ?? [];
   t.like(cause, { clause: '6E-3/start-up-order', guard: { clause: '6E-3/cutover-divergence' } });
 });
 
-withGo('a check that passes only because the kit answers it is marked', (t) => {
-  const report = judge([...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
+withGo('a check that passes only because the kit answers it is marked', async (t) => {
+  const report = await judge([...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
   t.deepEqual(failed(report), []);
   t.deepEqual(report.kit?.checks.toSorted(), [...IN_DECISIONS.fails]);
 });
 
-withGo('a false success fails also if the store leaves outcomes to the kit', (t) => {
+withGo('a false success fails also if the store leaves outcomes to the kit', async (t) => {
   const { edits, fails } = MISTAKES[8];
-  t.deepEqual(failed(judge([...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
+  t.deepEqual(failed(await judge([...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
 });
 
-withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', (t) => {
+withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', async (t) => {
   const ignoresHalt: Edit = ['main.go', '		if n.halted {\n			return reply, errHalted\n		}\n', ''];
-  t.is(judge([ignoresHalt], ['clause:base/halted-replica']).verdict, 'nonconformant');
-  t.deepEqual(failed(judge([ignoresHalt, ...LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
+  t.is((await judge([ignoresHalt], ['clause:base/halted-replica'])).verdict, 'nonconformant');
+  t.deepEqual(failed(await judge([ignoresHalt, ...LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
 });
 
 /** The two treatments of duplicates that 6E-2/replay-from-applied allows. */
@@ -95,9 +94,9 @@ const DUPLICATES: Readonly<Record<string, readonly Edit[]>> = {
 };
 
 for (const [treatment, edits] of Object.entries(DUPLICATES)) {
-  withGo(`a store that ${treatment} survives its crashes`, (t) => {
+  withGo(`a store that ${treatment} survives its crashes`, async (t) => {
     const scenarios = ['replay/from-below-the-cutover/**', 'entries/refused-without-a-halt/**'];
-    const report = judge(edits, scenarios, '--crash', 'fsm.written');
+    const report = await judge(edits, scenarios, '--crash', 'fsm.written');
     t.deepEqual(failed(report), []);
     t.true(report.crashes.run > 10);
     t.is(report.crashes.survived, report.crashes.run);

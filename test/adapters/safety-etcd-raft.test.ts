@@ -23,9 +23,8 @@ const FIXTURES = join(root, 'test/adapters/safety-etcd-raft');
 /** Its go.mod pins go.etcd.io/raft/v3. */
 const PINNED = join(root, 'conformance/rehearse/examples/go-store');
 const project = join(home, 'store');
-const env = { ...process.env, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
 const run = (cwd: string, command: string, ...args: string[]) =>
-  spawnSync(command, args, { cwd, env, encoding: 'utf8' });
+  spawnSync(command, args, { cwd, encoding: 'utf8' });
 
 const runs = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '' || run(PINNED, 'go', 'mod', 'download').status === 0;
 

@@ -1,7 +1,5 @@
 /**
  * The example store in Go, rehearsed as its readers do it: it survives its cutover, and a copy with one wrong line does not.
- *
- * Where there is no Go, or its modules cannot be had, the test says so and is skipped; with CUTCHECK_REQUIRE_GO set it fails instead.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { Rehearsal } from '../../conformance/rehearse/report/schema.js';
+import { withGoModules } from '../support/with-go.js';
 
 const source = join(packageRoot(), 'conformance/rehearse/examples/go-store');
 const cli = fileURLToPath(new URL('../../conformance/cli/main.js', import.meta.url));
@@ -18,10 +17,8 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const run = (command: string, args: readonly string[], cwd: string): SpawnSyncReturns<string> =>
-  spawnSync(command, args, { cwd, encoding: 'utf8', env: { ...process.env, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' } });
-const hasGo = run('go', ['mod', 'download'], source).status === 0;
-const withGo = hasGo || (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '' ? test.serial
-  : (title: string, _work: unknown): void => test.skip(`${title} (not run: no Go 1.23 on this machine, or no way to its modules)`, () => undefined);
+  spawnSync(command, args, { cwd, encoding: 'utf8' });
+const withGo = withGoModules(source);
 
 /** Builds a copy, with a line changed, and rehearses it. */
 function rehearsed(name: string, fault: string, [file, right, wrong]: readonly [string, string, string]): { readonly code: number | null; readonly report: Rehearsal; readonly said: string } {

@@ -1,23 +1,19 @@
 /**
  * The judge of histories agrees with porcupine, the checker that Go projects use, on histories that are too long to try every order.
- *
- * Where there is no Go, or its modules cannot be had, the test says so and is skipped; with CUTCHECK_REQUIRE_GO set it fails instead.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test from 'ava';
 import { Draws } from '../../conformance/shared/faults/draws.js';
 import { judgeHistory, type ClientCall } from '../../conformance/shared/faults/history.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { withGoModules } from '../support/with-go.js';
 
 const source = join(packageRoot(), 'test/rehearse/porcupine');
 const run = (command: string, args: readonly string[], input = ''): SpawnSyncReturns<string> =>
-  spawnSync(command, args, { cwd: source, input, encoding: 'utf8', maxBuffer: 1 << 26, env: { ...process.env, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' } });
-const hasGo = run('go', ['mod', 'download']).status === 0;
-const withGo = hasGo || (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '' ? test
-  : (title: string, _work: unknown): void => test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, () => undefined);
+  spawnSync(command, args, { cwd: source, input, encoding: 'utf8', maxBuffer: 1 << 26 });
+const withGo = withGoModules(source);
 
 /** Calls around moments at which they took effect, one after the other. In every second history one read has a value from another time. */
 function historyOf(draws: Draws): readonly ClientCall[] {

@@ -192,7 +192,7 @@ withStrace('the reference passes with its fsyncs on, also in a snapshot install 
     .every((id) => report.cases.some((one) => one.id === `safety/${id}`)));
 });
 
-const goEnv = { ...process.env, TMPDIR: home, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
+const goEnv = { ...process.env, TMPDIR: home };
 const go = (cwd: string, ...args: string[]) => spawnSync('go', args, { cwd, env: goEnv, encoding: 'utf8' });
 const BBOLT = join(packageRoot(), 'test/runner/crash-states/bbolt');
 

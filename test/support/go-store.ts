@@ -1,12 +1,14 @@
 /** Builds the Go store of conformance/adapters/go-store, as it is or with a planted mistake. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { GO_SETTINGS } from './go.js';
+
+export { withGo } from './with-go.js';
 
 export const GO_STORE = join(packageRoot(), 'conformance/adapters/go-store');
-export const GO_ENV = { ...process.env, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
+export const GO_ENV = { ...process.env, ...GO_SETTINGS };
 
 /** Replaces a text that occurs once in a file. The path is relative to the store. */
 export type Edit = readonly [file: string, right: string, wrong: string];
@@ -98,12 +100,4 @@ export function buildGoStore(home: string, edits: readonly Edit[] = []): string 
   const program = join(folder, 'adapter');
   execFileSync('go', ['build', '-overlay', overlay, '-o', program, '.'], { cwd: GO_STORE, env: GO_ENV });
   return program;
-}
-
-const canRun = spawnSync('go', ['version']).status === 0 || (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
-
-/** Declares a test that needs Go. Without Go it is skipped, or fails if CUTCHECK_REQUIRE_GO is set. */
-export function withGo(title: string, work: (t: ExecutionContext) => void | Promise<void>): void {
-  if (canRun) test(title, work);
-  else test.skip(`${title} (not run: no Go on this machine)`, work);
 }

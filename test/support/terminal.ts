@@ -27,7 +27,7 @@ export function terminal(prefix: string): NodeJS.ProcessEnv {
   return {
     ...process.env, PATH: [join(prefix, 'bin'), ...system, '/usr/sbin'].join(delimiter), DISPLAY: '', WAYLAND_DISPLAY: '',
     npm_config_prefix: prefix, npm_config_local_prefix: undefined, npm_config_audit: 'false', npm_config_prefer_offline: 'true',
-    NODE_EXTRA_CA_CERTS: process.env['CUTCHECK_TEST_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'], GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local',
+    NODE_EXTRA_CA_CERTS: process.env['CUTCHECK_TEST_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'],
   };
 }
 

@@ -13,7 +13,7 @@ process.on('exit', () => rmSync(home, { recursive: true, force: true }));
 /** The commands of a clone are on the path, and Go downloads nothing. */
 const env = {
   ...process.env, PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env['PATH'] ?? ''}`,
-  GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'local', GOPROXY: 'off',
+  GOPROXY: 'off',
 };
 export const run = (command: string, args: readonly string[], cwd = home): SpawnSyncReturns<string> => spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
 

@@ -3,6 +3,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
+import { GO_SETTINGS } from '../../support/go.js';
 import type { Run, Store } from './manifest.js';
 
 export const CUTCHECK = join(packageRoot(), 'dist/conformance/cli/main.js');
@@ -17,7 +18,7 @@ export interface Ended {
 
 export const execute = (cwd: string, command: string, args: readonly string[]): Promise<Ended> =>
   new Promise((end) => {
-    const env = { ...process.env, GOTOOLCHAIN: 'local', GOWORK: 'off' };
+    const env = { ...process.env, ...GO_SETTINGS };
     execFile(command, args, { cwd, env, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
       if (error === null) end({ code: 0, stdout, stderr });
       else if (typeof error.code === 'number') end({ code: error.code, stdout, stderr });
@@ -72,9 +73,8 @@ export class Workspace {
     return { adapter: linesIn(this.#folder), glue: linesIn(join(this.#folder, 'glue')) };
   }
 
-  /** With `-trimpath`, Go's build cache serves every copy. */
   #go(command: 'build' | 'test', { goFlags }: Run, ...args: string[]): Promise<Ended> {
-    return execute(this.#folder, 'go', [command, '-trimpath', '-buildvcs=false', ...goFlags, ...args]);
+    return execute(this.#folder, 'go', [command, ...goFlags, ...args]);
   }
 
   /** @returns the command of the run's adapter @throws BuildError */
@@ -90,6 +90,6 @@ export class Workspace {
 
   /** Runs the tests of a Go package whose names match. */
   test(run: Run, goPackage: string, pattern: string): Promise<Ended> {
-    return this.#go('test', run, '-vet=off', '-count=1', '-v', '-run', pattern, goPackage);
+    return this.#go('test', run, '-count=1', '-v', '-run', pattern, goPackage);
   }
 }

@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import test from 'ava';
 import fc from 'fast-check';
 import { optimizeOnlyHotCode } from '../../../conformance/shared/warm-up.js';
+import { GO_SETTINGS } from '../../support/go.js';
 import { SEED } from '../../support/seed.js';
 import { cpuSeconds } from './cpu-time.js';
 import type { FileTime } from './results.js';
@@ -11,6 +12,7 @@ import type { FileTime } from './results.js';
 /** @param timesFile gets a line of JSON with the worker's times, at its exit */
 export default function setUpWorker(timesFile?: string): void {
   optimizeOnlyHotCode();
+  Object.assign(process.env, GO_SETTINGS);
   fc.configureGlobal({ seed: SEED });
   if (timesFile === undefined) return;
   const name = basename(test.meta.file, '.test.js');
