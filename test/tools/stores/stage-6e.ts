@@ -1,10 +1,12 @@
 /** Runs the suite of Stage 6E on the three implementations of this project, and keeps their rows by milestone. */
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { report as reportSchema } from '../../../conformance/runner/report/schema.js';
 import { printText } from '../../../conformance/shared/print.js';
+import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { linkPackages } from '../../support/example-project.js';
 import { BuildError, CUTCHECK, execute } from './go.js';
@@ -21,8 +23,21 @@ const result = z.strictObject({
 });
 export type Stage6EResult = z.infer<typeof result>;
 
-const record = z.strictObject({ date: z.iso.date(), cutcheck: z.string(), results: z.array(result) });
+const record = z.strictObject({
+  date: z.iso.date(),
+  cutcheck: z.string(),
+  /** `checkIdsDigest()` at the time of the runs. */
+  check_ids: z.string().optional(),
+  results: z.array(result),
+});
 export type Stage6ERecord = z.infer<typeof record>;
+
+/** Changes when a check is added, removed or renamed. The suite's own digest also changes with a title or a step. */
+export function checkIdsDigest(): string {
+  const { checks, scenarioChecks, invariantChecks } = loadSuite();
+  const ids = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id).sort();
+  return `sha256:${createHash('sha256').update(ids.join('\n')).digest('hex')}`;
+}
 
 interface Implementation {
   readonly name: string;
@@ -39,7 +54,7 @@ async function buildStep(cwd: string, command: string, ...args: string[]): Promi
 async function buildGoStore(folder: string): Promise<string[]> {
   const program = join(folder, 'adapter');
   const source = join(packageRoot(), 'conformance/adapters/go-store');
-  await buildStep(source, 'go', 'build', '-buildvcs=false', '-o', program);
+  await buildStep(source, 'go', 'build', '-o', program);
   return [program];
 }
 
@@ -95,6 +110,7 @@ async function judge(id: string, { profile, build }: Implementation, { slow, job
 /** Returns 1 if an implementation does not conform, 3 if the rows differ from the record, and 4 for a failed build. */
 export async function runStage6E(options: Options): Promise<number> {
   const results: Stage6EResult[] = [];
+  const checkIds = checkIdsDigest();
   let cutcheck = '';
   try {
     for (const [id, implementation] of Object.entries(IMPLEMENTATIONS)) {
@@ -108,7 +124,8 @@ export async function runStage6E(options: Options): Promise<number> {
     return 4;
   }
   if (options.record) {
-    const recorded: Stage6ERecord = { date: new Date().toISOString().slice(0, 10), cutcheck, results };
+    const date = new Date().toISOString().slice(0, 10);
+    const recorded: Stage6ERecord = { date, cutcheck, check_ids: checkIds, results };
     writeFileSync(recordFile(options.stores), `${JSON.stringify(recorded, null, 2)}\n`);
   }
   if (results.some(({ verdict }) => verdict !== 'conformant')) return 1;
