@@ -8,6 +8,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { PROFILES } from '../runner/options.js';
 import { pagePath } from '../shared/manual.js';
 import { printLines } from '../shared/print.js';
+import { withGaps } from './tutorial-gaps.js';
 
 const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 
@@ -58,10 +59,10 @@ function filesOf(language: string, safety: boolean): ReadonlyMap<string, string>
 }
 
 /** The example store of Stage 6E, with a copy of the TypeScript kit. */
-function filesOfExample(language: string, profile: string | undefined): ReadonlyMap<string, string> {
-  if (language !== 'typescript') throw new UsageError(`--example: expected the language typescript, got ${language}`);
+function filesOfExample(flag: string, language: string, profile: string | undefined): ReadonlyMap<string, string> {
+  if (language !== 'typescript') throw new UsageError(`${flag}: expected the language typescript, got ${language}`);
   if (profile !== undefined && profile !== 'proposal') {
-    throw new UsageError(`--example follows the profile proposal, got --profile ${profile}; leave one of them out`);
+    throw new UsageError(`${flag} follows the profile proposal, got --profile ${profile}; leave one of them out`);
   }
   const store = join(adapters(), 'typescript-store');
   const kit = join(adapters(), 'templates/typescript/cutcheck');
@@ -85,13 +86,13 @@ const content = (source: string): Buffer | string =>
   basename(source) !== 'package.json' ? readFileSync(source)
   : readFileSync(source, 'utf8').replace('"file:CUTCHECK"', () => JSON.stringify(`file:${packageRoot()}`));
 
-function writeProject(files: ReadonlyMap<string, string>, folder: string): void {
+function writeProject(files: ReadonlyMap<string, string>, folder: string, hasGaps: boolean): void {
   checkFree(folder);
   try {
     for (const [file, source] of files) {
       const path = join(folder, dirname(file), NAMES.get(basename(file)) ?? basename(file));
       makeDirectory(dirname(path));
-      writeFileSync(path, content(source), { flag: 'wx' });
+      writeFileSync(path, hasGaps ? withGaps(file, content(source).toString()) : content(source), { flag: 'wx' });
     }
   } catch (error) {
     const { code, path } = error as NodeJS.ErrnoException;
@@ -100,17 +101,27 @@ function writeProject(files: ReadonlyMap<string, string>, folder: string): void 
   }
 }
 
+interface Flags { readonly profile?: string; readonly example?: boolean; readonly tutorial?: boolean }
+
 export function register(program: Command): void {
-  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, --example and the profile safety link this installation')
+  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, --example, --tutorial and the profile safety link this installation')
     .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
     .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',
       'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
-    .option('--example', 'typescript only: a small store that implements Stage 6E as designed; the tutorial builds it')
+    .option('--example', 'typescript only: a small store that implements Stage 6E as designed')
+    .addOption(new Option('--tutorial', 'typescript only: the example with gaps, which you fill in the tutorial')
+      .conflicts('example'))
     .addHelpText('after', LEVELS)
-    .action((language: string, folder: string, { profile, example }: { profile?: string; example?: boolean }) => {
-      writeProject(example ? filesOfExample(language, profile) : filesOf(language, profile === 'safety'), folder);
-      printLines([`wrote ${folder}; ${join(folder, 'README.md')} has the command of the first check`]);
-      if (example || (language === 'typescript' && profile === 'safety')) printLines([LINKED]);
+    .action((language: string, folder: string, { profile, example = false, tutorial = false }: Flags) => {
+      const files = example || tutorial
+        ? filesOfExample(tutorial ? '--tutorial' : '--example', language, profile)
+        : filesOf(language, profile === 'safety');
+      writeProject(files, folder, tutorial);
+      const next = tutorial
+        ? '"cutcheck book tutorial" explains how to fill its gaps'
+        : `${join(folder, 'README.md')} has the command of the first check`;
+      printLines([`wrote ${folder}; ${next}`]);
+      if (example || tutorial || (language === 'typescript' && profile === 'safety')) printLines([LINKED]);
     });
 }

@@ -15,6 +15,7 @@ import { INVARIANTS, LIVENESS, MODEL_NAMES } from '../models/models.js';
 import { runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
+import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { toKeep, traceFile, TRACES, traceText } from '../models/traces.js';
 import { listed } from '../../spec/common/text.js';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -25,6 +26,7 @@ import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
 import { BROKEN, checkedLines, tellAnswer, type AnswerFormat } from './model-answer.js';
 import { questionOf, type Asked } from './model-question.js';
+import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
 import { columns, printJson, printLines, printText, tellText } from '../shared/print.js';
 import { milliseconds } from './time.js';
@@ -43,7 +45,8 @@ const several = (value: string, before: readonly string[]): string[] => [...befo
 export function register(program: Command): void {
   program.command('model')
     .description('check the TLA+ models of the design with TLC: all configurations against their expected results, or one that you define')
-    .argument('[name]', `a model (${MODEL_NAMES.join(', ')}), or a configuration from --list`)
+    .argument('[name]', `a short model (${SHORT_MODELS.map(({ name }) => name).join(', ')}), `
+      + `a model with rules to drop (${MODEL_NAMES.join(', ')}), or a configuration from --list`)
     .option('--list', 'list the configurations')
     .option('--full', 'also run the long configurations')
     .option('--shard <i/n>', 'run shard i of n')
@@ -78,6 +81,8 @@ Exit codes:
 async function model(name: string | undefined, options: Options): Promise<void> {
   try {
     if (options.list === true) return list(options);
+    const short = shortConfigurationNamed(name ?? '');
+    if (short !== undefined) return await askShortModel(short, options);
     const asks = options.design ?? options.property ?? options.module ?? options.simulate ?? options.for ?? options.distributed;
     if (name === undefined || (configurations.some((one) => one.name === name) && asks === undefined && options.drop.length + options.bound.length === 0 && options.config !== true && options.itf === undefined && options.mermaid !== true && options.toScenario !== true)) {
       if (name === undefined && (asks !== undefined || options.drop.length + options.bound.length > 0)) throw new UsageError(`a question needs the name of a model: ${MODEL_NAMES.join(', ')}`);
@@ -93,8 +98,12 @@ async function model(name: string | undefined, options: Options): Promise<void> 
 
 function list({ json = false }: Options): void {
   const rows = configurations.map(({ name, extent, expects, says }) => ({ name, extent, expects: typeof expects === 'string' ? expects : `breaks ${expects.breaks}`, says }));
-  if (json) printJson(rows);
-  else printLines(columns(['configuration', 'runs', 'expected', 'description'], rows.map((row) => [row.name, row.extent, row.expects, row.says])));
+  if (json) return printJson(rows);
+  printLines(columns(['configuration', 'runs', 'expected', 'description'], [
+    ...SHORT_CONFIGURATIONS
+      .map(({ name, breaks, says }) => [name, 'by name', breaks === null ? 'holds' : `breaks ${breaks}`, says]),
+    ...rows.map((row) => [row.name, row.extent, row.expects, row.says]),
+  ]));
 }
 
 // All configurations

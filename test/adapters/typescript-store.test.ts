@@ -66,18 +66,6 @@ test('the kit waits for file operations of the store, and identifies a call by a
   t.deepEqual(failedClauses(t, 'proposal', ['barrier/six-steps/*', TICKETS], [slow, preload]), []);
 });
 
-test('with a check in mayAppend, as the tutorial suggests, H2 halts no replica', (t) => {
-  const appendRule: Edit = ['store.js', 'cutover: (call)', `
-    mayAppend() {
-      const isCutover = ({ data }) => data[9] === 0x05 && data[11] === 0x05;
-      if (!node.log.between(node.fsm.applied, node.log.last).some(isCutover)) return;
-      throw new Refused(['cutover-in-progress']);
-    },
-    cutover: (call)`];
-  const imports: Edit = ['store.js', 'export function', "import { Refused } from '#kit/serve';\nexport function"];
-  t.deepEqual(failedClauses(t, 'repaired', ['holes/h2/*'], [appendRule, imports]), []);
-});
-
 test('the example keeps to 100 columns, and imports nothing of the reference beyond the earlier stages', (t) => {
   const folder = join(root, EXAMPLE);
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
@@ -90,12 +78,17 @@ test('the example keeps to 100 columns, and imports nothing of the reference bey
   }
 });
 
-test('--example is refused for another language or profile, and nothing is written', (t) => {
+test('--example and --tutorial are refused for another language or profile, and nothing is written', (t) => {
   const parent = mkdtempSync(join(home, 'refused-'));
   for (const [language, ...more] of [['go'], ['python'], ['typescript', '--profile', 'safety']]) {
     const { status, stderr } = run('cutcheck', ['init', language ?? '', 'project', '--example', ...more], parent);
     t.is(status, 2);
     t.regex(stderr, /--example/);
+  }
+  for (const [language, ...more] of [['go'], ['typescript', '--example']]) {
+    const { status, stderr } = run('cutcheck', ['init', language ?? '', 'project', '--tutorial', ...more], parent);
+    t.is(status, 2);
+    t.regex(stderr, /--tutorial/);
   }
   t.deepEqual(readdirSync(parent), []);
   t.regex(run('cutcheck', ['init', '--help']).stdout, /typescript +level L2[^]*python +level L1/);

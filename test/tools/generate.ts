@@ -7,6 +7,7 @@ import { FROM_MODELS } from '../../conformance/models/to-scenario.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { generatedFiles, playedFiles } from './generated-files.js';
 import { pagesWithRuns } from './shown-runs.js';
+import { pagesWithExcerpts } from './tutorial/excerpts.js';
 
 const root = packageRoot();
 const write = (files: ReadonlyMap<string, string>): number => {
@@ -21,4 +22,7 @@ const files = await generatedFiles();
 const folder = `conformance/scenarios/${FROM_MODELS}`;
 for (const stale of readdirSync(join(root, folder))) if (stale.endsWith('.json') && !files.has(`${folder}/${stale}`)) rmSync(join(root, folder, stale));
 // Pages name the scenarios, so those come first. Runs play them, and count the findings.
-console.log(`${write(files) + write(await playedFiles(root)) + write(await pagesWithRuns())} files written`);
+const written = write(files) + write(await playedFiles(root)) + write(await pagesWithRuns());
+// The pages of the tutorial are among the files above. Their runs need the solutions that were written there.
+write(await pagesWithExcerpts());
+console.log(`${written} files written`);

@@ -1,0 +1,89 @@
+/** `cutcheck model QuiescenceBarrier` and `DispatchSafety`: runs TLC on a committed configuration of a short model. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { UsageError } from '../../spec/common/errors.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import type { ShortConfiguration } from '../models/short-models.js';
+import { configText, readConfig, type Config } from '../models/tlc/config.js';
+import { toItf } from '../models/tlc/itf.js';
+import type { TlcResult } from '../models/tlc/result.js';
+import { runTlc } from '../models/tlc/run.js';
+import { traceDiagram, traceLines, verdictLine } from '../models/tlc/told.js';
+import { printJson, printLines, printText } from '../shared/print.js';
+import { withSignals } from '../shared/processes.js';
+import { BROKEN, type AnswerFormat } from './model-answer.js';
+import { checkOutputFile } from './output-file.js';
+
+interface Options extends AnswerFormat { readonly property?: string; readonly config?: boolean }
+
+const SUPPORTED = ['--property', '--config', '--json', '--mermaid', '--itf'];
+
+/** An option that was ignored, such as `--drop`, would make "holds" the answer to another question. */
+function checkOptions({ name, model }: ShortConfiguration, options: Options): void {
+  const unsupported = Object.entries(options)
+    .filter(([, value]) => !Array.isArray(value) || value.length > 0)
+    .map(([option]) => `--${option.replace(/[A-Z]/g, '-$&').toLowerCase()}`)
+    .find((flag) => !SUPPORTED.includes(flag));
+  if (unsupported === undefined) return;
+  throw new UsageError(`${unsupported}: ${name} takes only ${SUPPORTED.join(', ')}. For another question, edit the `
+    + `output of --config, and run "cutcheck check ${join(packageRoot(), model.module)} --config FILE"`);
+}
+
+function configOf({ name, model, file }: ShortConfiguration, property: string | undefined): Config {
+  const config = readConfig(readFileSync(join(packageRoot(), file), 'utf8'));
+  if (property === undefined) return config;
+  const known = [...Object.keys(model.properties), 'TypeOK'];
+  if (!known.includes(property)) {
+    throw new UsageError(`--property: ${name} has no "${property}"; it has: ${known.join(', ')}`);
+  }
+  const isTemporal = config.get('PROPERTY')?.includes(property) === true;
+  return new Map([...config, ['INVARIANT', isTemporal ? [] : [property]], ['PROPERTY', isTemporal ? [property] : []]]);
+}
+
+async function search(module: string, config: Config): Promise<TlcResult> {
+  const folder = mkdtempSync(join(tmpdir(), 'cutcheck-model-'));
+  try {
+    const run = { module: join(packageRoot(), module), config: join(folder, 'model.cfg') };
+    writeFileSync(run.config, configText(config));
+    return await withSignals((signal) => runTlc({ ...run, signal }));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const checkedIn = (config: Config): string[] => [...config.get('INVARIANT') ?? [], ...config.get('PROPERTY') ?? []];
+
+function answerLines({ name, model, breaks }: ShortConfiguration, config: Config, result: TlcResult): string[] {
+  const verdict = verdictLine(name, result);
+  if (result.verdict === 'broken') return [verdict];
+  const constants = (config.get('CONSTANT') ?? []).join(' ').split(/ (?=\w+ (?:=|<-))/);
+  const searched = `searched: ${[...constants, ...config.get('CONSTRAINT') ?? []].join(', ')}`;
+  if (result.trace === null) {
+    const assumed = breaks === null ? ['assumed:', ...model.assumptions.map((one) => `  ${one}`)] : [];
+    return [verdict, `checked: ${checkedIn(config).join(', ')}`, searched, ...assumed];
+  }
+  const requirement = Object.entries(model.properties).filter(([property]) => property === result.violated?.name)
+    .map(([property, sentence]) => `${property} requires: ${sentence}`);
+  return [...traceLines(result.trace), verdict, ...requirement, searched];
+}
+
+/** Prints the answer, and sets the exit code: 1 for a counterexample. */
+export async function askShortModel(configuration: ShortConfiguration, options: Options): Promise<void> {
+  checkOptions(configuration, options);
+  const { name, model: { module } } = configuration;
+  const config = configOf(configuration, options.property);
+  if (options.config === true) return printText(configText(config));
+  checkOutputFile('--itf', options.itf);
+
+  const result = await search(module, config);
+  const { verdict, trace } = result;
+  if (options.itf !== undefined && trace !== null) {
+    writeFileSync(options.itf, `${JSON.stringify(toItf(trace, basename(module)), null, 1)}\n`);
+  }
+  if (options.json === true) printJson({ question: { name }, ...result, checked: checkedIn(config) });
+  else if (options.mermaid === true && trace !== null) printText(traceDiagram(trace));
+  else printLines(answerLines(configuration, config, result));
+  if (verdict === 'broken') process.exitCode = BROKEN;
+  else process.exitCode = verdict === 'holds' || verdict === 'nothing-found' ? 0 : 1;
+}

@@ -1,0 +1,30 @@
+/** The excerpts of real output that the pages of the tutorial show. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../../spec/common/package-root.js';
+import { TUTORIAL } from '../tutorial-pages.js';
+import { tutorialRuns, type TutorialRun } from './follow.js';
+
+const LAST_STEPS = 3;
+
+/** Of the first failure: its heading, the last steps of its scenario, what was expected, and what came. */
+export function excerptOf({ command, output }: TutorialRun): string {
+  const failure = /^FAIL .*\n(?: .*\n)+/m.exec(output)?.[0] ?? '';
+  // A long item continues on lines that are indented further.
+  const steps = failure.match(/^ +\d+\. .*\n(?: {9,}.*\n)*/gm) ?? [];
+  const comparison = /^( +)(?:check|expected) [^]*?^\1got .*\n(?:\1 .*\n)*/m.exec(failure)?.[0];
+  if (comparison === undefined) throw new Error(`${command}: expected a failed comparison, got:\n${output}`);
+  const omitted = steps.length > LAST_STEPS ? '      …\n' : '';
+  return [`${failure.split('\n')[0]}\n`, omitted, ...steps.slice(-LAST_STEPS), comparison].join('');
+}
+
+const EXCERPT = /^(<!-- excerpt -->\n```text\n)[^]*?^```$/gm;
+
+/** The pages with the output of today: path from the root to text. */
+export async function pagesWithExcerpts(): Promise<ReadonlyMap<string, string>> {
+  const excerpts = (await tutorialRuns('excerpts')).map(excerptOf);
+  return new Map(TUTORIAL.map((page) => {
+    const markdown = readFileSync(join(packageRoot(), page), 'utf8');
+    return [page, markdown.replace(EXCERPT, (_, opening: string) => `${opening}${excerpts.shift()}\`\`\``)];
+  }));
+}
