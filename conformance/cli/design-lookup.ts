@@ -7,6 +7,7 @@ import { COMPOSITIONS, modelSwitch, rules, type RuleId } from '../../spec/rules.
 import { LIVENESS, MODEL_NAMES } from '../models/models.js';
 import { propertiesOf, propertyNamed, sentenceOf, TLA_NAMES } from '../models/properties.js';
 import { evidenceOf, failingCommand, suiteEvidence } from '../models/rule-evidence.js';
+import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { pagePath } from '../shared/manual.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { symbolsOf } from './source-symbols.js';
@@ -15,11 +16,14 @@ const RULE_IDS = Object.keys(rules) as RuleId[];
 
 /** Null if the name is none of them. */
 export const designMeaningOf = (name: string): string[] | null =>
-  ruleLines(name) ?? propertyLines(name) ?? variantLines(name) ?? nameLines(name) ?? sectionLines(name);
+  ruleLines(name) ?? propertyLines(name) ?? variantLines(name) ?? nameLines(name) ?? sectionLines(name)
+  ?? shortModelLines(name) ?? shortPropertyLines(name);
 
 /** The names to suggest for a misspelt one. */
-export const designMeanings = (): string[] =>
-  [...RULE_IDS, ...Object.keys(LIVENESS), ...designNames.map(({ name }) => name)];
+export const designMeanings = (): string[] => [
+  ...RULE_IDS, ...Object.keys(LIVENESS), ...designNames.map(({ name }) => name),
+  ...SHORT_MODELS.flatMap(({ name, properties }) => [name, ...Object.keys(properties)]),
+];
 
 export function ruleLines(name: string): string[] | null {
   const id = RULE_IDS.find((one) => one === name.toLowerCase() || modelSwitch(one) === name);
@@ -43,6 +47,32 @@ function propertyLines(name: string): string[] | null {
   const commands = MODEL_NAMES.filter((model) => propertiesOf(model).includes(id))
     .map((model) => `  cutcheck model ${model} --property ${id}`);
   return [`property ${id} (${TLA_NAMES[id]} in the models)`, '', sentenceOf(id), '', 'To check it:', ...commands];
+}
+
+function shortModelLines(given: string): string[] | null {
+  const model = shortConfigurationNamed(given)?.model;
+  if (model === undefined) return null;
+  return [
+    `model ${model.name}: ${model.subject}`, pagePath(model.module), '',
+    'Properties:', ...Object.entries(model.properties).map(([name, sentence]) => `  ${name}: ${sentence}`), '',
+    'Safe is proved without bounds, under these assumptions:', ...model.assumptions.map((one) => `  ${one}`), '',
+    ...SHORT_CONFIGURATIONS.filter((one) => one.model === model)
+      .map(({ name, says, breaks }) => `${breaks === null ? 'To check it' : `If ${says}`}: cutcheck model ${name}`),
+  ];
+}
+
+/** Both short models have a property `Safe`, and one named `Inv`. */
+function shortPropertyLines(given: string): string[] | null {
+  const lines = SHORT_MODELS.flatMap((model) => Object.entries(model.properties)
+    .filter(([property]) => property.toLowerCase() === given.toLowerCase())
+    .flatMap(([property, sentence]) => [
+      '', `property ${property} of ${pagePath(model.module)}`, '', sentence, '',
+      `To check it: cutcheck model ${model.name} --property ${property}`,
+      ...SHORT_CONFIGURATIONS.filter((one) => one.model === model && one.breaks === property)
+        .map(({ name, says }) => `It fails if ${says}: cutcheck model ${name}`),
+      `The assumptions of the model: cutcheck explain ${model.name}`,
+    ]));
+  return lines.length === 0 ? null : lines.slice(1);
 }
 
 function variantLines(name: string): string[] | null {

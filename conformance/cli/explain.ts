@@ -5,11 +5,14 @@ import { reasons } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { milestoneNamed, MILESTONES } from '../../spec/milestones.js';
 import { modelsOf, type ClauseModel } from '../models/clause-models.js';
+import { shortModelsOf, type ShortClauseModel } from '../models/short-models.js';
 import { OF_CLAUSE } from '../runner/patterns.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
 import { didYouMean } from '../shared/nearest.js';
+import { exampleSymbolsOf, type ExampleSymbol } from './example-code.js';
+import { abridged, briefCheck, briefClause, briefMilestone } from './explain-brief.js';
 import { casesOfClause, explainedCase, propertyLines, safetyCaseIds, type PropertyCases } from './explain-safety.js';
 import { knownFaults } from './known-faults.js';
 import { meaningOf, meanings } from './lookup.js';
@@ -21,7 +24,7 @@ import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
 /** A property of the profile `safety` has `cases` and `findings`, and no `checks`. */
 interface Explained extends Partial<PropertyCases> {
-  readonly id: string;
+  readonly id: ClauseId;
   readonly keyword: string;
   readonly level: string | null;
   readonly source: string;
@@ -41,6 +44,8 @@ interface Explained extends Partial<PropertyCases> {
   readonly mutants: readonly string[];
   readonly symbols: readonly SourceSymbol[];
   readonly models: readonly ClauseModel[];
+  readonly shortModels: readonly ShortClauseModel[];
+  readonly example: readonly ExampleSymbol[];
 }
 
 /** A clause by its id or an earlier one, in any letter case. @throws UsageError with the nearest ids */
@@ -71,6 +76,8 @@ export function explained(given: string): Explained {
     mutants: mutantsKilledBy(new Set(checks.map((check) => check.id))),
     symbols: symbolsOf(id),
     models: modelsOf(id),
+    shortModels: shortModelsOf(id),
+    example: exampleSymbolsOf(id),
     ...casesOfClause(id),
   };
 }
@@ -83,27 +90,44 @@ const isCheck = (id: string): boolean => {
   return [...checks, ...scenarioChecks, ...invariantChecks, ...scenarios.map(({ scenario }) => scenario)].some((one) => one.id === id);
 };
 
+/** Null if the id is not that of a check. */
+function checkLines(id: string): string[] | null {
+  const { checks, scenarioChecks, invariantChecks } = loadSuite();
+  const check = [...checks, ...scenarioChecks, ...invariantChecks].find((one) => one.id === id);
+  if (check === undefined) return null;
+  const crash = check.kind === 'invariant' && check.crashes ? ['--crash', 'all'] : [];
+  return briefCheck(id, check.clause, shellWords(['cutcheck', 'run', '--run', id, ...crash]));
+}
+
 export function register(program: Command): void {
   program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, '
     + 'a name of the design such as wrapOnPropose, a case or property of the profile safety, '
-    + 'or a check, finding, invariant, reason, rule or mutant')
-    .option('--json', 'print it as JSON')
-    .description('explain a milestone, or a name that a run printed; for a clause: its text, code, TLA+ models, reasons, checks and mutants')
-    .action((id: string, { json = false }: { json?: boolean }) => {
+    + 'or a check, finding, invariant, reason, rule, mutant, short model or TLA+ property')
+    .option('--all', 'also print the long lists: code, TLA+ models, reasons, checks and mutants')
+    .option('--json', 'print all of it as JSON')
+    .description('explain a milestone, or a name that a run printed; for a clause: the rule, its reason, its code, and the command that tests it')
+    .action((id: string, { json = false, all = false }: { json?: boolean; all?: boolean }) => {
       const milestone = milestoneNamed(id);
       if (milestone !== undefined) {
         const summary = milestoneSummary(milestone);
-        return json ? printJson(summary) : printLines(milestoneLines(summary));
+        return json ? printJson(summary) : printLines(all ? milestoneLines(summary) : briefMilestone(summary));
       }
       const other = meaningOf(id);
-      if (other !== null) return json ? printJson({ id, text: other.join('\n') }) : printLines(other);
+      if (other !== null) return json ? printJson({ id, text: other.join('\n') }) : printLines(all ? other : abridged(other));
       const ofSafety = explainedCase(id);
       if (ofSafety !== null) return json ? printJson(ofSafety.json) : printLines(ofSafety.lines);
+      const ofCheck = all || json ? null : checkLines(id);
+      if (ofCheck !== null) return printLines(ofCheck);
       if (isCheck(id)) return show(id, json);
       const found = explained(id);
       if (json) printJson(found);
-      else printLines(page(found));
+      else printLines(all ? page(found) : briefClause(found.id, found.symbols, testCommand(found)));
     });
+}
+
+function testCommand(found: Explained): string | null {
+  if (found.cases !== undefined) return 'cutcheck run --profile safety';
+  return found.checks.length === 0 ? null : commandOf(found);
 }
 
 function page(found: Explained): string[] {
@@ -121,7 +145,8 @@ function page(found: Explained): string[] {
     ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),
     ...list(`Implemented in ${packageRoot()}`, found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
-    ...list('Models', found.models.flatMap(modelLines), 'none covers it'),
+    ...list('In the example', found.example.map(({ symbol, file }) => `${symbol} (${file})`), 'no code of its own'),
+    ...list('Models', [...found.shortModels.map(withCommand), ...found.models].flatMap(modelLines), 'none covers it'),
     ...list('Reasons', found.reasons.map(({ reason, what }) => `${reason}: ${what}`), 'none'),
     ...list('Checks', found.checks.map((check) => `${check.id} (${casesOf(check)})`), 'none yet'),
     ...found.checks.length === 0 ? [] : ['', `To run exactly these: ${commandOf(found)}`],
@@ -130,7 +155,10 @@ function page(found: Explained): string[] {
   ];
 }
 
-const modelLines = ({ module, definitions, properties, commands }: ClauseModel): string[] => [
+const withCommand = (short: ShortClauseModel): Omit<ClauseModel, 'model'> =>
+  ({ ...short, commands: [{ command: `cutcheck model ${short.model}`, fails: false }] });
+
+const modelLines = ({ module, definitions, properties, commands }: Omit<ClauseModel, 'model'>): string[] => [
   pagePath(module),
   ...definitions.length === 0 ? [] : [`  modelled by ${definitions.join(', ')}`],
   ...properties.length === 0 ? [] : [`  checked by ${properties.join(', ')}`],

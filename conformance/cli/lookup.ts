@@ -70,4 +70,4 @@ function fault(name: string): readonly string[] | null {
 }
 
 /** A paragraph without the marks of Markdown. */
-const plain = (text: string): string => text.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/[*`]/g, '').replace(/\s*\n\s*/g, ' ');
+export const plain = (text: string): string => text.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/[*`]/g, '').replace(/\s*\n\s*/g, ' ');

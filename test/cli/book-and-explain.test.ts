@@ -41,8 +41,8 @@ test('a clause has the model with its action first, or no model', (t) => {
 
 test('explain knows milestones and models, help is grouped, and the pages that they name exist', async (t) => {
   const [milestone, json, clause, finding, help, unknown] = await manyCommands([
-    ['explain', '6e-2'], ['explain', '6E-3', '--json'], ['explain', '6E-2/dispatch-is-strict'], ['explain', 'H2'],
-    ['--help'], ['explain', '6E-4'],
+    ['explain', '6e-2', '--all'], ['explain', '6E-3', '--json'], ['explain', '6E-2/dispatch-is-strict', '--all'],
+    ['explain', 'H2'], ['--help'], ['explain', '6E-4'],
   ], elsewhere);
   t.regex(milestone?.stdout ?? '', /^Milestone 6E-2: [^]*§2\.2 .*barrier[^]*quiescence-barrier\.ts[^]*cutcheck model barrier .*Barrier\.tla/);
   t.like(JSON.parse(json?.stdout ?? ''), { id: '6E-3', pages: ['spec/6E-3/start-up-guards.md'] });

@@ -132,7 +132,7 @@ test('each row names a case', (t) => {
 test('explain leads from a case to its finding, and from a property to its cases', async (t) => {
   const names = [
     ['safety/snapshot/own'], ['safety/snapshot/own/progress'], ['safety/power-loss/start/no-halt', '--json'],
-    ['safety/random/seed-5000'], ['safety/no-halt'], ['safety/integrity', '--json'], ['snapshot/own'], ['N10'],
+    ['safety/random/seed-5000'], ['safety/no-halt', '--all'], ['safety/integrity', '--json'], ['snapshot/own'], ['N10'],
   ];
   const [own, otherProperty, crash, seed, noHalt, integrity, partial, finding] =
     await manyCommands(names.map((name) => ['explain', ...name]), home);

@@ -339,7 +339,7 @@ test('commands: list, show and explain know scenarios, and bad ones end with 2',
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'good.json'), JSON.stringify(changed(before(5, { on: 'n1', op: 'frobnicate' }))));
   const [list, show, explain, listed, counts] = await manyCommands([
-    ['list', '--json'], ['show', first?.id ?? '', '--json'], ['explain', first?.clause ?? ''], ['list', '--scenarios', dirname(directory)], ['vectors', 'counts', '--json'],
+    ['list', '--json'], ['show', first?.id ?? '', '--json'], ['explain', first?.clause ?? '', '--all'], ['list', '--scenarios', dirname(directory)], ['vectors', 'counts', '--json'],
   ], root);
   const rows = JSON.parse(list?.stdout ?? '') as { id: string; kind: string }[];
   t.is(rows.filter(({ kind }) => kind === 'scenario').length, suite.scenarioChecks.length);

@@ -1,0 +1,80 @@
+/** What `cutcheck explain` prints without `--all`: one screen. */
+import { readFileSync } from 'node:fs';
+import { clauses, type ClauseId } from '../../spec/clauses.js';
+import { count } from '../../spec/common/text.js';
+import { designArguments } from '../../spec/design-arguments.js';
+import { rules } from '../../spec/rules.js';
+import { pagePath } from '../shared/manual.js';
+import { exampleSymbolsOf } from './example-code.js';
+import { knownFaults } from './known-faults.js';
+import { plain } from './lookup.js';
+import type { MilestoneSummary } from './milestone.js';
+import { symbolsOf, type SourceSymbol } from './source-symbols.js';
+
+const MOST_SYMBOLS = 3;
+const MOST_LIST_LINES = 12;
+
+/** Breaks a paragraph into lines of at most 100 columns. */
+const paragraph = (text: string): string[] => text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];
+
+/** The paragraph after the rule, if it stands alone: it is no list or table, and introduces none. */
+function commentaryOf(id: ClauseId): string | undefined {
+  const page = readFileSync(pagePath(`spec/${clauses[id].page}`), 'utf8');
+  const section = page.split(/^#+ /m).find((part) => part.startsWith(`\`${id}\``)) ?? '';
+  // The heading, the metadata and the rule come first.
+  const [next] = section.trim().split(/\r?\n\r?\n/).slice(3);
+  return next === undefined || /^(\d+\. |- |\||```|\[.*\]: )|:$/.test(next) ? undefined : next;
+}
+
+/** The design's own argument, or else what the spec says, or else a mistake that the clause rules out. */
+function reasonOf(id: ClauseId): string | undefined {
+  const stated = designArguments.find(({ clause }) => clause === id)?.reason ?? commentaryOf(id);
+  if (stated !== undefined) return plain(stated);
+  const mistake = [...Object.values(rules), ...knownFaults()].find(({ clause }) => clause === id);
+  return mistake && `It rules out an implementation that ${plain(mistake.wrong)}.`;
+}
+
+function ruleLines(id: ClauseId, symbols: readonly SourceSymbol[], command: string | null): string[] {
+  const { text, page } = clauses[id];
+  const reason = reasonOf(id);
+  // The module with the name of the page has the rule itself. The others mostly use it.
+  const own = symbols.filter(({ file }) => file === `src/${page.replace(/md$/, 'ts')}`);
+  const shown = (own.length > 0 ? own : symbols).slice(0, MOST_SYMBOLS);
+  return [
+    ...paragraph(text), '', ...reason === undefined ? [] : [...paragraph(reason), ''],
+    `Spec:      ${pagePath(`spec/${page}`)}`,
+    ...exampleSymbolsOf(id).slice(0, 1).map(({ symbol, file }) => `Example:   ${symbol} (${pagePath(file)})`),
+    ...shown.map(({ name, file, line }) => `Reference: ${name} (${pagePath(file)}:${line})`),
+    command === null ? 'No check tests it.' : `Test it:   ${command} -- COMMAND`,
+  ];
+}
+
+/** @param command runs the clause's checks; null if it has none */
+export const briefClause = (id: ClauseId, symbols: readonly SourceSymbol[], command: string | null): string[] => [
+  id, '', ...ruleLines(id, symbols, command),
+  '', `--all lists ${id.startsWith('safety/') ? 'its cases and findings' : 'its code, models, checks and mutants'}.`,
+];
+
+export const briefCheck = (id: string, clause: ClauseId, command: string): string[] => [
+  `check ${id}, which tests ${clause}`, '', ...ruleLines(clause, symbolsOf(clause), command),
+  '', '--all shows what the check does.',
+];
+
+export const briefMilestone = ({ id, title, sections, clauses: own }: MilestoneSummary): string[] => [
+  `Milestone ${id}: ${title}`, '', 'Sections of the design document',
+  ...sections.map(({ number, subject }) => `  §${number.padEnd(4)} ${subject}`), '',
+  `Spec:      ${pagePath(`spec/${id}`)}`,
+  `Reference: ${pagePath(`src/${id}`)}`,
+  `Test it:   cutcheck run --milestone ${id} -- COMMAND`,
+  '', `--all lists its ${count(own.length, 'clause')}, its modules and its models.`,
+];
+
+/** Cuts each long list of indented lines short. */
+export function abridged(lines: readonly string[]): string[] {
+  return lines.join('\n').replace(/(?:\n {2}.*)+/g, (list) => {
+    const items = list.split('\n').slice(1);
+    if (items.length <= MOST_LIST_LINES + 1) return list;
+    const more = `  … and ${items.length - MOST_LIST_LINES} more, which --all lists`;
+    return ['', ...items.slice(0, MOST_LIST_LINES), more].join('\n');
+  }).split('\n');
+}
