@@ -20,10 +20,10 @@ type Row = readonly [name: string, symbol: string, clause: ClauseId, meaning: st
 const FUNCTIONS: readonly Row[] = [
   ['EnableRaftEnvelope', 'enableRaftEnvelope', '6E-1/enable-answer', 'The admin RPC that starts the cutover.'],
   ['GetCapability', 'capabilityOf', '6E-1/capability-check', 'The RPC that asks a member whether it can cut over.'],
-  ['Propose', 'Intake', '6E-2/intake', 'Accepts a proposal and appends it. Here these are two steps.'],
+  ['Propose', 'Intake', '6E-2/intake', 'Accepts a proposal, and later appends it to the log.'],
   ['applyNormalEntry', 'openEntry', '6E-2/decode-first', 'The apply hook: decodes an entry, then decrypts it.'],
   ['applyNormalCommitted', 'applyEntry', '6E-2/unwrap-failure-halts', 'Applies one entry through the hook, or halts.'],
-  ['setApplied', 'applyEntry', '6E-2/ordinary-error-advances', 'Advances the applied index. Here the caller does it.'],
+  ['setApplied', 'applyEntry', '6E-2/ordinary-error-advances', 'Advances the applied index after an entry.'],
   ['decodeProposalEnvelope', 'decodeProposal', 'base/proposal-decode', 'Splits an entry into proposal id and payload.'],
   ['resolveProposal', 'Intake', '6E-2/proposal-resolved-once', 'Answers the client that waits for an applied entry.'],
   ['Wrap', 'raftWrap', 'base/raft-wrap', 'Encrypts a payload with the Raft key.'],
@@ -40,11 +40,13 @@ const FIELDS: readonly Row[] = [
   ['encryption_admin', 'CUTOVER_ENTRY_TAG', '6E-2/admin-exempt', 'The source tag that passes the closed gate.'],
 ];
 
-const BEFORE_CUTOVER = 'A phase before the cutover: leaders propose plaintext, and replicas decrypt no entry.';
 const TERMS: readonly Row[] = [
-  ['Phase 0', 'dispatchBoundary', '6E-2/unset-cutover-is-infinity', BEFORE_CUTOVER],
-  ['Phase 1', 'dispatchBoundary', '6E-2/unset-cutover-is-infinity', BEFORE_CUTOVER],
-  ['Phase 2', 'mustUnwrap', '6E-2/dispatch-is-strict', 'The time after the cutover: entries above N are encrypted.'],
+  ['Phase 0', 'dispatchBoundary', '6E-2/unset-cutover-is-infinity', 'Stored values and the log are both plaintext.'],
+  [
+    'Phase 1', 'dispatchBoundary', '6E-2/unset-cutover-is-infinity',
+    'The time after the storage cutover: the state machine encrypts new values, and the log is still plaintext.',
+  ],
+  ['Phase 2', 'mustUnwrap', '6E-2/dispatch-is-strict', 'The time after the cutover: new log entries are encrypted.'],
   [
     '§7.1', 'beginCall', '6E-2/barrier-1-block',
     'The section of the parent design that defines the cutover and its six-step barrier. Stage 6E has it in §2.2.',

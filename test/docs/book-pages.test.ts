@@ -27,6 +27,8 @@ withBrowser('pages of every kind open without an error or a barrier, and fit on 
 
 withBrowser('the code of the clause or step that is read is lit and in view, and the search finds clauses, findings and reasons', async (t, browser) => {
   const { page } = await open(browser, `${join(book, 'spec/6E-2/apply-hook.html')}#6e-2dispatch-is-strict`, { width: 1400 });
+  await page.locator('.source .lit', { hasText: 'return index > cutover' }).waitFor();
+  await page.getByRole('button', { name: 'Reference' }).click();
   const lit = page.locator('.source .lit', { hasText: /mustUnwrap = .*index > boundary/s });
   await lit.waitFor();
   t.true(await lit.evaluate((line) => line.getBoundingClientRect().top > 0 && line.getBoundingClientRect().bottom < innerHeight));
@@ -38,13 +40,35 @@ withBrowser('the code of the clause or step that is read is lit and in view, and
   }
 });
 
+withBrowser('a link highlights its clause at every window height, and a phone unfolds the example', async (t, browser) => {
+  const { page } = await open(browser, join(book, 'spec/6E-2/quiescence-barrier.html'), { width: 1440 });
+  const anchors = await page.locator('.clause').evaluateAll((all) => all.map(({ id }) => id));
+  for (const height of [300, 1100, 2400]) {
+    await page.setViewportSize({ width: 1440, height });
+    for (const anchor of anchors) {
+      const highlighted = await page.evaluate(async (id) => {
+        location.hash = id;
+        await new Promise((resolve) => addEventListener('hashchange', resolve, { once: true }));
+        await new Promise(requestAnimationFrame);
+        return document.querySelector('.clause.now')?.id;
+      }, anchor);
+      t.is(highlighted, anchor, `${height} px`);
+    }
+  }
+  await turn(page, { width: 390 });
+  const fold = page.locator('[id="6e-2barrier-4-wait"] details.example');
+  await fold.locator('summary').click();
+  t.regex(await fold.locator('.lit').first().innerText(), /4\. Wait/);
+});
+
 withBrowser('at 1440 px the action of the clause that is read is in view, and no part of a statement wraps', async (t, browser) => {
   for (const [name, action] of [['quiescence-barrier.html#6e-2barrier-2-drain', 'Step2Drain =='], ['apply-hook.html#6e-2dispatch-is-strict', 'i > recorded']]) {
     const { page } = await open(browser, join(book, `spec/6E-2/${name ?? ''}`), { width: 1440 });
     const lit = page.locator('.docked .lit', { hasText: action ?? '' });
     await lit.waitFor();
     t.true(await lit.evaluate((line) => line.getBoundingClientRect().left > innerWidth / 3 && line.getBoundingClientRect().bottom <= innerHeight));
-    const heights = await page.locator('.source .declaration u').evaluateAll((parts) => parts.map((part) => part.getBoundingClientRect().height));
+    await page.getByRole('button', { name: 'Reference' }).click();
+    const heights = await page.locator('.source .declaration u:visible').evaluateAll((parts) => parts.map((part) => part.getBoundingClientRect().height));
     t.true(heights.length > 0 && Math.max(...heights) < 1.5 * Math.min(...heights), heights.join());
     await page.close();
   }

@@ -35,6 +35,26 @@ function linesShown(page: string, file: string): ReadonlySet<number> {
     (lines.match(/<span/g) ?? []).map((_, at) => Number(from) + at)));
 }
 
+const codeAt = (file: string, from: number, to: number): string =>
+  readFileSync(join(root, file), 'utf8').split('\n').slice(from - 1, to).join('\n');
+
+/** The first lines that a clause lights; empty if its page does not show them. */
+function firstCode(id: ClauseId, attribute: 'data-code' | 'data-example'): string {
+  const [page = '', anchor = ''] = pageOfClause(id).split('#');
+  const place = new RegExp(`id="${anchor}"[^>]* ${attribute}="([^":]+):(\\d+)-(\\d+)`);
+  const [, file = '', from, to] = place.exec(html.get(page) ?? '') ?? [];
+  return linesShown(page, file).has(Number(from)) ? codeAt(file, Number(from), Number(to)) : '';
+}
+
+test('the clauses of the milestones have code of the example, and none begins with a constant function', (t) => {
+  const ids = Object.keys(clauses) as ClauseId[];
+  // The example has no protobuf, and has all three milestones.
+  t.deepEqual(ids.filter((id) => id.startsWith('6E-') && firstCode(id, 'data-example') === '').sort(),
+    ['6E-1/admin-messages', '6E-1/inert-alone']);
+  t.regex(firstCode('6E-2/barrier-2-drain', 'data-example'), /^ *\/\/ 2\. Drain/);
+  t.deepEqual(ids.filter((id) => /^export const .* => ['\w-]+;$/.test(firstCode(id, 'data-code'))), []);
+});
+
 test('every clause that has code is shown with it', (t) => {
   const tags = clauseTags(root);
   const withCode = (Object.keys(clauses) as ClauseId[]).filter((id) => tags.some((tag) => tag.clauses.includes(id)));
@@ -47,7 +67,9 @@ test('every clause that has code is shown with it', (t) => {
       const [file = '', ranges = ''] = place.split(':');
       const shown = linesShown(page, file);
       for (const [from = 0, to = 0] of ranges.split(',').map((range) => range.split('-').map(Number))) {
-        t.true(tags.some((tag) => tag.file === file && tag.clauses.includes(id) && tag.line <= from && to <= tag.to), `${id}: ${file}:${from} is code of another clause`);
+        const own = tags.filter((tag) => tag.clauses.includes(id));
+        const isOwn = own.some((tag) => tag.file === file && tag.line <= from && to <= tag.to);
+        t.true(isOwn || own.some(({ symbol }) => codeAt(file, from, to).includes(symbol)), `${id}: ${file}:${from} is code of another clause`);
         t.true(shown.has(from) && shown.has(to), `${id}: ${page} does not show ${file}:${from}`);
       }
     }
@@ -107,7 +129,7 @@ test('the first page, the bar and the head of a chapter lead to milestones, mode
 test('the barrier and the apply hook link their models, and light the definition of each clause', (t) => {
   for (const [page, module, anchor, lit] of [
     ['quiescence-barrier', 'QuiescenceBarrier', '6e-2barrier-2-drain', '<i class=f>Step2Drain</i> =='],
-    ['apply-hook', 'Dispatch', '6e-2dispatch-is-strict', 'i &gt; recorded'],
+    ['apply-hook', 'DispatchSafety', '6e-2dispatch-is-strict', 'i &gt; recorded'],
   ] as const) {
     const text = html.get(`spec/6E-2/${page}.html`) ?? '';
     t.true(text.includes(`TLA+: <a href="../../model-${module.toLowerCase()}.html">${module}.tla</a>`), page);

@@ -19,7 +19,6 @@ function run(command: string, ...options: string[]) {
 }
 
 for (const { claim, damage } of designArguments) {
-  if (damage === undefined) continue;
   const { command, violates } = damage;
   if (command.startsWith('cutcheck model ')) {
     withTlc(`${claim}: TLC shows the damage`, async (t) => {

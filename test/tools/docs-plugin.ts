@@ -20,10 +20,33 @@ const OTHER_SOURCE = 'Other source files';
 const titleOf = (milestone: Milestone): string => `${milestone}: ${milestones[milestone].title}`;
 /** The sections of the first page, in their order. */
 export const CATEGORIES = [ENTRY_POINTS, ...MILESTONES.map(titleOf), OTHER_SOURCE];
-const OPEN_FILES =
-  new RegExp(`(<details[^>]*?) open([^>]*><summary [^>]*"section-(?:${CATEGORIES.slice(1).join('|')})")`, 'g');
+const OPEN_FILES = new RegExp(`(<details[^>]*?) open([^>]*><summary [^>]*"section-${OTHER_SOURCE}")`, 'g');
 const NOT_EXPORTED = 'Reading material: this page shows the source, not an import path of the package. '
   + 'Programs import from cutcheck and cutcheck/reference.';
+
+/** The modules with which to begin reading each milestone. */
+const FIRST_MODULES: Readonly<Record<Milestone, readonly string[]>> = {
+  '6E-1': ['enable-raft-envelope', 'apply-cutover-entry'],
+  '6E-2': ['apply-hook', 'wrap-on-propose', 'quiescence-barrier'],
+  '6E-3': ['start-up-order'],
+};
+
+/** The text of the first page. */
+function introduction(modules: readonly Reflection[]): CommentDisplayPart[] {
+  const moduleLink = (milestone: Milestone, name: string): CommentDisplayPart => {
+    const target = modules.find((one) => one.name === `src/${milestone}/${name}`);
+    if (target === undefined) throw new Error(`FIRST_MODULES: expected a module src/${milestone}/${name}`);
+    return { kind: 'inline-tag', tag: '@link', text: name, target };
+  };
+  return [
+    text('The reference implements Stage 6E in three milestones:\n'),
+    ...MILESTONES.flatMap((milestone) => [
+      text(`\n- **[${titleOf(milestone)}](book:${pageOfMilestone(milestone)}).** Begin with `),
+      ...FIRST_MODULES[milestone].flatMap((name) => [text(', '), moduleLink(milestone, name)]).slice(1), text('.'),
+    ]),
+    text('\n\nPrograms import only the two entry points, which [the API guide](book:docs/api.html) explains.'),
+  ];
+}
 
 /** The module of a reflection; undefined for the project. */
 const moduleOf = (one: Reflection | undefined): Reflection | undefined =>
@@ -97,6 +120,7 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
       const place = placeInDesign(module.name, readFileSync(file, 'utf8'));
       module.comment?.summary.push(text(`\n\n**In the design document:** ${place}`));
     }
+    project.comment = new Comment(introduction(project.getReflectionsByKind(ReflectionKind.Module)));
   });
 
   app.renderer.hooks.on('body.begin', ({ page }) => JSX.createElement(JSX.Raw, { html: barHtml(`api/${page.url}`, true) }));
@@ -117,7 +141,7 @@ export function inTheBook(app: Application, sourceOf: (file: string) => Source):
         return all + declarationHtml(sourceOf(file), Number(line));
       })
       .replace(/"book:([^"]+)"/g, (_, to: string) => `"${posix.relative(here, to)}"`)
-      // The first page opens with the entry points. Its other sections are folded, so that all are in view.
+      // The first page shows the entry points and the milestones. The long list of other files is folded.
       .replace(OPEN_FILES, '$1$2')
       // The icons are in the page; from a disk a browser would not take them from another file.
       .replace(/href="[^"]*assets\/icons\.svg#/g, 'href="#');

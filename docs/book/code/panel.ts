@@ -3,6 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { EXAMPLE_FOLDER } from '../../../conformance/cli/example-code.js';
 import { escaped } from './escaped.js';
 import { lineBreaks } from './line-breaks.js';
 import type { Paint } from './paint.js';
@@ -63,17 +64,7 @@ function pieceHtml(source: Source, piece: Piece, link: (id: string) => string, i
   return `<div class="declaration">${notes.length === 0 ? '' : `<p>${notes.join(' ')}</p>`}${block(source, piece)}</div>`;
 }
 
-/**
- * A file, or of it only the declarations that have one of some lines.
- *
- * @param only all of the file where it is null
- */
-export function fileHtml(source: Source, only: readonly Lines[] | null, link: (id: string) => string, inline: (markdown: string) => string): string {
-  const shown = only === null ? null : source.pieces.filter((piece) => piece.is === 'declaration' && only.some(({ from, to }) => from <= piece.to && to >= piece.from));
-  return piecesHtml(source, shown, link, inline);
-}
-
-/** The same for pieces that were chosen. */
+/** Some pieces of a file, or all of it where `pieces` is null. */
 export const piecesHtml = (source: Source, pieces: readonly Piece[] | null, link: (id: string) => string, inline: (markdown: string) => string): string =>
-  `<section class="file${pieces === null ? ' whole' : ''}" data-file="${source.file}"><h2>${source.file}${pieces === null ? '' : ' <small>excerpt</small>'}</h2>${
+  `<section class="file${pieces === null ? ' whole' : ''}" data-file="${source.file}"><h2>${source.file.replace(`${EXAMPLE_FOLDER}/`, '')}${pieces === null ? '' : ' <small>excerpt</small>'}</h2>${
     (pieces ?? source.pieces).map((piece) => pieceHtml(source, piece, link, inline)).join('')}</section>`;

@@ -2,7 +2,7 @@
  * Cuts a source file for reading: the declarations, each with its comment, and between them the plumbing, which is imports
  * and types. The pieces cover the whole file in its order.
  */
-import type { JSDoc, Node, SourceFile, Statement } from 'typescript';
+import type { ClassElement, JSDoc, Node, SourceFile, Statement } from 'typescript';
 import { parsed } from './parsed.js';
 import { ts } from './typescript.js';
 
@@ -51,6 +51,9 @@ function declaration(source: SourceFile, node: Node, lines: Lines): Piece {
   };
 }
 
+export const memberName = (member: ClassElement): string | undefined =>
+  ts.isConstructorDeclaration(member) ? 'constructor' : member.name?.getText();
+
 /** A function or constant by its name, or a member of a class, such as `Leader.#accept`; null: the file has none. */
 export function pieceNamed(text: string, name: string): Piece | null {
   const source = parsed(text);
@@ -59,7 +62,7 @@ export function pieceNamed(text: string, name: string): Piece | null {
   for (const node of source.statements) {
     const named = ts.isVariableStatement(node) ? node.declarationList.declarations[0] : ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) ? node : undefined;
     if (named?.name?.getText(source) !== first) continue;
-    const found = member === undefined ? node : ts.isClassDeclaration(node) ? node.members.find((one) => one.name?.getText(source) === member) : undefined;
+    const found = member === undefined ? node : ts.isClassDeclaration(node) ? node.members.find((one) => memberName(one) === member) : undefined;
     if (found !== undefined) return declaration(source, found, { from: lineOf(found.getStart(source)), to: lineOf(found.end) });
   }
   return null;

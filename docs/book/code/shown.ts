@@ -37,7 +37,7 @@ export function shownCode(operations: readonly ClauseTag[], own: string | null, 
  * The lines to highlight for a clause, by file. Where a function has numbered comments and the text names the steps of the clause, only the lines of
  * those steps are lit.
  */
-export function litLines({ line: from, to }: ClauseTag, steps: readonly (readonly number[])[], wanted: readonly number[]): Lines[] {
+export function litLines({ from, to }: Lines, steps: readonly (readonly number[])[], wanted: readonly number[]): Lines[] {
   const lit: Lines[] = [];
   for (let line = from; line <= to; line += 1) {
     if (!(steps[line - 1] ?? []).some((step) => wanted.includes(step))) continue;

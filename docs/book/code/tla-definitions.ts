@@ -35,5 +35,5 @@ export function definitionOf(root: string, module: string, name: string): Defini
   const found = visibleIn(root, module).find((one) => one.name === name);
   if (found !== undefined) return found;
   throw new Error(`${module}: expected a definition of ${name}, here or in a module that it extends, and found none. `
-    + 'If it was renamed, correct conformance/models/clause-models.ts');
+    + 'If it was renamed, correct conformance/models/clause-models.ts or short-models.ts');
 }

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type MarkdownIt from 'markdown-it';
-import { fileHtml, type Source } from '../code/panel.js';
-import type { Lines } from '../code/pieces.js';
-import { litLines, shownCode, type Shown } from '../code/shown.js';
+import { exampleListings, excerptsOf, placesText, referenceListings, type Listing } from '../code/listing.js';
+import { piecesHtml, type Source } from '../code/panel.js';
+import { shownCode } from '../code/shown.js';
 import type { Trace } from '../code/traceability.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { ClauseId } from '../../../spec/clauses.js';
@@ -58,43 +58,56 @@ function stepsNaming(text: string, id: string): number[] {
   return [...own === undefined ? [] : [Number(own)], ...items.filter((item) => item.includes(`#${anchorOf(id)})`)).map((item) => Number.parseInt(item, 10))];
 }
 
-const span = ({ from, to }: Lines): string => `${from}-${to}`;
+const placesAttribute = (name: string, listings: readonly Listing[]): string =>
+  listings.length === 0 ? '' : ` ${name}="${placesText(listings)}"`;
+
+/** The page's script shows the switch, and one version at a time. */
+const withSwitch = (example: string, reference: string): string => [
+  '<div class="switch" role="group" aria-label="Implementation" hidden>',
+  '<button value="example">Example <small>as designed</small></button>',
+  '<button value="reference">Reference <small>repaired</small></button></div>',
+  `<div data-version="example">${example}</div>`, `<div data-version="reference">${reference}</div>`,
+].join('');
 
 /** @returns the text and the code; the code is empty where the page has none */
 export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, traces, suite }: ChapterParts): { readonly text: string; readonly code: string } {
   const name = MAIN_MODULES[env.source] ?? /^spec\/(.+)\.md$/.exec(env.source)?.[1];
   const own = name !== undefined && existsSync(join(root, `src/${name}.ts`)) ? `src/${name}.ts` : null;
-  const excerpts = new Map<string, Lines[]>();
+  const ofExample: Listing[] = [];
+  const ofReference: Listing[] = [];
   // The addresses of links stand at the end of the page and count for all of it.
   const definitions = text.split('\n').filter((line) => /^\[[^\]]+\]: /.test(line)).join('\n');
   const render = (part: string): string => markdown.render(`${part}\n\n${definitions}`, env);
   const introduction = text.slice(0, text.search(/^#{2,4} `/m));
 
-  const place = (shown: Shown, id: ClauseId): string => shown.code.map((tag) => {
-    if (tag.file !== own) excerpts.set(tag.file, [...excerpts.get(tag.file) ?? [], { from: tag.line, to: tag.to }]);
-    const lit = litLines(tag, sourceOf(tag.file).steps, stepsNaming(introduction, id));
-    return `${tag.file}:${lit.map(span).join(',')}`;
-  }).join(' ');
-
   const article = sectionsOf(text).map(({ clause, text: part }) => {
     const trace = clause === null ? undefined : traces.get(clause);
     if (clause === null || trace === undefined) return part.trim() === '' ? '' : `<section>${render(part)}</section>`;
     const shown = shownCode(trace.operations, own, IS_STEP.test(clause) || /^1\. /m.test(part));
+    const steps = stepsNaming(introduction, clause);
+    const example = exampleListings({ root, sourceOf }, clause, steps);
+    const reference = referenceListings({ root, sourceOf }, shown.code, steps);
+    ofExample.push(...example);
+    ofReference.push(...reference);
+    const places = placesAttribute('data-code', reference) + placesAttribute('data-example', example);
     const [facts = '', ...rest] = part.trim().split('\n\n');
     const [sentence = '', ...more] = rest;
     const anchor = anchorOf(clause);
     return [
-      `<section class="clause" id="${anchor}"${shown.code.length === 0 ? '' : ` data-code="${place(shown, clause)}"`}>`,
+      `<section class="clause" id="${anchor}"${places}>`,
       `<h2><a href="#${anchor}">${wordsOf(clause)}</a></h2>`, `<div class="facts"><code>${clause}</code>${render(facts)}</div>`,
-      `<div class="sentence">${render(sentence)}</div>`, render(more.join('\n\n')), belowClause(env.page, trace, shown, runsOfClause(clause, suite), modelHtml(root, env.page, clause)), '</section>',
+      `<div class="sentence">${render(sentence)}</div>`, render(more.join('\n\n')), belowClause(env.page, trace, { named: shown.named, example, reference }, runsOfClause(clause, suite), modelHtml(root, env.page, clause)), '</section>',
     ].join('\n');
   }).join('\n');
 
   const modules = modulesOf(sectionsOf(text).flatMap(({ clause }) => clause ?? [])).map((module) => moduleLink(env.page, module));
   const link = (id: string): string => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id;
   const inline = (part: string): string => markdown.renderInline(part, env);
+  const excerpts = (listings: readonly Listing[]): string => [...excerptsOf(listings)].filter(([file]) => file !== own)
+    .map(([file, pieces]) => piecesHtml(sourceOf(file), pieces, link, inline)).join('\n');
+  const referenceHtml = (own === null ? '' : piecesHtml(sourceOf(own), null, link, inline)) + excerpts(ofReference);
   return {
     text: (modules.length === 0 ? '' : `<div class="modelled">TLA+: ${modules.join(', ')}</div>`) + article,
-    code: [...own === null ? [] : [fileHtml(sourceOf(own), null, link, inline)], ...[...excerpts].map(([name, lines]) => fileHtml(sourceOf(name), lines, link, inline))].join('\n'),
+    code: ofExample.length === 0 ? referenceHtml : withSwitch(excerpts(ofExample), referenceHtml),
   };
 }

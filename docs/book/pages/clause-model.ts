@@ -1,6 +1,7 @@
 /** The TLA+ definitions that model a clause. They stand below its code in a wide window, and in a fold on a phone. */
 import { basename } from 'node:path';
 import { modelsOf, type ClauseModel } from '../../../conformance/models/clause-models.js';
+import { shortModelsOf } from '../../../conformance/models/short-models.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { paintTla } from '../code/paint-tla.js';
 import { definitionOf, type Definition } from '../code/tla-definitions.js';
@@ -9,20 +10,9 @@ import { linkBetween, pageOf } from './places.js';
 export const moduleLink = (page: string, module: string): string =>
   `<a href="${linkBetween(page, pageOf(module))}">${basename(module)}</a>`;
 
-const SHORT_BARRIER = 'tla/QuiescenceBarrier.tla';
-const SHORT_ACTIONS: Readonly<Partial<Record<ClauseId, readonly string[]>>> = {
-  '6E-2/barrier-1-block': ['Step1Block', 'AcceptWrite'],
-  '6E-2/barrier-2-drain': ['Step2Drain', 'FinishWrite'],
-  '6E-2/barrier-3-propose': ['Step3Propose'],
-  '6E-2/barrier-4-wait': ['Step4Wait'],
-  '6E-2/barrier-5-switch': ['Step5Switch'],
-  '6E-2/barrier-6-open': ['Step6Open'],
-};
-
-/** The modules that have definitions for a clause. The short model of the barrier comes before the full one. */
+/** The modules that have definitions for a clause. A short model comes before the full ones. */
 function definersOf(id: ClauseId): Pick<ClauseModel, 'module' | 'definitions'>[] {
-  return [{ module: SHORT_BARRIER, definitions: SHORT_ACTIONS[id] ?? [] }, ...modelsOf(id)]
-    .filter(({ definitions }) => definitions.length > 0);
+  return [...shortModelsOf(id), ...modelsOf(id)].filter(({ definitions }) => definitions.length > 0);
 }
 
 /** The models that have definitions for some of these clauses. */

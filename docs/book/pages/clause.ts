@@ -1,9 +1,15 @@
 /** What stands below the text of a clause: its runs, its code for a narrow screen, its checks and mutants. */
 import { escaped } from '../code/escaped.js';
+import type { Listing } from '../code/listing.js';
 import type { Shown } from '../code/shown.js';
 import type { Trace } from '../code/traceability.js';
 import { linkBetween, playerAttributes, playerPage, type Playable } from './places.js';
 import type { RunsOfClause } from './runs.js';
+
+interface ClauseCode extends Pick<Shown, 'named'> {
+  readonly example: readonly Listing[];
+  readonly reference: readonly Listing[];
+}
 
 const code = (text: string): string => `<code>${escaped(text)}</code>`;
 const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`;
@@ -13,7 +19,7 @@ const fold = (name: string, title: string, inside: string): string => `<details 
 const run = (page: string, title: string, about: string, playable: Playable): string =>
   fold('run', title, `${about}<div ${playerAttributes(playable).replace(/(\w+)=/g, 'data-$1=')}><a href="${linkBetween(page, playerPage(playable))}">Open the run on a page of its own</a></div>`);
 
-function evidence({ checks, unjudged, mutants }: Trace, { named }: Shown): string {
+function evidence({ checks, unjudged, mutants }: Trace, { named }: ClauseCode): string {
   const sayings = [...checks.length === 0 ? [] : [plural(checks.length, 'check')], ...mutants.length === 0 ? [] : [plural(mutants.length, 'mutant')]];
   const checked = checks.map(({ id, kind, cases }) => `<li>${code(id)}${kind === 'scenario' ? '' : ` <small>${plural(cases, kind === 'vectors' ? 'case' : 'scenario')}</small>`}</li>`);
   const caught = mutants.map(({ id, wrong }) => `<li>${code(id)} ${escaped(wrong)}</li>`);
@@ -27,10 +33,10 @@ function evidence({ checks, unjudged, mutants }: Trace, { named }: Shown): strin
 }
 
 /** @param page the page that it stands on @param model the HTML of its TLA+ definitions */
-export function belowClause(page: string, trace: Trace, shown: Shown, { happens, without }: RunsOfClause, model: string): string {
-  const [first] = shown.code;
+export function belowClause(page: string, trace: Trace, shown: ClauseCode, { happens, without }: RunsOfClause, model: string): string {
   return `<div class="below">${[
-    first === undefined ? '' : fold('code', `Code: ${code(first.symbol)}`, ''),
+    ...shown.example.slice(0, 1).map(({ symbol }) => fold('code example', `Example: ${code(symbol)}`, '')),
+    ...shown.reference.slice(0, 1).map(({ symbol }) => fold('code', `Reference: ${code(symbol)}`, '')),
     model,
     happens === null ? '' : run(page, 'See it happen', '', happens),
     ...without.map((one) => run(page, without.length === 1 ? 'See it without this rule' : `See it without ${code(one.rule)}`, `<p>Without the rule, the reference ${escaped(one.wrong)}.</p>`, one.run)),

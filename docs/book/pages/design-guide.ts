@@ -3,8 +3,6 @@ import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { designArguments, type DesignArgument } from '../../../spec/design-arguments.js';
 import { designNames, scenariosOfTest, STAGE_ERRORS, type DesignName } from '../../../spec/design-names.js';
-import { MILESTONES } from '../../../spec/milestones.js';
-import { verification } from '../../../spec/verification.js';
 import type { ClauseTag } from '../code/traceability.js';
 import { anchorOf } from './anchors.js';
 
@@ -40,31 +38,22 @@ function wrapped(text: string): string[] {
 }
 
 function argumentLines(argument: DesignArgument, number: number, tags: readonly ClauseTag[]): string[] {
-  const { claim, from, reason, clause, symbol, damage, differs } = argument;
+  const { claim, reason, clause, symbol, damage, differs } = argument;
   return [
-    `### ${number}. ${claim}${from === 'review' ? ' (from the review)' : ''}`, '', reason, '',
+    `### ${number}. ${claim}`, '', reason, '',
     `- Clause ${clauseLink(clause)}, implemented by ${symbolLink(symbol, clause, tags)}.`,
-    ...damage === undefined ? [] : [`- Without it: \`npx ${damage.command}\`. ${damage.shows}`],
+    `- Without it: \`${damage.command}\`. ${damage.shows}`,
     ...differs === undefined ? [] : [`- ${differs}`], '',
   ].flatMap(wrapped);
 }
 
 export const argumentsSection = (tags: readonly ClauseTag[]): string[] => [
   '## The arguments of the design', '',
-  'The design rests on five arguments, and its review added two. Each command removes one decision, shows the damage,',
-  'and exits with 1. Run them in a clone; `cutcheck model` needs [Java](tlc.md).', '',
+  'Each argument justifies one decision of the design. Its command removes that decision, shows the damage,',
+  'and exits with 1. [Install cutcheck](../README.md#install), and run the commands in its clone.',
+  '`cutcheck model` needs [Java](tlc.md).', '',
   ...designArguments.flatMap((argument, at) => argumentLines(argument, at + 1, tags)),
 ];
-
-export function testCountSection(): string[] {
-  const counts = MILESTONES.map((milestone) => Object.keys(verification[milestone]).length).join(' + ');
-  return [
-    '## The tests of the design', '',
-    `The proposal announces 8 + 8 + 3 tests for the three milestones, and this map has ${counts}. The design document`,
-    'itself listed 4 + 8 + 3: it never had eight tests for 6E-1. The review then added a ninth to 6E-2,',
-    '`TestCoordinatorWrap_StartupInitFromSidecar`, for the sixth argument above.', '',
-  ];
-}
 
 export function namesSection(tags: readonly ClauseTag[], { scenarios }: Suite): string[] {
   const ours = ({ name, clause, symbol, reasons = [] }: DesignName): string[] => {

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { modelsOf, modelsOfAll } from '../../../conformance/models/clause-models.js';
 import { models, type Model, type ModelName } from '../../../conformance/models/models.js';
+import { SHORT_MODELS, shortModelsOf } from '../../../conformance/models/short-models.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { count } from '../../../spec/common/text.js';
@@ -10,14 +11,14 @@ import { clausesOf, DESIGN_DOCUMENT, MILESTONES, milestones, type Milestone, typ
 import { verification } from '../../../spec/verification.js';
 import { definitionOf } from '../code/tla-definitions.js';
 import { clauseTags, type ClauseTag } from '../code/traceability.js';
-import { argumentsSection, clauseLink, link, namesSection, scenarioLink, testCountSection } from './design-guide.js';
+import { argumentsSection, clauseLink, link, namesSection, scenarioLink } from './design-guide.js';
 
 const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts and spec/design-*.ts; change it there. -->
 # From the design to the project
 
 This page is for readers of the [Stage 6E design document](${DESIGN_DOCUMENT}).
-It follows the design's [arguments](#the-arguments-of-the-design), [sections](#the-sections-of-the-design),
-[tests](#the-tests-of-the-design) and [names](#the-names-of-the-design) into the spec, the code and the models.
+It follows the design's [arguments](#the-arguments-of-the-design), [sections](#the-sections-of-the-design)
+and [names](#the-names-of-the-design) into the spec, the code and the models.
 `;
 
 const SECTIONS = `## The sections of the design
@@ -26,7 +27,8 @@ In the tables of the three milestones, each row is a section of the design docum
 It leads to the spec that restates the section, the modules that implement it, the checks that test it, and its TLA+ models.
 *Repairs* are rules that cutcheck adds, because the section is [unsafe as written](../spec/findings/README.md).
 
-A model is listed with the properties that state the section's clauses, or fail without them. [The last section](#models) has all of its properties.
+The rows of §6 list the tests that the design requires, each with the scenarios that perform it.
+The last column names the properties that depend on the section; [Models](#models) lists all properties.
 \`cutcheck explain 6E-2\` prints a milestone in a terminal, with the command that runs its checks.
 `;
 
@@ -84,14 +86,23 @@ function propertyLinks(root: string, model: ModelName, names: readonly string[])
   return unique(names).sort(byNumber).map((name) => link(name, definitionOf(root, `tla/${basename(fair)}`, name).module));
 }
 
+function shortModelsText(section: Section): string {
+  const all = clausesIn(section).flatMap(shortModelsOf);
+  return unique(all.map(({ module }) => module)).map((module) => {
+    const properties = unique(all.filter((one) => one.module === module).flatMap((one) => one.properties));
+    return `**${link(basename(module), module)}**: ${properties.map((name) => link(name, module)).join(', ')}<br>`;
+  }).join('');
+}
+
 function modelsCell(root: string, section: Section): string {
   const all = clausesIn(section).flatMap(modelsOf);
-  return modelsOfAll(clausesIn(section)).map(({ model, module, properties }) => {
+  const full = modelsOfAll(clausesIn(section)).map(({ model, module, properties }) => {
     const own = propertyLinks(root, model, all.filter((one) => one.model === model).flatMap((one) => one.properties));
     const name = `**${link(basename(module), module)}**`;
     return own.length > 0 ? `${name}: ${own.join(', ')}<br>`
       : name + fold(`its ${properties.length} properties`, propertyLinks(root, model, properties));
-  }).join('').replace(/<br>$/, '') || 'not modelled';
+  });
+  return [shortModelsText(section), ...full].join('').replace(/<br>$/, '') || 'not modelled';
 }
 
 /** The whole page in Markdown. */
@@ -110,10 +121,14 @@ export function designMap(root: string, suite: Suite): string {
   const covered = MILESTONES.flatMap((milestone) => [...clausesOf(milestone), ...milestones[milestone].sections.flatMap(clausesIn)]);
   return [
     HEAD, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table),
-    ...testCountSection(), ...namesSection(tags, suite), '## Models', '',
-    `Start with ${link('DispatchSafety.tla', 'tla/DispatchSafety.tla')}: it proves that dispatch by index is safe.`,
-    `${link('QuiescenceBarrier.tla', 'tla/QuiescenceBarrier.tla')} proves the barrier for a stable leader.`,
-    `${link('The guide to the models', 'tla/README.md')} explains these, and how to check them.`, '',
+    ...namesSection(tags, suite), '## Models', '',
+    'Start with the first two models, which are short. Their property `Safe` is proved without bounds,',
+    `under ${link('assumptions that the design does not meet', 'tla/README.md#what-is-proved')}.`,
+    'TLC checks the other models within bounds. `cutcheck explain PROPERTY` says what a property requires.', '',
+    ...SHORT_MODELS.flatMap(({ name, module, subject, properties }) => [
+      `- **${link(basename(module), module)}** (\`cutcheck model ${name}\`), ${subject}:`,
+      `  ${Object.keys(properties).map((property) => link(property, module)).join(',\n  ')}`,
+    ]),
     ...modelsOfAll(covered).flatMap(({ model, module, properties }) => [
       `- **${link(basename(module), module)}** (\`cutcheck model ${model}\`):`,
       `  ${propertyLinks(root, model, properties).join(',\n  ')}`,

@@ -59,6 +59,7 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
     '# Models', '',
     `Start with ${link(FIRST)}. It shows why dispatch by index is safe, for any number of nodes and any log length.`,
     `${link(SECOND)} shows the six steps of the barrier, and why a change of leader breaks them.`,
+    'Both are [proved under assumptions](tla/README.md#what-is-proved).',
     '[The guide](tla/README.md) explains how to check the models, and [what is not modelled](tla/README.md#what-is-not-modelled).', '',
     '## Modules', '', ...checked.map(({ module, question }) => `- ${link(module)}. ${question}`), '',
     `They build on ${LIBRARIES.map(link).join(', ')}.`, '', `Refinement, liveness and trace validation: ${others.map(link).join(', ')}.`, '',

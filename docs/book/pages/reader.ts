@@ -37,6 +37,32 @@ function dock(clause: HTMLElement | undefined): void {
   }
 }
 
+// A page may have its code in two versions: from the example store, and from the reference.
+const versions = all('[data-version]');
+const switches = all<HTMLButtonElement>('.switch button');
+const CHOICE = 'cutcheck-version';
+
+/** Null if the browser denies it. The reader's choice then lasts only for this page. */
+function storage(): Storage | null {
+  try {
+    return sessionStorage;
+  } catch {
+    return null;
+  }
+}
+let chosen = storage()?.getItem(CHOICE) ?? 'example';
+
+/** Shows the version that the reader has chosen, or the reference where the example has no code. */
+function showVersion(hasExample: boolean): 'example' | 'reference' {
+  const version = hasExample && chosen === 'example' ? 'example' : 'reference';
+  for (const part of versions) part.hidden = part.dataset['version'] !== version;
+  for (const button of switches) {
+    button.setAttribute('aria-pressed', String(button.value === version));
+    button.disabled = button.value === 'example' && !hasExample;
+  }
+  return version;
+}
+
 function light(lines: readonly HTMLElement[]): void {
   if (source === null) return;
   for (const line of all('.lit', source)) line.classList.remove('lit');
@@ -50,6 +76,21 @@ function light(lines: readonly HTMLElement[]): void {
 }
 
 let now: HTMLElement | undefined;
+function showCode(): void {
+  const { code = '', example = '' } = now?.dataset ?? {};
+  // Below the text, the code stands for the whole page.
+  const hasExample = now === undefined || !beside() ? versions.length > 0 : example !== '';
+  light(linesOf(showVersion(hasExample) === 'example' ? example : code));
+}
+for (const button of switches) {
+  button.parentElement?.removeAttribute('hidden');
+  button.addEventListener('click', () => {
+    chosen = button.value;
+    storage()?.setItem(CHOICE, chosen);
+    showCode();
+  });
+}
+
 function read(clause: HTMLElement | undefined): void {
   // Above the first clause, the code begins with that of the first clause.
   dock(clause ?? clauses[0]);
@@ -57,18 +98,23 @@ function read(clause: HTMLElement | undefined): void {
   now?.classList.remove('now');
   now = clause;
   now?.classList.add('now');
-  light(linesOf(clause?.dataset['code'] ?? ''));
+  showCode();
 }
 /** The clause that the eye is on: the last one that begins in the upper part of the window. At the end of the page it is the last one. */
 const followScroll = (): void => {
   const end = innerHeight + scrollY >= document.documentElement.scrollHeight - 4;
-  read(clauses.findLast((clause) => clause.getBoundingClientRect().top < innerHeight * (end ? 1 : 0.4)));
+  const topOf = (clause: HTMLElement): number => clause.getBoundingClientRect().top;
+  const begun = clauses.filter((clause) => topOf(clause) < (end ? innerHeight : Math.max(innerHeight * 0.4, 120)));
+  // In a tall window several clauses begin there. The one that a link has led to wins until its heading scrolls away.
+  read(begun.find((clause) => `#${clause.id}` === location.hash && topOf(clause) >= 0) ?? begun.at(-1));
 };
 if (source !== null) {
   document.body.classList.add('docks');
   addEventListener('scroll', followScroll, { passive: true });
   addEventListener('resize', followScroll);
+  addEventListener('hashchange', followScroll);
   for (const clause of clauses) clause.addEventListener('click', () => read(clause));
+  showCode();
   followScroll();
 }
 
@@ -85,6 +131,7 @@ line?.scrollIntoView({ block: 'center' });
 function stepButton(step: number, holder: HTMLElement): void {
   const lines = source === null ? [] : all(`.whole [data-steps~="${step}"]`, source);
   if (lines.length === 0) return;
+  const inExample = all(`[data-version="example"] [data-steps~="${step}"]`);
   const button = document.createElement('button');
   button.className = 'step';
   button.textContent = String(step);
@@ -92,7 +139,7 @@ function stepButton(step: number, holder: HTMLElement): void {
   const show = (): void => {
     // A scroll that led here is told later, and would light the code of the clause instead.
     if (source !== null) followScroll();
-    light(lines);
+    light(showVersion(inExample.length > 0) === 'example' ? inExample : lines);
     dock(clauses.find((clause) => linesOf(clause.dataset['code'] ?? '').some((line) => lines.includes(line))));
   };
   button.addEventListener('click', () => {
@@ -101,7 +148,7 @@ function stepButton(step: number, holder: HTMLElement): void {
     if (shown !== null) return shown.remove();
     const copy = document.createElement('pre');
     copy.className = 'lines step-lines';
-    copy.append(...lines.map((line) => line.cloneNode(true)));
+    copy.append(...(chosen === 'example' && inExample.length > 0 ? inExample : lines).map((line) => line.cloneNode(true)));
     holder.append(copy);
   });
   holder.addEventListener('pointerenter', (event) => { if (event.pointerType === 'mouse') show(); });
@@ -155,8 +202,9 @@ for (const fold of all<HTMLDetailsElement>('details.run')) {
 for (const fold of all<HTMLDetailsElement>('details.code')) {
   fold.addEventListener('toggle', () => {
     if (!fold.open || fold.children.length > 1) return;
-    const places = fold.closest<HTMLElement>('.clause')?.dataset['code'] ?? '';
-    const lit = linesOf(places);
+    const { code = '', example = '' } = fold.closest<HTMLElement>('.clause')?.dataset ?? {};
+    const lit = linesOf(fold.classList.contains('example') ? example : code);
+    light(lit);
     for (const block of new Set(lit.map((line) => line.closest('.declaration')))) {
       const copy = block?.cloneNode(true) as HTMLElement | undefined;
       if (copy !== undefined) fold.append(copy);

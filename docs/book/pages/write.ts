@@ -7,7 +7,7 @@ import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { parseWhole } from '../../../conformance/selftest/whole.js';
 import { clauses } from '../../../spec/clauses.js';
 import { painter } from '../code/paint.js';
-import { fileHtml, sourceReader } from '../code/panel.js';
+import { piecesHtml, sourceReader } from '../code/panel.js';
 import { checksOf, clauseTags, traceability } from '../code/traceability.js';
 import { chapterHtml } from './chapter.js';
 import { clausesPage } from './clauses-page.js';
@@ -103,14 +103,14 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   for (const path of [...asked].filter((one) => !pages.has(pageOf(one)))) {
     if (!existsSync(join(root, path))) throw new Error(`the book has a link to ${path}, which is no file`);
     const env = envOf(path);
-    const text = path.endsWith('.ts') ? fileHtml(sourceOf(path), null, (id) => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id, (part) => markdown.renderInline(part, env))
+    const text = path.endsWith('.ts') ? piecesHtml(sourceOf(path), null, (id) => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id, (part) => markdown.renderInline(part, env))
       : `<div class="wide"><pre><code>${paint(read(path), path.slice(path.lastIndexOf('.') + 1)).join('\n')}</code></pre></div>`;
     write({ page: env.page, title: basename(path), above: `<p class="above">${dirname(path)}</p>`, text, wide: true });
   }
 
   writeFileSync(join(target, 'play.html'), playPage(read('docs/book/player/play.html'), api !== null));
   copyFileSync(join(root, 'docs/book/pages/book.css'), join(target, 'book.css'));
-  for (const picture of readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.svg'))) copyFileSync(join(root, 'docs', picture), join(target, 'docs', picture));
+  for (const picture of readdirSync(join(root, 'docs')).filter((name) => /\.(svg|png)$/.test(name))) copyFileSync(join(root, 'docs', picture), join(target, 'docs', picture));
   writeFileSync(join(target, 'book.js'), transformSync(read('dist/docs/book/pages/reader.js'), { format: 'iife', minify: true }).code);
   writeFileSync(join(target, 'search.js'), `cutcheckSearch(${JSON.stringify([...searchEntries(made, operations), ...api?.found ?? []])});\n`);
   return made;

@@ -1,0 +1,64 @@
+/** The code beside a chapter, from the example store and from the reference, with the lines that each clause lights. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { exampleSymbolsOf } from '../../../conformance/cli/example-code.js';
+import type { ClauseId } from '../../../spec/clauses.js';
+import { referenceFiles } from '../../../spec/common/reference-files.js';
+import { callersIn, isConstantFunction } from './callers.js';
+import type { Source } from './panel.js';
+import { pieceNamed, type Lines, type Piece } from './pieces.js';
+import { litLines } from './shown.js';
+import type { ClauseTag } from './traceability.js';
+
+/** One declaration, and its lines that belong to a clause. */
+export interface Listing {
+  readonly file: string;
+  readonly symbol: string;
+  readonly piece: Piece;
+  readonly lit: readonly Lines[];
+}
+
+export interface Sources { readonly root: string; readonly sourceOf: (file: string) => Source }
+
+const MOST_CALLERS = 2;
+
+const read = (root: string, file: string): string => readFileSync(join(root, file), 'utf8');
+
+/** @param steps the numbered steps of the page that belong to the clause */
+function listingOf({ root, sourceOf }: Sources, file: string, symbol: string, steps: readonly number[]): Listing {
+  const piece = pieceNamed(read(root, file), symbol);
+  if (piece === null) throw new Error(`${file}: expected ${symbol}; correct conformance/cli/example-code.ts`);
+  return { file, symbol, piece, lit: litLines(piece, sourceOf(file).steps, steps) };
+}
+
+export const exampleListings = (sources: Sources, clause: ClauseId, steps: readonly number[]): Listing[] =>
+  exampleSymbolsOf(clause).map(({ file, symbol }) => listingOf(sources, file, symbol, steps));
+
+function callerListings(sources: Sources, name: string): Listing[] {
+  return referenceFiles(sources.root).filter((file) => file.startsWith('src/'))
+    .flatMap((file) => callersIn(file, read(sources.root, file), name)).slice(0, MOST_CALLERS)
+    .map(({ file, symbol, from, to }) => ({ ...listingOf(sources, file, symbol, []), lit: [{ from, to }] }));
+}
+
+/** The callers of a constant function take its place, and the function itself comes last. */
+export function referenceListings(sources: Sources, tags: readonly ClauseTag[], steps: readonly number[]): Listing[] {
+  const listing = ({ file, symbol }: ClauseTag): Listing => listingOf(sources, file, symbol, steps);
+  const constants = tags.filter(({ file, symbol }) => isConstantFunction(read(sources.root, file), symbol));
+  return [
+    ...tags.flatMap((tag) => constants.includes(tag) ? callerListings(sources, tag.symbol) : listing(tag)),
+    ...constants.map(listing),
+  ];
+}
+
+/** The lit lines as the page's script reads them: `src/a.ts:3-5,9-9 src/b.ts:1-2`. */
+export const placesText = (listings: readonly Listing[]): string =>
+  listings.map(({ file, lit }) => `${file}:${lit.map(({ from, to }) => `${from}-${to}`).join(',')}`).join(' ');
+
+/** The declarations to show of each file, in its order. No line occurs twice, even if a class and its method do. */
+export function excerptsOf(listings: readonly Listing[]): Map<string, Piece[]> {
+  return new Map(listings.map(({ file }) => {
+    const pieces = listings.filter((one) => one.file === file).map(({ piece }) => piece)
+      .sort((left, right) => left.from - right.from);
+    return [file, pieces.filter((piece, at) => pieces.slice(0, at).every(({ to }) => to < piece.from))];
+  }));
+}
