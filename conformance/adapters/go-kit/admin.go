@@ -94,7 +94,7 @@ func (s *server) admin(n *node, args AdminArgs) (reply AdminReply, err error) {
 		return reply, errUnsupported(args.Rpc)
 	}
 	n.leader.rpcs = append(n.leader.rpcs, r)
-	return AdminReply{Call: r.name, Next: s.next(store, r)}, nil
+	return AdminReply{Call: r.name, Next: s.next(n, store, r)}, nil
 }
 
 func (s *server) getCapability(store Admin) *AdminNext {
@@ -119,7 +119,7 @@ func (s *server) enable(n *node, store Admin, r *rpc, args AdminArgs) {
 		Leader:             n.leader.follows,
 	}
 	ask := func(ctx context.Context, member string) (CapabilityReport, error) { return s.ask(ctx, r, member) }
-	r.cutover = s.startCall(true, func(ctx context.Context, reached Barrier) (index uint64, err error) {
+	r.cutover = s.startCall(n, true, func(ctx context.Context, reached Barrier) (index uint64, err error) {
 		r.response, err = store.EnableRaftEnvelope(ctx, request, ask, reached)
 		return r.response.AppliedIndex, err
 	})
@@ -150,14 +150,16 @@ func (s *server) ask(ctx context.Context, r *rpc, member string) (CapabilityRepo
 }
 
 // next says what a call needs next, or returns its answer, which never changes.
-func (s *server) next(store Admin, r *rpc) AdminNext {
+func (s *server) next(n *node, store Admin, r *rpc) AdminNext {
 	if r.answer != nil {
 		return *r.answer
 	}
+	s.awaitStep(n, r.cutover, r.probes)
 	if _, answer := s.told(r.cutover); answer != nil {
 		r.answer = adminAnswer(store, r, answer)
 		return *r.answer
 	}
+	waitsForTurn := r.cutover.waitsForTurn(n)
 	s.busy.Lock()
 	defer s.busy.Unlock()
 	if len(r.probes) > 0 {
@@ -169,6 +171,9 @@ func (s *server) next(store Admin, r *rpc) AdminNext {
 		return probes
 	}
 	if r.cutover.phase == CutoverPhaseIdle {
+		if waitsForTurn {
+			return AdminNext{Is: "waits", For: "turn"}
+		}
 		r.cutover.phase = CutoverPhaseGated
 	}
 	return AdminNext{Is: "waits", For: "barrier", Cutover: r.cutover.name}
@@ -210,7 +215,7 @@ func (s *server) withRPC(n *node, name string, event func(*rpc) error) (reply Ad
 		if r.answer == nil {
 			err = event(r)
 		}
-		return AdminNextReply{Next: s.next(store, r)}, err
+		return AdminNextReply{Next: s.next(n, store, r)}, err
 	}
 	return reply, fmt.Errorf("this start has given no admin call %q", name)
 }

@@ -37,7 +37,8 @@ export class EnableRpc {
     this.#probes.delete(member);
   }
 
-  next(): object {
+  async next(): Promise<object> {
+    await this.barrier.waitForStep(() => this.#probes.size > 0);
     const { invocation, isAbandoned, hasBegun, name } = this.barrier;
     const { result } = invocation;
     if (isAbandoned) return { is: 'answer', code: 'UNKNOWN', outcome: 'unknown' };

@@ -4,6 +4,7 @@ import type { CutoverCall, CutoverResult, Phase } from './leader.ts';
 import type { RaftCore } from './raft-core.ts';
 import type { Entry } from './replica.ts';
 import { Refused } from './serve.ts';
+import { delaysAdmin, type Obstacles } from './waits.ts';
 
 const PHASES = ['idle', 'gated', 'drained', 'proposed', 'applied', 'switched'] as const;
 type KnownPhase = (typeof PHASES)[number];
@@ -39,18 +40,33 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   }
 
   async start(method: (call: CutoverCall) => Promise<Result>): Promise<void> {
-    this.invocation.start((signal) => method({ signal, reached: (phase) => this.#reached(phase) }));
-    await this.#core.settle();
+    await this.#core.start(this.invocation, (signal) => method({ signal, reached: (phase) => this.#reached(phase) }));
+  }
+
+  /** Waits until the store has paused, proposed or returned, or has a reason to wait. */
+  async waitForStep(isAskingMembers = (): boolean => false): Promise<void> {
+    const expected = `the cutover to ${this.hasBegun ? `go on from the phase "${this.#phase}"` : 'begin or to throw'}`;
+    await this.#core.waitFor(this.invocation, expected, (obstacles) => isAskingMembers() || this.#mayWait(obstacles));
+  }
+
+  #mayWait(obstacles: Obstacles): boolean {
+    if (this.#pause !== null || this.#runsFreely) return true;
+    if (!this.hasBegun) return delaysAdmin(obstacles);
+    // The call has closed the gate for users itself, so that explains nothing.
+    if (this.invocation.entry === null) return delaysAdmin({ ...obstacles, isGated: false });
+    return obstacles.hasUnapplied;
   }
 
   /** The reply to `cutover.begin`. */
   async begin(method: (call: CutoverCall) => Promise<Result>): Promise<object> {
-    const { gate } = await this.#core.store.state();
-    const wasGated = (gate as { readonly users?: unknown } | undefined)?.users === 'closed';
+    const wasGated = await this.#core.gate() === 'closed';
     await this.start(method);
+    await this.waitForStep();
+    // A store that does not call `reached` shows by its gate that it has begun to drain.
+    const hasClosedGate = !wasGated && await this.#core.gate() !== 'open';
     const answer = this.#answer();
-    if (answer?.is === 'not-appended') throw new Refused(answer.reasons);
-    const waitsForOtherCall = wasGated && answer === undefined && !this.hasBegun;
+    if (answer?.is === 'not-appended') throw new Refused(answer.reasons, { cause: this.invocation.error });
+    const waitsForOtherCall = !hasClosedGate && answer === undefined && !this.hasBegun;
     return { call: this.name, ...this.poll(), ...waitsForOtherCall && { waits: 'cutover-in-progress' } };
   }
 
@@ -63,6 +79,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
       this.#resume();
       await this.#core.settle();
     }
+    await this.waitForStep();
     const progress = this.invocation.result === null ? await this.#advance() : {};
     return { ...this.poll(), ...progress };
   }
@@ -71,7 +88,10 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   async #advance(): Promise<{ readonly entry?: Entry; readonly waits?: string }> {
     if (this.invocation.proposal !== null && this.#phase === 'drained') {
       const entry = await this.#core.admit(this.invocation);
-      if (entry === null) return {};
+      if (entry === null) {
+        await this.waitForStep();
+        return {};
+      }
       this.#phase = 'proposed';
       return { entry };
     }
@@ -104,6 +124,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   }
 
   #resume(): void {
+    this.invocation.delays = 0;
     this.#pause?.resume();
     this.#pause = null;
   }

@@ -1,6 +1,5 @@
-/** A running call of one of the store's `async` methods, and how the kit waits for the store. */
+/** A running call of one of the store's `async` methods. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Entry } from './replica.ts';
 import { reasonsOf, type Reasons } from './serve.ts';
 
@@ -33,6 +32,8 @@ export class Invocation<Value> {
   proposal: Proposal | null = null;
   /** The entry that was appended for this call, in the layout of cutcheck. */
   entry: Entry | null = null;
+  /** The number of short timers that the call has started since the kit last let it go on. */
+  delays = 0;
 
   /** The call that owns a signal. For a derived signal, the call in whose async context this runs. */
   static of(signal: AbortSignal | undefined): Invocation<unknown> | undefined {
@@ -48,11 +49,17 @@ export class Invocation<Value> {
     );
   }
 
+  /** What the method has thrown, if anything. */
+  get error(): unknown {
+    return this.result !== null && 'error' in this.result ? this.result.error : undefined;
+  }
+
   get isCancelled(): boolean {
     return this.#controller.signal.aborted;
   }
 
   cancel(): void {
+    this.delays = 0;
     this.#controller.abort();
   }
 
@@ -60,6 +67,7 @@ export class Invocation<Value> {
   reject(error: unknown): void {
     const { proposal } = this;
     this.proposal = null;
+    this.delays = 0;
     proposal?.reject(error);
   }
 
@@ -73,21 +81,5 @@ export class Invocation<Value> {
     const isAbortedAfterAppend = own.length === 0 && this.entry !== null;
     if (isAbortedAfterAppend || [...own, ...builtIn].includes('unknown')) return { is: 'unknown' };
     return { is: 'not-appended', reasons };
-  }
-}
-
-/** The kinds of `process.getActiveResourcesInfo()` that finish by themselves. */
-const PENDING_WORK = /^(Immediate|FSReq|CloseReq)/;
-const PATIENCE_MS = 5000;
-
-/** Resolves when the store has no promise callback or file operation left, and has had none for `quietMs`. */
-export async function settle(quietMs: number): Promise<void> {
-  const begun = performance.now();
-  let quietSince = begun;
-  while (performance.now() - begun < PATIENCE_MS) {
-    await nextTurn();
-    const isBusy = process.getActiveResourcesInfo().some((kind) => PENDING_WORK.test(kind));
-    if (isBusy) quietSince = performance.now();
-    else if (performance.now() - quietSince >= quietMs) return;
   }
 }

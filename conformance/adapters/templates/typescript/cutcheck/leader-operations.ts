@@ -2,6 +2,7 @@
 import { adminOf, EnableRpc, getCapability } from './admin.ts';
 import { Barrier } from './barrier.ts';
 import type { Caller, Configuration, Leader, LeaderAdapter } from './leader.ts';
+import { openTracked } from './pending-work.ts';
 import { RaftCore } from './raft-core.ts';
 import { host, kitOf, type Replica } from './replica.ts';
 import { Refused, refusing, Unsupported, type Handler, type Members } from './serve.ts';
@@ -48,7 +49,7 @@ class Node {
 
   async nextOf(call: unknown): Promise<object> {
     await this.core.settle();
-    return { next: this.reports.get(String(call)) ?? find(this.rpcs, call).next() };
+    return { next: this.reports.get(String(call)) ?? await find(this.rpcs, call).next() };
   }
 }
 
@@ -137,10 +138,13 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
   const kit = kitOf(adapter.decides ?? {});
   const { handlers: replicaHandlers, replica } = host<Of>({
     ...adapter,
-    declare: { level: 'L2', kit: { ...kit, reasons: [...kit.reasons, 'term-old'] }, ...adapter.declare },
+    declare: {
+      level: 'L2', kit: { ...kit, reasons: [...kit.reasons, 'term-old'], operations: ['role'] }, ...adapter.declare,
+    },
     open: async (place) => {
       const node = new Node(() => replica(place.node), adapter);
-      const store = await adapter.open({ ...place, raft: node.core, timeout: (ms) => node.core.timeout(ms) });
+      const timeout = (ms: number): AbortSignal => node.core.timeout(ms);
+      const store = await openTracked(() => adapter.open({ ...place, raft: node.core, timeout }));
       nodes.set(place.node, node);
       return store;
     },
@@ -177,7 +181,12 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
       return command(node, args);
     });
   }
-  handle('apply', (_, args, id) => asReplica('apply', args, id));
+  handle('apply', async ({ core, tickets }, args, id) => {
+    const reply = await asReplica('apply', args, id);
+    await core.settle();
+    for (const ticket of tickets.values()) await ticket.waitForAnswer();
+    return reply;
+  });
   handle('state', async ({ core, tickets }, args, id) => ({
     ...await asReplica('state', args, id),
     role: core.role,

@@ -131,8 +131,8 @@ export class Forward extends Error {
 export interface LeaderAdapter<Of extends Leader = Leader> extends Omit<Adapter<Of>, 'open'> {
   readonly open: (place: LeaderPlace) => Of | Promise<Of>;
   /**
-   * The kit replies once your store has no promise callback or file operation left. If the store also waits for
-   * real timers, sockets or a native addon, set this to the milliseconds that such a wait can take.
+   * Milliseconds that the kit waits after the store's last visible work. Most stores need none. Set it if a call
+   * waits for a socket, a worker or a timer of more than 250 ms while the gate is closed or an entry is unapplied.
    */
   readonly quietMs?: number;
 }

@@ -1,8 +1,12 @@
 /** Stands in for the Raft core of one node: its role and term, the append of its proposals, and its clock. */
-import { Invocation, settle } from './invocation.ts';
+import { Invocation } from './invocation.ts';
 import type { Leader, Raft } from './leader.ts';
-import type { Entry, Replica } from './replica.ts';
+import { PATIENCE_MS, settle, sleep } from './pending-work.ts';
+import type { Entry, Replica, State } from './replica.ts';
 import { Refused, type Reasons } from './serve.ts';
+import { unexplainedWait, type Obstacles } from './waits.ts';
+
+const gateOf = (state: State) => state['gate'] as { readonly users?: string; readonly admins?: string } | undefined;
 
 export class RaftCore implements Raft {
   readonly reasons: Reasons;
@@ -10,6 +14,9 @@ export class RaftCore implements Raft {
   readonly #quietMs: number;
   /** The calls that have proposed in this term. */
   readonly #proposers = new Set<Invocation<unknown>>();
+  /** The calls that may not have returned yet. */
+  #calls: Invocation<unknown>[] = [];
+  #noOpIndex = 0n;
   #leads = false;
   /** The highest term that the node has led or followed in since its start. */
   #term = 0n;
@@ -39,6 +46,54 @@ export class RaftCore implements Raft {
     return settle(this.#quietMs);
   }
 
+  /** Calls a method of the store, and lets it run as far as it can. */
+  async start<Value>(invocation: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Promise<void> {
+    this.#calls = [...this.#calls.filter(({ result }) => result === null), invocation];
+    invocation.start(method);
+    await this.settle();
+  }
+
+  /**
+   * Waits until a call has returned or proposed, or until `isExplained` accepts its wait.
+   * @throws AdapterFault if none of these happens in time. It says what was `expected`
+   */
+  async waitFor(
+    invocation: Invocation<unknown>, expected: string, isExplained: (obstacles: Obstacles) => boolean,
+  ): Promise<void> {
+    const deadline = performance.now() + PATIENCE_MS;
+    while (invocation.result === null && invocation.proposal === null) {
+      if (isExplained(await this.#obstaclesOf(invocation))) return;
+      if (performance.now() > deadline) throw unexplainedWait(expected);
+      await sleep();
+      await this.settle();
+    }
+  }
+
+  /** The gate for users: `open`, `closed`, or undefined if the store does not report it. */
+  async gate(): Promise<string | undefined> {
+    return gateOf(await this.store.state())?.users;
+  }
+
+  async #obstaclesOf(invocation: Invocation<unknown>): Promise<Obstacles> {
+    const state = await this.store.state();
+    const gate = gateOf(state);
+    const hasOtherCall = this.#calls.some((call) => call !== invocation && call.result === null);
+    const hasUnapplied = state.applied < state.last;
+    return {
+      applied: state.applied,
+      isGated: gate === undefined ? hasOtherCall || hasUnapplied : gate.users === 'closed',
+      isGatedForAdmins: gate?.admins === 'closed',
+      hasInFlight: hasOtherCall || Number(state['in_flight'] ?? 0) > 0,
+      hasUnapplied,
+      isNoOpUnapplied: state.applied < this.#noOpIndex,
+    };
+  }
+
+  /** Did this node append the entry in the term that it still leads? */
+  isOfThisTerm(entry: Entry): boolean {
+    return this.#leads && entry.term === this.#term;
+  }
+
   async propose(data: Uint8Array, signal?: AbortSignal): Promise<Entry> {
     const invocation = Invocation.of(signal);
     if (invocation === undefined) throw new Error('Raft.propose: expected the signal of a call, got another or none');
@@ -60,6 +115,7 @@ export class RaftCore implements Raft {
     const { proposal } = invocation;
     if (proposal === null) return null;
     invocation.proposal = null;
+    invocation.delays = 0;
     try {
       const entry = await this.#nextEntry(this.#term, proposal.data);
       this.store.mayAppend?.(entry);
@@ -81,6 +137,7 @@ export class RaftCore implements Raft {
     const noOp = await this.#replica().appendOwn(await this.#nextEntry(term, new Uint8Array()));
     this.#leads = true;
     this.#term = term;
+    this.#noOpIndex = noOp.index;
     await this.store.lead(term, noOp.index);
     return noOp;
   }

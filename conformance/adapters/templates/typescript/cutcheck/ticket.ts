@@ -3,6 +3,7 @@ import { Invocation } from './invocation.ts';
 import type { Caller } from './leader.ts';
 import type { RaftCore } from './raft-core.ts';
 import { reasonsOf, Refused } from './serve.ts';
+import { delaysProposal } from './waits.ts';
 
 interface Status {
   readonly state: 'accepted' | 'admitted' | 'done' | 'refused' | 'cancelled' | 'lost' | 'unknown';
@@ -20,17 +21,28 @@ export class Ticket {
   }
 
   async propose(caller: Caller, payload: Uint8Array | null): Promise<object> {
-    this.#invocation.start((signal) => this.#core.store.propose(caller, payload, signal));
-    await this.#core.settle();
+    await this.#core.start(this.#invocation, (signal) => this.#core.store.propose(caller, payload, signal));
+    const expected = 'propose to call Raft.propose or to throw';
+    await this.#core.waitFor(this.#invocation, expected, (obstacles) => delaysProposal(caller, obstacles));
     const { result, proposal } = this.#invocation;
     if (result !== null) throw this.#refusal();
     return proposal === null ? { ticket: this.name, waits: 'cutover-in-progress' } : { ticket: this.name };
   }
 
   async admit(): Promise<object> {
+    const wasProposed = this.#invocation.proposal !== null;
     const entry = await this.#core.admit(this.#invocation);
-    if (entry === null) throw this.#refusal();
-    return { index: entry.index, term: entry.term, data: entry.data };
+    if (entry !== null) return { index: entry.index, term: entry.term, data: entry.data };
+    if (wasProposed) await this.#core.waitFor(this.#invocation, 'propose to throw after a failed append', () => false);
+    throw this.#refusal();
+  }
+
+  /** Waits for the answer to a caller whose entry is applied. */
+  async waitForAnswer(): Promise<void> {
+    const { entry, isCancelled } = this.#invocation;
+    if (entry === null || isCancelled || !this.#core.isOfThisTerm(entry)) return;
+    const expected = 'propose to return once its entry is applied';
+    await this.#core.waitFor(this.#invocation, expected, ({ applied }) => applied < entry.index);
   }
 
   cancel(): void {
