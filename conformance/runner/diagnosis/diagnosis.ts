@@ -10,7 +10,7 @@ import { checksOf } from '../../suite/scenarios/lint.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 import type { EventOf, Failure, PlannedCheck, Symptom } from '../report/events.js';
-import { symptomOf } from '../report/symptoms.js';
+import { isUnexpected, shapeOf, symptomOf } from '../report/symptoms.js';
 import type { ScenarioVerdict } from '../scenarios/ledger.js';
 import { kindOf, reasonsOf } from '../scenarios/nodes.js';
 import type { Moment, Played } from '../scenarios/played.js';
@@ -53,10 +53,13 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
   const before = played.moments.filter(({ step }) => step <= (blamed.at(-1)?.step ?? first.step));
 
   const found = earlierFault(play, followed, before, blamed);
-  const ofChecks = blamed.map(({ check, failure }) => withDemands(symptomOf(check, failure), scenario));
+  const ofChecks = blamed.map(({ check, failure }) => {
+    const symptom = withDemands(symptomOf(check, failure), scenario);
+    return isUnexpected('refused', failure) ? asWrongRefusal(symptom, play, followed) : symptom;
+  });
   const symptoms = found === null ? withNextCheck(ofChecks, failed)
     : symptomsOfFault(found, ofChecks, origin(first.step));
-  const noted = symptoms.map((symptom) => {
+  const noted = symptoms.map((symptom) => withMessage(symptom, played)).map((symptom) => {
     const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
     if (note === '') return symptom;
     const got = note.endsWith(symptom.got) ? note : `${symptom.got}; ${note}`;
@@ -90,13 +93,43 @@ function withDemands(symptom: Symptom, { id, steps }: Scenario): Symptom {
   return { ...symptom, says: printable(spec.says, 400), ...(guard !== undefined && { guard }) };
 }
 
+const publishedReasons = ({ outcome }: Moment, { reasons }: FailedPlay): string[] =>
+  reasonsOf(outcome).map((name) => Object.hasOwn(reasons, name) ? reasons[name] ?? name : name);
+
+const momentOf = ({ step }: Symptom, { moments }: Played): Moment | undefined =>
+  moments.findLast((one) => one.step === step?.number && one.node === step.node);
+
+/** A refusal has the same signature at a check as in the set-up of another scenario. */
+function asWrongRefusal(symptom: Symptom, play: FailedPlay, followed: readonly Followed[]): Symptom {
+  const moment = momentOf(symptom, play.played);
+  const step = followed.find(({ number }) => number === moment?.step)?.step;
+  if (moment === undefined || step === undefined) return symptom;
+  const fault = wrongRefusal(moment, step, followed, publishedReasons(moment, play), play.played.moments);
+  // Step 1 demands this very refusal.
+  const clause = symptom.clause === '6E-2/barrier-1-block' && fault.isOfReason !== true ? fault.clause : undefined;
+  return { ...symptom, ...identityOf(fault), clause: clause ?? symptom.clause };
+}
+
+const identityOf = ({ signature, unexpected }: StepFault): Pick<Symptom, 'signature' | 'unexpected'> =>
+  ({ signature, ...(unexpected !== undefined && { unexpected: printable(unexpected) }) });
+
+/** Adds the store's own words for its refusal or halt. One reason with two messages is two causes. */
+function withMessage(symptom: Symptom, played: Played): Symptom {
+  const { refused, halted, unknown } = momentOf(symptom, played)?.outcome ?? {};
+  const { detail = '' } = (refused ?? halted ?? unknown ?? {}) as { readonly detail?: string };
+  if (detail === '') return symptom;
+  const message = printable(detail.replaceAll('\n', '; '), 400);
+  return { ...symptom, message, signature: `${symptom.signature} ${shapeOf(message)}` };
+}
+
 /** If only invariants show the first wrong step, the next check that fails may name the rule that it breaks. */
 function withNextCheck(symptoms: readonly Symptom[], failed: readonly FailedCheck[]): readonly Symptom[] {
   const [first] = symptoms;
   const next = failed.find(({ check, failure }) => check.kind === 'scenario' && failure.kind === 'answer')?.check;
   if (first === undefined || next === undefined) return symptoms;
   if (symptoms.some(({ source }) => source !== 'invariant')) return symptoms;
-  return [...symptoms, { ...first, check: next.id, clause: next.clause, source: 'check' }];
+  const signature = `${first.signature} ${next.clause}`;
+  return [...symptoms, { ...first, check: next.id, clause: next.clause, source: 'check', signature }];
 }
 
 interface Found { readonly moment: Moment; readonly fault: StepFault }
@@ -106,8 +139,7 @@ function earlierFault(
 ): Found | null {
   const at = ({ step, node }: Moment): Followed | undefined =>
     followed.find((one) => one.number === step && one.step.on === node);
-  const why = ({ outcome }: Moment): string[] =>
-    reasonsOf(outcome).map((name) => Object.hasOwn(play.reasons, name) ? play.reasons[name] ?? name : name);
+  const why = (moment: Moment): string[] => publishedReasons(moment, play);
   // A check that passed at a step has accepted what happened there.
   const isAccepted = (step: Step): boolean => checksOf(step).length > 0
     && checksOf(step).every(({ check }) => play.played.verdicts.get(check) === null);
@@ -135,7 +167,7 @@ function earlierFault(
   });
   const step = refusal && at(refusal)?.step;
   if (refusal === undefined || step === undefined) return null;
-  return { moment: refusal, fault: wrongRefusal(refusal, step, followed, why(refusal)) };
+  return { moment: refusal, fault: wrongRefusal(refusal, step, followed, why(refusal), moments) };
 }
 
 /** Is the failure about this halt, or about a node that is still halted? */
@@ -160,9 +192,10 @@ function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
  */
 function symptomsOfFault({ moment, fault }: Found, ofChecks: readonly Symptom[], origin: number): Symptom[] {
   const { step: number, node, op } = moment;
-  const { clause, signature } = fault;
+  const { clause } = fault;
   const words = {
-    expected: printable(fault.expected, 400), got: printable(fault.got, 400), signature, step: { number, node, op },
+    expected: printable(fault.expected, 400), got: printable(fault.got, 400), step: { number, node, op },
+    ...identityOf(fault),
   };
   const reached = ofChecks.filter(({ source }) => source !== 'unreached');
   const checks = clause === undefined ? ofChecks : reached.filter(() => number === origin);

@@ -20,6 +20,8 @@ export interface StepFault {
   readonly clause: string | undefined;
   /** The clause is only that of the store's reason, which is weak evidence. */
   readonly isOfReason?: boolean;
+  /** A refusal or halt that was not due, such as `refusal (log-gap)`. */
+  readonly unexpected?: string;
   readonly expected: string;
   readonly got: string;
   /** The same for the same behaviour in any scenario. */
@@ -45,9 +47,10 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
   return {
     clause,
     isOfReason: !unwraps,
+    unexpected: `halt (${why.join(', ')})`,
     expected: `${node} applies ${name}`,
     got: `${node} halts at ${name} (${why.join(', ')})`,
-    signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps ? '' : why.join()}`,
+    signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps && clause !== undefined ? '' : why.join()}`,
   };
 }
 
@@ -88,23 +91,36 @@ export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step)
     return { clause: '6E-2/admin-exempt', expected, got, signature };
   }
   const got = `the call ends before its append${why.length === 0 ? '' : ` (${why.join(', ')})`}`;
-  return { clause: clauseOfReasons(why) ?? '6E-2/barrier-3-propose', expected, got, signature };
+  const clause = clauseOfReasons(why);
+  if (clause === undefined) return { clause: '6E-2/barrier-3-propose', expected, got, signature };
+  return { clause, isOfReason: true, unexpected: `refusal (${why.join(', ')})`, expected, got, signature };
 }
 
-/** The node refused a step that the scenario needs. */
+/** The node refused a step that the scenario needs. @param moments those of the whole play */
 export function wrongRefusal(
-  moment: Moment, step: Step, steps: readonly Followed[], why: readonly string[],
+  moment: Moment, step: Step, steps: readonly Followed[], why: readonly string[], moments: readonly Moment[],
 ): StepFault {
   const { node, op, outcome } = moment;
-  const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
-  const isBlocked = isOfAdmin && why.includes('cutover-in-progress');
+  const earlier = moments.filter((one) => one.node === node && one.step < moment.step);
+  const gate = why.includes('cutover-in-progress') ? closedGate(step, earlier) : undefined;
   return {
-    clause: isBlocked ? '6E-2/admin-exempt' : clauseOfReasons(why) ?? clauseOf({ path: [], op }),
-    isOfReason: !isBlocked,
+    clause: gate?.clause ?? clauseOfReasons(why) ?? clauseOf({ path: [], op }),
+    isOfReason: gate === undefined,
+    unexpected: 'refused' in outcome ? `refusal (${why.join(', ')})` : `answer "${kindOf(outcome)}"`,
     expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
     got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
-    signature: `${op} refused ${why.join()} ${isBlocked}`,
+    signature: gate?.signature ?? `${op} refused ${why.join()}`,
   };
+}
+
+/** A gate that stays closed after a lost term is another bug than one that stays closed after a cancelled call. */
+function closedGate(step: Step, earlier: readonly Moment[]): Pick<StepFault, 'clause' | 'signature'> | undefined {
+  const begin = earlier.findLastIndex(({ op }) => op === 'cutover.begin' || op === 'admin');
+  if (begin < 0) return undefined;
+  const end = earlier.slice(begin).find(({ op }) => op === 'role' || op.endsWith('.expire'))?.op;
+  const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
+  if (isOfAdmin && end === undefined) return { clause: '6E-2/admin-exempt', signature: 'admin blocked' };
+  return { clause: '6E-2/barrier-6-open', signature: `gate closed after ${end?.replace(/.*\./, '') ?? 'the call'}` };
 }
 
 /** What the step asks of the node, as an infinitive. */

@@ -6,7 +6,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { request as requestSchema, MAX_LINE, vecArgs, type OutcomeKind, type Reply } from '../../protocol/messages.js';
-import type { FailureKind, RunEvent } from '../report/events.js';
+import type { Exception, FailureKind, RunEvent } from '../report/events.js';
 import { jsonLine, printable } from '../../../spec/common/text.js';
 import { limitsFor, STDERR_LIMIT, type Limits } from './limits.js';
 import { DeathWatch } from './deaths.js';
@@ -14,6 +14,7 @@ import { LineSplitter, readLine, type Line } from './lines.js';
 import type { Asked } from '../plan.js';
 import { AdapterProcess, type RunningAdapter, type StartAdapter } from './process.js';
 import type { Exit } from '../../shared/processes.js';
+import { exceptionAtExit, exceptionOf } from './stack-trace.js';
 import { StderrLog } from './stderr.js';
 
 export type BreakdownKind = Extract<FailureKind, 'timed-out' | 'exited' | 'closed-stdout' | 'closed-stdin' | 'garbage' | 'line-too-long' | 'wrong-id' | 'stderr-flood'>;
@@ -83,6 +84,7 @@ export class Client {
   #told = false;
   #nextId = 0;
   #stderrOfRequest = 0;
+  #stderrOfPrevious = 0;
   #notedEvents = 0;
   #ended: Promise<void> | undefined;
   /** It answered the good-bye: to end now is right. */
@@ -142,6 +144,7 @@ export class Client {
     }
     this.#emit({ type: 'request', process: this.number, id, op, args: parsed.data.args, ...(node !== undefined && { node }), ...(item !== undefined && { case: item.case.id }), ...(item?.step !== undefined && { step: item.step }) });
     this.deaths.sent(op, args, item?.case.id);
+    this.#stderrOfPrevious = this.#stderrOfRequest;
     this.#stderrOfRequest = 0;
     return new Promise((settle) => {
       const sent = performance.now();
@@ -241,6 +244,10 @@ export class Client {
     const ms = Math.round((performance.now() - pending.sent) * 1000) / 1000;
     this.#answered.set(id, pending.item);
     this.#emit({ type: 'reply', process: this.number, id, ms, ...('malformed' in line ? { malformed: line.detail } : { reply: line.reply }) });
+    if ('reply' in line && 'fault' in line.reply && pending.item !== undefined) {
+      const { message, trace = this.#stderr.recent(this.#stderrOfRequest) } = line.reply.fault;
+      this.#emit({ type: 'fault', case: pending.item.case.id, exception: exceptionOf(message, trace, process.cwd()) });
+    }
     if (ms > this.limits.softMs) this.#emit({ type: 'slow', process: this.number, id, ms });
     this.#settle('malformed' in line ? { kind: 'malformed', detail: line.detail } : { kind: 'reply', reply: line.reply, outcome: line.outcome });
   }
@@ -277,7 +284,7 @@ export class Client {
     const blamed = this.#pending !== null || this.deaths.saidBye ? this.deaths.blamedFor(this.#broken) : undefined;
     this.#emit({
       type: 'breakdown', process: this.number, id: this.#pending?.id ?? null, kind, detail,
-      ...blamed !== undefined && { case: blamed },
+      ...blamed !== undefined && { case: blamed, exception: this.#exception(this.#broken) },
     });
     this.#settle({ kind: 'breakdown', breakdown: this.#broken });
     void this.end();
@@ -288,7 +295,17 @@ export class Client {
     const last = this.deaths.blamedFor(broken);
     if (last === undefined || broken === STOPPED) return;
     const { kind, detail } = broken;
-    this.#emit({ type: 'breakdown', process: this.number, id: null, kind, detail, case: next?.case.id ?? last });
+    this.#emit({
+      type: 'breakdown', process: this.number, id: null, kind, detail, case: next?.case.id ?? last,
+      exception: this.#exception(broken),
+    });
+  }
+
+  /** A process may have begun to print its fatal error before the last request was sent. */
+  #exception({ detail, lastWords }: Breakdown): Exception {
+    const stderr = this.#stderr.recent(this.#stderrOfPrevious + this.#stderrOfRequest);
+    const exception = exceptionAtExit(`the adapter ${detail}`, stderr, lastWords, process.cwd());
+    return exception.stack.length > 0 ? exception : { ...exception, stderr: this.stderrTail() };
   }
 
   #settle(answer: Answer): void {

@@ -59,6 +59,11 @@ export class StderrLog {
     return words === undefined ? undefined : printable(words.replaceAll('\t', ' '), MAX_MESSAGE);
   }
 
+  /** Its last bytes, as text. */
+  recent(bytes: number): string {
+    return this.#tail.subarray(Math.max(0, this.#tail.length - bytes)).toString();
+  }
+
   close(): void {
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     this.#descriptor = null;

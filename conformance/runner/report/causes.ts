@@ -3,23 +3,14 @@
  *
  * One wrong line fails checks in many scenarios, most of them only as a consequence. So each failed case counts with
  * its first symptoms alone. The clause with the most evidence against it is taken as a cause, with all cases that show
- * the same behaviour; then the same is done with the remaining cases.
+ * the same behaviour; then the same is done with the remaining cases. In doubt a group is split: two groups for one bug
+ * do less harm than one group for two.
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
-import { isReason, reasons } from '../../../spec/reasons.js';
 import { isAboutAbsent } from '../design-parts.js';
-import type { EventOf, Symptom } from './events.js';
-import { symptomOf } from './symptoms.js';
-import type { TalliedCheck, Tally } from './tally.js';
-
-/** A failed play of a scenario, or a failed check of vectors. */
-export interface FailedCase {
-  readonly id: string;
-  /** Where it first went wrong. Empty if it was never run. */
-  readonly symptoms: readonly Symptom[];
-  readonly diagnosis: EventOf<'diagnosis'> | undefined;
-  readonly checks: readonly TalliedCheck[];
-}
+import { NO_CLAUSE, type Symptom } from './events.js';
+import { failedCases, type FailedCase, type Run } from './failed-cases.js';
+import type { TalliedCheck } from './tally.js';
 
 export interface Cause {
   /** The shortest case that shows it. */
@@ -33,16 +24,15 @@ export interface Cause {
   readonly isOfAbsent: boolean;
 }
 
-type Run = Pick<Tally, 'checks' | 'diagnoses'> & { readonly end: Pick<Tally['end'], 'absent' | 'start_refusals'> };
-
-/** Last come the causes about absent parts of the design, and what was not run. */
+/** Exceptions come first. Last come the causes about absent parts of the design, and what was not run. */
 export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   const all = failedCases(failing, run);
   const { absent = [] } = run.end;
   const isOfAbsent = (one: FailedCase): boolean => isAboutAbsentPart(one, absent);
-  const ran = all.filter(({ symptoms }) => symptoms.length > 0);
+  const ran = all.filter(({ symptoms, exception }) => symptoms.length > 0 && exception === undefined);
   const unrun = all.filter(({ symptoms }) => symptoms.length === 0);
   const groups = [
+    ...grouped(all.filter(({ exception }) => exception !== undefined), []),
     ...grouped(ran.filter((one) => !isOfAbsent(one)), run.checks),
     ...grouped(ran.filter(isOfAbsent), run.checks),
     ...unrun.slice(0, 1).map((shown) => ({ shown, symptom: undefined, cases: unrun })),
@@ -56,35 +46,6 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
     return { ...group, checks: own.length > 0 ? own : checks, isOfAbsent: isOfAbsent(group.shown) };
   });
 }
-
-function failedCases(failing: readonly TalliedCheck[], { diagnoses, end }: Run): FailedCase[] {
-  const byId = new Map<string, { checks: TalliedCheck[]; symptoms: Symptom[] }>();
-  for (const each of failing) {
-    const failed = each.cases.filter(({ failure }) => failure !== undefined);
-    const isOneCase = each.check.kind === undefined || failed.length === 0;
-    for (const { id, failure } of isOneCase ? [{ ...failed[0], id: each.check.id }] : failed) {
-      const known = byId.get(id) ?? { checks: [], symptoms: [] };
-      byId.set(id, known);
-      known.checks.push(each);
-      if (failure !== undefined && failure.kind !== 'not-run') known.symptoms.push(symptomOf(each.check, failure));
-    }
-  }
-  return [...byId].map(([id, { checks, symptoms }]) => {
-    const first = Math.min(...symptoms.map(stepOf));
-    const diagnosis = symptoms.length === 0 ? undefined : diagnoses.get(id);
-    const earliest = diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first);
-    return { id, checks, diagnosis, symptoms: earliest.map((one) => withMissingGuard(one, end.start_refusals ?? [])) };
-  });
-}
-
-/** A store that never refuses a start with some reason lacks that guard; the order of its guards may be right. */
-function withMissingGuard(symptom: Symptom, refusals: readonly string[]): Symptom {
-  const { clause, guard = '' } = symptom;
-  const isMissing = clause === '6E-3/start-up-order' && isReason(guard) && !refusals.includes(guard);
-  return isMissing ? { ...symptom, clause: reasons[guard].clause } : symptom;
-}
-
-const stepOf = ({ step }: Symptom): number => step?.number ?? Infinity;
 
 function isAboutAbsentPart({ id, checks, symptoms }: FailedCase, absent: readonly string[]): boolean {
   const first = checks.filter(({ check }) => symptoms.some((symptom) => symptom.check === check.id));
@@ -103,21 +64,37 @@ function grouped(cases: readonly FailedCase[], checks: readonly TalliedCheck[]):
   let remaining = cases;
   for (let clause = mostSuspect(remaining, passed); clause !== undefined; clause = mostSuspect(remaining, passed)) {
     const group = groupOf(clause, remaining);
-    groups.push(group);
+    groups.push(withoutBorrowedClause(group));
     remaining = remaining.filter((one) => !group.cases.includes(one));
   }
-  return groups;
+  // The further groups of a clause are often the same bug, so every clause has its turn before them.
+  const isRepeated = ({ symptom }: Group, at: number): boolean => symptom?.clause !== NO_CLAUSE
+    && groups.slice(0, at).some((earlier) => earlier.symptom?.clause === symptom?.clause);
+  return [...groups.filter((group, at) => !isRepeated(group, at)), ...groups.filter(isRepeated)];
+}
+
+/**
+ * A needless refusal does not violate the clause that defines its reason. Nor does it violate the clause of a check that
+ * it happens to hit, if it also stops most other scenarios of its group in their set-up.
+ */
+function withoutBorrowedClause(group: Group): Group {
+  const { symptom, cases } = group;
+  if (symptom?.unexpected === undefined || symptom.source === 'step') return group;
+  const inSetUp = cases.filter(({ symptoms }) => symptoms.every(({ source }) => source === 'reason'));
+  const isBorrowed = symptom.source === 'reason' || 2 * inSetUp.length >= cases.length;
+  return isBorrowed ? { ...group, symptom: { ...symptom, clause: NO_CLAUSE } } : group;
 }
 
 function groupOf(clause: string, cases: readonly FailedCase[]): Group {
   const examples = cases.flatMap((shown) => shown.symptoms
     .filter((symptom) => symptom.clause === clause).map((symptom) => ({ shown, symptom })));
-  const signatures = new Set(examples.flatMap(({ shown }) => shown.symptoms.map(({ signature }) => signature)));
   const lengthOf = ({ shown, symptom }: typeof examples[number]): number =>
     shown.diagnosis?.story.length ?? (symptom.source === 'vector' ? UNTOLD - 1 : UNTOLD);
-  const isUnreached = ({ symptom }: typeof examples[number]): number => Number(symptom.source === 'unreached');
+  const weightOf = ({ symptom }: typeof examples[number]): number => WEIGHTS[symptom.source];
   const shortest = examples.reduce((best, one) =>
-    (isUnreached(one) - isUnreached(best) || lengthOf(one) - lengthOf(best)) < 0 ? one : best);
+    (weightOf(best) - weightOf(one) || lengthOf(one) - lengthOf(best)) < 0 ? one : best);
+  const signatures = new Set(examples.filter(({ shown }) => shown === shortest.shown)
+    .map(({ symptom }) => symptom.signature));
   const alike = cases.filter(({ symptoms }) => symptoms.some(({ signature }) => signatures.has(signature)));
   return { ...shortest, cases: alike };
 }
@@ -127,7 +104,7 @@ const UNTOLD = 1_000;
 
 /** How much a symptom counts against its clause. An invariant is broken by many mistakes, and names none of them. */
 const WEIGHTS: Readonly<Record<Symptom['source'], number>> = {
-  vector: 1, check: 1, step: 1, reason: 0.01, invariant: 0.001, unreached: 0.0001,
+  vector: 1, check: 1, step: 1, reason: 0.1, invariant: 0.001, unreached: 0.0001,
 };
 /** Formats are more basic than a replica, and a replica than a leader. */
 const LEVEL_WEIGHTS: Readonly<Record<string, number>> = { L0: 1, L1: 1 / 2, L2: 1 / 4 };

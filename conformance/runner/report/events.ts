@@ -45,6 +45,13 @@ export const failure = z.object({
 });
 export type Failure = z.infer<typeof failure>;
 
+export const exception = z.object({
+  message: z.string(),
+  stack: z.array(z.string()).describe('The frames in the code of the store, as `file:line`, the innermost first.'),
+  stderr: z.array(z.string()).describe('If there is no such frame: the last lines of the trace, or of stderr.'),
+});
+export type Exception = z.infer<typeof exception>;
+
 const symptom = z.object({
   clause: z.string(),
   source: z.enum(['vector', 'check', 'invariant', 'step', 'reason', 'unreached']).describe([
@@ -57,6 +64,8 @@ const symptom = z.object({
   says: z.string().optional().describe('What the check demands.'),
   expected: z.string(),
   got: z.string(),
+  unexpected: z.string().optional().describe('A refusal or halt that was not due, such as `refusal (log-gap)`.'),
+  message: z.string().optional().describe('The `detail` of the refusal or halt.'),
   signature: z.string().describe('The same for the same behaviour in any scenario.'),
   step: failure.shape.step,
 });
@@ -132,7 +141,9 @@ export const events = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('breakdown'), process, id: id.nullable(), kind: failureKind, detail: z.string(),
     case: z.string().optional().describe('The process crashed, and this case ran last. That fails the run.'),
+    exception: exception.optional().describe('With `case`: why it crashed.'),
   }),
+  z.object({ type: z.literal('fault'), case: z.string(), exception }).describe('The adapter answered `fault`.'),
   z.object({ type: z.literal('failed-start'), process, detail: z.string() }),
   z.object({ type: z.literal('group-lost'), group: z.string(), detail: z.string() }),
   z.object({
@@ -169,6 +180,9 @@ export type EventOf<T extends RunEvent['type']> = Extract<RunEvent, { type: T }>
 
 /** The cases of drawn histories begin with this, and end with their seeds. */
 export const DRAWN = 'explored/seed-';
+
+/** Stands in place of a clause where the suite can blame none, as for an exception. */
+export const NO_CLAUSE = 'protocol';
 
 /** The check of what `--strace` has seen. No other run has it. */
 export const SYNCS_CHECK = 'syncs/before-the-answer';

@@ -1,14 +1,15 @@
-/** The causes of a run as the console prints them: a few in full, and the others in one line each. Pure. */
+/** The causes of a run as the console prints them: a few in full, and the others in brief. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { fitLine } from '../../shared/fit-line.js';
 import type { Palette } from '../../shared/print.js';
 import type { Cause } from './causes.js';
 import { caseWords, causeReport } from './report-json.js';
+import { surplusNote } from './symptoms.js';
 import type { Tally } from './tally.js';
 import { labelled } from './wrap.js';
 
 const IN_FULL = 3;
-const IN_ONE_LINE = 20;
+const IN_BRIEF = 12;
 const SHOWN_CASES = 3;
 /** Of a longer story the first sentence and the last ones are printed. */
 const SHOWN_SENTENCES = 14;
@@ -21,20 +22,23 @@ export function causeBlocks(
     .map((cause, at) => [...causeLines(cause, tallied, colors), ...at === 0 ? hint : []].join('\n'));
   const others = causes.slice(IN_FULL);
   if (others.length === 0) return full;
-  const lines = others.slice(0, IN_ONE_LINE).map((cause) => {
-    const { clause, got, checks } = causeReport(cause, tallied);
-    return fitLine(`  ${clause} (${count(checks.length, 'check')}) in ${cause.shown.id}: `, got, '');
+  const lines = others.slice(0, IN_BRIEF).map((cause) => {
+    const { clause, name = clause, got, message, checks } = causeReport(cause, tallied);
+    const heading = `  ${name} (${count(checks.length, 'check')}) in ${cause.shown.id}`;
+    return `${heading}\n${fitLine('     ', message === undefined ? got : `${got}: ${message}`, '')}`;
   });
-  const hidden = others.length > IN_ONE_LINE ? [`  and ${others.length - IN_ONE_LINE} more`] : [];
+  const hidden = others.length > IN_BRIEF ? [`  and ${others.length - IN_BRIEF} more`] : [];
   const heading = `${count(others.length, 'more cause')}; report.html shows each in full:`;
   return [...full, [heading, ...lines, ...hidden].join('\n')];
 }
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
-  const { check, case: id, clause, rule, guard, title, story = [], step, says, expected, got, checks, again, replay }
-    = causeReport(cause, tallied);
+  const {
+    check, case: id, clause, name = clause, rule, guard, title, story = [], step, says, expected, got, message,
+    exception, checks, again, replay,
+  } = causeReport(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
-  const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${clause}`;
+  const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${name}`;
   const place = step === undefined ? id : `${id} · step ${step.number}, ${step.node}.${step.op}`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
@@ -42,6 +46,9 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
     ...says === undefined ? [] : labelled('       check    ', says),
     ...labelled('       expected ', expected),
     ...labelled('       got      ', isFlaky ? `${got} (passes in a fresh process)` : got),
+    ...message === undefined ? [] : labelled('       message  ', message),
+    ...exception?.stack.map((frame) => `       at       ${frame}`) ?? [],
+    ...exception?.stderr.map((line) => `       stderr   ${line}`) ?? [],
   ];
   const heading = title === undefined ? [] : labelled('     ', title);
   const body = cause.symptom?.source === 'vector' ? vectorLines(cause)
@@ -71,7 +78,8 @@ function vectorLines({ shown }: Cause): string[] {
     const lines = failed.slice(0, SHOWN_CASES).flatMap(({ id, failure }) => [
       `     ${caseWords(id, failure)}`,
       `       expected ${failure.expected}`,
-      `       got      ${failure.got}${failure.order_dependent === true ? ' (passes in a fresh process)' : ''}`,
+      `       got      ${failure.got}${surplusNote(failure)}`
+        + (failure.order_dependent === true ? ' (passes in a fresh process)' : ''),
     ]);
     const total = count(Math.max(check.cases, cases.length), 'case');
     return failed.length > SHOWN_CASES ? [...lines, `     and ${failed.length - SHOWN_CASES} more of ${total}`] : lines;

@@ -2,6 +2,7 @@
 import { isGuarded, knownBy, newsOf } from './baseline.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { again, caseWords, replay } from './report-json.js';
+import { surplusNote } from './symptoms.js';
 import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
 import { count } from '../../../spec/common/text.js';
 
@@ -46,6 +47,6 @@ const replayOf = (run: Tally['run'], file: string | undefined): string[] => file
 function failureText({ check, cases }: TalliedCheck, command: string, replays: (id: string) => string[]): string {
   const failed = cases.filter(({ failure }) => failure !== undefined);
   const lines = failed.flatMap(({ id, failure }) => failure === undefined ? []
-    : [`${caseWords(id, failure)}: expected ${failure.expected}, got ${failure.got}`, ...replays(id)]);
+    : [`${caseWords(id, failure)}: expected ${failure.expected}, got ${failure.got}${surplusNote(failure)}`, ...replays(id)]);
   return [`${check.clause}: ${failed.length === 0 ? 'not run' : `${count(failed.length, 'case')} of ${cases.length}`}`, ...lines, `again: ${command}`].join('\n');
 }

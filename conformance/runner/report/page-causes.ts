@@ -1,7 +1,9 @@
-/** The top of report.html: the verdict by milestone, and a section for each cause. All text is escaped. Pure. */
+/** Parts of report.html: a section for each cause, and the verdict by milestone. All text is escaped. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { sentence, text } from '../../shared/html.js';
-import type { Cause, FailedCase } from './causes.js';
+import type { Cause } from './causes.js';
+import type { FailedCase } from './failed-cases.js';
+import { gapsOf } from './gaps.js';
 import { remarksOn } from './milestones.js';
 import { causeReport } from './report-json.js';
 import type { MilestoneRow } from './schema.js';
@@ -26,16 +28,21 @@ export function milestoneHtml(rows: readonly MilestoneRow[], run: Tally['run']):
   return ['<table class="milestones">', `<thead><tr>${heads.join('')}</tr></thead>`, ...body, '</table>'];
 }
 
+export function gapsHtml(tallied: Tally): string[] {
+  const items = gapsOf(tallied).map(({ what, remedy }) => `<li><b>${text(what)}</b>: ${text(remedy)}</li>`);
+  return items.length === 0 ? [] : ['<h2>Not tested</h2>', `<ul>${items.join('')}</ul>`];
+}
+
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
-    const { clause, rule, guard, checks } = causeReport(cause, tallied);
+    const { clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
     const others = cause.cases.filter((one) => one !== cause.shown).map((shown) =>
       caseArticle({ ...cause, shown, symptom: shown.symptoms[0] }, tallied));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
     return [
       `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
-      `<summary><h2>${at + 1}. <code>${text(clause)}</code></h2> ${count(checks.length, 'check')}</summary>`,
+      `<summary><h2>${at + 1}. <code>${text(name)}</code></h2> ${count(checks.length, 'check')}</summary>`,
       ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
       ...guard === undefined ? [] : [
         `<p>The guard <code>${text(guard.clause)}</code> is missing, or runs too late.</p>`,
@@ -50,7 +57,9 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
 
 /** The player puts itself at the end of an article that has `data-case`, at the step in `data-step`. */
 function caseArticle(cause: Cause, tallied: Tally): string {
-  const { case: id, title, story = [], step, says, expected, got, again, replay } = causeReport(cause, tallied);
+  const { case: id, title, story = [], step, says, expected, got, message, exception, again, replay }
+    = causeReport(cause, tallied);
+  const trace = [...exception?.stack.map((frame) => `at ${frame}`) ?? [], ...exception?.stderr ?? []];
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
   const place = step === undefined ? id : `${id}, step ${step.number}`;
@@ -59,9 +68,11 @@ function caseArticle(cause: Cause, tallied: Tally): string {
     `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,
     `<h3>${text(title ?? id)}</h3>`,
     title === undefined ? '' : `<p class="facts">${text(place)}</p>`,
+    isVector && exception === undefined ? '' : differenceHtml(says ?? 'The first step that went wrong', expected, got),
+    message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
+    trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
     story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
     ...isVector ? failures : [
-      differenceHtml(says ?? 'The first step that went wrong', expected, got),
       `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',
     ],
     `<p class="facts">Again: <code>${text(again)}</code></p>`,
@@ -98,5 +109,5 @@ export const CAUSES_STYLE = `
 .milestones b { color: var(--bad) }
 .cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
 .cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
-.cause > details > article { margin: 1rem 0 }
+.cause > details > article { margin: 1rem 0 } .cause pre { white-space: pre-wrap }
 .cause blockquote { margin: .8rem 0; padding-left: .8rem; border-left: 3px solid var(--line); color: var(--soft) }`;

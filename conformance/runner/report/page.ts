@@ -13,9 +13,10 @@ import { gunzipSync } from 'node:zlib';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { knownBy, newsOf } from './baseline.js';
 import { causesOf } from './causes.js';
-import { CAUSES_STYLE, causeSections, milestoneHtml } from './page-causes.js';
+import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Report } from './schema.js';
+import { nextStep, scopeOf } from './summary.js';
 import type { Tally } from './tally.js';
 import { testedPart, type Scenarios } from './tested.js';
 import { count, jsonText, printable } from '../../../spec/common/text.js';
@@ -60,11 +61,15 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   return [
     ...pageHead(report.verdict, `${STYLE}\n${CAUSES_STYLE}`, plays?.policy), '<body>', '<main>',
     `<h1 class="${report.verdict}">${text(by === null ? 'The adapter' : printable(by.name, 100))} is ${text(report.verdict)}</h1>`,
-    `<p class="facts">${text(report.headline)}</p>`,
+    `<p class="facts">${summary.passed} of ${count(summary.total - summary.deselected, 'required check')} passed ${text(scopeOf(tallied, report))}</p>`,
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
-    `<p class="facts">${summary.passed} of ${count(summary.total, 'required check')} passed · seed ${text(report.seed)} · ${text(report.started)}</p>`,
-    ...milestoneHtml(report.milestones ?? [], tallied.run),
+    ...report.milestone_untested === true ? [`<p class="problem">${text(nextStep(tallied, report, 0))}</p>`] : [],
     ...news ?? [],
+    ...milestoneHtml(report.milestones ?? [], tallied.run),
+    ...gapsHtml(tallied),
+    ...report.holesExposed.length === 0 ? [] : [`<p>Known flaws of the published design in this store: ${text(report.holesExposed.join(', '))}</p>`],
+    ...report.notes.map((note) => `<p class="facts">Note: ${text(note)}</p>`),
+    `<p class="facts">${text(report.headline)} · seed ${text(report.seed)} · ${text(report.started)}</p>`,
     ...known === undefined || known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
     ...tallied.plan === null ? [] : testedPart(tallied, report, scenarios, plays !== null), '</main>',
     ...plays === null ? [] : [

@@ -5,11 +5,12 @@ import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, hasNews, listNotes, newsOf } from './baseline.js';
 import { causesOf, type Cause } from './causes.js';
-import { DEATHS_CHECK, DRAWN, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { DEATHS_CHECK, DRAWN, NO_CLAUSE, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
 import { isMilestoneUntested, milestoneRows } from './milestones.js';
 import type { CauseReport, Report, Verdict } from './schema.js';
+import { surplusNote } from './symptoms.js';
 import { type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
@@ -77,7 +78,7 @@ export function reportOf(tallied: Tally): Report {
     causes: causesOf(newsOf(tallied), tallied).map((cause) => causeReport(cause, tallied)),
     failures: checks.flatMap(({ check, cases }) => cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{
       check: check.id, clause: check.clause, case: id, kind: failure.kind, required: check.required,
-      expected: named(failure.member, failure.expected), got: named(failure.member, failure.got),
+      expected: named(failure.member, failure.expected), got: named(failure.member, failure.got) + surplusNote(failure),
       ...(failure.order_dependent === true && { order_dependent: true }),
       ...(failure.step !== undefined && { step: failure.step }),
       again: again(run, check.id, id), ...replayed(run, check, id, kept.get(id)),
@@ -100,7 +101,8 @@ function lateGuard(symptom: Cause['symptom']): Pick<CauseReport, 'guard'> {
 }
 
 /** A cause as report.json, the console and the page show it. */
-export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Tally): CauseReport {
+export function causeReport({ shown, symptom, checks }: Cause, tallied: Tally): CauseReport {
+  const { run, kept } = tallied;
   const { id, diagnosis } = shown;
   // The command runs a check that has failed in this run: the blamed one may not have been selected.
   const { check, cases } = shown.checks.find((each) => each.check.id === symptom?.check) ?? shown.checks[0] as TalliedCheck;
@@ -110,6 +112,9 @@ export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Ta
     clause,
     ...(Object.hasOwn(clauses, clause) && { rule: plainSentence(clauses[clause as ClauseId].text) }),
     ...lateGuard(symptom),
+    ...(clause === NO_CLAUSE && symptom?.unexpected !== undefined && { name: `unexpected ${symptom.unexpected}` }),
+    ...(shown.exception !== undefined && exceptionFields(shown.exception)),
+    ...(symptom?.message !== undefined && { message: symptom.message }),
     checks: checks.map((each) => each.check.id),
     case: id,
     ...(diagnosis !== undefined && { title: diagnosis.title, story: diagnosis.story }),
@@ -118,9 +123,24 @@ export function causeReport({ shown, symptom, checks }: Cause, { run, kept }: Ta
     ...(symptom?.says !== undefined && symptom.source !== 'unreached' && { says: symptom.says }),
     expected: symptom?.expected ?? 'a result',
     got: symptom?.got ?? 'not run',
-    again: again(run, check.id, id),
+    again: again(run, narrowestPattern(check, shown, tallied), id),
     ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
   };
+}
+
+function exceptionFields({ isExit, ...exception }: NonNullable<Cause['shown']['exception']>) {
+  const [place] = exception.stack;
+  if (place !== undefined) return { name: `exception at ${place}`, exception };
+  return { name: isExit ? 'exit of the adapter' : 'error in the adapter', exception };
+}
+
+/** Some checks span the whole suite. An exception, or a crash that is not survived, also shows in its scenario alone. */
+function narrowestPattern(check: PlannedCheck, { id, exception }: Cause['shown'], { checks }: Tally): string {
+  if (check.kind !== 'invariant' || (exception === undefined && !check.id.startsWith('crashes/'))) return check.id;
+  const [scenario = ''] = id.split('@');
+  if (checks.some((each) => each.check.scenario === scenario)) return `${scenario}/*`;
+  const vectors = checks.find((each) => each.check.kind === undefined && each.cases.some((one) => one.id === id));
+  return vectors?.check.id ?? check.id;
 }
 
 /** The Markdown of a clause without its links and emphasis. */

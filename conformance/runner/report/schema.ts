@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
+import { exception, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
 
 export { events } from './events.js';
 
@@ -40,7 +40,10 @@ const milestoneRow = z.object({
 export type MilestoneRow = z.infer<typeof milestoneRow>;
 
 const cause = z.object({
-  clause: z.string(),
+  clause: z.string().describe('`protocol` if no clause is to blame.'),
+  name: z.string().optional().describe('If no clause is to blame: the exception, exit, refusal or halt.'),
+  exception: exception.optional(),
+  message: z.string().optional().describe('The `detail` with which the store refused or halted.'),
   rule: z.string().optional().describe('The sentence of the clause.'),
   guard: z.object({ clause: z.string(), rule: z.string() }).optional()
     .describe('If the order of the start-up guards is violated: the guard that is missing, or runs too late.'),

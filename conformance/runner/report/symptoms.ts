@@ -9,8 +9,8 @@ export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
     clause: check.clause,
     source: sourceOf(check, failure),
     expected: wording?.expected ?? named(failure.expected),
-    got: wording?.got ?? named(failure.got),
-    signature: check.kind === undefined ? `${check.format ?? ''} ${failure.kind}` : signatureOf(failure),
+    got: (wording?.got ?? named(failure.got)) + surplusNote(failure),
+    signature: signatureOf(check, failure),
     ...(step !== undefined && { step }),
   };
 }
@@ -21,12 +21,40 @@ function sourceOf({ kind }: PlannedCheck, failure: Failure): Symptom['source'] {
   return kind === 'invariant' ? 'invariant' : 'check';
 }
 
+/** Text to append to `got` if the store named the expected reasons and more. Empty otherwise. */
+export function surplusNote({ other_reasons: isOfReasons, expected, got }: Failure): string {
+  if (isOfReasons !== true) return '';
+  const reasonsIn = (text: string): string[] => text.replace(/^reasons /, '').split(' + ');
+  const named = reasonsIn(got);
+  const [wanted] = expected.split(' or ').map(reasonsIn).filter((set) => set.every((one) => named.includes(one)))
+    .sort((left, right) => right.length - left.length);
+  const surplus = named.filter((reason) => wanted?.includes(reason) === false);
+  if (surplus.length === 0) return '';
+  return `; ${surplus.join(', ')} ${surplus.length === 1 ? 'is a surplus reason' : 'are surplus reasons'}: `
+    + 'this check allows no others than the expected ones';
+}
+
+/** The store refused or halted, although the check allows no such outcome. */
+export const isUnexpected = (outcome: 'refused' | 'halted', { kind, expected, got }: Failure): boolean =>
+  kind === 'answer' && got.startsWith(outcome) && !expected.includes(outcome);
+
+/** A text without what differs between two occurrences of one bug: paths, node names and numbers. */
+export const shapeOf = (text: string): string =>
+  text.replace(/[^\s/]*\/\S+|\bn\d+\b|\b(0x)?[\da-f]*\d[\da-f]*\b|\b[a-f]{8,}\b|\d+/g, '#');
+
 /**
- * The same difference has the same signature in every scenario: without the name of its node, and with any number for
- * a number. Requests that had to be refused are told apart by the reasons for which.
+ * Failures with the same signature have the same cause. Many bugs give the same wrong value, so that is one cause only
+ * within a clause. A reason, or a request that never got a proper answer, is specific enough across clauses.
  */
-function signatureOf({ step, member = '', expected, got, kind }: Failure): string {
-  const refusal = expected.startsWith('refused') && got.startsWith('ok') ? expected : '';
-  const shape = got.replace(/\bn\d+\.|"[^"]*"|\b(0x)?[0-9a-f]*\d[0-9a-f]*\b/g, '#');
-  return [step?.op, kind, refusal, member.replace(/\[\d+\]/g, '[]'), shape].join(' ');
+function signatureOf(check: PlannedCheck, failure: Failure): string {
+  const { step, member = '', expected, got, kind, answer } = failure;
+  const subject = `${step?.op ?? check.format ?? ''} ${kind} ${shapeOf(member)}`;
+  if (kind !== 'answer' || isUnexpected('refused', failure) || isUnexpected('halted', failure)) {
+    return `${subject} ${shapeOf(got)}`;
+  }
+  if (expected.startsWith('refused (') && got.startsWith('ok')) return `${subject} ${expected}`;
+  const group = check.kind === undefined ? `${check.group ?? ''} ${answer?.reasons.join() ?? ''}` : '';
+  // Lists, objects and the sentences of invariants differ with each scenario.
+  const value = check.kind === 'invariant' ? '' : shapeOf(got.replace(/[[{].*/, ''));
+  return `${subject} ${check.clause} ${group} ${value}`;
 }

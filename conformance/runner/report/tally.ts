@@ -7,7 +7,8 @@
 import { withAbsentEpochs } from '../design-parts.js';
 import { isDeath } from '../process/deaths.js';
 import {
-  DEATHS_CHECK, DISKS_CHECK, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck, type RunEvent,
+  DEATHS_CHECK, DISKS_CHECK, NO_CLAUSE, SYNCS_CHECK,
+  type EventOf, type Exception, type Failure, type PlannedCheck, type RunEvent,
 } from './events.js';
 import { ONCE_MORE } from './transcripts.js';
 
@@ -40,6 +41,9 @@ export interface Tally {
   readonly drawn: boolean;
   /** By case, where it first went wrong. */
   readonly diagnoses: ReadonlyMap<string, EventOf<'diagnosis'>>;
+  /** By case, the first exception that the adapter reported in an answer, and the first that ended its process. */
+  readonly faults: ReadonlyMap<string, Exception>;
+  readonly exits: ReadonlyMap<string, Exception>;
   /** By case, the file of its transcript. */
   readonly kept: ReadonlyMap<string, string>;
 }
@@ -89,8 +93,13 @@ export function tally(events: readonly RunEvent[]): Tally {
   const all = <T extends RunEvent['type']>(type: T): EventOf<T>[] => events.filter((event): event is EventOf<T> => event.type === type);
   const checks = [...planned, ...unreportedDeaths(all('breakdown'), planned)];
   const diagnoses = new Map(all('diagnosis').map((diagnosis) => [diagnosis.case, diagnosis]));
-  return { run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
+  const [faults, exits] = [firstExceptions(all('fault')), firstExceptions(all('breakdown'))];
+  return { faults, exits, run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
 }
+
+const firstExceptions = (events: readonly EventOf<'fault' | 'breakdown'>[]): Map<string, Exception> =>
+  new Map(events.toReversed().flatMap(({ case: id, exception }) =>
+    id === undefined || exception === undefined ? [] : [[id.replace(ONCE_MORE, ''), exception]]));
 
 /** A death must fail the run even if the checks around it are not selected, not required, or have failed before. */
 function unreportedDeaths(breakdowns: readonly EventOf<'breakdown'>[], checks: readonly TalliedCheck[]): TalliedCheck[] {
@@ -104,7 +113,7 @@ function unreportedDeaths(breakdowns: readonly EventOf<'breakdown'>[], checks: r
     deaths.set(id, { id, verdict: 'failed', failure: { kind, expected: 'an adapter that still works', got } });
   }
   const check: PlannedCheck = {
-    id: DEATHS_CHECK, clause: 'protocol', kind: 'invariant', cases: deaths.size, required: true, run: 'sent',
+    id: DEATHS_CHECK, clause: NO_CLAUSE, kind: 'invariant', cases: deaths.size, required: true, run: 'sent',
     row: 'base',
   };
   return deaths.size === 0 ? [] : [{ check, verdict: 'failed', cases: [...deaths.values()], exercised: false }];

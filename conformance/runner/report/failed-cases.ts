@@ -1,0 +1,91 @@
+/** The failed cases of a run, each with what first went wrong in it. Pure. */
+import { isReason, reasons } from '../../../spec/reasons.js';
+import { isDeath } from '../process/deaths.js';
+import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from './events.js';
+import { shapeOf, symptomOf } from './symptoms.js';
+import type { TalliedCheck, Tally } from './tally.js';
+
+/** A failed play of a scenario, or a failed check of vectors. */
+export interface FailedCase {
+  readonly id: string;
+  /** Where it first went wrong. Empty if it was never run. */
+  readonly symptoms: readonly Symptom[];
+  readonly diagnosis: EventOf<'diagnosis'> | undefined;
+  readonly checks: readonly TalliedCheck[];
+  /** The adapter threw or exited, and did not answer. */
+  readonly exception?: Exception & { readonly isExit: boolean };
+}
+
+export type Run = Pick<Tally, 'checks' | 'diagnoses'> & Partial<Pick<Tally, 'faults' | 'exits'>>
+  & { readonly end: Pick<Tally['end'], 'absent' | 'start_refusals'> };
+
+/** @property from the case in which it failed; for a check of vectors, that is one vector */
+interface FailedCheck { readonly each: TalliedCheck; readonly from: string; readonly failure: Failure | undefined }
+
+const isException = ({ failure }: Pick<FailedCheck, 'failure'>): boolean =>
+  failure !== undefined && (failure.kind === 'fault' || isDeath(failure.kind));
+
+/** A play with a wrong answer and a later exception counts as two cases. */
+export function failedCases(failing: readonly TalliedCheck[], run: Run): FailedCase[] {
+  const byId = new Map<string, FailedCheck[]>();
+  const add = (id: string, failed: FailedCheck): void => void byId.set(id, [...byId.get(id) ?? [], failed]);
+  for (const each of failing) {
+    const failed = each.cases.filter(({ failure }) => failure !== undefined);
+    if (each.check.kind === undefined || failed.length === 0) {
+      const first = failed.find(isException) ?? failed[0];
+      add(each.check.id, { each, from: first?.id ?? '', failure: first?.failure });
+    } else {
+      for (const { id, failure } of failed) add(id, { each, from: id, failure });
+    }
+  }
+  return [...byId].flatMap(([id, failed]) => [
+    ...exceptionCase(id, failed.filter(isException), run),
+    ...answerCase(id, failed.filter((one) => !isException(one)), run),
+  ]);
+}
+
+function exceptionCase(id: string, failed: readonly FailedCheck[], run: Run): FailedCase[] {
+  const [first] = failed;
+  if (first?.failure === undefined) return [];
+  const { kind, got, step } = first.failure;
+  const isExit = isDeath(kind);
+  const exception = (isExit ? run.exits : run.faults)?.get(first.from) ?? { message: got, stack: [], stderr: [] };
+  const symptom: Symptom = {
+    clause: NO_CLAUSE, source: 'step', expected: 'an answer', got: exception.message,
+    signature: `${exception.stack[0] ?? ''} ${shapeOf(exception.message)}`, ...(step !== undefined && { step }),
+  };
+  const diagnosis = run.diagnoses.get(id);
+  return [{
+    id, symptoms: [symptom], checks: failed.map(({ each }) => each), exception: { ...exception, isExit },
+    diagnosis: diagnosis?.symptoms[0]?.step?.number === step?.number ? diagnosis : undefined,
+  }];
+}
+
+function answerCase(id: string, failed: readonly FailedCheck[], run: Run): FailedCase[] {
+  if (failed.length === 0) return [];
+  const checks = failed.map(({ each }) => each);
+  const symptoms = failed.flatMap(({ each, failure }) =>
+    failure === undefined || failure.kind === 'not-run' ? [] : [symptomOf(each.check, failure)]);
+  const first = Math.min(...symptoms.map(stepOf));
+  const diagnosis = symptoms.length === 0 ? undefined : diagnosisOf(id, checks, run);
+  const earliest = diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first);
+  const { start_refusals: refusals = [] } = run.end;
+  return [{ id, checks, diagnosis, symptoms: earliest.map((one) => withMissingGuard(one, refusals)) }];
+}
+
+/** A play has one diagnosis. If it has new and known failures, that is not about both. */
+function diagnosisOf(id: string, own: readonly TalliedCheck[], run: Run): FailedCase['diagnosis'] {
+  const diagnosis = run.diagnoses.get(id);
+  const isOfOther = ({ check: blamed }: Symptom): boolean => !own.some(({ check }) => check.id === blamed)
+    && run.checks.some(({ check }) => check.id === blamed && check.run === 'sent');
+  return diagnosis?.symptoms.every(isOfOther) === true ? undefined : diagnosis;
+}
+
+/** A store that never refuses a start with some reason lacks that guard; the order of its guards may be right. */
+function withMissingGuard(symptom: Symptom, refusals: readonly string[]): Symptom {
+  const { clause, guard = '' } = symptom;
+  const isMissing = clause === '6E-3/start-up-order' && isReason(guard) && !refusals.includes(guard);
+  return isMissing ? { ...symptom, clause: reasons[guard].clause } : symptom;
+}
+
+const stepOf = ({ step }: Symptom): number => step?.number ?? Infinity;
