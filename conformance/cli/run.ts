@@ -121,7 +121,7 @@ export function register(program: Command): void {
     .option('--milestone <name>', 'run what a store must pass once it has shipped 6E-1, 6E-2 or 6E-3, '
       + 'including the earlier milestones', milestoneOf)
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
-    .option('--strace', 'trace the system calls of the adapter: it must fsync its log before it acknowledges an append (needs strace)')
+    .option('--strace', 'trace the system calls of the adapter: it must fsync its log and its sidecar before it answers (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)
     .option('--figures', 'also print how to add what was not tested, and the detailed counts');
   referenceOptions(run.optionsGroup('Options for the bundled reference, under every profile:'))

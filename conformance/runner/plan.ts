@@ -151,7 +151,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
       id: check.id, clause: check.clause, kind: 'scenario', scenario: check.scenario, cases: 1,
       required: missing.length === 0 && demanded(check.profile), run: run(check.id, missing.length === 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
-      ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1]) && { kit: true }),
+      ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1], scenario?.steps) && { kit: true }),
     };
   });
   const cannot = (check: InvariantCheck): string[] => [...lacks(hello, check.level, []), ...check.crashes ? unableToCrash(hello) : []];

@@ -11,7 +11,7 @@ import { packageVersion } from '../../spec/common/package-root.js';
 import type { Milestone } from '../../spec/milestones.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
 import { isGuarded } from './report/baseline.js';
-import { REPORT_SCHEMA, SYNCS_CHECK, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
+import { REPORT_SCHEMA, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
 import { junitOf } from './report/junit.js';
 import { RunLog } from './report/log.js';
 import { reportPage, type Recording } from './report/page.js';
@@ -38,6 +38,7 @@ import type { Recorder } from './scenarios/run.js';
 import { NotDriven, Sessions, type SessionsOptions } from './process/sessions.js';
 import { Interrupted } from '../shared/processes.js';
 import { InOrder, runSideBySide, shares, weightOfGroup, weightOfScenario } from './side-by-side.js';
+import { planSyncChecks, syncVerdicts } from './process/sync-checks.js';
 import type { TracedSyncs } from './process/traced-syncs.js';
 import { AdapterWorker, type Piece, type SessionsOf, type Work } from './worker.js';
 
@@ -210,9 +211,6 @@ async function throwUnlessDeclared(point: string, options: RunOptions): Promise<
 /** So many failed cases the page of the report can show step by step. */
 const MOST_RECORDED = 100;
 
-/** Judged of the system calls alone. */
-const SYNCS: PlannedCheck = { id: SYNCS_CHECK, clause: 'base/log-append', kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' };
-
 class Judging {
   readonly #options: RunOptions;
   readonly #selected: ReadonlySet<string>;
@@ -231,8 +229,7 @@ class Judging {
   #reasons: HelloReply['reasons'] = {};
   #processes = 0;
   #failed = false;
-  /** The files of the log, where the system calls are judged. */
-  #logFiles: string | null = null;
+  #hello: HelloReply | null = null;
   /** So many scenarios the crashes did not get to, or not through. */
   crashesLeft = 0;
 
@@ -253,11 +250,8 @@ class Judging {
   /** What the system calls of the adapter say, once its processes have ended. */
   async syncs(traced: TracedSyncs): Promise<void> {
     await this.end();
-    if (this.#logFiles === null) return;
-    const { answers, early } = traced.seen(this.#logFiles);
-    if (answers === 0) return;
-    const failure = { kind: 'answer' as const, expected: 'the log synced before each answer that entries are in it', got: `${early.length} of ${answers} answers came earlier; ${early[0] ?? ''}`, answer: { result: 'broken', reasons: [] } };
-    this.#log.add({ type: 'verdict', check: SYNCS.id, case: 'strace', verdict: early.length === 0 ? 'passed' : 'failed', ...(early.length > 0 && { failure }) });
+    if (this.#hello === null) return;
+    for (const verdict of syncVerdicts(traced, this.#hello)) this.#log.add(verdict);
   }
 
   /** True when it stopped at the first failure. @throws NotDriven, Interrupted */
@@ -268,10 +262,9 @@ class Judging {
     const judged = milestone === undefined ? library : libraryUpTo(library, milestone, profile);
     const selection = planFor(judged, hello, profile, this.#selected, crash);
     const plan = this.#options.run.length > 0 ? withCrashCheck(selection, judged) : selection;
-    const watchesSyncs = this.#options.traced !== undefined && hello.caps.includes('disk.dir') && hello.files['log'] !== undefined;
-    const blind = this.#options.traced === undefined || watchesSyncs ? [] : ['--strace has nothing to watch: the adapter declares no real files of the role log'];
-    this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...watchesSyncs ? [SYNCS] : []], notes: [...blind, ...plan.event.notes] });
-    this.#logFiles = watchesSyncs ? hello.files['log'] ?? null : null;
+    const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
+    this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...syncs.checks], notes: [...syncs.notes, ...plan.event.notes] });
+    this.#hello = hello;
 
     const required = new Set(plan.event.checks.filter((check) => check.required).map(({ id }) => id));
     const guarded = plan.event.checks.filter((check) => isGuarded(check, this.#options.baseline));

@@ -10,6 +10,8 @@ import type { StartAdapter } from '../../conformance/runner/process/process.js';
 import { processorWait } from '../../conformance/runner/process/processor-wait.js';
 import { checkIds, planFor } from '../../conformance/runner/plan.js';
 import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
+import { watchForHangs } from '../../conformance/cli/hang-notices.js';
+import { shapeOf } from '../../conformance/runner/report/symptoms.js';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
 import { meaningOf } from '../../conformance/cli/lookup.js';
 import { looksLike } from '../../conformance/runner/report/likeness.js';
@@ -52,6 +54,40 @@ test('checks that a stop has kept from being reached have one cause', (t) => {
   const stopped = (id: string): TalliedCheck => failed(id, 3, 'n1.open came to refused', { kind: 'setup' });
   const found = causes(stopped('a/one/first'), ofClause('base/start', stopped('a/one/second')));
   t.deepEqual(found.map(({ checks }) => idsOf(checks)), [['a/one/first', 'a/one/second']]);
+});
+
+test('a wrong value is one cause only within its clause, and vectors are not grouped by their format', (t) => {
+  const value = (id: string): TalliedCheck => failed(id, 2, '"4"', { member: 'applied' });
+  t.is(causes(value('a/one/x'), value('a/two/x'), ofClause('base/start', value('a/three/x'))).length, 2);
+  const vector = (clause: string, id: string): TalliedCheck => {
+    const each = failed(id, 1, 'result valid');
+    return { ...each, check: { id, clause, format: 'toy', group: 'scan', cases: 1, required: true, run: 'sent' } };
+  };
+  t.is(causes(vector('base/start', 'toy/scan/a'), vector('base/compaction', 'toy/scan/b')).length, 2);
+});
+
+test('messages are compared without their numbers, node names and paths', (t) => {
+  t.is(shapeOf('n1: epoch 3 in /tmp/a/keys.json is old'), shapeOf('n2: epoch 0x1f in data/b/keys.json is old'));
+  t.not(shapeOf('the raft epoch 3 is old'), shapeOf('the storage epoch 3 is old'));
+});
+
+test('a failure for a surplus reason says so, and one for a missing reason does not', (t) => {
+  const got = (expected: string, named: string): string =>
+    causes(failed('a/b/c', 1, named, { expected, other_reasons: true }))[0]?.symptom?.got ?? '';
+  t.regex(got('apply-refused', 'kek-unwrap-failed + apply-refused'), /; kek-unwrap-failed is a surplus reason/);
+  t.regex(got('reasons a + b or c', 'reasons c + d + e'), /; d, e are surplus reasons/);
+  t.is(got('a + b', 'a + c'), 'a + c');
+});
+
+test('a run says that it waits for its adapter, and where', async (t) => {
+  const keepAlive = setInterval(() => {}, 1_000);
+  t.teardown(() => clearInterval(keepAlive));
+  const notice = await new Promise<string>((resolve) => {
+    const watch = watchForHangs(resolve, 8);
+    t.teardown(watch.stop);
+    watch.onEvent({ type: 'request', process: 1, id: 1, op: 'apply', args: {}, case: 'a/b' });
+  });
+  t.regex(notice, /^waiting for the adapter for \d+ s: no answer to "apply" in a\/b\.$/);
 });
 
 test('a scenario needs the capability of every operation in its steps', (t) => {

@@ -60,6 +60,16 @@ test.serial('a guard that never refuses is blamed, and not the order of the guar
   t.deepEqual(clauses(['unsupported-filesystem']), ['6E-3/start-up-order']);
 });
 
+test.serial('with a list, an unchanged known failure is not the cause of a changed one', async (t) => {
+  const [flags, run] = [['--mutant', 'without-decode-first'], ['halt/what-does-not-open/*']];
+  const { failures } = (await runReference(flags, { run })).report;
+  const changed = failures.at(-1)?.check;
+  const known = failures.map(({ check }) => ({ check, fails: check === changed ? 'exited' : '', remark: '' }));
+  t.true(known.length > 1);
+  const { causes = [] } = (await runReference(flags, { run, baseline: { file: 'known.txt', known } })).report;
+  t.deepEqual(causes.map(({ check, checks }) => [check, checks]), [[changed, [changed]]]);
+});
+
 test('a run that passes makes no diagnosis', async (t) => {
   const { report, events } = await runReference([], { run: ['barrier/six-steps/*', 'halt/again-after-restart/*'] });
   t.deepEqual([report.verdict, report.causes], ['conformant', []]);

@@ -272,7 +272,7 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   const { report, events } = await run({}, [{ id: 'toy/stops', level: 'L2', keys, entries, steps: [...begin, ...propose('call', 'cut'), write('held'), behind('one'), behind('two')] }], { skip: ['invariants/*'] });
   t.is(report.summary.failed, 2);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
-    '^FAIL extra/toy/stops {3}6E-2/barrier-1-block[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
+    '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
     ' {5}extra/toy/stops · step 10, n1\\.propose',
     ' {7}expected the set-up needs n1 to accept a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',

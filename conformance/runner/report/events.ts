@@ -184,9 +184,6 @@ export const DRAWN = 'explored/seed-';
 /** Stands in place of a clause where the suite can blame none, as for an exception. */
 export const NO_CLAUSE = 'protocol';
 
-/** The check of what `--strace` has seen. No other run has it. */
-export const SYNCS_CHECK = 'syncs/before-the-answer';
-
 /** Fails for each death of the adapter that no other required check reports. A run without one does not have it. */
 export const DEATHS_CHECK = 'adapter/keeps-running';
 

@@ -1,6 +1,6 @@
 /** What a run has not tested, in a user's words, and how to add it. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { SYNCS_CHECK } from './events.js';
+import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { isUnsearched } from './headline.js';
 import { selectedChecks } from './milestones.js';
 import { shelfOf, type Tally } from './tally.js';
@@ -61,8 +61,10 @@ function runGaps(tallied: Tally): Gap[] {
   const { run: { crash = 'none', selection }, end, checks, scenarios } = tallied;
   const gaps: Gap[] = [];
   if (isUnsearched(tallied)) gaps.push({ what: 'plaintext on disk', remedy: whyUnsearched(tallied) });
-  if (checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0)) {
-    gaps.push({ what: 'fsyncs of the log', remedy: 'let the role log match every file of the log' });
+  const unseen = checks.filter(({ cases }) => cases.length === 0)
+    .flatMap(({ check }) => SYNCED_ROLES.get(check.id) ?? []);
+  for (const role of unseen) {
+    gaps.push({ what: `fsyncs of the ${role}`, remedy: `--strace saw no write to a file of the role ${role}` });
   }
   if (crash === 'none' && scenarios.length > 0 && selection.run.length === 0) {
     gaps.push({ what: 'crash points', remedy: 'add --crash all' });

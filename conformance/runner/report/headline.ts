@@ -1,6 +1,7 @@
 /** The verdict and what it covers, as one sentence for report.json. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
-import { DISKS_CHECK, SYNCS_CHECK } from './events.js';
+import { DISKS_CHECK } from './events.js';
+import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { milestoneRows, partlyTested } from './milestones.js';
 import type { Report, Verdict } from './schema.js';
 import { shelfOf, type Tally } from './tally.js';
@@ -33,7 +34,8 @@ function scopeOf({ run, plan, checks }: Tally, hello: NonNullable<Tally['hello']
   // Capabilities count from L1 on. A store with one Raft group lacks nothing.
   const lacking = [...new Set(level === 'L0' ? [] : plan?.checks.flatMap(({ lacks }) => lacks ?? []))]
     .filter((what) => !what.startsWith('level ') && what !== 'groups');
-  const syncsSeen = checks.some(({ check, verdict }) => check.id === SYNCS_CHECK && verdict === 'passed');
+  const synced = checks.filter(({ verdict }) => verdict === 'passed')
+    .flatMap(({ check }) => SYNCED_ROLES.get(check.id) ?? []).join(' and the ');
   const { run: only, skip, fail_fast: failFast } = run.selection;
   return {
     name: printable([name, version].filter((word) => word !== undefined).join(' '), 100),
@@ -47,7 +49,7 @@ function scopeOf({ run, plan, checks }: Tally, hello: NonNullable<Tally['hello']
     lacking: lacking.join(', '),
     // Only a virtual disk loses what was not synced.
     durability: !lacking.includes('disk.virtual') ? ''
-      : syncsSeen ? 'durability tested only by the syncs of the log' : 'durability not tested',
+      : synced !== '' ? `durability tested only by the syncs of the ${synced}` : 'durability not tested',
     selection: shellWords([
       ...only.flatMap((pattern) => ['--run', pattern]), ...skip.flatMap((pattern) => ['--skip', pattern]),
       ...failFast ? ['--fail-fast'] : [],

@@ -5,7 +5,8 @@ import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, hasNews, listNotes, newsOf } from './baseline.js';
 import { causesOf, type Cause } from './causes.js';
-import { DEATHS_CHECK, DRAWN, NO_CLAUSE, SYNCS_CHECK, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { DEATHS_CHECK, DRAWN, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
 import { isMilestoneUntested, milestoneRows } from './milestones.js';
@@ -85,12 +86,14 @@ export function reportOf(tallied: Tally): Report {
     }])),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
-    notes: [...listNotes(tallied), ...searchNotes(tallied), ...checks.some(({ check, cases }) => check.id === SYNCS_CHECK && cases.length === 0) ? [NO_SYNCS_SEEN] : [], ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
+    notes: [...listNotes(tallied), ...searchNotes(tallied), ...syncNotes(tallied), ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
   };
 }
 
-const NO_SYNCS_SEEN = '--strace saw no answer after a write to the log, so the syncs were not judged; '
-  + 'the role log must also match temporary files';
+const syncNotes = ({ checks }: Tally): string[] => checks.filter(({ cases }) => cases.length === 0)
+  .flatMap(({ check }) => SYNCED_ROLES.get(check.id) ?? [])
+  .map((role) => `--strace saw no answer after a write to the ${role}, so its syncs were not judged`
+    + (role === 'log' ? '; the role log must also match temporary files' : ''));
 
 /** A guard that is missing looks like one that runs too late, if a later guard refuses with the same reason. */
 function lateGuard(symptom: Cause['symptom']): Pick<CauseReport, 'guard'> {
@@ -184,7 +187,7 @@ const named = (member: string | undefined, value: string): string => member === 
 export function again({ again: { options, command }, selection }: EventOf<'run'>, check: string, id = ''): string {
   if (id.startsWith(DRAWN)) return shellWords(['cutcheck', 'explore', '--seed', id.slice(DRAWN.length), '--histories', '1', ...taken(options, ['--profile', '--slow']), ...(command === null ? [] : ['--', ...command])]);
   // These two cannot be selected. A death may depend on all that ran before it.
-  const selected = check === SYNCS_CHECK ? [] : check !== DEATHS_CHECK ? ['--run', check]
+  const selected = SYNCED_ROLES.has(check) ? [] : check !== DEATHS_CHECK ? ['--run', check]
     : [...selection.run.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
   return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
 }

@@ -7,9 +7,10 @@
 import { withAbsentEpochs } from '../design-parts.js';
 import { isDeath } from '../process/deaths.js';
 import {
-  DEATHS_CHECK, DISKS_CHECK, NO_CLAUSE, SYNCS_CHECK,
+  DEATHS_CHECK, DISKS_CHECK, NO_CLAUSE,
   type EventOf, type Exception, type Failure, type PlannedCheck, type RunEvent,
 } from './events.js';
+import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { ONCE_MORE } from './transcripts.js';
 
 export type CheckVerdict = 'passed' | 'failed' | 'unsupported' | 'deselected' | 'not-declared' | 'not-run';
@@ -86,7 +87,7 @@ export function tally(events: readonly RunEvent[]): Tally {
     }
     return {
       check, cases: of,
-      verdict: verdictOf(check, of, stopped !== null || (isOfCrashes(check) && (crash !== 'all' || check.implied === true)) || check.id === SYNCS_CHECK),
+      verdict: verdictOf(check, of, stopped !== null || (isOfCrashes(check) && (crash !== 'all' || check.implied === true)) || SYNCED_ROLES.has(check.id)),
       exercised: of.length > 0 && (of.every(({ verdict }) => verdict === 'passed') || of.some(({ failure }) => failure?.kind === 'answer')),
     };
   });

@@ -1,0 +1,50 @@
+/** An exception or an exit is a cause of its own, with the store's file and line. */
+import test from 'ava';
+import { exceptionAtExit, exceptionOf } from '../../conformance/runner/process/stack-trace.js';
+import { one, run, still } from '../support/small-scenarios.js';
+
+const NODE = `TypeError: x is undefined
+    at check (file:///my%20store/cutcheck/kit.ts:9:1)
+    at guard (file:///my%20store/guards.ts:42:7)
+    at Array.map (<anonymous>)
+    at async /my store/start.ts:3:1
+    at process.processTicksAndRejections (node:internal/process/task_queues:95:5)`;
+
+const GO = `panic: boom
+
+goroutine 7 [running]:
+panic({0x5, 0x6})
+\t/usr/local/go/src/runtime/panic.go:860 +0x13a
+sync.(*WaitGroup).Add(...)
+\t/usr/local/go/src/sync/waitgroup.go:64
+main.guard()
+\t/my store/guards.go:42 +0x1d
+cutcheck.serve()
+\t/my store/cutcheck/serve.go:150 +0x2`;
+
+const PYTHON = `Traceback (most recent call last):
+  File "/my store/cutcheck/serve.py", line 70, in outcome
+  File "/my store/start.py", line 3, in start
+    guard()
+  File "/my store/guards.py", line 42, in guard
+  File "/usr/lib/python3.13/json/__init__.py", line 346, in loads
+KeyError: 1`;
+
+test('a stack keeps the frames of the store, the innermost first', (t) => {
+  t.deepEqual([NODE, GO, PYTHON.replaceAll('\n', '\r\n')].map((trace) => exceptionOf('', trace, '/my store').stack), [
+    ['guards.ts:42', 'start.ts:3'], ['guards.go:42'], ['guards.py:42', 'start.py:3'],
+  ]);
+});
+
+test('an exit shows its own stack and no earlier one, or else the end of stderr as text', (t) => {
+  t.deepEqual(exceptionAtExit('exited', `${NODE}\n${GO}`, undefined, '/my store'),
+    { message: 'exited: panic: boom', stack: ['guards.go:42'], stderr: [] });
+  t.deepEqual(exceptionAtExit('exited', 'opening\n\u001b[2Jno space\n', undefined, '/').stderr,
+    ['opening', '\\x1b[2Jno space']);
+});
+
+test('an exit outside every check blames no clause, and is repeated by one scenario', async (t) => {
+  const { report } = await run('reset-crash', [one, still], { run: ['invariants/i2-*'], slow: 30 });
+  t.like(report.causes?.[0], { name: 'exit of the adapter', clause: 'protocol', rule: undefined });
+  t.regex(report.causes?.[0]?.again ?? '', /^cutcheck run --run 'extra\/toy\/one\/\*' -- /);
+});
