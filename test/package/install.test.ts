@@ -90,7 +90,7 @@ test.serial('the packed tarball installs, and its commands work', async (t) => {
     [['--version'], /^\d+\.\d+\.\d+\n$/],
     [['list'], /^proposal-envelope\/decode\/big-endian /m],
     [['show', 'holes/h2'], /^scenario holes\/h2 /],
-    [['explain', 'repair/gate'], /passGate \(src\/repair\/gate\.ts:\d+\)/],
+    [['explain', 'repair/gate', '--all'], /passGate \(src\/repair\/gate\.ts:\d+\)/],
     [['run', '--run', 'holes/h2/**', '--run', 'proposal-envelope/decode/**'], /^conformant: /m],
     [['replay', 'holes/h2'], /^nothing failed /m],
     [['selftest', '--mutant', 'proposal-version-ignored'], /^the suite works as expected /m],

@@ -67,7 +67,8 @@ test.serial('with a list, an unchanged known failure is not the cause of a chang
   const known = failures.map(({ check }) => ({ check, fails: check === changed ? 'exited' : '', remark: '' }));
   t.true(known.length > 1);
   const { causes = [] } = (await runReference(flags, { run, baseline: { file: 'known.txt', known } })).report;
-  t.deepEqual(causes.map(({ check, checks }) => [check, checks]), [[changed, [changed]]]);
+  t.deepEqual(causes.map(({ checks }) => checks), [[changed]]);
+  t.true((causes[0]?.step?.number ?? 0) > (failures[0]?.step?.number ?? Infinity));
 });
 
 test('a run that passes makes no diagnosis', async (t) => {
