@@ -6,6 +6,7 @@
 export const LONG: Readonly<Record<string, string>> = {
   'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
+  'kit-waits': 'the TypeScript kit waits for a store that awaits real work, and still finds its mistakes',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'page-commands': 'the commands on the pages, as they stand there',
   'install': 'both ways to install, and every command from there',
@@ -50,6 +51,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'go-store-whole': 'the Go store conforms under both profiles',
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
+  'go-kit-waits': 'the Go kit gives one result for one seed, and accepts a cutover that waits',
   'upgrade': 'a group whose members become new ones, one after the other',
   'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',
   'explore-stores': 'random histories accuse no honest store',
