@@ -20,6 +20,9 @@ export interface ReasonRow {
 const row = (error: string | null, clause: ClauseId, what: string, remedy?: string): ReasonRow =>
   ({ error, clause, what, ...remedy !== undefined && { remedy } });
 
+/** The remedy for a member whose own files contradict the log. */
+export const REPLACE_MEMBER = 'Keep the directory of this node, and let the node join anew with an empty one';
+
 const REPEAT = 'Repeat the call later';
 const NEWEST_COPY = 'Put the newest copy of the sidecar, encryption/keys.json, back. Without one, let the node join anew with an empty directory';
 const ONE_COPY = 'Put log, store and encryption directory back from one copy, as "cutcheck book backup" explains. Without one, let the node join anew with an empty directory';
@@ -65,7 +68,7 @@ export const reasons = {
   'wire-version': row('ErrFSMWireVersion', 'base/registration-checks', 'an entry body version other than 01',
     'Update this node: a newer version has written the entry'),
   'wire-subtag': row('ErrFSMWireSubtag', 'base/rotation-sub-tags', 'an unknown sub-tag', 'Update this node: a newer version has written the entry'),
-  'request-invalid': row('ErrInvalidRequest', 'base/first-byte-dispatch', 'an empty request', 'Send a request that the store can read'),
+  'request-invalid': row('ErrInvalidRequest', 'base/first-byte-dispatch', 'an empty request, or one with a reserved prefix', 'Send a request that the store can read'),
   'request-protobuf': row(null, 'base/first-byte-dispatch', 'a request that does not parse', 'Send a request that the store can read'),
   'lease-length': row(null, 'base/lease-entry', 'a lease that is not eight bytes long'),
   'apply-refused': row('ErrEncryptionApply', 'base/encryption-entry-failure-halts',
@@ -99,7 +102,7 @@ export const reasons = {
     'Move the directory to a file system that syncs files and directories'),
   'path-empty': row(null, 'base/sidecar-bump-epoch', 'no path is set'),
   'key-not-in-sidecar': row(null, 'base/sidecar-bump-epoch', 'the sidecar has no entry for the key', 'Name a key that exists'),
-  'local-epoch-exhausted': row('ErrLocalEpochExhausted', 'base/sidecar-bump-epoch', 'the epoch is 65535, the last one',
+  'local-epoch-exhausted': row('ErrLocalEpochExhausted', 'base/sidecar-bump-epoch', 'the epoch is 65535, the last one, or a request names one close to it',
     'Let the node join anew under another raft id, with an empty directory'),
   'argument-absent': row(null, 'base/sidecar-hydrate', 'a part of the call is missing'),
   'argument-zero': row(null, '6E-2/wrap-switch', 'a cutover index or key id of 0 where one is needed'),
@@ -138,7 +141,7 @@ export const reasons = {
   'snapshot-old': row(null, 'repair/snapshot-adoption', 'a snapshot that is not above the applied index',
     'Do nothing: the replica has more than this snapshot'),
   'snapshot-body': row(null, 'repair/snapshot-adoption', 'a malformed body after the header of a snapshot', SEND_AGAIN),
-  'snapshot-key-missing': row(null, 'repair/snapshot-adoption', 'a key that was active at the snapshot is not loaded',
+  'snapshot-key-missing': row(null, 'repair/snapshot-adoption', 'a key that the snapshot needs is not loaded',
     'Get the keys from the leader first, with ResyncSidecar'),
   'early-cutover-index': row(null, 'repair/no-early-index', 'a plaintext proposal above the recorded cutover index was applied',
     'Start it with the version that wrote this log, and copy its values into a new cluster'),
@@ -185,7 +188,7 @@ export const reasons = {
   'cutover-without-6e-2': row(null, 'repair/no-early-index', 'a cutover in an implementation without 6E-2',
     'First update all nodes to a version with 6E-2'),
   'not-bootstrapped': row('ErrEncryptionNotBootstrapped', '6E-1/not-bootstrapped', 'there is no active key for the purpose',
-    'First bring the keys, with BootstrapEncryption'),
+    'Create the first keys with BootstrapEncryption, and repeat the call'),
   'local-epoch-out-of-range': row(
     'ErrLocalEpochOutOfRange', '6E-1/epoch-in-range', 'a local epoch above 65535, or below the registry row of the member',
     'In a request, name the epoch that the node reports. If a member reports the wrong one, restart that member'),
@@ -210,7 +213,7 @@ export const reasons = {
 
   // Start-up guards
   'cutover-divergence': row(
-    'ErrEnvelopeCutoverDivergence', '6E-3/cutover-divergence', 'the sidecar has another cutover index than the snapshot or the store',
+    'ErrEnvelopeCutoverDivergence', '6E-3/cutover-divergence', 'the sidecar contradicts the log, the snapshot or the store',
     NEWEST_COPY),
   'local-epoch-rollback': row('ErrLocalEpochRollback', '6E-3/local-epoch-rollback', 'the epoch in the sidecar is behind the registry', NEWEST_COPY),
   'epoch-behind-registry': row(null, '6E-3/local-epoch-rollback', 'the epoch of this run is behind the registry', NEWEST_COPY),

@@ -20,6 +20,7 @@ export const FOLLOWS = { entries: 4, terms: 0, deaths: 2, forms: ['bootstrap', '
 export const members = (property: Property): ModelEvidence => ({ model: 'members', property, alone: true });
 
 export const ONE_LOG = 'in a model, the log and the sidecar of a node are never replaced by other copies';
+export const NO_DAMAGE = 'in a model, no sidecar and no header of an entry is damaged';
 export const ONE_START = 'a model restarts a node with its own files; this rule matters only after an operator has changed them';
 export const OTHER_EPOCH = 'a model of keys has one KEK, no row of another node, and epochs enough';
 export const NO_REQUEST = 'the models have no admin requests, so no entry has an invalid field';

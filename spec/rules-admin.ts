@@ -42,6 +42,34 @@ export const adminRules = {
     check: { id: 'admin/voter-that-cannot-wrap/every-voter-can-register', outcome: 'ok', reasons: [] },
     models: OTHER_EPOCH,
   },
+  'forged-envelope-refused': {
+    wrong: 'appends a plaintext payload that looks like an envelope, at which every replica halts',
+    clause: 'repair/stray-envelope-halts', holes: [], seam: 'checkPayload',
+    base: 'repaired', level: 'L2', property: 'I2',
+    check: { id: 'dispatch/forged-envelope/halts-no-replica', outcome: 'halted', reasons: ['cutover-divergence'] },
+    models: 'the models have no payload bytes',
+  },
+  'joining-id-is-free': {
+    wrong: 'lets a node join that has the 16-bit id of a member',
+    clause: 'repair/members-keep-starting', holes: [], seam: 'checkJoiningId',
+    base: 'repaired', level: 'L2', property: 'I2',
+    check: { id: 'admin/colliding-id-after-rotations/refused', outcome: 'ok', reasons: [] },
+    models: OTHER_EPOCH,
+  },
+  'epochs-in-reserve': {
+    wrong: 'lets a request use up the epochs of a member',
+    clause: 'repair/members-keep-starting', holes: [], seam: 'checkRequestedEpoch',
+    base: 'repaired', level: 'L2', property: 'I2',
+    check: { id: 'admin/registration-near-the-last-epoch/refused', outcome: 'ok', reasons: [] },
+    models: OTHER_EPOCH,
+  },
+  'rotation-keeps-places': {
+    wrong: 'rotates to a key under which another node has the row of a member',
+    clause: 'repair/members-keep-starting', holes: [], seam: 'checkRotatedKey',
+    base: 'repaired', level: 'L2', property: 'I2',
+    check: { id: 'admin/rotation-back-to-a-foreign-row/refused', outcome: 'ok', reasons: [] },
+    models: OTHER_EPOCH,
+  },
 
   // What the members are asked, and for how long it counts
   'yes-attests': {

@@ -2,7 +2,7 @@
  * Rows of the rule table that show on one replica: the apply hook, the record of the cutover, the order of durable effects,
  * start, replay, and the identity of the log.
  */
-import { dispatch, FOLLOWS, keys, ONE_LOG, OTHER_MODEL } from './rule-models.js';
+import { dispatch, FOLLOWS, keys, NO_DAMAGE, ONE_LOG, OTHER_MODEL } from './rule-models.js';
 import type { RuleRow } from './rule-row.js';
 
 export const replicaRules = {
@@ -167,5 +167,35 @@ export const replicaRules = {
     clause: 'repair/sidecar-in-place', holes: ['H11'], seam: 'checkSidecarPlace', beside: ['checkSidecarLag'], base: 'repaired', level: 'L1', property: 'I8',
     check: { id: 'identity/older-sidecar/of-before-the-cutover', outcome: 'ok', reasons: [] },
     models: ONE_LOG,
+  },
+
+  // The log decides
+  'log-confirms-sidecar': {
+    wrong: 'believes a damaged sidecar against its log',
+    clause: 'repair/log-decides', holes: [], seam: 'confirmsSidecar',
+    base: 'repaired', level: 'L1', property: null,
+    check: { id: 'damage/invented-cutover/stops-or-recovers', outcome: 'ok', reasons: [] },
+    models: NO_DAMAGE,
+  },
+  'foreign-keys-ignored': {
+    wrong: 'rejects a rotation because of a key that only it holds',
+    clause: 'repair/foreign-keys', holes: ['N12'], seam: 'ignoresForeignKeys',
+    base: 'repaired', level: 'L1', property: null,
+    check: { id: 'identity/foreign-storage-key/not-rejected', outcome: 'ok', reasons: [] },
+    models: ONE_LOG,
+  },
+  'stray-envelope-halts': {
+    wrong: 'loses encrypted writes after a damaged entry, and goes on',
+    clause: 'repair/stray-envelope-halts', holes: ['H19', 'N8'], seam: 'strayEnvelope',
+    base: 'repaired', level: 'L1', property: 'I13',
+    check: { id: 'damage/header-of-the-cutover-entry/halts', outcome: 'ok', reasons: [] },
+    models: NO_DAMAGE,
+  },
+  'registry-names-keys': {
+    wrong: 'installs a snapshot without an inactive key that its values need',
+    clause: 'repair/registry-names-keys', holes: ['N7'], seam: 'needsRegistryKeys',
+    base: 'repaired', level: 'L2', property: null,
+    check: { id: 'catch-up/inactive-key-missing/refused', outcome: 'ok', reasons: [] },
+    models: 'the models have no stored values, so nothing needs an inactive key',
   },
 } as const satisfies Record<string, RuleRow>;

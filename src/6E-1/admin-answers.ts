@@ -90,6 +90,7 @@ const CODES: Readonly<Partial<Record<Reason, Exclude<GrpcCode, 'OK'>>>> = {
   'local-epoch-out-of-range': 'INVALID_ARGUMENT',
   // Nothing was appended, and a later retry may succeed by itself.
   'cutover-in-progress': 'UNAVAILABLE', 'leader-not-ready': 'UNAVAILABLE', 'hold-expired': 'UNAVAILABLE', 'replica-halted': 'UNAVAILABLE',
+  'form-not-due': 'UNAVAILABLE',
   // The caller left before the append.
   'call-expired': 'CANCELLED',
   // The files or the store of this node failed.

@@ -16,7 +16,7 @@ import { adminMessage, ADMIN_PURPOSE, type AdminRequest } from './admin-messages
 import type { AdminNode, Configuration, Proposer } from './admin-node.js';
 import { checkBootstrap, checkProposer, checkRegistration, checkRotation } from './admin-requests.js';
 import { sidecarOf } from './admin-reads.js';
-import { inTurn, unlessNamed, type Steps, type Told } from './admin-steps.js';
+import { inTurn, itsTurn, unlessNamed, type Steps, type Told } from './admin-steps.js';
 import { askMembers, checkEvidence, type Ask, type Binding, type CapabilityRules } from './capability-fan-out.js';
 
 /** What these calls need of the design. */
@@ -29,6 +29,14 @@ export interface EntryCalls extends CapabilityRules, Binding {
   readonly cutoverKey: (atBegin: KeyId, now: KeyId) => KeyId;
   /** May a request register this writer, under a key that is known or not? @throws Refusal */
   readonly checkNewWriter: (configuration: Pick<Configuration, 'members'>, writer: WriterRow, known: boolean) => void;
+  /** May a request name this epoch? @throws Refusal */
+  readonly checkRequestedEpoch?: (node: AdminNode, writer: WriterRow) => void;
+  /** May a rotation make this key active? @throws Refusal */
+  readonly checkRotatedKey?: (node: AdminNode, dekId: KeyId) => void;
+  /** Does the leader repeat its checks after the members have answered? */
+  readonly checksAgain?: () => boolean;
+  /** Must the log confirm what the sidecar says? */
+  readonly confirmsSidecar?: () => boolean;
 }
 
 const CLAUSE = '6E-1/admin-entries';
@@ -67,6 +75,7 @@ export async function* bootstrapEncryption(design: EntryCalls, node: AdminNode, 
   }
   // 5. A request may register these writers.
   for (const row of rows) design.checkNewWriter(node.configuration ?? NO_MEMBERS, row, true);
+  for (const row of rows) design.checkRequestedEpoch?.(node, row);
   // 6. Every member can take the entry.
   const asked = design.bootstrapAsks() ? yield* askMembers(design, node, ask, { raftKey: false, through: 0n as RaftIndex }) : null;
   // 7. and 8. The entry.
@@ -94,6 +103,7 @@ export async function* rotateDek(design: EntryCalls, node: AdminNode, request: A
   // 7. and 8. Append the entry, which also registers its proposer.
   let registered: Proposer | null = null;
   const index = yield* inTurn(node, 'rotation', () => {
+    design.checkRotatedKey?.(node, dekId);
     const derived = proposerOf(design, node, purpose, named);
     registered = derived.registered;
     return rotationPayload({ subTag: SUB_TAG.rotateDek, dekId, purpose: PURPOSE[purpose], wrapped: request.wrappedNewDek, proposer: { ...derived.proposer, dekId } });
@@ -116,6 +126,7 @@ export async function* registerEncryptionWriter(
   const writer = { dekId: request.dekId as KeyId, ...checkRegistration(request) };
   // 5. A request may register this writer.
   design.checkNewWriter(node.configuration ?? NO_MEMBERS, writer, node.sidecar.read()?.keys?.has(`${writer.dekId}`) ?? false);
+  design.checkRequestedEpoch?.(node, writer);
   // 7. and 8. The entry.
   const index = yield* inTurn(node, 'registration', () => registrationPayload(writer), ownRegistration(node));
   return index === null ? { outcome: 'unknown' } : { outcome: 'applied', response: adminMessage('RegisterEncryptionWriterResponse', { appliedIndex: index }) };
@@ -136,12 +147,12 @@ export async function* enableStorageEnvelope(
   const before = sidecarOf(node);
   const { active: { storage: keyAtBegin } } = before;
   if (keyAtBegin === 0) refuse('not-bootstrapped', { clause: '6E-1/not-bootstrapped', field: 'active.storage', expected: 'a key', got: 'none' });
-  if (before.storageEnvelopeActive) {
-    const [appliedIndex, unknown] = before.storageEnvelopeCutover === 0n ? [before.raftAppliedIndex, true] : [before.storageEnvelopeCutover, false];
-    return { outcome: 'applied', response: adminMessage('EnableStorageEnvelopeResponse', { appliedIndex, cutoverIndexUnknown: unknown, wasAlreadyActive: true }) };
-  }
+  if (isStorageActive(design, node)) return storageActive(before);
   // 6. Every member can take the entry.
   const { summary } = yield* askMembers(design, node, ask, { raftKey: true, through: before.raftAppliedIndex });
+  // Another call may have enabled the envelope meanwhile.
+  yield* itsTurn(node);
+  if (design.checksAgain?.() === true && isStorageActive(design, node)) return storageActive(sidecarOf(node));
   // 7. and 8. The entry.
   let registered: Proposer | null = null;
   const index = yield* inTurn(node, 'storage-cutover', () => {
@@ -158,4 +169,16 @@ export async function* enableStorageEnvelope(
   }
   const appliedIndex = after.storageEnvelopeCutover === 0n ? index : after.storageEnvelopeCutover;
   return { outcome: 'applied', response: adminMessage('EnableStorageEnvelopeResponse', { appliedIndex, capabilitySummary: summary }), registered };
+}
+
+/** An adopted sidecar may have the storage cutover of another log. Then this log still needs its own. */
+function isStorageActive(design: EntryCalls, node: AdminNode): boolean {
+  const logLacksIt = design.confirmsSidecar?.() === true && node.storageCutover === 0n;
+  return sidecarOf(node).storageEnvelopeActive && !logLacksIt;
+}
+
+/** The answer if the storage envelope was active before the call. */
+function storageActive(before: SidecarState): Told<'EnableStorageEnvelope'> {
+  const [appliedIndex, unknown] = before.storageEnvelopeCutover === 0n ? [before.raftAppliedIndex, true] : [before.storageEnvelopeCutover, false];
+  return { outcome: 'applied', response: adminMessage('EnableStorageEnvelopeResponse', { appliedIndex, cutoverIndexUnknown: unknown, wasAlreadyActive: true }) };
 }

@@ -69,6 +69,8 @@ export interface AdminNode {
   readonly ownTermApplied: boolean;
   readonly applied: RaftIndex;
   readonly commit: RaftIndex;
+  /** The storage cutover that the log has applied; 0 if there is none. Absent if the store does not keep it. */
+  readonly storageCutover?: RaftIndex | undefined;
   /** Is it sending a snapshot to this member? Absent if the node does not send snapshots itself. */
   readonly sendsSnapshotTo?: (member: FullNodeId) => boolean;
 

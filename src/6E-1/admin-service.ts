@@ -33,6 +33,8 @@ import { addMember, type JoinRules } from './member-join.js';
 
 /** What the service needs of the design. */
 export interface AdminRules extends KeptYes, EntryCalls, EnableRules, JoinRules {
+  readonly keepsYes: KeptYes['keepsYes'];
+  readonly checksAgain: EnableRules['checksAgain'];
   /** What a follower does with a call. */
   readonly followerCall: (forwarded: boolean) => 'forward' | 'refuse';
   /** The gRPC code of the outcome `unknown`. */

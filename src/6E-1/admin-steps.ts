@@ -70,7 +70,8 @@ export async function* inTurn(
   return yield* bring(node, caller, payload(), atAppend);
 }
 
-const itsTurn = (node: AdminNode): Steps<void> =>
+/** Waits until the leader may append an entry that changes keys. @clause 6E-1/admin-checks */
+export const itsTurn = (node: AdminNode): Steps<void> =>
   until(() => node.keysSettled, () => ({ is: 'waits', for: node.ownTermApplied ? 'turn' : 'own-term-entry', cutover: null }));
 
 /**

@@ -29,7 +29,7 @@ export interface Needed {
 }
 
 /** What asking the members needs of the design. */
-export interface CapabilityRules {
+export interface CapabilityRules extends Partial<KeptYes> {
   /** Does this report count as a "yes"? */
   readonly isCapable: (report: Report, needed: Needed) => boolean;
 }
@@ -143,9 +143,28 @@ export async function* askMembers(design: CapabilityRules, node: AdminNode, ask:
   // 2. "Ask all members at once, this node among them." It needs no network for its own answer.
   const fanOut = ask(configuration.members);
   fanOut.answered(node.raftId, capabilityOf(node));
-  yield* until(() => fanOut.open.length === 0, () => ({ is: 'probes', members: fanOut.open }));
+  const { keepsYes = () => false } = design;
+  keepYes({ keepsYes }, node);
+  const neededNow = yield* awaitAnswers(node, fanOut, needed);
+  // The leader itself has applied every change of its keys.
+  const neededOf = ({ raftId }: Member): Needed => raftId === node.raftId ? needed : neededNow;
   // 3. "Check the answers in the order of the configuration:" the first member that cannot take the entry refuses the call.
-  return { configuration, summary: configuration.members.map((member) => checkMember(design, node, member, fanOut.of(member), needed)) };
+  return { configuration, summary: configuration.members.map((member) => checkMember(design, node, member, fanOut.of(member), neededOf(member))) };
+}
+
+/**
+ * Waits for the answers, and returns what they must attest. If the active keys have changed meanwhile, a member that
+ * needs the raft key must have applied that change too.
+ *
+ * @clause repair/bound-evidence
+ * @throws Refusal `call-expired`
+ */
+export async function* awaitAnswers(node: AdminNode, fanOut: FanOut, needed: Needed): Steps<Needed> {
+  const before = node.sidecar.read() ?? NO_SIDECAR;
+  yield* until(() => fanOut.open.length === 0, () => ({ is: 'probes', members: fanOut.open }));
+  const after = node.sidecar.read() ?? NO_SIDECAR;
+  const keysChanged = after.active.raft !== before.active.raft || after.active.storage !== before.active.storage;
+  return keysChanged && needed.raftKey ? { ...needed, through: after.raftAppliedIndex } : needed;
 }
 
 /**

@@ -4,6 +4,7 @@
  * Implements base/pre-registration (spec/base/writer-registry.md) on a leader, and the part of repair/bound-evidence that is about later members
  * (spec/repair/bound-evidence.md).
  */
+import { refuse } from '../base/errors.js';
 import { registrationPayload } from '../base/fsm-entries.js';
 import type { RaftIndex } from '../base/ids.js';
 import { preRegistrations } from '../base/pre-registration.js';
@@ -11,12 +12,14 @@ import { adminMessage } from './admin-messages.js';
 import { ownRegistration } from './admin-entries.js';
 import type { AdminNode, Member } from './admin-node.js';
 import { inTurn, until, type Steps, type Told } from './admin-steps.js';
-import { checkMember, type Ask, type CapabilityRules } from './capability-fan-out.js';
+import { awaitAnswers, checkMember, type Ask, type CapabilityRules } from './capability-fan-out.js';
 
 /** What joining needs of the design. */
 export interface JoinRules extends CapabilityRules {
   /** If there are keys, does the leader ask a member that joins or becomes a voter whether it is capable? */
   readonly joinAsks: () => boolean;
+  /** May this node join the members? @throws Refusal */
+  readonly checkJoiningId?: (node: AdminNode, joining: Member) => void;
 }
 
 /**
@@ -27,18 +30,32 @@ export interface JoinRules extends CapabilityRules {
  *   appended. Then the member is not added
  */
 export async function* addMember(design: JoinRules, node: AdminNode, ask: Ask, member: Member): Steps<Told> {
+  design.checkJoiningId?.(node, member);
+  if (design.joinAsks()) yield* checkNoBootstrapPending(node);
   const sidecar = node.sidecar.read();
   const storageKey = sidecar === null || sidecar.active.storage === 0 ? null : sidecar.active.storage;
   const known = node.configuration?.members.some(({ raftId }) => raftId === member.raftId) ?? false;
   // 1. The member must be able to take the entries of the log. A learner that becomes a voter may have to lead, so it must also have the raft key.
   if (storageKey !== null && design.joinAsks()) {
     const fanOut = ask([member]);
-    yield* until(() => fanOut.open.length === 0, () => ({ is: 'probes', members: fanOut.open }));
-    checkMember(design, node, member, fanOut.of(member), { raftKey: known, through: known ? sidecar?.raftAppliedIndex ?? 0n as RaftIndex : 0n as RaftIndex });
+    const needed = { raftKey: known, through: known ? sidecar?.raftAppliedIndex ?? 0n as RaftIndex : 0n as RaftIndex };
+    const neededNow = yield* awaitAnswers(node, fanOut, needed);
+    checkMember(design, node, member, fanOut.of(member), neededNow);
   }
   // 2. Write its registry rows, one after the other. A learner that becomes a voter already has them.
   for (const row of known ? [] : preRegistrations({ storageKey, sidecar: node.sidecar, rows: node.rows }, member.fullNodeId)) {
     if ((yield* inTurn(node, 'pre-registration', () => registrationPayload(row), ownRegistration(node))) === null) return { outcome: 'unknown' };
   }
   return { outcome: 'not-appended', response: adminMessage('Empty') };
+}
+
+/** Without keys, a node joins unasked. So the log must have no unapplied bootstrap, of this term or an earlier one. */
+async function* checkNoBootstrapPending(node: AdminNode): Steps<void> {
+  const hasKeys = (): boolean => (node.sidecar.read()?.active.storage ?? 0) !== 0;
+  yield* until(() => hasKeys() || node.ownTermApplied, () => ({ is: 'waits', for: 'own-term-entry', cutover: null }));
+  if (hasKeys() || node.keysSettled) return;
+  refuse('configuration-changed', {
+    clause: 'repair/bound-evidence', field: 'keys', expected: 'none, or ones that are applied',
+    got: 'the first ones; make the call again',
+  });
 }

@@ -9,7 +9,8 @@ import { KEY_LENGTH, NONCE_LENGTH, TAG_LENGTH, type Aead, type AeadKey } from '.
 import type { RandomBytes } from '../ports/random.js';
 import { refuse } from './errors.js';
 
-const WRAPPED_LENGTH = NONCE_LENGTH + KEY_LENGTH + TAG_LENGTH; // 60
+/** @clause base/kek-wrap-layout */
+export const WRAPPED_LENGTH = NONCE_LENGTH + KEY_LENGTH + TAG_LENGTH; // 60
 const NO_AAD = new Uint8Array();
 
 /** A KEK as a program hands it to a node. `Formats.loadKek` makes a {@link Kek} of it. */

@@ -187,6 +187,7 @@ export class GroupSnapshots {
     if (readSnapshot(snapshot).body.keys.active.storage !== 0) await fetchKeys(senderOf(message).id, replaced);
     await run(async ({ replica }) => {
       replaced.throwIfAborted();
+      replica.noteKeysThrough(snapshot.index);
       if (snapshot.index > replica.applied) replica.checkSnapshot(snapshot);
       this.#pending = null;
       if (!log().tell((core) => { core.step(message); }, snapshot)) {

@@ -5,7 +5,7 @@ import type { AdminResponse } from '../6E-1/admin-messages.js';
 import type { AdminNode, Configuration, EntryFate } from '../6E-1/admin-node.js';
 import { AdminService } from '../6E-1/admin-service.js';
 import { fateOfTicket } from '../6E-2/intake.js';
-import { deriveNodeId } from '../base/ids.js';
+import { deriveNodeId, type RaftIndex } from '../base/ids.js';
 import type { CallReport } from './cutover-calls.js';
 import type { Design } from './design.js';
 import type { Leader } from './leader.js';
@@ -49,6 +49,7 @@ export function openAdmin(design: Design, replica: Replica, leader: Leader, opti
     get keysSettled() { return leader.standing.keysSettled; },
     get configuration() { return configuration; },
     get applied() { return replica.applied; },
+    get storageCutover() { return replica.applier.replicatedKeys?.().storageCutover; },
     get commit() { return replica.commitIndex; },
     get epochAhead() { return sealing.epochAhead; },
     isLoaded: (key) => keys?.ids().includes(key) ?? false,
@@ -63,7 +64,11 @@ export function openAdmin(design: Design, replica: Replica, leader: Leader, opti
     expireCutover: async (cutover) => { await leader.expire(cutover); },
   };
   return {
-    service: new AdminService(design, node, prefix), configured: (now) => { configuration = now; }, resync: (response) => takeKeys(replica.applier, response),
+    service: new AdminService(design, node, prefix), configured: (now) => { configuration = now; },
+    resync: (response) => {
+      takeKeys(replica.applier, response);
+      replica.noteKeysThrough(response.leaderLatestAppliedIndex as RaftIndex);
+    },
   };
 }
 

@@ -10,7 +10,7 @@ import { greater, type ProposalId, type RaftIndex } from '../base/ids.js';
 import { checkLeads, checkTerm } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
 import { checkAppend, type AppendedForm } from '../repair/append-rule.js';
-import { checkKeyEntry, tryEntry, type KeysInFlight } from '../repair/refuse-before-append.js';
+import { checkKeyEntry, tryAsLeader, type KeysInFlight } from '../repair/refuse-before-append.js';
 import type { Design } from './design.js';
 import { ReplicaLogEnd, type LogEnd } from './log-end.js';
 import type { Replica } from './replica.js';
@@ -106,7 +106,7 @@ export class AppendPoint {
     checkAppend(this.#design, { pending: this.pending, recorded, raftKey }, form);
     const { keyEntry, cutoverEntry } = form;
     if (keyEntry !== null) {
-      checkKeyEntry(this.#design, cutoverEntry ? null : this.keysInFlight, () => tryEntry(this.#design, this.#replica.applier, keyEntry, this.#end.next));
+      checkKeyEntry(this.#design, cutoverEntry ? null : this.keysInFlight, () => tryAsLeader(this.#design, this.#replica.applier, keyEntry, this.#end.next));
     }
     const entry = this.#end.place(data, this.#leads.term);
     if (cutoverEntry) this.#placedCutover = entry.index;

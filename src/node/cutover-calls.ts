@@ -12,7 +12,7 @@ import {
   barrierStep, beginCall, endCall, over, proposed, type Answer, type BarrierCall, type CallEnd, type HoldEvent, type Phase,
 } from '../6E-2/quiescence-barrier.js';
 import { Refusal, refusalIn } from '../base/errors.js';
-import type { KeyId } from '../base/ids.js';
+import type { KeyId, RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
 import { holdAfter, type GateFacts, type Hold } from '../repair/gate.js';
 import type { AppendPoint } from './append-point.js';
@@ -56,6 +56,8 @@ export class CutoverCalls {
   readonly #design: Design;
   readonly #parts: CallParts;
   readonly #calls = new Map<string, BarrierCall>();
+  /** By the name of a call, why the replicas have rejected its entry. */
+  readonly #rejections = new Map<string, Refusal>();
   #given = 0;
   #hold: Hold | null = null;
 
@@ -128,10 +130,22 @@ export class CutoverCalls {
       // 4. Applied without effect.
       case 'ends':
         this.#release(call, 'no-effect');
-        return reportStep(this.#keep(over(call, { is: 'not-appended', refusal: new Refusal('cutover-key-stale', {
-          clause: '6E-1/stale-key-no-op', field: 'key of the cutover entry', expected: 'the active one', got: 'one that was not active any more',
-        }) })));
+        return reportStep(this.#keep(over(call, { is: 'not-appended', refusal: this.#whyNoEffect(call) })));
     }
+  }
+
+  /** The state machine has rejected the entry at this index. */
+  rejected(index: RaftIndex, refusal: Refusal): void {
+    for (const call of this.#calls.values()) {
+      if (call.entry === index) this.#rejections.set(call.name, refusal);
+    }
+  }
+
+  #whyNoEffect({ name }: BarrierCall): Refusal {
+    return this.#rejections.get(name) ?? new Refusal('cutover-key-stale', {
+      clause: '6E-1/stale-key-no-op', field: 'key of the cutover entry', expected: 'the active one',
+      got: 'one that was not active any more',
+    });
   }
 
   /** Where a call stands; nothing changes. */
@@ -204,7 +218,10 @@ export class CutoverCalls {
 
   #forget(): void {
     const ended = [...this.#calls.values()].filter(({ phase }) => phase === 'idle');
-    for (const { name } of ended.slice(0, -ENDED_KEPT)) this.#calls.delete(name);
+    for (const { name } of ended.slice(0, -ENDED_KEPT)) {
+      this.#calls.delete(name);
+      this.#rejections.delete(name);
+    }
   }
 
   #keep(call: BarrierCall): BarrierCall {

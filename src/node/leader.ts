@@ -163,7 +163,7 @@ export class Leader implements LogWatcher {
    * @param data the plain payload; null: the registration of this load
    * @param atAppend asked in one step with the append; it throws a Refusal, and nothing is appended
    * @throws Refusal `not-leader`, `leader-not-ready`, `cutover-in-progress`, `writer-not-registered`, `write-count-exhausted`, `key-not-loaded`, `not-bootstrapped`,
-   *   `replica-halted`; or why the epoch of this term could not be raised (`local-epoch-exhausted`, of the sidecar)
+   *   `request-invalid`, `replica-halted`; or why the epoch of this term could not be raised (`local-epoch-exhausted`, of the sidecar)
    */
   async propose(caller: CallerClass, data: Uint8Array | null, atAppend?: () => void): Promise<{ readonly ticket: string }> {
     return { ticket: this.#ticketOf(this.#accept(caller, data, atAppend)).name };
@@ -196,6 +196,7 @@ export class Leader implements LogWatcher {
     // 3. The form.
     const { sealing } = this.#replica;
     const plain = data ?? sealing.registration();
+    this.#design.checkPayload?.(plain, sealing.on);
     const { payload, key } = this.#design.formAtAcceptance(sealing.on) === 'sealed' ? sealing.seal(plain) : { payload: plain, key: null };
     const proposal = this.#point.nextProposal();
     return {
@@ -313,6 +314,7 @@ export class Leader implements LogWatcher {
 
   applied(entry: LogEntry, refused: Refusal | null): void {
     this.#intake.applied(entry, refused);
+    if (refused !== null) this.#calls.rejected(entry.index, refused);
     // Step 2 of repair/fresh-epoch: it has seen every row that there is.
     if (this.#point.isFirst(entry)) this.#replica.sealing.termApplied();
   }

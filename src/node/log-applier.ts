@@ -6,12 +6,15 @@
  */
 import { applyEntry, type Dispatch } from '../6E-2/apply-hook.js';
 import { coldStart, ColdStartWalk } from '../6E-2/cold-start.js';
+import type { ApplierParts } from '../base/applier.js';
 import { type Refusal, refusalIn } from '../base/errors.js';
 import { greater, type RaftIndex } from '../base/ids.js';
 import type { KeyStore } from '../base/key-store.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { ReplicaLog } from '../base/replica-log.js';
+import { withForeignKeyRemedy } from '../repair/foreign-keys.js';
 import type { GroupCutover } from '../repair/groups.js';
+import { confirmKeys } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import type { EntrySidecar } from './entry-sidecar.js';
 import type { OtherGroup } from './replica-options.js';
@@ -26,6 +29,17 @@ export interface EntryResult {
   readonly refused?: Refusal;
 }
 
+/** The part of the node that hears of each change of the log. It waits for nothing and refuses nothing. */
+export interface LogWatcher {
+  /** They are in the log, and what stood at their place or after its end is gone. */
+  appended(entries: readonly LogEntry[]): void;
+  /** With the ordinary refusal with which the state machine answered. */
+  applied(entry: LogEntry, refused: Refusal | null): void;
+  /** A snapshot stands for what the log had in front. */
+  installed(): void;
+  halted(refusal: Refusal): void;
+}
+
 /** The parts of the replica whose log it applies. */
 export interface LogApplierParts {
   readonly log: ReplicaLog;
@@ -33,6 +47,9 @@ export interface LogApplierParts {
   readonly keys: KeyStore | null;
   readonly sidecar: EntrySidecar;
   readonly sealing: Sealing;
+  readonly applier?: ApplierParts;
+  /** True if the sidecar was ahead of the store at the start, so that the log has yet to confirm it. */
+  readonly sidecarAhead?: boolean;
   /** The replicas of the other Raft groups of this process. */
   readonly others: () => readonly OtherGroup[];
   readonly sync: boolean;
@@ -54,10 +71,12 @@ export class LogApplier {
   /** The next entry that it looks at. */
   #next: RaftIndex;
   #cutover: RaftIndex;
+  #sidecarAhead: boolean;
 
   constructor(design: Design, parts: LogApplierParts, cutover: RaftIndex) {
     this.#design = design;
     this.#parts = parts;
+    this.#sidecarAhead = parts.sidecarAhead === true;
     this.#next = parts.log.base.index + 1n as RaftIndex;
     this.#cutover = cutover;
   }
@@ -71,10 +90,11 @@ export class LogApplier {
     return this.#next;
   }
 
-  /** A snapshot stands for the log up to here, and brought this cutover. */
+  /** A snapshot stands for the log up to here, and brought this cutover. @throws Refusal, which halts */
   installed(index: RaftIndex, cutover: RaftIndex): void {
     this.#next = index + 1n as RaftIndex;
     this.#cutover = cutover;
+    this.#confirmSidecar();
   }
 
   /** The log begins after this index. */
@@ -94,6 +114,7 @@ export class LogApplier {
           if (result === null) continue;
           if (result.outcome === 'apply' || result.outcome === 'skip') this.#parts.applied(entry, result.refused ?? null);
           results.push(result);
+          this.#confirmSidecar();
           if (step) return results;
         }
       }
@@ -117,6 +138,21 @@ export class LogApplier {
       const replay = coldStart(this.#design, log.entryAt(index), dispatch);
       if (replay.step === 'again') machine.apply(replay.payload);
     }
+  }
+
+  /** Step 5 of repair/log-decides. @throws Refusal `cutover-divergence` */
+  #confirmSidecar(): void {
+    const state = this.#sidecarAhead ? this.#parts.sidecar.read() : null;
+    if (state === null) return;
+    const { applied, replicatedKeys } = this.#parts.machine;
+    confirmKeys(state, { applied, keys: replicatedKeys });
+    this.#sidecarAhead = state.raftAppliedIndex > applied;
+  }
+
+  #withRemedy(refusal: Refusal, payload: Uint8Array | null): Refusal {
+    const { applier } = this.#parts;
+    if (applier === undefined || payload === null || this.#design.ignoresForeignKeys?.() !== true) return refusal;
+    return withForeignKeyRemedy(refusal, applier, payload);
   }
 
   /** A cutover that another group of the process has recorded changes nothing here, unless the design has one for all of them. */
@@ -149,7 +185,7 @@ export class LogApplier {
     const applied = applyEntry(this.#design, entry, machine.applied, dispatch, machine);
     switch (applied.outcome) {
       case 'halt':
-        this.#parts.halt(index, applied.refusal);
+        this.#parts.halt(index, this.#withRemedy(applied.refusal, applied.payload));
         await machine.keep(sync);
         sidecar.settle();
         throw applied.refusal;

@@ -16,7 +16,7 @@ import { rememberedSidecar } from '../base/sidecar-file.js';
 import type { StoreChange, StoreRow } from '../ports/store.js';
 import type { Design } from './design.js';
 import { EntrySidecar } from './entry-sidecar.js';
-import { LogApplier, type EntryResult } from './log-applier.js';
+import { LogApplier, type EntryResult, type LogWatcher } from './log-applier.js';
 import { movedCommit, refuseHalted } from './replica-checks.js';
 import type { ReplicaPorts, StartOptions } from './replica-options.js';
 import { replicaState, type ReplicaState } from './replica-state.js';
@@ -28,9 +28,10 @@ import type { ReplicaStateMachine, Snapshot } from './state-machine.js';
 import { reportingFailures } from './store-failures.js';
 import type { ValuePages } from './value-rows.js';
 import type { ValuesAside } from './values-aside.js';
+import { withConfirmedReplay } from '../repair/log-decides.js';
 import { rejectedEntry } from '../repair/refuse-before-append.js';
 
-export type { EntryResult } from './log-applier.js';
+export type { EntryResult, LogWatcher } from './log-applier.js';
 export type { ReplicaPorts } from './replica-options.js';
 
 /** Whose replica it is, and where. */
@@ -44,17 +45,6 @@ export interface ApplyOutcome {
   readonly applied: RaftIndex;
   /** Before which entry the replica stopped, and why. */
   readonly halted: { readonly index: RaftIndex; readonly refusal: Refusal } | null;
-}
-
-/** The part of the node that hears of each change of the log. It waits for nothing and refuses nothing. */
-export interface LogWatcher {
-  /** They are in the log, and what stood at their place or after its end is gone. */
-  appended(entries: readonly LogEntry[]): void;
-  /** With the ordinary refusal with which the state machine answered. */
-  applied(entry: LogEntry, refused: Refusal | null): void;
-  /** A snapshot stands for what the log had in front. */
-  installed(): void;
-  halted(refusal: Refusal): void;
 }
 
 /**
@@ -86,6 +76,7 @@ export class Replica<Of extends Requests = Requests> {
   #halted: { readonly index: RaftIndex; readonly refusal: Refusal } | null = null;
   #watcher: LogWatcher | null = null;
   #busy = false;
+  #keysThrough = 0n as RaftIndex;
 
   private constructor(design: Design, ports: ReplicaPorts, { raftId = '', requests: open = opaqueRequests as OpenRequests<Of>, others = () => [] }: ReplicaOptions<Of>, started: Started) {
     this.#design = design;
@@ -101,11 +92,15 @@ export class Replica<Of extends Requests = Requests> {
     const applier = this.applier = {
       kek, keys, sidecar: entrySidecar, rows: machine, replicatedRaftKey: () => machine.raftKey, epochs: sealing.epochs, clock: ports.clock,
       replicatedKeys: () => machine.replicatedKeys,
+      hasRowUnder: (id) => machine.registry().some(({ dekId }) => dekId === id),
       installer: (index, raftKey) => sealing.install(index, raftKey), keepView: (view) => requests.keepView(view),
     };
-    machine.wire(entryHandlers(design, applier), (payload, index) => rejectedEntry(design, applier, payload, index));
+    const handlers = entryHandlers(design, applier);
+    const entries = started.sidecarAhead === true ? withConfirmedReplay(handlers, applier) : handlers;
+    machine.wire(entries, (payload, index) => rejectedEntry(design, applier, payload, index));
     this.#logApplier = new LogApplier(design, {
       log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync,
+      applier, sidecarAhead: started.sidecarAhead === true,
       applied: (entry, refused) => this.#watcher?.applied(entry, refused), halt: (index, refusal) => this.#halt(index, refusal),
     }, cutover);
   }
@@ -358,7 +353,12 @@ export class Replica<Of extends Requests = Requests> {
   /** Would it take this snapshot? Nothing is changed. @throws Refusal as `installSnapshot`, before anything has changed */
   checkSnapshot(snapshot: Snapshot): ReadSnapshot {
     refuseHalted(this.#halted);
-    return checkSnapshot(this.#design, this.#snapshotParts, snapshot);
+    return checkSnapshot(this.#design, { ...this.#snapshotParts, keysThrough: this.#keysThrough }, snapshot);
+  }
+
+  /** Notes that it has all keys of a leader that had applied this index. @clause repair/registry-names-keys */
+  noteKeysThrough(index: RaftIndex): void {
+    this.#keysThrough = greater(index, this.#keysThrough);
   }
 
   /** Stops it cleanly; also a halted one. @throws Refusal `store-failure`: what was applied last, the next start takes from the log */

@@ -7,11 +7,13 @@
 import { cutoverVerdict, type CutoverFacts, type CutoverVerdict, type JudgedKey } from '../6E-1/apply-cutover-entry.js';
 import type { GrpcCode } from '../6E-1/admin-answers.js';
 import type { AdminMessage } from '../6E-1/admin-messages.js';
-import type { AdminNode, Configuration } from '../6E-1/admin-node.js';
+import type { AdminNode, Configuration, Member } from '../6E-1/admin-node.js';
 import { followerCall } from '../6E-1/admin-service.js';
 import type { Needed } from '../6E-1/capability-fan-out.js';
 import { alreadyActive, type BusyGate } from '../6E-1/enable-raft-envelope.js';
-import { dispatchBoundary, mustUnwrap, onOrdinaryError, onUndecodable, onUnwrapFailure } from '../6E-2/apply-hook.js';
+import {
+  dispatchBoundary, mustUnwrap, onOrdinaryError, onUndecodable, onUnwrapFailure, type CommittedEntry, type OpenedEntry,
+} from '../6E-2/apply-hook.js';
 import { sourceTag, type CallerClass, type SourceTag } from '../6E-2/caller-classes.js';
 import { onDuplicate } from '../6E-2/cold-start.js';
 import { countedFrom, countedUntil, outlivesTerm, formAtAcceptance, isOwnEntry, type Standing } from '../6E-2/intake.js';
@@ -46,6 +48,8 @@ import { judgedKey } from '../repair/replicated-verdict.js';
 import {
   checkSnapshotCutover, checkSnapshotKeys, cutoverAfterInstall, snapshotCutover, sidecarAfterInstall, switchAfterInstall, type Brought, type CutoverMeeting,
 } from '../repair/snapshot-adoption.js';
+import { checkJoiningId, checkRequestedEpoch, checkRotatedKey } from '../repair/members-keep-starting.js';
+import { checkPayload, strayEnvelope } from '../repair/stray-envelope.js';
 import { switchAfterApply } from '../repair/switch-by-apply.js';
 
 export interface Rules {
@@ -201,6 +205,26 @@ export interface Rules {
   readonly checkMembers: (node: AdminNode, configuration: Configuration) => void;
   /** May a request register this writer beside these members, under a key that is known or not? @throws Refusal */
   readonly checkNewWriter: (configuration: Pick<Configuration, 'members'>, writer: WriterRow, known: boolean) => void;
+
+  // The log decides. A design that leaves one of these out does not make that check.
+  /** Is the sidecar compared with log and store? */
+  readonly confirmsSidecar?: () => boolean;
+  /** Is a key entry judged without the keys that the log has never named? */
+  readonly ignoresForeignKeys?: () => boolean;
+  /** Does a leader refuse every bootstrap after the first? */
+  readonly refusesRepeatedBootstrap?: () => boolean;
+  /** Does a snapshot need the keys that its registry names? */
+  readonly needsRegistryKeys?: () => boolean;
+  /** Why a replica halts at an envelope that it would not unwrap; null if it goes on. */
+  readonly strayEnvelope?: (entry: CommittedEntry, opened: OpenedEntry, isAboveCutover: boolean) => Refusal | null;
+  /** May a leader accept this payload? @throws Refusal */
+  readonly checkPayload?: (payload: Uint8Array, wraps: boolean) => void;
+  /** May this node join the members? @throws Refusal */
+  readonly checkJoiningId?: (node: AdminNode, joining: Member) => void;
+  /** May a rotation make this key active? @throws Refusal */
+  readonly checkRotatedKey?: (node: AdminNode, dekId: KeyId) => void;
+  /** May a request name this epoch? @throws Refusal */
+  readonly checkRequestedEpoch?: (node: AdminNode, writer: WriterRow) => void;
 }
 
 /** Nothing forbids it. */
@@ -304,4 +328,14 @@ export const repairedRules: Rules = {
   proposerFrom,
   checkMembers,
   checkNewWriter,
+  // The log decides
+  confirmsSidecar: always,
+  ignoresForeignKeys: always,
+  refusesRepeatedBootstrap: always,
+  needsRegistryKeys: always,
+  strayEnvelope,
+  checkPayload,
+  checkJoiningId,
+  checkRotatedKey,
+  checkRequestedEpoch,
 };

@@ -1,6 +1,7 @@
 /**
  * Start facts: what the guards of 6E-3 see of a replica that starts, from its directory and from what it was started with.
  */
+import { unlessRefused } from '../base/errors.js';
 import { probeFilesystem } from '../base/filesystem-probe.js';
 import { deriveNodeId, type LocalEpoch, type RaftIndex } from '../base/ids.js';
 import type { Kek } from '../base/kek.js';
@@ -12,9 +13,11 @@ import { cutoverOfSnapshot } from '../6E-3/cutover-divergence.js';
 import { missedChange, scanGap } from '../6E-3/sidecar-behind-log.js';
 import { memberIds } from '../6E-3/node-id-collision.js';
 import type { OpenedGroup, StartUp } from '../6E-3/start-up-order.js';
+import type { LogEvidence } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import { replicaPaths } from './replica-paths.js';
 import type { StartOptions, ReplicaPorts } from './replica-options.js';
+import type { ReadSnapshot } from './snapshots.js';
 import type { ReplicaStateMachine } from './state-machine.js';
 
 /** What of a replica is open when the first guard asks. */
@@ -65,3 +68,20 @@ export const openedGroup = (design: Design, { log, machine }: OpenedStores, reco
   },
   restored: () => cutoverOfSnapshot(machine.newestSnapshot),
 });
+
+/**
+ * What log and store say about the sidecar.
+ *
+ * @clause repair/log-decides
+ * @param staged the snapshot of an unfinished install, which stands for the state
+ */
+export function logEvidence(design: Design, { log, machine }: OpenedStores, staged?: ReadSnapshot): LogEvidence {
+  const { applied, keys, sidecarMark } = staged?.body ?? machine.body;
+  const payloadAt = (index: RaftIndex): Uint8Array | null => {
+    if (index <= log.base.index || index > log.last) return null;
+    const { type, data } = log.entryAt(index);
+    return type === 'normal' ? unlessRefused(() => design.formats.decodeProposal(data).payload) : null;
+  };
+  const cutovers = [machine.recordedCutover, cutoverOfSnapshot(staged?.head ?? machine.newestSnapshot)];
+  return { applied, keys, cutovers, keyIndex: sidecarMark, payloadAt };
+}

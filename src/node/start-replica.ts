@@ -23,9 +23,10 @@ import { raiseEpochs } from './load-epochs.js';
 import { replicaPaths } from './replica-paths.js';
 import type { StartOptions, ReplicaPorts } from './replica-options.js';
 import { finishInstall, unfinishedInstall } from './snapshots.js';
-import { openedGroup, startFacts } from './start-facts.js';
+import { logEvidence, openedGroup, startFacts } from './start-facts.js';
 import { ReplicaStateMachine } from './state-machine.js';
 import { adoptIdentity, findIdentity, publishIdentity } from '../repair/log-identity-places.js';
+import { checkAdoption, confirmSidecar } from '../repair/log-decides.js';
 import { sidecarInLog } from '../repair/log-identity.js';
 import { checkEarlyIndex } from '../repair/no-early-index.js';
 
@@ -42,6 +43,8 @@ export interface Started {
   /** The active raft key; 0: none. */
   readonly raftKey: KeyId;
   readonly wrap: boolean;
+  /** True if the sidecar is ahead of the store, so that the log has yet to confirm it (repair/log-decides). */
+  readonly sidecarAhead?: boolean;
   /** Closes all that is open, also if one of them fails. @throws Refusal `store-failure`, the first failure */
   readonly close: () => Promise<void>;
 }
@@ -111,9 +114,18 @@ async function start(design: Design, ports: ReplicaPorts, options: StartOptions,
   const keys = kek === null ? null : new KeyStore(kek.aead);
   if (kek !== null && keys !== null && state !== null) hydrateKeyStore(keys, kek, state);
   const raised = kek === null || state === null ? [] : design.epochsRaisedAtStart(state);
-  // 9. What was applied above a recorded cutover. All that the directory says fits together: from here on it is changed.
+  // 9. What was applied above a recorded cutover, and whether the log confirms the sidecar. After this step, the
+  // directory is changed.
   const cutover = state?.raftEnvelopeCutover ?? 0n as RaftIndex;
   if (cutover !== 0n) await checkEarlyIndex(design, log.entries(greater<bigint>(cutover + 1n, first) as RaftIndex, machine.applied), cutover, keys);
+  let sidecarAhead = false;
+  if (state !== null && design.confirmsSidecar?.() === true) {
+    const evidence = logEvidence(design, opening, unfinished?.read);
+    if (identity === 'adopt') checkAdoption(state, evidence);
+    const inThisLog = sidecarInLog(state, last) ?? state;
+    confirmSidecar(inThisLog, evidence);
+    sidecarAhead = inThisLog.raftAppliedIndex > evidence.applied;
+  }
   // 10. The identity, where it is to be made or named.
   if (identity === 'adopt') {
     // The sidecar before the identity: a crash between them leaves a log that has none yet.
@@ -129,7 +141,7 @@ async function start(design: Design, ports: ReplicaPorts, options: StartOptions,
   // 13. What was done, held against log and registry.
   await runGuards(design, { ...asked, group: openedGroup(design, opening, state?.raftEnvelopeCutover ?? 0n as RaftIndex, keys) }, 11, 15);
   // 14. The recorded cutover and the wrap switch.
-  return { log, machine, kek, keys, sidecar, epochs, cutover, raftKey: state?.active.raft ?? 0 as KeyId, wrap: design.switchAtStart(cutover) };
+  return { log, machine, kek, keys, sidecar, epochs, cutover, raftKey: state?.active.raft ?? 0 as KeyId, wrap: design.switchAtStart(cutover), sidecarAhead };
 }
 
 /**

@@ -8,8 +8,11 @@
 import { ADMIN_PURPOSE, type AdminResponse } from '../6E-1/admin-messages.js';
 import { createdText, neededParts, type ApplierParts } from '../base/applier.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
-import { keyId, localEpoch, type RaftIndex } from '../base/ids.js';
+import { refuse } from '../base/errors.js';
+import { keyId, localEpoch, type KeyId, type RaftIndex } from '../base/ids.js';
 import type { SidecarEntry, SidecarState } from '../base/sidecar.js';
+import type { SnapshotBody } from '../base/snapshot-body.js';
+import { decodeRegistryKey } from '../base/writer-registry.js';
 
 /**
  * Takes over the keys from the leader's answer to ResyncSidecar, and nothing else. Only its log or a snapshot tells a member which key is
@@ -34,6 +37,23 @@ export function takeKeys(
     localEpoch: localEpoch(writerRegistryForCaller.get(id) ?? 0),
   }]);
   if (lacking.length > 0) sidecar.write({ ...before, keys: new Map([...before.keys ?? [], ...lacking]) });
+}
+
+/**
+ * Refuses a snapshot whose registry names a key that is not loaded. Every rotation registers its proposer, so this
+ * finds the inactive keys that stored values may need.
+ *
+ * @clause repair/registry-names-keys
+ * @throws Refusal `snapshot-key-missing`
+ */
+export function checkRegistryKeys(snapshot: SnapshotBody, loaded: readonly KeyId[]): void {
+  if (snapshot.keys.active.storage === 0) return;
+  const missing = snapshot.rows.map(({ key }) => decodeRegistryKey(key).dekId).find((id) => !loaded.includes(id));
+  if (missing === undefined) return;
+  refuse('snapshot-key-missing', {
+    clause: 'repair/registry-names-keys', field: 'key of a registry row',
+    expected: 'a key that is loaded', got: `${missing}, which is not`,
+  });
 }
 
 /**

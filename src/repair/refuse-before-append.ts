@@ -8,7 +8,7 @@
 import type { Applied, ApplierParts, SidecarAtPath } from '../base/applier.js';
 import { entryHandlers, type ApplierRules } from '../6E-1/apply-entries.js';
 import { hex } from '../base/bytes.js';
-import { type Refusal, refuse, unlessRefused } from '../base/errors.js';
+import { Refusal, refuse, unlessRefused } from '../base/errors.js';
 import { classifyPayload, dispatchPayload } from '../base/fsm-dispatch.js';
 import { decodeRotation, PURPOSE, SUB_TAG } from '../base/fsm-entries.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -18,7 +18,8 @@ import { serialiseSidecar } from '../base/sidecar-text.js';
 import type { SidecarState } from '../base/sidecar.js';
 import type { Reason } from '../../spec/reasons.js';
 import { checkInstall } from '../6E-2/wrap-on-propose.js';
-import { replicatedView } from './replicated-view.js';
+import { hasForeignKek, withAdoptionRemedy } from './foreign-keys.js';
+import { replicatedView, type ViewRules } from './replicated-view.js';
 
 /** What may keep a leader from appending an entry that changes keys. */
 export interface KeysInFlight {
@@ -81,6 +82,29 @@ export function tryEntry(design: ApplierRules, parts: ApplierParts, payload: Uin
   return tried.verdict === 'answered' ? null : tried.refusal;
 }
 
+/** What a leader's trial needs of the design. */
+export interface TrialRules extends ApplierRules, ViewRules {
+  readonly refusesRepeatedBootstrap?: () => boolean;
+}
+
+/**
+ * 2. The trial of a leader: the replicas must not reject the entry, and this node must not halt on it.
+ *
+ * @clause repair/refuse-before-append
+ */
+export function tryAsLeader(rules: TrialRules, own: ApplierParts, entry: Uint8Array, index: RaftIndex): Refusal | null {
+  const shared = replicatedView(rules, own, index);
+  const refusal = tryEntry(rules, own, entry, index) ?? tryEntry(rules, shared, entry, index);
+  if (refusal !== null) return withAdoptionRemedy(refusal, own);
+  // Only a sidecar could judge a repeated bootstrap, and sidecars may differ.
+  const isRepeated = classifyPayload(entry) === 'bootstrap' && (own.replicatedRaftKey?.() ?? 0) !== 0;
+  if (!isRepeated || rules.refusesRepeatedBootstrap?.() !== true) return null;
+  return new Refusal('apply-refused', {
+    clause: 'repair/refuse-before-append', field: 'bootstrap', expected: 'the first of this log', got: 'a repeated one',
+    remedy: 'Add a writer with RegisterEncryptionWriter, and change a key with RotateDEK',
+  });
+}
+
 function copyOf(parts: ApplierParts): ApplierParts {
   const rows = new Map<string, Uint8Array>();
   return {
@@ -127,7 +151,7 @@ const REPLICATED: ReadonlySet<Reason> = new Set<Reason>(['apply-refused', 'key-i
 export const rejectsAtApply = (fault: Refusal, asWritten: boolean): boolean => asWritten && REPLICATED.has(fault.reason);
 
 /** What `rejectedEntry` needs of the design. */
-export interface RejectionParts extends ApplierRules {
+export interface RejectionParts extends ApplierRules, ViewRules {
   readonly rejectsAtApply: (fault: Refusal, asWritten: boolean) => boolean;
 }
 
@@ -140,6 +164,7 @@ export interface RejectionParts extends ApplierRules {
 export function rejectedEntry(design: RejectionParts, parts: ApplierParts, payload: Uint8Array, index: RaftIndex): Refusal | null {
   const kind = classifyPayload(payload);
   if (kind !== 'registration' && kind !== 'bootstrap' && kind !== 'rotation') return null;
+  if (design.ignoresForeignKeys?.() === true && hasForeignKek(parts, payload)) return null;
   const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);
   return fault !== null && design.rejectsAtApply(fault, kind !== 'rotation' || isAsWritten(payload)) ? fault : null;
 }

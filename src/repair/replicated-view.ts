@@ -10,13 +10,19 @@ import type { RaftIndex } from '../base/ids.js';
 import { KeyStore } from '../base/key-store.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
+import { keysOfLog } from './foreign-keys.js';
+
+/** What the view needs of the design. */
+export interface ViewRules extends ReplayRule {
+  readonly ignoresForeignKeys?: () => boolean;
+}
 
 /**
  * The parts on which the entry at `index` is tried, to decide whether it is rejected. The trial changes only a copy.
  *
  * @clause repair/replay repair/replicated-verdict
  */
-export function replicatedView(design: ReplayRule, parts: ApplierParts, index: RaftIndex): ApplierParts {
+export function replicatedView(design: ViewRules, parts: ApplierParts, index: RaftIndex): ApplierParts {
   const { sidecar, keys } = parts;
   const replicated = parts.replicatedKeys?.();
   // The replicated keys of a store that has taken this entry already are not those from before it.
@@ -30,7 +36,8 @@ export function replicatedView(design: ReplayRule, parts: ApplierParts, index: R
     const state = sidecar.read();
     return state && sidecarBefore(index, state, replicated);
   };
-  return { ...parts, sidecar: { read, write } };
+  const known = design.ignoresForeignKeys?.() === true ? keysOfLog(parts, replicated) : keys;
+  return { ...parts, keys: known, sidecar: { read, write } };
 }
 
 /** The sidecar without the effects of the entries from `index` on. It keeps their wrapped keys, which are inactive. */

@@ -131,6 +131,6 @@ function withEpochs(before: SidecarState, active: SidecarState['active'], epochs
     const name = `${active[purpose]}`;
     const entry = before.keys?.get(name);
     if (entry === undefined) return [];
-    return [[name, { ...entry, localEpoch: greater(epochAbove(entry.localEpoch, name, CLAUSE), epochs[purpose]) }]];
+    return [[name, { ...entry, purpose, localEpoch: greater(epochAbove(entry.localEpoch, name, CLAUSE), epochs[purpose]) }]];
   })]);
 }

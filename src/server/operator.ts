@@ -50,6 +50,13 @@ export class Operator {
     return await this.#ask('GetSidecarState', adminMessage('Empty'));
   }
 
+  /** The active storage key and raft key of the node's sidecar, as they are wrapped there. */
+  async activeKeys(): Promise<readonly [WrappedKey, WrappedKey]> {
+    const { activeStorageId, activeRaftId, wrappedDeksById } = await this.sidecar();
+    const keyOf = (id: number): WrappedKey => ({ id, wrapped: wrappedDeksById.get(id) ?? new Uint8Array() });
+    return [keyOf(activeStorageId), keyOf(activeRaftId)];
+  }
+
   /** All members of the group: the node that is called in the epoch in which it would write, the others in their first. */
   async members(): Promise<readonly Writer[]> {
     const self = await this.#self();

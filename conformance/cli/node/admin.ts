@@ -33,11 +33,17 @@ export function register(program: Command): void {
     .option('--storage-dek-id <id>', 'id of the key for values', idOf, 1)
     .option('--raft-dek-id <id>', 'id of the key for the log', idOf, 2)
     .option('--writer <id:epoch>', 'a member that may write; repeatable (default: all members of the group)', writersOf)
-    .action(askedOfEach(async ({ operator }, flags: { kek: string; storageDekId: number; raftDekId: number; writer?: readonly Writer[] }) => {
+    .addOption(new Option('--adopted-keys', 'use the active keys of a sidecar that came from another log')
+      .conflicts(['storageDekId', 'raftDekId']))
+    .action(askedOfEach(async ({ operator }, flags: {
+      kek: string; storageDekId: number; raftDekId: number; writer?: readonly Writer[]; adoptedKeys?: true;
+    }) => {
       const kek = kekOf(flags.kek);
       const writers = flags.writer ?? await operator.members();
-      const { appliedIndex, wasAlreadyActive } = await operator.bootstrap(newKey(kek, flags.storageDekId), newKey(kek, flags.raftDekId), writers);
-      return answerLines(wasAlreadyActive ? 'already-bootstrapped' : 'bootstrapped', { storage_dek_id: flags.storageDekId, raft_dek_id: flags.raftDekId, writers: writers.length, applied_index: appliedIndex });
+      const [storage, raft] = flags.adoptedKeys === true ? await operator.activeKeys()
+        : [newKey(kek, flags.storageDekId), newKey(kek, flags.raftDekId)];
+      const { appliedIndex, wasAlreadyActive } = await operator.bootstrap(storage, raft, writers);
+      return answerLines(wasAlreadyActive ? 'already-bootstrapped' : 'bootstrapped', { storage_dek_id: storage.id, raft_dek_id: raft.id, writers: writers.length, applied_index: appliedIndex });
     }));
 
   call('rotate-dek', 'rotate an active data key')

@@ -26,8 +26,10 @@ export class CatchUpWatch implements Watcher {
   readonly #places = new Places();
   /** By the place of the last encryption entry: only those change the registry. */
   readonly #witnesses = new Map<string, Witness>();
-  /** By name, the index of each snapshot and the entries that it stands for. */
-  readonly #snapshots = new Map<string, { readonly index: bigint; readonly entries: readonly Standing[] }>();
+  /** By name, the index of each snapshot, the entries that it stands for, and the keys that its registry names. */
+  readonly #snapshots = new Map<string, {
+    readonly index: bigint; readonly entries: readonly Standing[]; readonly registered: readonly number[];
+  }>();
   /** By the name of a call, the ids of the keys in its answer. */
   readonly #answers = new Map<string, readonly number[]>();
   /** By node and key id. */
@@ -63,11 +65,12 @@ export class CatchUpWatch implements Watcher {
     }
   }
 
-  #note({ moment, step }: Seen): void {
+  #note({ moment, step, watched }: Seen): void {
     const { op, outcome, log } = moment;
     const ok = (outcome['ok'] ?? {}) as { readonly index?: string; readonly next?: AdminNextMessage };
     if (op === 'snapshot.take' && 'snapshot' in step && ok.index !== undefined && log !== null) {
-      this.#snapshots.set(step.snapshot, { index: BigInt(ok.index), entries: log.slice(0, Number(ok.index)) });
+      const registered = ((moment.states.at(-1) ?? watched.last)?.registry ?? []).map((row) => row.dek_id);
+      this.#snapshots.set(step.snapshot, { index: BigInt(ok.index), entries: log.slice(0, Number(ok.index)), registered });
     }
     if ('call' in step && ok.next?.is === 'answer') {
       this.#answers.set(step.call, Object.keys(ok.next.response?.wrapped_deks_by_id ?? {}).map(Number));
@@ -109,7 +112,7 @@ export class CatchUpWatch implements Watcher {
     const keys = keyHistory(effective);
     const brought = [...keys.brought.keys()];
     if (!('ok' in outcome)) {
-      const hasAll = state.keys !== undefined && brought.every((id) => loadedIn(state).includes(id));
+      const hasAll = state.keys !== undefined && [...brought, ...snapshot.registered].every((id) => loadedIn(state).includes(id));
       if (hasAll && reasonsOf(outcome).includes('snapshot-key-missing')) {
         found('I16', `the snapshot at ${index} installed: the node has every key of the log up to there`, 'snapshot-key-missing');
       }
@@ -133,11 +136,10 @@ export class CatchUpWatch implements Watcher {
     }
     this.#active(seen, state, keys, index);
     for (const { id, purpose } of state.keys ?? []) {
-      const wanted = keys.brought.get(id) ?? purpose;
-      if (purpose !== wanted) found('I16', `key ${id} as a ${wanted} key ${after}`, `a ${purpose} key`);
+      const wanted: readonly string[] = keys.brought.get(id) ?? [purpose];
+      if (!wanted.includes(purpose)) found('I16', `key ${id} as a ${wanted.join(' or ')} key ${after}`, `a ${purpose} key`);
     }
-    // Finding N7: an install does not notice that a key is missing from which the log has rotated back.
-    const ids = [...brought.filter((id) => !keys.bypassed.includes(id)), ...loadedIn(watched.last)];
+    const ids = [...brought, ...loadedIn(watched.last)];
     for (const id of ids) if (!owed.has(id)) owed.set(id, { invariant: 'I16', since: `the install of a snapshot at ${index}` });
   }
 

@@ -6,22 +6,17 @@ import { changeOf } from './places.js';
 type Purpose = 'storage' | 'raft';
 
 export interface KeyHistory {
-  /** The purposes of all keys, by id. */
-  readonly brought: ReadonlyMap<number, Purpose>;
+  /** By id, the purposes that each key has had. */
+  readonly brought: ReadonlyMap<number, readonly Purpose[]>;
   readonly active: ReadonlyMap<Purpose, number>;
-  /** The inactive keys from which the log has rotated back to an older one: 9, after 7 → 9 → 7. */
-  readonly bypassed: readonly number[];
 }
 
 /** @param log without the entries that replicas refuse */
 export function keyHistory(log: readonly Standing[]): KeyHistory {
-  const brought: Record<Purpose, number[]> = { storage: [], raft: [] };
+  const brought = new Map<number, readonly Purpose[]>();
   const active = new Map<Purpose, number>();
-  const bypassed = new Set<number>();
   const activate = (purpose: Purpose, id: number): void => {
-    const at = brought[purpose].indexOf(id);
-    if (at === -1) brought[purpose].push(id);
-    else for (const later of brought[purpose].slice(at + 1)) bypassed.add(later);
+    brought.set(id, [...new Set([...brought.get(id) ?? [], purpose])]);
     active.set(purpose, id);
   };
   for (const change of log.map(changeOf)) {
@@ -32,7 +27,5 @@ export function keyHistory(log: readonly Standing[]): KeyHistory {
       activate(change.purpose === PURPOSES.raft ? 'raft' : 'storage', change.key);
     }
   }
-  for (const id of active.values()) bypassed.delete(id);
-  const all = (['storage', 'raft'] as const).flatMap((purpose) => brought[purpose].map((id) => [id, purpose] as const));
-  return { brought: new Map(all), active, bypassed: [...bypassed] };
+  return { brought, active };
 }

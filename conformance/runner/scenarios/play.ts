@@ -179,7 +179,9 @@ export class Play {
   #skip(followed: Followed, checks: readonly ScenarioCheckSpec[], missing: string): void {
     const { step } = followed;
     for (const name of namesGivenBy(step)) this.#skipped.set(name, this.#skipped.get(missing) ?? missing);
-    const subject = subjectOf(step);
+    // A node that has refused to start has no state, so the checks of its state judge that refusal.
+    const refusedToStart = opOf(step) === 'state' && this.#verdicts.isStart(missing);
+    const subject = refusedToStart ? missing : subjectOf(step);
     if (subject !== undefined && !this.#exists(subject, step) && !this.#skipped.has(subject)) {
       this.#judge(this.#refusals.get(subject) ?? { refused: { reasons: [] } }, followed, checks);
       return;

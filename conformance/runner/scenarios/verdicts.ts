@@ -32,6 +32,10 @@ export class Verdicts {
     this.notRun.set(check, printable(why, 400));
   }
 
+  isStart(name: string): boolean {
+    return this.#starts.has(name);
+  }
+
   noteStart(name: string, outcome: Outcome): void {
     this.#starts.set(name, outcome);
     this.#resolve();

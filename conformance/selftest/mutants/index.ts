@@ -8,6 +8,7 @@ import { applyHookMutants } from './apply-hook.js';
 import { barrierMutants } from './barrier.js';
 import { callerMutants } from './callers.js';
 import { catchUpMutants } from './catch-up.js';
+import { logDecidesMutants } from './log-decides.js';
 import { compactionMutants } from './compaction.js';
 import { cutoverEntryMutants } from './cutover-entry.js';
 import { durableWriteMutants } from './durable-write.js';
@@ -99,4 +100,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...incidentMutants,
   ...groupMutants,
   ...catchUpMutants,
+  ...logDecidesMutants,
 ]);

@@ -12,6 +12,8 @@ import { name, node, nodes, replica } from './payloads.js';
 
 const call = name.describe('The name of a call.');
 const onlyIf = name.optional().describe('Skip this step if the thing with this name (a ticket, call, entry or snapshot) does not exist. Its checks are then not run, unless its own ticket or call was refused: they see that refusal.');
+const joining = z.string().regex(/^n[1-9][0-9]{0,8}$/)
+  .describe('A node, or a raft id beyond n9 that is never started: n24291 has the 16-bit id of n2.');
 const around = { if: onlyIf, checks, save, may };
 const message = z.record(z.string(), pattern);
 
@@ -31,7 +33,7 @@ export const adminStepShapes = {
   'admin.poll': z.strictObject({ on: replica, op: z.literal('admin.poll'), call, ...around }),
   'admin.expire': z.strictObject({ on: replica, op: z.literal('admin.expire'), call, ...around }),
   'members.add': z.strictObject({
-    on: replica, op: z.literal('members.add'), member: node, learner: z.literal(true).optional(), call: name.describe('The name of the call, for later steps.'), ...around,
+    on: replica, op: z.literal('members.add'), member: joining, learner: z.literal(true).optional(), call: name.describe('The name of the call, for later steps.'), ...around,
   }),
   'sidecar.resync': z.strictObject({ on: replica, op: z.literal('sidecar.resync'), from: call.describe('An answered `ResyncSidecar`.'), ...around }),
 } as const;

@@ -61,7 +61,7 @@ export const stepShapes = {
   }),
   'commit': z.strictObject({ on: nodes, op: z.literal('commit'), to: indexOf, if: onlyIf, checks, save, may }),
   'apply': z.strictObject({ on: nodes, op: z.literal('apply'), to: indexOf.optional(), step: z.literal(true).optional(), if: onlyIf, checks, save, may }),
-  'state': z.strictObject({ on: nodes, op: z.literal('state'), checks, save }),
+  'state': z.strictObject({ on: nodes, op: z.literal('state'), if: onlyIf, checks, save }),
   'snapshot.header': z.strictObject({ on: replica, op: z.literal('snapshot.header'), checks, save }),
   'compact': z.strictObject({ on: nodes, op: z.literal('compact'), checks, save, may }),
   'crash.now': z.strictObject({ on: replica, op: z.literal('crash.now'), power: z.boolean().optional() }),

@@ -10,6 +10,7 @@ import { models, type Bounds, type ModelName } from '../../../conformance/models
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import type { Design } from '../../../src/node/design.js';
 import { droppedRules } from '../../../conformance/adapters/reference/designs/dropped-rules.js';
+import { withoutUnmodelledRules } from '../../../conformance/adapters/reference/designs/unmodelled-rules.js';
 import { watchedOperations, type View } from './core-node.js';
 import type { Walked } from './edges.js';
 import { walkKeys } from './keys-walk.js';
@@ -67,9 +68,10 @@ export async function walkDesign(design: WalkedDesign): Promise<Walked> {
   const graph = await stateGraph(design);
   const bounds = { ...models[model].bounds, ...design.bounds };
   const without = (base: Design): Partial<Design> => Object.assign({}, ...dropped.map((rule) => droppedRules[rule](base))) as Partial<Design>;
+  const modelled = { ...compositions[composition], ...withoutUnmodelledRules };
   if (model === 'keys') {
     const { entries = 0, deaths = 0, snapshots = false, lost = [] } = bounds;
-    return await walkKeys(graph, { entries, deaths, snapshots, lost }, compositions[composition], without);
+    return await walkKeys(graph, { entries, deaths, snapshots, lost }, modelled, without);
   }
   const { on, readings: { HoldEndsAtAppend, BusyBy } } = designs[composition];
   const has = (rule: ModelledRule): boolean => on.includes(rule) && !dropped.includes(rule);
@@ -87,7 +89,7 @@ export async function walkDesign(design: WalkedDesign): Promise<Walked> {
     graph: { ...graph, states: new Map([...graph.states].map(([id, variables]) => [id, joined(variables) as typeof variables])) },
     view, actions: ACTIONS[model], sound: SOUND[model],
     bounds: { MaxProposal: bounds.proposals ?? 0, MaxRotation: bounds.rotations ?? 0, MaxDeath: bounds.deaths ?? 0, Snapshots: bounds.snapshots ?? false },
-    watched: watchedOperations(compositions[composition], without), peers: model === 'dispatch' ? watchedOperations(compositions[composition], sending) : null,
+    watched: watchedOperations(modelled, without), peers: model === 'dispatch' ? watchedOperations(modelled, sending) : null,
   });
 }
 

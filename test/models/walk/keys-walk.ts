@@ -1,6 +1,7 @@
 /** Walks the state graph of the model of keys on the reference. */
 import type { StateGraph } from '../../../conformance/models/tlc/dot.js';
 import type { Design } from '../../../src/node/design.js';
+import { withoutUnmodelledRules } from '../../../conformance/adapters/reference/designs/unmodelled-rules.js';
 import { repairedRules, type Rules } from '../../../src/node/rules.js';
 import { Cores } from './cores.js';
 import { walkEdges, type Walked } from './edges.js';
@@ -14,7 +15,7 @@ const ACTIONS: ReadonlySet<string> = new Set(['Apply', 'Restart', 'LoseStore', '
 
 export async function walkKeys(graph: StateGraph, { entries, deaths, snapshots, lost }: KeysBounds, rules: Rules, dropped: (base: Design) => Partial<Design>): Promise<Walked> {
   const cores = new Cores<KeysLocal, KeysStep, KeysNode>(keysNodes(rules, dropped));
-  const peers = new Cores<KeysLocal, KeysStep, KeysNode>(keysNodes(repairedRules, () => ({})));
+  const peers = new Cores<KeysLocal, KeysStep, KeysNode>(keysNodes(repairedRules, () => withoutUnmodelledRules));
   const [first, peer] = [await cores.first(false), await peers.first(false)];
 
   const all = async (of: typeof cores, from: KeysLocal, steps: readonly KeysStep[]): Promise<KeysLocal> => {

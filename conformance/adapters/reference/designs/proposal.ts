@@ -8,6 +8,7 @@ import {
   classifiesAsItStands, countedUntilApplied, cutoverAsRecorded, epochsAtCutover, epochZero, everyFaultRefuses, keyOfSidecar, keyOfTheCall,
   namedByRequest, neverDoneBefore, noneUsed, saysYes, setsSwitch, switchStays,
 } from './as-proposed.js';
+import { withoutUnmodelledRules } from './unmodelled-rules.js';
 import { repairedRules, type Rules } from '../../../../src/node/rules.js';
 import { switchAfterApply } from '../../../../src/repair/switch-by-apply.js';
 
@@ -18,6 +19,7 @@ import { switchAfterApply } from '../../../../src/repair/switch-by-apply.js';
  */
 export const proposalRules: Rules = {
   ...repairedRules,
+  ...withoutUnmodelledRules,
   judgedKey: keyOfSidecar,
   // Several groups
   cutoverOfGroup: cutoverOfProcess,

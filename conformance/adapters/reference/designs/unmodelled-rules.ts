@@ -1,0 +1,17 @@
+/** The rules that neither the design document nor the models have (tla/assumptions.md), switched off. */
+import type { Rules } from '../../../../src/node/rules.js';
+import { never, noFault } from './departures.js';
+
+const noCheck = (): void => {};
+
+export const withoutUnmodelledRules = {
+  confirmsSidecar: never,
+  ignoresForeignKeys: never,
+  refusesRepeatedBootstrap: never,
+  needsRegistryKeys: never,
+  strayEnvelope: noFault,
+  checkPayload: noCheck,
+  checkJoiningId: noCheck,
+  checkRotatedKey: noCheck,
+  checkRequestedEpoch: noCheck,
+} satisfies Partial<Rules>;

@@ -1,0 +1,71 @@
+/**
+ * Foreign keys: a key that only this node holds never decides whether an entry is rejected. If it is in the way of an
+ * entry, this replica halts alone.
+ *
+ * Implements repair/foreign-keys (spec/repair/log-decides.md).
+ */
+import { REPLACE_MEMBER } from '../../spec/reasons.js';
+import type { ApplierParts } from '../base/applier.js';
+import { type Refusal, unlessRefused } from '../base/errors.js';
+import { classifyPayload } from '../base/fsm-dispatch.js';
+import { decodeBootstrap } from '../base/fsm-entries.js';
+import { WRAPPED_LENGTH } from '../base/kek.js';
+import { KeyStore } from '../base/key-store.js';
+import type { ReplicatedKeys } from '../base/replicated-keys.js';
+
+/**
+ * The loaded keys that the log has named: the active ones, and those with a registry row.
+ *
+ * @clause repair/foreign-keys
+ */
+export function keysOfLog({ keys, hasRowUnder }: ApplierParts, { active }: ReplicatedKeys): KeyStore | null {
+  if (keys === null || hasRowUnder === undefined) return keys;
+  const named = new KeyStore(keys.aead);
+  for (const id of keys.ids()) {
+    const key = keys.get(id);
+    const isNamed = id === active.storage || id === active.raft || hasRowUnder(id);
+    if (isNamed && key !== null) named.set(id, key);
+  }
+  return named;
+}
+
+/**
+ * Is this the log's first bootstrap, and does the node's KEK authenticate neither of its keys? The leader has unwrapped
+ * both, so this KEK is another cluster's. Later entries need no such test: the first keys have confirmed the KEK.
+ *
+ * @clause repair/foreign-keys
+ */
+export function hasForeignKek({ kek, replicatedRaftKey }: ApplierParts, payload: Uint8Array): boolean {
+  if (kek === null || classifyPayload(payload) !== 'bootstrap' || replicatedRaftKey?.() !== 0) return false;
+  const entry = unlessRefused(() => decodeBootstrap(payload.subarray(1)));
+  const failsAuthentication = (wrapped: Uint8Array): boolean =>
+    wrapped.length === WRAPPED_LENGTH && unlessRefused(() => kek.unwrap(wrapped)) === null;
+  return entry !== null && failsAuthentication(entry.wrappedStorage) && failsAuthentication(entry.wrappedRaft);
+}
+
+/** Does the sidecar have active keys although the log has brought none? */
+const hasAdoptedKeys = ({ sidecar, replicatedRaftKey }: ApplierParts): boolean =>
+  replicatedRaftKey?.() === 0 && (unlessRefused(() => sidecar?.read())?.active.raft ?? 0) !== 0;
+
+/**
+ * A leader's refusal of a key entry, with the remedy if its sidecar is adopted.
+ *
+ * @clause repair/foreign-keys
+ */
+export function withAdoptionRemedy(refusal: Refusal, parts: ApplierParts): Refusal {
+  if (!hasAdoptedKeys(parts)) return refusal;
+  return refusal.remediedBy('The sidecar has the keys of another log, and this log has none. Keep the sidecar, '
+    + 'and bring its keys into this log with "cutcheck admin bootstrap --adopted-keys"');
+}
+
+/**
+ * The cause of a halt at an entry, with the remedy if a foreign key or KEK is at fault.
+ *
+ * @clause repair/foreign-keys
+ */
+export function withForeignKeyRemedy(refusal: Refusal, parts: ApplierParts, payload: Uint8Array): Refusal {
+  if (hasForeignKek(parts, payload)) return refusal.remediedBy('Start this node with the KEK of its cluster');
+  const isAtBootstrap = refusal.clause === 'base/apply-bootstrap' && hasAdoptedKeys(parts);
+  if (!isAtBootstrap && refusal.reason !== 'key-id-rebound') return refusal;
+  return refusal.remediedBy(`The sidecar has a key of another log. ${REPLACE_MEMBER}`);
+}

@@ -1,0 +1,134 @@
+/**
+ * The log decides: a node whose sidecar contradicts its log stops alone, with the remedy.
+ *
+ * Implements repair/log-decides (spec/repair/log-decides.md). A number in a comment is that of the step. The same rule
+ * for keys is in foreign-keys.ts, and for damaged entries in stray-envelope.ts.
+ */
+import { reasons } from '../../spec/reasons.js';
+import type { Applied, ApplierParts } from '../base/applier.js';
+import { refuse, unlessRefused } from '../base/errors.js';
+import { classifyPayload, type EntryHandlers } from '../base/fsm-dispatch.js';
+import { decodeRotation, SUB_TAG } from '../base/fsm-entries.js';
+import type { KeyId, RaftIndex } from '../base/ids.js';
+import type { ReplicatedKeys } from '../base/replicated-keys.js';
+import type { SidecarState } from '../base/sidecar.js';
+
+/** What the store has made of the log so far. */
+export interface AppliedLog {
+  readonly applied: RaftIndex;
+  readonly keys: ReplicatedKeys;
+}
+
+/** What log and store say about the sidecar at a start. */
+export interface LogEvidence extends AppliedLog {
+  /** The cutover indices of the store and of its newest snapshot; 0 for none. */
+  readonly cutovers: readonly RaftIndex[];
+  /** The last applied entry that writes the sidecar. */
+  readonly keyIndex: RaftIndex;
+  /** The payload of an entry, as the log has it; null if the log has no proposal there. */
+  readonly payloadAt: (index: RaftIndex) => Uint8Array | null;
+}
+
+/**
+ * Refuses the start of a node whose sidecar contradicts its log.
+ *
+ * @clause repair/log-decides
+ * @throws Refusal `cutover-divergence`
+ */
+export function confirmSidecar(sidecar: SidecarState, log: LogEvidence): void {
+  // 1. The cutover index.
+  const cutover = sidecar.raftEnvelopeCutover;
+  if (cutover !== 0n && !isCutoverConfirmed(sidecar, log)) {
+    contradiction('raft_envelope_cutover_index', 'a cutover that the log confirms', `${cutover}`);
+  }
+  confirmKeys(sidecar, log);
+}
+
+function isCutoverConfirmed(sidecar: SidecarState, log: LogEvidence): boolean {
+  const cutover = sidecar.raftEnvelopeCutover;
+  if (log.cutovers.includes(cutover)) return true;
+  // A stale cutover entry moves the key index and records nothing. If a plaintext proposal was applied after it,
+  // repair/no-early-index has refused the start already.
+  const wasStale = log.keyIndex === cutover;
+  return !wasStale && cutover <= sidecar.raftAppliedIndex && subTagAt(log, cutover) === SUB_TAG.enableRaftEnvelope;
+}
+
+/**
+ * Compares the sidecar with the replicated keys: at a start, and in step 5 while the store catches up with the sidecar.
+ * An adopted sidecar may have active keys or a storage cutover where the log has none.
+ *
+ * @clause repair/log-decides
+ * @throws Refusal `cutover-divergence`
+ */
+export function confirmKeys(sidecar: SidecarState, { applied, keys }: AppliedLog): void {
+  // 2. The active keys. A sidecar that is ahead may have seen later rotations.
+  const isAhead = sidecar.raftAppliedIndex > applied;
+  for (const purpose of ['storage', 'raft'] as const) {
+    const inLog = keys.active[purpose];
+    const inSidecar = sidecar.active[purpose];
+    const agrees = isAhead ? inSidecar !== 0 : inSidecar === inLog;
+    if (inLog !== 0 && !agrees) contradiction(`active.${purpose}`, `${inLog}, as in the log`, `${inSidecar}`);
+  }
+  // 3. The storage envelope.
+  if (keys.storageCutover !== 0n && !sidecar.storageEnvelopeActive) {
+    contradiction('storage_envelope_active', `true, since the entry at ${keys.storageCutover}`, 'false');
+  }
+}
+
+/**
+ * 4. The same handlers, but replay skips a key entry only if the sidecar has its effect.
+ *
+ * @clause repair/log-decides
+ */
+export function withConfirmedReplay(handlers: EntryHandlers<Applied>, parts: ApplierParts): EntryHandlers<Applied> {
+  const confirmIndex = (index: RaftIndex, hasEffect: (state: SidecarState) => boolean): void => {
+    const state = parts.sidecar?.read() ?? null;
+    if (state === null || state.raftAppliedIndex < index || hasEffect(state)) return;
+    parts.sidecar?.write({ ...state, raftAppliedIndex: index - 1n as RaftIndex });
+  };
+  return {
+    ...handlers,
+    bootstrap: (entry, index) => {
+      confirmIndex(index, (state) => hasKey(state, entry.storageDekId) && hasKey(state, entry.raftDekId));
+      return handlers.bootstrap(entry, index);
+    },
+    rotation: (entry, index) => {
+      const { subTag, dekId } = entry;
+      if (subTag === SUB_TAG.rotateDek) confirmIndex(index, (state) => hasKey(state, dekId));
+      if (subTag === SUB_TAG.enableStorageEnvelope && dekId === parts.replicatedKeys?.().active.storage) {
+        confirmIndex(index, (state) => state.storageEnvelopeActive);
+      }
+      return handlers.rotation(entry, index);
+    },
+  };
+}
+
+/**
+ * Refuses to adopt a sidecar that has the storage cutover of another log. The replica would ignore that of this log.
+ *
+ * @clause repair/log-identity
+ * @throws Refusal `log-identity-missing`
+ */
+export function checkAdoption(sidecar: SidecarState, log: LogEvidence): void {
+  if (!sidecar.storageEnvelopeActive || log.keys.storageCutover !== 0n) return;
+  const index = sidecar.storageEnvelopeCutover;
+  if (subTagAt(log, index) === SUB_TAG.enableStorageEnvelope) return;
+  refuse('log-identity-missing', {
+    clause: 'repair/log-identity', field: 'identity of the log',
+    expected: `one, for the storage cutover at ${index}`, got: 'none',
+  });
+}
+
+const hasKey = ({ keys }: SidecarState, id: KeyId): boolean => keys?.has(`${id}`) === true;
+
+/** The sub-tag of the plaintext rotation entry at an index; null for anything else. */
+function subTagAt(log: LogEvidence, index: RaftIndex): number | null {
+  const payload = log.payloadAt(index);
+  if (payload === null || classifyPayload(payload) !== 'rotation') return null;
+  return unlessRefused(() => decodeRotation(payload.subarray(1)).subTag);
+}
+
+function contradiction(field: string, expected: string, got: string): never {
+  const { remedy = '' } = reasons['cutover-divergence'];
+  refuse('cutover-divergence', { clause: 'repair/log-decides', field, expected, got, remedy });
+}
