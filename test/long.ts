@@ -53,6 +53,7 @@ export const LONG: Readonly<Record<string, string>> = {
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'go-kit-waits': 'the Go kit gives one result for one seed, and accepts a cutover that waits',
   'upgrade': 'a group whose members become new ones, one after the other',
+  'upgrade-adopted': 'a group whose sidecars a release has adopted is upgraded, and keeps its values',
   'upgrade-simulated': 'upgrades and rollbacks in the simulator, with the code of releases from the history',
   'explore-stores': 'random histories accuse no honest store',
   'player-page': 'the player in a browser: mouse, keyboard, phone, light and dark',

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { linkPackages } from '../support/example-project.js';
 import { blocksOf, documents, isRun, testOf } from '../support/page-blocks.js';
 import { follow, terminal } from '../support/terminal.js';
 
@@ -40,6 +41,7 @@ function directoryFor(page: string): string {
   const reference = join(root, 'dist/conformance/adapters/reference/main.js');
   writeFileSync(join(folder, 'my-node'), `#!/bin/sh\nexec '${process.execPath}' '${reference}'\n`, { mode: 0o755 });
   if (page.startsWith('conformance/')) cpSync(join(root, dirname(page)), folder, { recursive: true });
+  if (page === 'README.md') linkPackages(folder);
   if (page === 'docs/adapter-guide.md') cloneBeside(join(folder, 'adapter'));
   return folder;
 }

@@ -10,8 +10,8 @@ import { blocksOf, isRun } from './page-blocks.js';
 const root = packageRoot();
 const { bin } = z.object({ bin: z.record(z.string(), z.string()) }).parse(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')));
 
-/** The test `install` runs the first of these lines. `.ci/run` installs the packages of the second. */
-const INSTALLS = /^(npm ci --include=dev && npm (link|start)|npm test( +#.*)?|sudo apt-get install .*)$/;
+/** The test `install` runs the installs with npm. `.ci/run` installs the packages of apt. */
+const INSTALLS = /^(npm ci --include=dev && npm (link|start)|npm test( +#.*)?|npm install +#.*|sudo apt-get install .*)$/;
 const NEXT_BLOCK = '<next block>';
 
 /**
