@@ -96,7 +96,8 @@ function checkLines(id: string): string[] | null {
   const check = [...checks, ...scenarioChecks, ...invariantChecks].find((one) => one.id === id);
   if (check === undefined) return null;
   const crash = check.kind === 'invariant' && check.crashes ? ['--crash', 'all'] : [];
-  return briefCheck(id, check.clause, shellWords(['cutcheck', 'run', '--run', id, ...crash]));
+  const profile = 'profile' in check && check.profile === 'proposal' ? ['--profile', 'proposal'] : [];
+  return briefCheck(id, check.clause, shellWords(['cutcheck', 'run', ...profile, '--run', id, ...crash]));
 }
 
 export function register(program: Command): void {

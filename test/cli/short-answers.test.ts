@@ -22,6 +22,7 @@ test.serial('explain prints the rule, its reason, its code and one command on a 
     ['6E-2/unwrap-failure-halts', /diverge/],
     ['6E-2/barrier-6-open', /It rules out/],
     ['barrier/six-steps/holds-users', /6E-2\/barrier-1-block[^]*--run barrier\/six-steps\/holds-users /],
+    ['guards/row-yet-to-write/refused-as-proposed', /cutcheck run --profile proposal /],
     ['6E-2', /--milestone 6E-2/],
     ['safety/no-halt', /--profile safety/],
     ['QuiescenceBarrier', /the call never times out/],
