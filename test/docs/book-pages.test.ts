@@ -40,7 +40,7 @@ withBrowser('the code of the clause or step that is read is lit and in view, and
   }
 });
 
-withBrowser('a link highlights its clause at every window height, and a phone unfolds the example', async (t, browser) => {
+withBrowser('a link highlights its clause at any window height, and a phone shows the example', async (t, browser) => {
   const { page } = await open(browser, join(book, 'spec/6E-2/quiescence-barrier.html'), { width: 1440 });
   const anchors = await page.locator('.clause').evaluateAll((all) => all.map(({ id }) => id));
   for (const height of [300, 1100, 2400]) {

@@ -129,7 +129,7 @@ test('the first page, the bar and the head of a chapter lead to milestones, mode
 test('the barrier and the apply hook link their models, and light the definition of each clause', (t) => {
   for (const [page, module, anchor, lit] of [
     ['quiescence-barrier', 'QuiescenceBarrier', '6e-2barrier-2-drain', '<i class=f>Step2Drain</i> =='],
-    ['apply-hook', 'DispatchSafety', '6e-2dispatch-is-strict', 'i &gt; recorded'],
+    ['apply-hook', 'Dispatch', '6e-2dispatch-is-strict', 'i &gt; recorded'],
   ] as const) {
     const text = html.get(`spec/6E-2/${page}.html`) ?? '';
     t.true(text.includes(`TLA+: <a href="../../model-${module.toLowerCase()}.html">${module}.tla</a>`), page);

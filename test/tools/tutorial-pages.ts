@@ -18,8 +18,8 @@ export function gapNumbered(number: string): { file: string; open: string; solut
   return { file: gap.file, ...textsOf(gap, read(`${EXAMPLE}/${gap.file}`)) };
 }
 
-const withSolutions = (markdown: string): string =>
-  markdown.replace(SOLUTION, (_, opening: string, number: string) => `${opening}${gapNumbered(number).solution}\n\`\`\``);
+const withSolutions = (markdown: string): string => markdown
+  .replace(SOLUTION, (_, opening: string, number: string) => `${opening}${gapNumbered(number).solution}\n\`\`\``);
 
 export const tutorialPages = (): ReadonlyMap<string, string> =>
   new Map(TUTORIAL.map((page) => [page, withSolutions(read(page))]));

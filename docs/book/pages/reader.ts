@@ -148,7 +148,8 @@ function stepButton(step: number, holder: HTMLElement): void {
     if (shown !== null) return shown.remove();
     const copy = document.createElement('pre');
     copy.className = 'lines step-lines';
-    copy.append(...(chosen === 'example' && inExample.length > 0 ? inExample : lines).map((line) => line.cloneNode(true)));
+    const copied = chosen === 'example' && inExample.length > 0 ? inExample : lines;
+    copy.append(...copied.map((line) => line.cloneNode(true)));
     holder.append(copy);
   });
   holder.addEventListener('pointerenter', (event) => { if (event.pointerType === 'mouse') show(); });

@@ -100,9 +100,15 @@ export async function writeBook(root: string, target: string, { api }: { readonl
 
   // What a page links to and no page is made from: the file itself.
   const pages = new Set(made.map(({ page }) => page));
-  for (const path of [...asked].filter((one) => !pages.has(pageOf(one)))) {
+  // A Markdown file may link further files, so the set grows during this loop.
+  for (const path of asked) {
+    if (pages.has(pageOf(path))) continue;
     if (!existsSync(join(root, path))) throw new Error(`the book has a link to ${path}, which is no file`);
     const env = envOf(path);
+    if (path.endsWith('.md')) {
+      write({ page: env.page, title: titleOf(read(path), path), text: markdown.render(body(read(path)), env) });
+      continue;
+    }
     const text = path.endsWith('.ts') ? piecesHtml(sourceOf(path), null, (id) => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id, (part) => markdown.renderInline(part, env))
       : `<div class="wide"><pre><code>${paint(read(path), path.slice(path.lastIndexOf('.') + 1)).join('\n')}</code></pre></div>`;
     write({ page: env.page, title: basename(path), above: `<p class="above">${dirname(path)}</p>`, text, wide: true });
