@@ -22,10 +22,13 @@ export function watchForHangs(say = tell, patienceMs = PATIENCE_MS) {
   const place = (): string => pending?.case === undefined ? '' : ` in ${printable(pending.case)}`;
   const timer = setInterval(() => {
     const silentMs = performance.now() - lastProgress;
-    const waiting = `waiting for the adapter for ${Math.round(silentMs / 1000)} s`;
-    if (pending !== undefined && silentMs > patienceMs) notify(`${waiting}: no answer to "${pending.op}"${place()}.`);
-    // Crash runs and random histories do not report each request.
-    else if (hasPlan && silentMs > PAUSE * patienceMs) notify(`${waiting}.`);
+    const time = `${Math.round(silentMs / 1000)} s`;
+    if (pending !== undefined && silentMs > patienceMs) {
+      notify(`waiting for the adapter for ${time}: no answer to "${pending.op}"${place()}.`);
+    } else if (hasPlan && silentMs > PAUSE * patienceMs) {
+      // Crash runs and random histories do not report each request.
+      notify(`still running; no check has finished for ${time}.`);
+    }
   }, patienceMs / 8).unref();
 
   return {

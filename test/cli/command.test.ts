@@ -65,7 +65,7 @@ test('the verdict line fits in 100 columns and names its limits, and --figures h
 
   const ended = (end: object) => printed(events.map((event) => event.type === 'end' ? { ...event, ...end } : event));
   t.regex(ended({ stopped: 'interrupted' }), /^conformant: .*, interrupted/);
-  t.regex(ended({ crashes_left: 3 }), /^Not tested: some crash points\./m);
+  t.regex(ended({ crashes_left: 3 }), /^Not tested: some crashes\./m);
 });
 
 test('verdict, summary and exit code follow from the events', (t) => {

@@ -64,7 +64,7 @@ const symptom = z.object({
   says: z.string().optional().describe('What the check demands.'),
   expected: z.string(),
   got: z.string(),
-  unexpected: z.string().optional().describe('A refusal or halt that was not due, such as `refusal (log-gap)`.'),
+  unexpected: z.string().optional().describe('What the store did without need, such as `refusal (log-gap)`.'),
   message: z.string().optional().describe('The `detail` of the refusal or halt.'),
   signature: z.string().describe('The same for the same behaviour in any scenario.'),
   step: failure.shape.step,

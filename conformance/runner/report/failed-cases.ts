@@ -51,7 +51,8 @@ function exceptionCase(id: string, failed: readonly FailedCheck[], run: Run): Fa
   const isExit = isDeath(kind);
   const exception = (isExit ? run.exits : run.faults)?.get(first.from) ?? { message: got, stack: [], stderr: [] };
   const symptom: Symptom = {
-    clause: NO_CLAUSE, source: 'step', expected: 'an answer', got: exception.message,
+    clause: NO_CLAUSE, source: 'step',
+    expected: isExit ? 'an adapter that keeps running' : 'an answer', got: exception.message,
     signature: `${exception.stack[0] ?? ''} ${shapeOf(exception.message)}`, ...(step !== undefined && { step }),
   };
   const diagnosis = run.diagnoses.get(id);

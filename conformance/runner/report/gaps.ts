@@ -67,9 +67,9 @@ function runGaps(tallied: Tally): Gap[] {
     gaps.push({ what: `fsyncs of the ${role}`, remedy: `--strace saw no write to a file of the role ${role}` });
   }
   if (crash === 'none' && scenarios.length > 0 && selection.run.length === 0) {
-    gaps.push({ what: 'crash points', remedy: 'add --crash all' });
+    gaps.push({ what: 'crashes', remedy: 'add --crash all' });
   }
-  if (end.crashes_left !== undefined) gaps.push({ what: 'some crash points', remedy: 'raise --crash-time' });
+  if (end.crashes_left !== undefined) gaps.push({ what: 'some crashes', remedy: 'raise --crash-time' });
   const unjudged = selectedChecks(tallied).filter(({ verdict }) => verdict === 'not-run');
   const what = `${count(unjudged.length, 'check')} whose situation did not arise`;
   return [...gaps, ...unjudged.map(({ check, why }) => ({ what, remedy: `${check.id}: ${why ?? ''}` }))];

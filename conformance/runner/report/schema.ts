@@ -41,7 +41,7 @@ export type MilestoneRow = z.infer<typeof milestoneRow>;
 
 const cause = z.object({
   clause: z.string().describe('`protocol` if no clause is to blame.'),
-  name: z.string().optional().describe('If no clause is to blame: the exception, exit, refusal or halt.'),
+  name: z.string().optional().describe('If no clause is to blame: what happened, such as an exception or a hang.'),
   exception: exception.optional(),
   message: z.string().optional().describe('The `detail` with which the store refused or halted.'),
   rule: z.string().optional().describe('The sentence of the clause.'),

@@ -29,7 +29,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const baseline = records ? undefined : report.baseline;
   const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
   const sentences = tallied.plan === null ? [] : [
-    ...countSentences(tallied), crashSentence(tallied, report), gapSentence(tallied, figures),
+    ...countSentences(tallied), crashSentence(tallied, report), ...gapSentences(tallied, figures),
     flawSentence(report), nextStep(tallied, report, causes),
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
@@ -95,9 +95,14 @@ function crashSentence({ hello }: Tally, { crashes }: Report): string {
   return `No crash was tested: ${hasPoints ? 'no crash point was reached' : 'the adapter declares no crash point'}.`;
 }
 
-function gapSentence(tallied: Tally, figures: boolean): string {
+function gapSentences(tallied: Tally, figures: boolean): string[] {
   const gaps = gapsOf(tallied).map(({ what }) => what);
-  return gaps.length === 0 ? '' : `Not tested: ${gaps.join(', ')}.${figures ? '' : ' --figures says how to add them.'}`;
+  if (gaps.length === 0) return [];
+  const list = wrap(`Not tested: ${gaps.join(', ')}.`, COLUMNS);
+  if (figures) return list;
+  const advice = '--figures says how to add them.';
+  const last = `${list.at(-1) ?? ''} ${advice}`;
+  return last.length <= COLUMNS ? list.with(-1, last) : [...list, advice];
 }
 
 /** A store with failures may show a finding only because of its own bug. */

@@ -1,9 +1,16 @@
 /** A failed check as a symptom: its clause, its words, and a signature by which equal failures are grouped. Pure. */
-import type { Failure, PlannedCheck, Symptom } from './events.js';
+import { NO_CLAUSE, type Failure, type FailureKind, type PlannedCheck, type Symptom } from './events.js';
+
+/** What ends a scenario without an answer to judge. The check that comes next has nothing to do with it. */
+const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
+  'timed-out': 'hang', 'malformed': 'answer', 'wrong-id': 'answer', 'answered-twice': 'answer',
+  'garbage': 'output', 'line-too-long': 'output', 'stderr-flood': 'output',
+};
 
 export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
   const { step, member, wording } = failure;
   const named = (text: string): string => member === undefined ? text : `${member}: ${text}`;
+  const unexpected = check.kind === undefined ? undefined : PROTOCOL_ERRORS[failure.kind];
   return {
     check: check.id,
     clause: check.clause,
@@ -12,6 +19,7 @@ export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
     got: (wording?.got ?? named(failure.got)) + surplusNote(failure),
     signature: signatureOf(check, failure),
     ...(step !== undefined && { step }),
+    ...(unexpected !== undefined && { unexpected, clause: NO_CLAUSE, expected: 'an answer that follows the protocol' }),
   };
 }
 
