@@ -106,6 +106,7 @@ class View {
         this.#different += 1;
         return [`${INDENT}${yellow('differs')} from the recording: ${changesWords(event.changes)}`];
       case 'judged': return this.#judged(event);
+      case 'not-run': return [`${INDENT}${yellow('not run')} ${event.check}: ${event.why}`];
       case 'again': return this.#again(event);
       case 'replayed': return this.#end(event);
       default: return [];

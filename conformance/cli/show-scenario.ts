@@ -100,6 +100,8 @@ function checkWords(check: ScenarioCheckSpec): string[] {
   return [
     `${check.check} · ${check.clause} · ${profileOf(check)}`,
     `  ${check.says}`,
+    ...(check.if === undefined ? [] : [`  if      there is ${check.if}`]),
+    ...(check.twin === undefined ? [] : [`  twin    the start that is saved as ${check.twin}`]),
     ...(check.expect === undefined ? [] : [`  expect  ${describeExpected(check.expect)}`]),
     ...(check.any_of ?? []).map((one, at) => `  ${at === 0 ? 'either' : '    or'}  ${describeExpected(one)}`),
     ...(check.never ?? []).map((one) => `  never   ${describeExpected(one)}`),

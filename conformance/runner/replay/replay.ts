@@ -17,7 +17,9 @@ import { kekOf } from '../process/handshake.js';
 import type { Stop } from '../scenarios/nodes.js';
 import { checkIds, lacks, planFor, type Judged } from '../plan.js';
 import type { StartAdapter } from '../process/process.js';
-import { diskOf, hasWrongChain, playOnce, playStepwise, prepared, verdictsOn } from '../scenarios/run.js';
+import {
+  checksNotRun, diskOf, hasWrongChain, playOnce, playStepwise, prepared, verdictsOn,
+} from '../scenarios/run.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../process/sessions.js';
 
@@ -42,6 +44,7 @@ export type ReplayEvent = RunEvent
   /** What a node says of itself, in so far as it said otherwise before, or nothing. */
   | { readonly type: 'changed'; readonly node: string; readonly changes: readonly Change[]; readonly first: boolean }
   | { readonly type: 'judged'; readonly check: string; readonly clause: string; readonly says: string; readonly required: boolean; readonly failure: Failure | null }
+  | { readonly type: 'not-run'; readonly check: string; readonly why: string }
   /** It goes no further, or not in this way. */
   | { readonly type: 'stopped'; readonly step: number | null; readonly got: string }
   /** An answer that is not the recorded one. */
@@ -103,7 +106,7 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
               const failure = verdicts.get(check);
               // What the handshake leaves out is not judged.
               if (failure !== undefined && planned.get(id)?.run === 'sent') judged(id, failure);
-              told.add(id);
+              if (failure !== undefined) told.add(id);
             }
           },
         },
@@ -116,6 +119,7 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     const verdicts = verdictsOn(ready, played, false, stepwise);
     // What was told at its step is not told again, unless something behind the scenario turned it.
     for (const { check, failure } of verdicts) if (!told.has(check) || (failure !== null && failure.step === undefined)) judged(check, failure);
+    for (const one of checksNotRun(ready, played)) tell({ type: 'not-run', ...one });
     return { failed: verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true), quit, unable: [] };
   });
 }

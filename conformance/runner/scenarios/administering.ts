@@ -7,7 +7,7 @@
 import { adminResponse, type AdminNextMessage, type AdminResponseMessage, type CapabilityReportMessage } from '../../protocol/admin-operations.js';
 import type { OperationName } from '../../protocol/operations.js';
 import { printable } from '../../../spec/common/text.js';
-import { writtenOut } from '../../suite/scenarios/match.js';
+import { writtenOut, type Outcome } from '../../suite/scenarios/match.js';
 import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
 import type { AdminOp, Pattern, Step } from '../../suite/scenarios/schema.js';
 import { neverCame, type Cluster } from './cluster.js';
@@ -19,6 +19,13 @@ export type AdminStep<Op extends AdminOp = AdminOp> = Extract<Step, { op: Op }>;
 type Members = Readonly<Record<string, unknown>>;
 
 const okOf = (told: Told): Members | null => 'outcome' in told && 'ok' in told.outcome ? told.outcome['ok'] as Members : null;
+
+/** If an admin call has ended with an error and appended nothing, the same as a refusal of its proposal. */
+export function refusalOfCall(outcome: Outcome): Outcome | null {
+  const next = okOf({ outcome })?.['next'] as AdminNextMessage | undefined;
+  if (next?.is !== 'answer' || next.code === 'OK' || next.outcome !== 'not-appended') return null;
+  return { refused: { reasons: next.reasons ?? [] } };
+}
 
 /** A call of the service, as far as it has come. */
 interface Call { readonly id: string; readonly node: string; asked: readonly string[]; response: AdminResponseMessage | null }

@@ -18,6 +18,7 @@ import { namesMadeBy, subjectOf } from '../../suite/scenarios/made-names.js';
 import { isAdminOp, isLeaderOp, type ScenarioCheckSpec, type Step } from '../../suite/scenarios/schema.js';
 import { written } from '../../suite/scenarios/standing.js';
 import { Acting } from './acting.js';
+import { refusalOfCall } from './administering.js';
 import { Cluster, type ClusterOptions } from './cluster.js';
 import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from './nodes.js';
 import { opOf, type Done, type Moment, type Played } from './played.js';
@@ -145,6 +146,10 @@ export class Play {
       this.#skip(followed, checks, step.if);
       return null;
     }
+    if ('unless' in step && step.unless !== undefined && this.#exists(step.unless, step)) {
+      for (const { check } of checks) this.#verdicts.skip(check, `its step was skipped, since "${step.unless}" exists`);
+      return null;
+    }
     if (recovery?.needsTheDead(cluster, followed) === true) return 'over';
     let done = await acting.perform(followed);
     let again = false;
@@ -161,6 +166,8 @@ export class Play {
     const { outcome } = done;
     const shown = recovery?.shown(outcome, followed, again) ?? outcome;
     if ('refused' in shown) for (const name of namesGivenBy(step)) this.#refusals.set(name, shown);
+    const ofCall = refusalOfCall(shown);
+    if (ofCall !== null && 'call' in step) this.#refusals.set(step.call, ofCall);
     if ('op' in step && step.op === 'open' && step.save !== undefined) this.#verdicts.noteStart(step.save, shown);
     this.#judge(shown, followed, recovery === undefined ? checks : checks.filter((check) => !recovery.asksTheDead(followed, check)));
     if ('save' in step && step.save !== undefined && 'ok' in shown) this.#saved.set(step.save, shown['ok']);
@@ -182,11 +189,9 @@ export class Play {
     // A node that has refused to start has no state, so the checks of its state judge that refusal.
     const refusedToStart = opOf(step) === 'state' && this.#verdicts.isStart(missing);
     const subject = refusedToStart ? missing : subjectOf(step);
-    if (subject !== undefined && !this.#exists(subject, step) && !this.#skipped.has(subject)) {
-      this.#judge(this.#refusals.get(subject) ?? { refused: { reasons: [] } }, followed, checks);
-      return;
-    }
-    for (const { check } of checks) this.#verdicts.skip(check, this.#whyNotRun(missing));
+    const refusal = subject === undefined || this.#exists(subject, step) ? undefined : this.#refusals.get(subject);
+    if (refusal !== undefined) this.#judge(refusal, followed, checks);
+    else for (const { check } of checks) this.#verdicts.skip(check, this.#whyNotRun(missing));
   }
 
   #whyNotRun(missing: string): string {

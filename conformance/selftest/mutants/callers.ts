@@ -7,15 +7,10 @@ const tagged = (caller: CallerClass, tag: 'user' | 'encryption_admin'): Edit => 
 /** Some classes of callers proposed as if the wrap switch were off. */
 const plainFor = (...callers: CallerClass[]): Edit => ['node/leader', 'formAtAcceptance(sealing.on)', `formAtAcceptance(sealing.on && !${JSON.stringify(callers)}.includes(caller))`];
 
-export const callerMutants = edited({ format: 'scenarios' }, [
+const ofRepaired = edited({ format: 'scenarios' }, [
   ['client-write-exempt', '6E-2/caller-classes', 'lets client writes pass the closed gate', tagged('client-write', 'encryption_admin')],
   ['forwarded-write-exempt', '6E-2/caller-classes', 'lets forwarded writes pass the closed gate', tagged('forwarded-write', 'encryption_admin')],
   ['lease-exempt', 'repair/bounded-hold', 'lets lease renewals pass the closed gate, and does not drain them', tagged('lease-renewal', 'encryption_admin')],
-  ['registration-held', '6E-2/admin-exempt', 'closes the gate for registrations too', tagged('registration', 'user')],
-  ['pre-registration-held', '6E-2/admin-exempt', 'closes the gate for registrations of joining members too', tagged('pre-registration', 'user')],
-  ['rotation-held', '6E-2/admin-exempt', 'closes the gate for rotations too', tagged('rotation', 'user')],
-  ['storage-cutover-held', '6E-2/admin-exempt', 'closes the gate for storage cutovers too', tagged('storage-cutover', 'user')],
-  ['bootstrap-held', '6E-2/admin-exempt', 'closes the gate for bootstraps too', tagged('bootstrap', 'user')],
   ['wraps-no-writes', '6E-2/caller-classes', 'does not wrap client writes above the cutover', plainFor('client-write')],
   ['wraps-no-forwarded-writes', '6E-2/caller-classes', 'does not wrap forwarded writes above the cutover', plainFor('forwarded-write')],
   ['wraps-no-leases', '6E-2/caller-classes', 'does not wrap leases above the cutover', plainFor('lease-renewal')],
@@ -27,3 +22,14 @@ export const callerMutants = edited({ format: 'scenarios' }, [
   ['registers-another-epoch', 'base/registration-cases', 'registers itself with another epoch than its own',
     ['node/sealing', 'registrationPayload(row)', 'registrationPayload({ ...row, localEpoch: row.localEpoch + 1 })']],
 ]);
+
+/** Only the profile `proposal` demands the exemption of these callers. */
+const ofProposal = edited({ format: 'scenarios', base: 'proposal' }, [
+  ['registration-held', '6E-2/admin-exempt', 'closes the gate for registrations too', tagged('registration', 'user')],
+  ['pre-registration-held', '6E-2/admin-exempt', 'closes the gate for registrations of joining members too', tagged('pre-registration', 'user')],
+  ['rotation-held', '6E-2/admin-exempt', 'closes the gate for rotations too', tagged('rotation', 'user')],
+  ['storage-cutover-held', '6E-2/admin-exempt', 'closes the gate for storage cutovers too', tagged('storage-cutover', 'user')],
+  ['bootstrap-held', '6E-2/admin-exempt', 'closes the gate for bootstraps too', tagged('bootstrap', 'user')],
+]);
+
+export const callerMutants = [...ofRepaired, ...ofProposal];

@@ -8,13 +8,14 @@ import { z } from 'zod';
 import { ADMIN_RPCS } from '../../protocol/admin-operations.js';
 import { u32 } from '../../protocol/values.js';
 import { checks, may, pattern, save } from './expectations.js';
+import { unless } from './leader-steps.js';
 import { name, node, nodes, replica } from './payloads.js';
 
 const call = name.describe('The name of a call.');
 const onlyIf = name.optional().describe('Skip this step if the thing with this name (a ticket, call, entry or snapshot) does not exist. Its checks are then not run, unless its own ticket or call was refused: they see that refusal.');
 const joining = z.string().regex(/^n[1-9][0-9]{0,8}$/)
   .describe('A node, or a raft id beyond n9 that is never started: n24291 has the 16-bit id of n2.');
-const around = { if: onlyIf, checks, save, may };
+const around = { if: onlyIf, unless, checks, save, may };
 const message = z.record(z.string(), pattern);
 
 export const adminStepShapes = {

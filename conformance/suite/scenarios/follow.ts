@@ -92,6 +92,9 @@ export function placedBy(step: Step, log: readonly Placed[]): readonly Placed[] 
   return step.entries.map((entry, offset) => ({ entry, index: from + BigInt(offset), term: BigInt(step.term ?? '1') }));
 }
 
+const isConditional = (step: Step): boolean =>
+  ('if' in step && step.if !== undefined) || ('unless' in step && step.unless !== undefined);
+
 /** Follows one step after the other. */
 export class Walk {
   readonly #nodes = new Map<string, NodeState>();
@@ -103,7 +106,7 @@ export class Walk {
   take(step: Step, number: number): Followed {
     const before = this.#of(step.on);
     const kinds = outcomesOf(step);
-    const sure = kinds.size === 1 && kinds.has('ok') && !('if' in step && step.if !== undefined);
+    const sure = kinds.size === 1 && kinds.has('ok') && !isConditional(step);
     const placed = placedBy(step, before.log ?? []);
     const term = this.#term(step);
     const after = this.#after(step, before, { kinds, sure, placed, term });
@@ -127,7 +130,7 @@ export class Walk {
     if ('file' in step) return withLog(before, editedLog(step, before.log, this.#copies));
     if (!('op' in step)) return before;
     if (isLeaderOp(step.op)) return known.kinds.has('ok') ? this.#led(step, before, known) : before;
-    const { kinds, sure, placed } = known;
+    const { kinds, placed } = known;
     switch (step.op) {
       case 'open': return { ...before, commit: 0n, halted: false, role: 'follower', open: !kinds.has('ok') ? 'closed' : kinds.size === 1 ? 'open' : 'unknown' };
       case 'close': case 'crash.now': return { ...before, commit: 0n, open: 'closed', role: 'follower' };
@@ -136,7 +139,7 @@ export class Walk {
         if (!kinds.has('ok') || log === null) return log === null && kinds.has('ok') ? { ...before, named: [...before.named, ...placed] } : before;
         // Where it may be refused too and would leave a hole, it is refused.
         if ((placed[0]?.index ?? 1n) > lastOf(log) + 1n) return before;
-        return 'if' in step && step.if !== undefined && !sure ? unknownWith(before, placed) : withLog(before, putInto(log, placed));
+        return isConditional(step) ? unknownWith(before, placed) : withLog(before, putInto(log, placed));
       }
       case 'commit': {
         const to = kinds.has('ok') ? indexNamed(step.to, before.log) ?? 0n : 0n;

@@ -23,7 +23,8 @@ export const indexOf = z.union([u64, named, z.literal('last')]).describe('An ind
 
 /** A step that is passed over when the ticket, call, entry, snapshot or saved answer of this name never came about, its own step having been refused where that was allowed. */
 export const onlyIf = name.optional().describe('Skip this step if the thing with this name (a ticket, call, entry, snapshot or saved answer) does not exist. Its checks are then not run, unless its own ticket or call was refused: they see that refusal.');
-const around = { if: onlyIf, checks, save, may };
+export const unless = name.optional().describe('Skip this step if the thing with this name exists.');
+const around = { if: onlyIf, unless, checks, save, may };
 
 export const leaderStepShapes = {
   'role': z.strictObject({

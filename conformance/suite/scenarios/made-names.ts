@@ -52,8 +52,11 @@ export function lintMade(step: WrittenStep, made: MadeNames, entries: Readonly<R
     else if (!anywhere && given.node !== on) found.push(`${what}: expected a ${what} of ${on ?? 'one node'}, got "${name}", which is of ${given.node}`);
   }
   const checks = 'checks' in step ? step.checks ?? [] : [];
-  for (const condition of [step, ...checks].flatMap((one) => 'if' in one ? one.if ?? [] : [])) {
-    if (!made.has(condition) && !saved.has(condition)) found.push(`if: expected the name of a ticket, call, entry or snapshot from an earlier step (${[...made.keys(), ...saved].join(', ') || 'there is none'}), got "${condition}"`);
+  const conditions = [step, ...checks].map((one) => ({ field: 'if', condition: 'if' in one ? one.if : undefined }));
+  if ('unless' in step) conditions.push({ field: 'unless', condition: step.unless });
+  for (const { field, condition } of conditions) {
+    if (condition === undefined) continue;
+    if (!made.has(condition) && !saved.has(condition)) found.push(`${field}: expected the name of a ticket, call, entry or snapshot from an earlier step (${[...made.keys(), ...saved].join(', ') || 'there is none'}), got "${condition}"`);
   }
   for (const { what, name } of makes(step)) {
     const given = made.get(name);

@@ -45,8 +45,10 @@ export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
   const steps: Stage[] = [];
   const checks = new Map<string, Stage>();
   let reached: Stage = 'base';
-  for (const step of scenario.steps) {
-    reached = latest([reached, stageOfStep(step, scenario, profile)]);
+  const unwrapsAt = firstUnwrap(scenario);
+  for (const [at, step] of scenario.steps.entries()) {
+    const needed = at === unwrapsAt ? '6E-2' : stageOfStep(step, scenario, profile);
+    reached = latest([reached, scenario.milestone ?? needed]);
     const before = reached;
     for (const check of checksOf(step)) {
       const stage = latest([before, stageOfCheck(check, step, scenario)]);
@@ -58,6 +60,22 @@ export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
     steps.push(reached);
   }
   return { steps, checks };
+}
+
+/**
+ * The position of the first step at which a node may read a wrapped entry that the suite has written; -1 if none does.
+ * Any store can keep such an entry in its log, and apply the entries before it.
+ */
+function firstUnwrap({ steps, entries }: Scenario): number {
+  const appended: string[] = [];
+  const isWrapped = (name: string): boolean => 'sealed' in (entries[name] ?? {});
+  return steps.findIndex((step) => {
+    if (!('op' in step)) return false;
+    if (step.op === 'append') appended.push(...step.entries);
+    if (['append', 'commit', 'state'].includes(step.op)) return false;
+    const last = step.op === 'apply' && step.to !== undefined ? appended.lastIndexOf(step.to) : -1;
+    return (last === -1 ? appended : appended.slice(0, last + 1)).some(isWrapped);
+  });
 }
 
 /** The phases of the cutover call that only the barrier has. */
@@ -85,7 +103,6 @@ function stageOfStep(step: WrittenStep, { entries }: Scenario, profile: Profile)
 }
 
 function stageOfEntry(entry: ScenarioEntry): Stage {
-  if ('sealed' in entry) return '6E-2';
   return 'plain' in entry && 'cutover' in entry.plain ? '6E-1' : 'base';
 }
 
@@ -105,7 +122,10 @@ function stageOfCheck(check: ScenarioCheckSpec, step: WrittenStep, { steps }: Sc
   if (check.clause === 'base/older-state' && editsSidecar) return '6E-3';
   const stage = stageOfClause(check.clause);
   if (check.clause === 'repair/no-early-index') return stage;
-  return latest([stage, isRepair ? '6E-2' : 'base', stageOfPattern(check.expect)]);
+  const expected = stageOfPattern(check.expect);
+  // An admin call may give the reason of a guard, and needs no guard for that.
+  const borrowsReason = expected === '6E-3' && 'op' in step && step.op === 'admin';
+  return latest([stage, isRepair ? '6E-2' : 'base', borrowsReason ? 'base' : expected]);
 }
 
 /** The fields of answers that a store has only from a milestone on. */

@@ -9,13 +9,14 @@
  */
 import { z } from 'zod';
 import type { ClauseId } from '../../../spec/clauses.js';
+import { MILESTONES } from '../../../spec/milestones.js';
 import { VERIFICATION_ITEMS } from '../../../spec/verification.js';
 import { level, type Level } from '../../protocol/messages.js';
 import { CAPABILITIES, DISK_FAULTS, FILE_ROLES, startOptions, WRITTEN, type Capability, type FileRole } from '../../protocol/operations.js';
 import { positiveU64, u32 } from '../../protocol/values.js';
 import { adminStepShapes } from './admin-steps.js';
 import { checks, may, save } from './expectations.js';
-import { indexOf, leaderStepShapes, onlyIf } from './leader-steps.js';
+import { indexOf, leaderStepShapes, onlyIf, unless } from './leader-steps.js';
 import { entry, keyName, named, node, nodes, replica, slug, type NodeName } from './payloads.js';
 import { bootstrapOf } from './beginning.js';
 
@@ -57,11 +58,11 @@ export const stepShapes = {
   'close': z.strictObject({ on: nodes, op: z.literal('close') }),
   'append': z.strictObject({
     on: replica, op: z.literal('append'), entries: z.array(named).min(1), at: positiveU64.optional().describe('Index of the first entry. Default: after the last of this log.'),
-    term: positiveU64.optional().describe('1.'), if: onlyIf, checks, save, may,
+    term: positiveU64.optional().describe('1.'), if: onlyIf, unless, checks, save, may,
   }),
-  'commit': z.strictObject({ on: nodes, op: z.literal('commit'), to: indexOf, if: onlyIf, checks, save, may }),
-  'apply': z.strictObject({ on: nodes, op: z.literal('apply'), to: indexOf.optional(), step: z.literal(true).optional(), if: onlyIf, checks, save, may }),
-  'state': z.strictObject({ on: nodes, op: z.literal('state'), if: onlyIf, checks, save }),
+  'commit': z.strictObject({ on: nodes, op: z.literal('commit'), to: indexOf, if: onlyIf, unless, checks, save, may }),
+  'apply': z.strictObject({ on: nodes, op: z.literal('apply'), to: indexOf.optional(), step: z.literal(true).optional(), if: onlyIf, unless, checks, save, may }),
+  'state': z.strictObject({ on: nodes, op: z.literal('state'), if: onlyIf, unless, checks, save }),
   'snapshot.header': z.strictObject({ on: replica, op: z.literal('snapshot.header'), checks, save }),
   'compact': z.strictObject({ on: nodes, op: z.literal('compact'), checks, save, may }),
   'crash.now': z.strictObject({ on: replica, op: z.literal('crash.now'), power: z.boolean().optional() }),
@@ -138,6 +139,8 @@ export const scenario = z.strictObject({
   level: level,
   since: z.string().regex(/^\d+\.\d+\.\d+$/).describe('The version of cutcheck that it was written for. It has no effect.'),
   needs: z.array(capability).default([]).describe('Capabilities that a node needs beyond the level.'),
+  milestone: z.enum(MILESTONES).optional()
+    .describe('The milestone that its steps need. Default: the suite infers it for each step.'),
   sync: z.boolean().default(false).describe('True: the scenario is about the disk, so the node must sync.'),
   crashable: z.union([z.boolean(), z.array(replica).min(1)]).default(false)
     .describe('The runner also runs it with crashes: at every point, each time that a node reaches it. A list names the nodes.'),

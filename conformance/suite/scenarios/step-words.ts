@@ -10,7 +10,8 @@ export function stepWords(step: WrittenStep | Step): string {
   const may = 'may' in step && step.may !== undefined ? ` (may be ${step.may.join(' or ')})` : '';
   const kept = 'save' in step && step.save !== undefined ? `, saved as ${step.save}` : '';
   const when = 'if' in step && step.if !== undefined ? `, if there is ${step.if}` : '';
-  return `${on} ${doing(step)}${when}${kept}${may}`;
+  const unless = 'unless' in step ? given(', unless there is', step.unless) : '';
+  return `${on} ${doing(step)}${when}${unless}${kept}${may}`;
 }
 
 type Operation = Extract<WrittenStep | Step, { op: unknown }>;
