@@ -50,6 +50,8 @@ export const LONG: Readonly<Record<string, string>> = {
   'walk-keys': 'the reference does what the model of the keys of a node does',
   'go-store-whole': 'the Go store conforms under both profiles',
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
+  'several-bugs': 'a store with several bugs gets a cause for each, in every kit',
+  'guarded-repairs': 'a list of known failures guards the repairs under proposal',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'go-kit-waits': 'the Go kit gives one result for one seed, and accepts a cutover that waits',
   'upgrade': 'a group whose members become new ones, one after the other',
@@ -130,7 +132,7 @@ export const COUNTED: readonly string[] = [
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
   'safety-later-keys', 'safety-stable-lists', 'safety-rare-states', 'crash-counterexamples',
-  'safety-ciphers', 'safety-known-failures', 'released',
+  'safety-ciphers', 'safety-known-failures', 'released', 'guarded-repairs',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */

@@ -102,9 +102,9 @@ test.serial('the reference passes, and the published design and elastickv do not
   }
 });
 
-test.serial('finding N8: the reference skips an entry with a flipped version byte, and loses its write', async (t) => {
+test.serial('finding N8: the reference loses no write to a flipped version byte', async (t) => {
   const scenario =
     { $schema: 'urn:cutcheck:schema:safety-scenario:1', title: 'N8', steps: [], ends: 'bit-flip', offset: 0 };
   writeFileSync(join(home, 'n8.json'), JSON.stringify(scenario));
-  t.regex((await cutcheck('replay', 'n8.json')).text, /Violated "integrity": .* byte 0, and has no value/);
+  t.regex((await cutcheck('replay', 'n8.json')).text, /^nothing failed/m);
 });

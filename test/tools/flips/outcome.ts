@@ -19,11 +19,11 @@ function readBack({ replica }: Member, writes: readonly Write[]): ('found' | 'lo
     .map((write) => unlessRefused(() => read(write)) ?? 'error');
 }
 
-/** What members with the same log must agree on, apart from the registry. */
+/** What members with the same log must agree on, apart from the registry and the digest of the payloads. */
 function replicatedState({ replica }: Member): unknown {
-  const { applied, chain, cutover, keys, sidecar } = replica.state();
+  const { applied, cutover, keys, sidecar } = replica.state();
   const activeKeys = keys.filter(({ active }) => active).map(({ id }) => id);
-  return { applied, chain: Buffer.from(chain), cutover, activeKeys, storage: sidecar?.storage };
+  return { applied, cutover, activeKeys, storage: sidecar?.storage };
 }
 
 function isReadable(write: Write, { stores }: DiskImage): boolean {
@@ -53,5 +53,6 @@ export async function outcomeOf(design: Design, { victim, healthy, writes }: Gro
   if (!agrees) return 'DIVERGENCE';
   // The cutover entry is plaintext, so nothing authenticates the node id and the epoch that it registers.
   if (!registryAgrees) return 'a registry row differs';
+  if (Buffer.compare(victim.replica.chain, healthy.replica.chain) !== 0) return 'DIVERGENCE';
   return reads.includes('error') ? 'a read fails' : 'no effect';
 }
