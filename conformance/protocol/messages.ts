@@ -74,7 +74,7 @@ export const helloReply = z.object({
   wire: z.literal('own').optional()
     .describe('`own`: the log entries of the store have another layout than those of the suite, and the adapter translates them. The suite then accepts any reason for an entry that fails to decrypt.'),
   stateEncrypted: z.boolean().optional()
-    .describe('True: the store encrypts its state too, from the cutover of the log on. The search for plaintext then needs no `sidecar` in `state`.'),
+    .describe('Set this if the store encrypts its state too, from the cutover of the log on. The search for plaintext then needs no `sidecar` in `state`.'),
   exits: z.record(z.string().regex(/^[0-9]{1,3}$/), reason).optional()
     .describe('If your process exits when it refuses to start a node, map each such exit status to its reason. Any other exit counts as a crash.'),
   kit: z.object({

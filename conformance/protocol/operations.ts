@@ -66,16 +66,16 @@ export const DISK_FAULTS = ['file-sync', 'directory-sync'] as const;
 export type DiskFault = (typeof DISK_FAULTS)[number];
 /** How a node is started. */
 export const startOptions = z.object({
-  encryption: z.boolean().optional().describe('False: encryption is off.'),
+  encryption: z.boolean().optional().describe('If false, start with encryption off.'),
   kek: z.enum(['none', 'other']).optional().describe('`none`: no KEK is configured. `other`: start with any KEK but that of `hello`.'),
-  members: z.array(z.string().min(1)).optional().describe('The raft ids of all members of the group, this node among them. Empty: none are known.'),
+  members: z.array(z.string().min(1)).optional().describe('The raft ids of all members of the group, this node among them. An empty list means that the node knows no members.'),
   groups: z.int().min(0).max(64).optional().describe('The number of Raft groups that share the sidecar. The default is 1.'),
 }).meta({ id: 'StartOptions', description: 'Start options. Without them a node starts with encryption on, with the KEK of the run, and without a list of members.' });
 export type StartOptions = z.infer<typeof startOptions>;
 export const openArgs = z.object({
   disk: z.enum(['dir', 'virtual']).describe('With "dir", use real files. With "virtual", give the node a simulated disk, which starts empty and lasts until `reset`.'),
   directory: z.string().describe('The data directory of this node. With "dir" it exists, below `dataRoot`. With "virtual" it is only a name.'),
-  sync: z.boolean().describe('False: the scenario is not about the disk, so the node may skip fsync.'),
+  sync: z.boolean().describe('If false, the scenario does not test durability, so the node may skip fsync.'),
   fails: z.enum(DISK_FAULTS).optional().describe('Make fsync fail on the virtual disk until the node is closed: for every file in the directory of the sidecar ("file-sync"), or for that directory itself ("directory-sync"). Everything else works.'),
   as: startOptions.optional(),
   group: z.string().optional().describe('The Raft group of this replica. It is absent for the first group of a node. Requests for any other group have a `node` such as `n1/b`.'),
@@ -84,7 +84,7 @@ export const appendArgs = z.object({ entries: z.array(logEntry).min(1) }).meta({
 export const commitArgs = z.object({ to: u64 }).meta({ id: 'CommitArgs' });
 export const applyArgs = z.object({
   to: u64.optional().describe('Apply up to this index, but never above the commit index. The default is the commit index.'),
-  step: z.boolean().optional().describe('True: apply entries until one produces a result. Empty `results` mean that nothing is left.'),
+  step: z.boolean().optional().describe('If true, apply entries until one produces a result. Empty `results` mean that nothing is left.'),
 }).meta({ id: 'ApplyArgs' });
 export const crashArmArgs = z.object({
   point: z.string().describe('One of `crashPoints`.'),
