@@ -27,7 +27,7 @@ const CUTCHECK = join(root, 'dist/conformance/cli/main.js');
 const ETCD = join(root, 'conformance/rehearse/examples/go-store');
 const HASHICORP = join(root, 'conformance/adapters/safety/hashicorp');
 const FIXTURES = join(root, 'test/adapters/safety-go');
-const env = { ...process.env, CUTCHECK, GOFLAGS: '-buildvcs=false', GOTOOLCHAIN: 'local' };
+const env = { ...process.env, CUTCHECK };
 const run = (cwd: string, command: string, ...args: string[]) =>
   spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
 
