@@ -44,6 +44,7 @@ import { startGuardMutants } from './start-guards.js';
 import { startMutants } from './start.js';
 import { startUpMutants } from './start-up.js';
 import { storageEnvelopeMutants } from './storage-envelope.js';
+import { storeMistakeMutants } from './store-mistakes.js';
 import { writerRegistryMutants } from './writer-registry.js';
 
 /** @throws Error when an id is used twice: it is what the record of kills and the command line go by */
@@ -98,6 +99,7 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...adminCallMutants,
   ...keyEntryMutants,
   ...incidentMutants,
+  ...storeMistakeMutants,
   ...groupMutants,
   ...catchUpMutants,
   ...logDecidesMutants,
