@@ -103,7 +103,7 @@ var codes = []struct {
 }{
 	{"UNKNOWN", []error{cutcheck.ErrUnknown}},
 	{"INVALID_ARGUMENT", []error{errInvalidRequest}},
-	{"UNAVAILABLE", []error{errCutoverInProgress, errLeaderNotReady, errHoldExpired, errHalted}},
+	{"UNAVAILABLE", []error{errCutoverInProgress, errLeaderNotReady, errHoldExpired, errHalted, errFormNotDue}},
 	{"CANCELLED", []error{context.Canceled}},
 	{"DEADLINE_EXCEEDED", []error{context.DeadlineExceeded}},
 	{"INTERNAL", []error{errStoreFailure, errWriteFailed}},

@@ -11,6 +11,9 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 		return errHalted
 	}
 	e := n.log.at(index)
+	if err := n.checkUndamaged(e); err != nil {
+		return n.halt(err)
+	}
 	payload, ok, err := n.plaintext(e)
 	if err != nil {
 		return n.halt(err)
@@ -23,6 +26,9 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 		if result, err = n.execute(&next, payload); err != nil {
 			return n.halt(err)
 		}
+	}
+	if err := n.checkSidecarAgainst(next); err != nil {
+		return n.halt(err)
 	}
 	if err := n.saveState(next); err != nil {
 		return n.halt(err)

@@ -65,6 +65,9 @@ func (n *node) accept(l *leadership, from source, payload []byte) (*proposal, er
 	if !n.gateOpen(from) {
 		return nil, errCutoverInProgress
 	}
+	if n.repaired && !n.wrap && looksLikeEnvelope(payload) { // repair/stray-envelope-halts
+		return nil, errRequestInvalid
+	}
 	body, key, err := n.wrapIfDue(payload)
 	if err != nil {
 		return nil, err

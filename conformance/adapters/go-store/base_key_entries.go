@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	cutcheck "cutcheck/adapters/go-kit"
@@ -12,9 +13,11 @@ import (
 var (
 	errMalformed      = errors.New("no leader writes such an entry")
 	errConflict       = errors.New("the entry does not fit the keys and the registry")
-	errForeignSidecar = errors.New("the sidecar has the keys of another log: remove it")
+	errForeignSidecar = errors.New("the sidecar has the keys of another log: keep it, and replace this member")
 	errWrongKEK       = errors.New("a key of the entry does not unwrap under the KEK")
 )
+
+const wrappedKeySize = 12 + 32 + 16 // nonce, key, tag
 
 // applier applies one encryption entry to a copy of a node's state, sidecar and keys.
 type applier struct {
@@ -23,7 +26,8 @@ type applier struct {
 	state   state
 	sidecar sidecar
 	keys    keyStore
-	dirty   bool // the sidecar has to be written
+	dirty   bool  // the sidecar has to be written
+	foreign error // a foreign key is in the way, which halts the replica unless the entry is rejected
 }
 
 // dryRun applies the entry at next.Applied without changing the node.
@@ -32,6 +36,9 @@ func (n *node) dryRun(next state, payload []byte) (*applier, error) {
 	a := &applier{node: n, index: next.Applied, state: next, sidecar: n.sidecar, keys: maps.Clone(n.keys)}
 	if err := a.apply(payload); err != nil {
 		return a, because(errApplyRefused, err)
+	}
+	if a.foreign != nil {
+		return a, because(errApplyRefused, a.foreign)
 	}
 	return a, nil
 }
@@ -42,6 +49,17 @@ func (n *node) applyEncryptionEntry(next *state, payload []byte) (result, halt e
 	if n.repaired && errors.Is(refusal, errConflict) { // repair/refuse-before-append
 		next.Rejected = append(next.Rejected, a.index)
 		return refusal, nil
+	}
+	if a.foreign != nil { // stored values may need that key, so nothing is overwritten
+		return nil, refusal
+	}
+	if refusal == nil && a.missesEffect() {
+		lowered := n.sidecar.edit()
+		lowered.Index = a.index - 1
+		if err := n.saveSidecar(lowered); err != nil {
+			return nil, because(errApplyRefused, err)
+		}
+		return n.applyEncryptionEntry(next, payload)
 	}
 	n.keys = a.keys
 	if a.dirty {
@@ -96,7 +114,7 @@ func (a *applier) bootstrap(c *cutcheck.Change) error {
 	}
 	adopted := first && !a.replayed() && a.sidecar.Active != activeKeys{}
 	if adopted && (a.sidecar.Active != active || !a.sidecar.hasWrapped(c.Keys)) {
-		return errForeignSidecar
+		a.foreign = errForeignSidecar
 	}
 	if err := a.load(c.Keys); err != nil {
 		return err
@@ -172,15 +190,32 @@ func (a *applier) load(wrapped []cutcheck.WrappedKey) (err error) {
 	keys := make([][]byte, len(wrapped))
 	for i, key := range wrapped {
 		if keys[i], err = cutcheck.UnwrapKey(a.node.kek, key.Wrapped); err != nil {
-			return errWrongKEK
+			return a.unwrapFailure(wrapped)
 		}
 	}
 	for i, key := range wrapped {
-		if err := a.keys.set(key.ID, keys[i]); err != nil {
+		err := a.keys.set(key.ID, keys[i])
+		if a.node.repaired && errors.Is(err, errKeyRebound) && !a.state.names(key.ID) {
+			a.foreign = errForeignSidecar
+		} else if err != nil {
 			return because(errConflict, err)
 		}
 	}
 	return nil
+}
+
+// unwrapFailure blames the node's KEK only if neither key of the first bootstrap authenticates (repair/foreign-keys).
+// Otherwise the entry is at fault, and every replica rejects it.
+func (a *applier) unwrapFailure(wrapped []cutcheck.WrappedKey) error {
+	isFirstBootstrap := len(wrapped) == len(purposes) && a.active() == activeKeys{}
+	clearsKEK := func(key cutcheck.WrappedKey) bool {
+		_, err := cutcheck.UnwrapKey(a.node.kek, key.Wrapped)
+		return err == nil || len(key.Wrapped) != wrappedKeySize
+	}
+	if isFirstBootstrap && !slices.ContainsFunc(wrapped, clearsKEK) {
+		return errWrongKEK
+	}
+	return because(errConflict, errWrongKEK)
 }
 
 // activate makes a key the active one of its purpose.
@@ -192,6 +227,9 @@ func (a *applier) activate(key cutcheck.WrappedKey, epoch uint16) error {
 		return because(errConflict, errSidecarActivePurpose)
 	}
 	a.state.Active = active
+	if !slices.Contains(a.state.Keys, key.ID) {
+		a.state.Keys = append(slices.Clip(a.state.Keys), key.ID)
+	}
 	if !a.replayed() {
 		a.sidecar = a.sidecar.edit()
 		a.sidecar.Active.set(p, key.ID)

@@ -125,7 +125,13 @@ func (n *node) installSnapshot(args cutcheck.SnapshotInstallArgs) (reply cutchec
 	if err := n.saveState(staged); err != nil {
 		return reply, err
 	}
-	return cutcheck.SnapshotInstallReply{Applied: args.Index}, n.finishInstall()
+	if err := n.finishInstall(); err != nil {
+		return reply, err
+	}
+	if err := n.checkSidecarAgainst(n.state); err != nil {
+		return reply, n.halt(err)
+	}
+	return cutcheck.SnapshotInstallReply{Applied: args.Index}, nil
 }
 
 // finishInstall writes sidecar, log and state from a staged snapshot. After a crash, the next start repeats it.

@@ -31,6 +31,7 @@ type state struct {
 	// What the log has done to the keys, whatever the sidecar says. Only the repairs read it.
 	KeyIndex       uint64 // the last entry that wrote the sidecar
 	Active         activeKeys
+	Keys           []uint32 // every key that has been active
 	Cutover        uint64
 	StorageCutover uint64
 	Rejected       []uint64 // the encryption entries that were refused without a halt
