@@ -1,6 +1,7 @@
 /** Compares how two adapters told the same history, step by step. Behind a first difference others follow from it. */
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../../spec/common/text.js';
+import type { StateMessage } from '../../protocol/operations.js';
 import { kindOf } from '../scenarios/nodes.js';
 import type { Moment } from '../scenarios/played.js';
 import type { OutcomeKind } from '../../suite/scenarios/follow.js';
@@ -8,6 +9,7 @@ import type { Step } from '../../suite/scenarios/schema.js';
 import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';
 import { NodePast } from './node-past.js';
 import type { Told } from './player.js';
+import { KEYS } from './story.js';
 
 /** Where one differs from the other. */
 export interface Difference {
@@ -31,6 +33,12 @@ export interface Difference {
   readonly afterCutover?: true;
   /** The reference finds a member not capable, while its sidecar's applied index is above its last key change. */
   readonly sidecarAhead?: true;
+  /** The step is about a bootstrap after the first: one that replicas would accept, or one that they would reject. */
+  readonly bootstrap?: 'acceptable' | 'rejected';
+  /** The raft epoch of the store's current run. If the store does not report it, that of the reference. */
+  readonly epoch?: number;
+  /** Under `repaired`, the reference's gate is closed for users. */
+  readonly inRepairedBarrier?: boolean;
   /** Of a call of the service. */
   readonly rpc?: string;
   /** The members that lead to it; none: the outcome is another one. */
@@ -60,10 +68,13 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   /** The calls that were unanswered when their node applied the cutover. */
   const openAtCutover = new Set<string>();
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
+  const bootstraps = new Set<string>();
   for (const { number, step } of due.followed) {
     const { on } = step;
     const [mine, other] = [expected.at(number, on), got.at(number, on)];
     copies.take(step, mine);
+    if ('op' in step && step.op === 'propose' && step.source === 'bootstrap') bootstraps.add(step.ticket);
+    const isBootstrap = 'ticket' in step && bootstraps.has(step.ticket ?? '');
     const past = pasts.get(on) ?? new NodePast();
     pasts.set(on, past);
     const rpc = 'call' in step ? rpcs.get(step.call) : undefined;
@@ -94,8 +105,13 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         yield { ...place, raised: true, of: 'state', path: ['epochs', 'raft'], expected: kept, got: raised };
       }
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
+      const context = {
+        ...isBootstrap && repeatedBootstrap(one.moment.states.at(-1)),
+        epoch: Number.isNaN(raised) ? kept : raised,
+        inRepairedBarrier: due.hello.profile === 'repaired' && one.moment.states.at(-1)?.gate?.users === 'closed',
+      };
       for (const found of outcomes(one.answer, there.answer, ownWire)) {
-        yield { ...place, ...afterCutover, ...sidecarAhead, of: 'answer', ...found };
+        yield { ...place, ...afterCutover, ...sidecarAhead, ...context, of: 'answer', ...found };
       }
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
       for (const found of differing(one.state, there.state)) yield { ...place, of: 'state', kind: 'ok', ...found };
@@ -141,6 +157,15 @@ class Copies {
 
 /** A node that starts applies again what it had applied before, at once or later. So the states are compared after the next apply. */
 const isBehind = (one: Members, other: Members): boolean => one['applied'] !== other['applied'] || one['lease_ms'] !== other['lease_ms'];
+
+/** A history's bootstrap names the first two keys, and registers every node with epoch 0. */
+function repeatedBootstrap(state: StateMessage | undefined): Pick<Difference, 'bootstrap'> {
+  const active = (state?.keys ?? []).filter((key) => key.active).map((key) => key.id);
+  if (active.length === 0) return {};
+  const hasFirstKeys = active.every((id) => id === KEYS['storage-1'] || id === KEYS['raft-1']);
+  const hasLaterEpoch = (state?.registry ?? []).some((row) => active.includes(row.dek_id) && row.last_seen > 0);
+  return { bootstrap: hasFirstKeys && !hasLaterEpoch ? 'acceptable' : 'rejected' };
+}
 
 /** NaN if the node does not report its epochs. */
 const raftEpochOf = ({ moment }: Heard): number => moment.states.at(-1)?.epochs?.raft ?? NaN;

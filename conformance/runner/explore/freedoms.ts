@@ -27,8 +27,8 @@ export const FREEDOMS: readonly Freedom[] = [
   { clause: '6E-1/follower-call', holds: ({ path, expected, got }) => path.join() === 'is' && [expected, got].includes('forward') && [expected, got].includes('answer') },
   {
     clause: '6E-1/capability-check',
-    holds: ({ rpc, path, expected, got }) =>
-      rpc === 'GetCapability' && path.join('.') === 'response.local_epoch' && Number(got ?? 0) <= Number(expected),
+    holds: ({ rpc, path, epoch, got }) =>
+      rpc === 'GetCapability' && path.join('.') === 'response.local_epoch' && Number(got ?? 0) === epoch,
   },
   // The design document does not have the fields of repair/bound-evidence.
   {
@@ -52,6 +52,27 @@ export const FREEDOMS: readonly Freedom[] = [
       && ((expected === 'unknown' && got === 'applied') || (expected === 'UNKNOWN' && got === 'OK')),
   },
   { clause: 'repair/refuse-before-append', holds: eitherOf('leader-not-ready', 'key-change-pending') },
+  // The reference refuses every repeated bootstrap at the append. A leader may refuse it earlier, or append a valid one.
+  {
+    clause: 'repair/refuse-before-append', parts: true,
+    holds: ({ bootstrap, op, got }) => bootstrap !== undefined && op === 'propose' && names(got, 'apply-refused'),
+  },
+  {
+    clause: 'repair/refuse-before-append', parts: true,
+    holds: ({ bootstrap, expected, got }) =>
+      bootstrap === 'acceptable' && names(expected, 'apply-refused') && okOf(got) !== undefined,
+  },
+  // During the barrier, an admin call may wait or be refused where the reference proposes its entry.
+  {
+    clause: 'repair/gate', parts: true,
+    holds: ({ inRepairedBarrier, path, expected }) =>
+      inRepairedBarrier === true && path.join() === 'is' && expected === 'ticket',
+  },
+  // A leader without keys may wait for an unapplied key entry, where the reference refuses to add a member.
+  {
+    clause: 'repair/bound-evidence', parts: true,
+    holds: ({ pending, op, expected, got }) => pending && op === 'members.add' && expected === 'answer' && got === 'waits',
+  },
   // A start that only one of them makes also takes epochs.
   { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
   { clause: 'base/older-state', holds: ({ older }) => older === true },

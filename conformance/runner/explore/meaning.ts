@@ -75,7 +75,9 @@ const byName = <Item>(items: readonly Item[] | undefined, name: (item: Item) => 
 export function standingOf(state: StateMessage, tickets: ReadonlyMap<string, string>): Members {
   const { halted, keys, registry, sidecar, log } = state;
   return {
-    ...picked(state, ['applied', 'cutover', 'wrap', 'gate', 'role', 'lease_ms']),
+    ...picked(state, ['applied', 'cutover', 'gate', 'role', 'lease_ms']),
+    // A halted replica proposes nothing, so its wrap switch has no effect.
+    ...(halted ?? null) === null && picked(state, ['wrap']),
     ...halted !== undefined && { halted: halted !== null },
     sidecar: sidecar === null ? null : picked(sidecar, ['index', 'cutover', 'storage', 'storage_cutover']), log: picked(log, ['last']),
     keys: byName(keys, ({ id }) => `${id}`, ['purpose', 'loaded', 'active']),
