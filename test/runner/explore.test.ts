@@ -8,7 +8,7 @@ import { serve } from '../../conformance/adapters/serve.js';
 import { referenceAdapter } from '../../conformance/adapters/reference/adapter.js';
 import { Able } from '../../conformance/runner/explore/able.js';
 import { explore, glance, type Explored } from '../../conformance/runner/explore/explore.js';
-import { FREEDOMS } from '../../conformance/runner/explore/freedoms.js';
+import { FREEDOMS, isFree, partsBehind } from '../../conformance/runner/explore/freedoms.js';
 import { Player } from '../../conformance/runner/explore/player.js';
 import { isSound } from '../../conformance/runner/explore/written.js';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -91,7 +91,30 @@ test('what the spec leaves open stands beside its clause, and the comparison kno
   for (const clause of known) t.true(clauses[clause].free.length + clauses[clause].choices.length > 0, `${clause} leaves nothing open`);
   // What is no vector shows in histories.
   const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
-  t.deepEqual(open.filter((id) => !known.some((one) => one === id)), []);
+  // No history damages an entry, or a field of a sidecar.
+  const needDamage = ['repair/damaged-header-halts', 'repair/log-decides', 'repair/stray-envelope-halts'];
+  t.deepEqual(open.filter((id) => !known.some((one) => one === id)).sort(), needDamage);
+});
+
+const ANSWER = { step: 1, on: 'n1', of: 'answer', kind: 'ok', pending: false } as const;
+
+test('a member may report its current epoch in place of the next, and no lower one', (t) => {
+  const report = { ...ANSWER, op: 'admin', rpc: 'GetCapability', path: ['response', 'local_epoch'], expected: 3 };
+  t.deepEqual([undefined, 1, 2, 4].filter((got) => isFree({ ...report, epoch: 2, got })), [2]);
+});
+
+test('a leader may append a repeated bootstrap only if replicas accept it', (t) => {
+  const admit = { ...ANSWER, op: 'admit', path: [], expected: { refused: { reasons: ['apply-refused'] } } };
+  t.true(partsBehind({ ...admit, got: { ok: {} }, bootstrap: 'acceptable' }));
+  t.false(partsBehind({ ...admit, got: { ok: {} }, bootstrap: 'rejected' }));
+});
+
+test('a history in which the published design breaks an invariant is saved as a scenario that loads', async (t) => {
+  const player = new Player({ command: baseCommand('proposal'), start, profile: 'proposal', seed: '5e1f02', slow: 20 });
+  const due = await player.draw(5, new Able({ ...await player.hello(), caps: [] }));
+  await player.end();
+  t.true(due.broken.size > 0);
+  t.true(isSound(due, { kind: 'none', breaks: null, difference: null }));
 });
 
 test('a step with "if" counts a call of the service from its beginning', async (t) => {

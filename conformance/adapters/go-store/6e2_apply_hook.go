@@ -27,7 +27,7 @@ func (n *node) Apply(index uint64, give cutcheck.Give) error {
 			return n.halt(err)
 		}
 	}
-	if err := n.checkSidecarAgainst(next); err != nil {
+	if err := n.sidecar.checkAgainst(next); n.repaired && err != nil {
 		return n.halt(err)
 	}
 	if err := n.saveState(next); err != nil {

@@ -125,13 +125,7 @@ func (n *node) installSnapshot(args cutcheck.SnapshotInstallArgs) (reply cutchec
 	if err := n.saveState(staged); err != nil {
 		return reply, err
 	}
-	if err := n.finishInstall(); err != nil {
-		return reply, err
-	}
-	if err := n.checkSidecarAgainst(n.state); err != nil {
-		return reply, n.halt(err)
-	}
-	return cutcheck.SnapshotInstallReply{Applied: args.Index}, nil
+	return cutcheck.SnapshotInstallReply{Applied: args.Index}, n.finishInstall()
 }
 
 // finishInstall writes sidecar, log and state from a staged snapshot. After a crash, the next start repeats it.
@@ -147,6 +141,7 @@ func (n *node) finishInstall() error {
 		}
 		if n.repaired {
 			n.adopt(&next, s.State)
+			n.takeEpochsOfNewKeys(next)
 			n.wrap = next.Cutover != 0
 		}
 		if err := n.saveSidecar(next); err != nil {

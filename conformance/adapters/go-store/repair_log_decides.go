@@ -12,7 +12,7 @@ func (n *node) checkSidecarAgainstLog() error {
 	if !n.cutoverConfirmed() {
 		return staleSidecar(fmt.Errorf("%w: the log has no cutover at %d", errCutoverDivergence, n.sidecar.Cutover))
 	}
-	return n.checkSidecarAgainst(n.state)
+	return n.sidecar.checkAgainst(n.state)
 }
 
 func (n *node) cutoverConfirmed() bool {
@@ -33,19 +33,16 @@ func (n *node) payloadAt(index uint64) []byte {
 	return payload
 }
 
-// checkSidecarAgainst finds the contradictions 2 and 3. It also runs after each entry and each snapshot (5).
-func (n *node) checkSidecarAgainst(s state) error {
-	if !n.repaired {
-		return nil
-	}
-	ahead := n.sidecar.Index > s.Applied
+// checkAgainst finds the contradictions 2 and 3. It also runs for each entry and each snapshot (5).
+func (s sidecar) checkAgainst(replicated state) error {
+	ahead := s.Index > replicated.Applied
 	for _, p := range purposes {
-		inLog, inSidecar := s.Active.of(p), n.sidecar.Active.of(p)
-		if inLog != 0 && inSidecar != inLog && (inSidecar == 0 || !ahead) {
-			return staleSidecar(fmt.Errorf("%w: active %s key: expected %d, got %d", errCutoverDivergence, p, inLog, inSidecar))
+		expected, got := replicated.Active.of(p), s.Active.of(p)
+		if expected != 0 && got != expected && (got == 0 || !ahead) {
+			return staleSidecar(fmt.Errorf("%w: %s key: expected %d, got %d", errCutoverDivergence, p, expected, got))
 		}
 	}
-	if s.StorageCutover != 0 && !n.sidecar.StorageActive {
+	if replicated.StorageCutover != 0 && !s.StorageActive {
 		return staleSidecar(fmt.Errorf("%w: the log has turned the storage envelope on", errCutoverDivergence))
 	}
 	return nil

@@ -1,6 +1,8 @@
 /** A history with what was found in it, as a scenario that every user can run: the reference passes it, and the store fails. */
 import { InputError } from '../../../spec/common/errors.js';
 import { scenarioText } from '../../suite/scenarios/text.js';
+import { expandScenario } from '../../suite/scenarios/expand.js';
+import { unnatural } from '../../suite/scenarios/facts.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import { readScenario } from '../../suite/scenarios/load.js';
 import type { ScenarioCheckSpec, ScenarioFile, Step, WrittenStep } from '../../suite/scenarios/schema.js';
@@ -20,11 +22,15 @@ export function written(name: string, title: string, due: Told, finding: Finding
   const needs = needsOf(scenarioOf(due.history));
   const file: ScenarioFile = {
     $schema: 'urn:cutcheck:schema:scenario:1', id: `${FOLDER}/${name}`, title, level, since: '0.1.0', ...needs.length > 0 && { needs: [...needs] },
-    ...due.broken.size > 0 && { suspends: [...due.broken.keys()] },
+    ...due.broken.size > 0 && hasDamage(due) && { suspends: [...due.broken.keys()] },
     keys: Object.fromEntries(Object.entries(KEYS).filter(([key]) => used.includes(`"${key}"`))), ...Object.keys(entries).length > 0 && { entries }, steps: [...together(steps)],
   };
   return renumbered(scenarioText(file));
 }
+
+/** Only damage may suspend an invariant. Under `proposal` the reference also breaks some without it. */
+const hasDamage = ({ history }: Told): boolean =>
+  unnatural(expandScenario(scenarioOf(history), { kek: Buffer.alloc(32) })).length > 0;
 
 /** Whether the lint takes it. */
 export function isSound(due: Told, finding: Finding): boolean {
