@@ -46,7 +46,7 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
       {
         number: '4', subject: 'recording the cutover index in the sidecar',
         clauses: ['6E-1/cutover-recorded', '6E-1/first-cutover-wins', '6E-1/stale-key-no-op', 'base/sidecar-u64'],
-        repairs: ['repair/snapshot-adoption', 'repair/groups'],
+        repairs: ['repair/snapshot-adoption', 'repair/groups', 'repair/log-decides'],
       },
       {
         number: '6.1', subject: 'required tests', listsTests: true,
@@ -77,6 +77,7 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
           '6E-2/decode-first', '6E-2/undecodable-entry-skipped', '6E-2/unwrap-failure-halts',
           '6E-2/membership-entry-plain', '6E-2/ordinary-error-advances', '6E-2/replay-from-applied',
         ],
+        repairs: ['repair/damaged-header-halts', 'repair/stray-envelope-halts'],
       },
       { number: '3.2', subject: 'unwrap, wrap and barrier ship together', clauses: clausesOf('6E-2') },
       {

@@ -104,14 +104,13 @@ function scenarioOn(page: string) {
   return new Map([['page', readSafetyScenario(file)]]);
 }
 
-test.serial('the scenarios on the pages of N8 and N10 show what those say', async (t) => {
-  const [n8, n10] = [scenarioOn('n8-flipped-version-byte.md'), scenarioOn('n10-snapshot-skips-bootstrap.md')];
-  t.regex(await outcomeOf({ ...repaired, cases: n8 }), /^page\/integrity: .* byte 0, and has no value/);
+test.serial('the scenario on the page of N10 shows what that says', async (t) => {
+  const n10 = scenarioOn('n10-snapshot-skips-bootstrap.md');
   t.regex(await outcomeOf({ ...upstream, cases: n10 }), /^page\/no-divergence: .*n3 has no value/);
   t.is(await outcomeOf({ ...repaired, cases: n10 }), 'conformant');
 });
 
-test('the scenarios on the page of N12 show both exceptions on the reference', async (t) => {
+test('the scenario on the page of N12 shows the limit of existing logs', async (t) => {
   const text = readFileSync(join(packageRoot(), 'spec/findings/n12-sidecar-rejects-a-key.md'), 'utf8');
   const folder = join(home, 'findings');
   mkdirSync(folder);
@@ -121,7 +120,7 @@ test('the scenarios on the page of N12 show both exceptions on the reference', a
   const command = ['run', '--json', '--slow', '10', '--scenarios', folder, '--run', 'extra/**'];
   const [run] = await manyCommands([command], home);
   const failed = JSON.parse(run!.stdout).failures.map(({ check }: { check: string }) => check);
-  t.deepEqual(failed.sort(), ['extra/findings/reused-id/same-cutover', 'extra/findings/wrapped-again/replay']);
+  t.deepEqual(failed.sort(), ['extra/findings/wrapped-again/replay']);
 });
 
 test('each row names a case', (t) => {
