@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ROWS } from '../../../conformance/runner/report/events.js';
 import type { MilestoneRow } from '../../../conformance/runner/report/schema.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
+import { readSurvivors, SURVIVORS_FILE, type SurvivorList } from '../mutate/example/survivors.js';
 import { casesIn, isUnexplained, type Digest } from './digest.js';
 import { readStores, SEVERITIES, STORES, type Finding, type Impact, type Store } from './manifest.js';
 import { bullets, linkTo, pageOf, plain, table, wrapped } from './markdown.js';
@@ -29,6 +30,20 @@ function milestoneTable({ results }: Stage6ERecord): string {
     ]),
     ['verdict', ...results.map(({ verdict, profile }) => `${verdict}, profile \`${profile}\``)],
   ]);
+}
+
+function mutationBlocks({ mutations, survivors }: SurvivorList): string[] {
+  const hidden = survivors.filter(({ needs }) => needs !== undefined).length;
+  return [
+    '### Mutation score',
+    paragraph(`The suite kills **${mutations - survivors.length} of ${mutations} mutations** of the TypeScript`,
+      "example's modules for Stage 6E. `npm run mutate -- example` makes one mistake at a time: it drops a condition",
+      'or a statement, or changes the boundary or direction of a comparison. It then runs the scenario checks that',
+      '`proposal` requires, without vectors, random histories or `--crash`.'),
+    paragraph(`Of the survivors, ${survivors.length - hidden} violate no clause of that profile, and ${hidden} would`,
+      `show only with a capability that the example lacks. \`${SURVIVORS_FILE}\` has the reasons, which are`,
+      'model-labelled. Some checks were written for these very mutations, so expect a lower score on another store.'),
+  ];
 }
 
 function stage6EBlocks(record: Stage6ERecord | null): string[] {
@@ -173,6 +188,7 @@ export function resultsPage(stores: readonly Store[], stage6E: Stage6ERecord | n
   return pageOf([
     `<!-- Made by "npm run generate" from the manifests and records in ${STORES}. -->\n# Results`,
     ...stage6EBlocks(stage6E),
+    ...mutationBlocks(readSurvivors()),
     ...bugTableBlocks(bugs),
     ...bugs.flatMap(findingBlocks),
     ...otherFindingBlocks(entries),
