@@ -6,6 +6,7 @@ import { aeadEnvelopeMutants } from './aead-envelope.js';
 import { appendRuleMutants } from './append-rule.js';
 import { applyHookMutants } from './apply-hook.js';
 import { barrierMutants } from './barrier.js';
+import { boundaryMutants } from './boundaries.js';
 import { callerMutants } from './callers.js';
 import { catchUpMutants } from './catch-up.js';
 import { logDecidesMutants } from './log-decides.js';
@@ -100,6 +101,7 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...keyEntryMutants,
   ...incidentMutants,
   ...storeMistakeMutants,
+  ...boundaryMutants,
   ...groupMutants,
   ...catchUpMutants,
   ...logDecidesMutants,
