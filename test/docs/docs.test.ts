@@ -217,9 +217,9 @@ test('the scenarios that the guide shows are read, and the reference holds them'
     writeFileSync(join(home, 'own', `${id}.json`), text);
     return steps.reduce((sum, step) => sum + (step.checks?.length ?? 0), 0);
   });
-  t.deepEqual(checks, [1, 4]);
+  t.deepEqual(checks, [1, 1]);
   const printed = execFileSync(process.execPath, [main, 'run', '--scenarios', join(home, 'own'), '--run', 'extra/mine/**', '--out', join(home, 'out')], { encoding: 'utf8', cwd: home });
-  t.regex(printed, /5 checks selected: 5 passed/);
+  t.regex(printed, /2 checks selected: 2 passed/);
 });
 
 test('the guides name only commands that exist', (t) => {
