@@ -67,6 +67,13 @@ const epochs = edited({ format }, [
     ['node/load-epochs', 'if (isAbove)', 'if (isAbove && row.lastSeen >= epochs[purpose])']],
 ]);
 
+const registrations = edited({ format, base: 'proposal' }, [
+  ['any-later-row-registers', '6E-2/writer-registered', 'counts any row in its place, from its epoch on, as its own',
+    ['node/sealing', 'if (fullNodeId === this.#parts.nodeId &&',
+      'if (((fullNodeId ^ this.#parts.nodeId) & 0xffffn) === 0n &&'],
+    ['node/sealing', 'registered(dekId, localEpoch)', 'registered(dekId, Math.min(localEpoch, this.#epochs.raft))']],
+]);
+
 const calls = edited({ format }, [
   ['request-before-leader', '6E-1/admin-checks', 'refuses a request without a proposer before it checks that it leads',
     ['6E-1/admin-service', 'ADMIN_RPCS[rpc].leader', 'ADMIN_RPCS[rpc].leader && request.proposerNodeId !== 0n']],
@@ -110,4 +117,4 @@ const entries = edited({ format }, [
     adoption('recorded <= index &&', 'recorded < index &&')],
 ]);
 
-export const boundaryMutants = [...guards, ...epochs, ...calls, ...entries];
+export const boundaryMutants = [...guards, ...epochs, ...registrations, ...calls, ...entries];
