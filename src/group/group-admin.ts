@@ -11,6 +11,7 @@ import { equal } from '../base/bytes.js';
 import { refusalIn, refuse } from '../base/errors.js';
 import { deriveNodeId } from '../base/ids.js';
 import type { Admin } from '../node/admin-node.js';
+import { withResyncRemedy } from '../repair/foreign-keys.js';
 import { withCapabilityReason } from './capability-reasons.js';
 import { changeMember, type GroupChange } from './group-members.js';
 import type { MemberLoop } from './member-loop.js';
@@ -74,7 +75,11 @@ export class GroupAdmin {
     if (listed.is === 'response' && await this.#hasKeys(listed.response.wrappedDeksById)) return;
     gone.throwIfAborted();
     const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, gone);
-    if (answer.is === 'response') return await loop.run(() => admin.resync(answer.response));
+    if (answer.is === 'response') {
+      return await loop.run(() => admin.resync(answer.response)).catch((error: unknown) => {
+        throw withResyncRemedy(refusalIn(error));
+      });
+    }
     refuse('snapshot-key-missing', {
       clause: 'repair/keys-first', field: `keys of ${leader}`, expected: 'all of them', got: `none: ${answer.message}`,
     });

@@ -13,6 +13,8 @@ import { WRAPPED_LENGTH } from '../base/kek.js';
 import { KeyStore } from '../base/key-store.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 
+const FOREIGN_KEY = `The sidecar has a key of another log. ${REPLACE_MEMBER}`;
+
 /**
  * The loaded keys that the log has named: the active ones, and those with a registry row.
  *
@@ -67,5 +69,13 @@ export function withForeignKeyRemedy(refusal: Refusal, parts: ApplierParts, payl
   if (hasForeignKek(parts, payload)) return refusal.remediedBy('Start this node with the KEK of its cluster');
   const isAtBootstrap = refusal.clause === 'base/apply-bootstrap' && hasAdoptedKeys(parts);
   if (!isAtBootstrap && refusal.reason !== 'key-id-rebound') return refusal;
-  return refusal.remediedBy(`The sidecar has a key of another log. ${REPLACE_MEMBER}`);
+  return refusal.remediedBy(FOREIGN_KEY);
 }
+
+/**
+ * The refusal of a leader's keys, with the remedy if a foreign key has the id of one of them.
+ *
+ * @clause repair/foreign-keys
+ */
+export const withResyncRemedy = (refusal: Refusal): Refusal =>
+  refusal.reason === 'key-id-rebound' ? refusal.remediedBy(FOREIGN_KEY) : refusal;

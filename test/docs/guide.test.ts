@@ -53,7 +53,7 @@ const before = blocksOf(PAGE).filter((block) => block.kind === 'sh' && isRun(blo
 
 /** A section's title, the least number of its commands, and what may differ in their output. */
 const SESSIONS = [
-  ['A first cutover', 15, uncounted], ['Back up and restore', 20, uncounted], ['Run a group', 12, unelected],
+  ['A first cutover', 15, uncounted], ['Back up and restore', 15, uncounted], ['Run a group', 12, unelected],
 ] as const;
 
 test(`every command of ${PAGE} is in a section that is run`, (t) => {

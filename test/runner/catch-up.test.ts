@@ -56,12 +56,11 @@ test('a wrong chain in a history is explained by its first wrong entry', async (
   t.regex(glanced?.found[0]?.first.finding.breaks?.expected ?? '', /"[^"]+" at \d+, the first entry that differs$/);
 });
 
-test('the reference installs a snapshot without a key that the log has rotated back from (N7), and I16 exempts that', async (t) => {
+test('I16 notices a snapshot that is installed without a key that the log has rotated back from (N7)', async (t) => {
   const loaded = loadSuite().scenarios.find(({ scenario }) => scenario.id === 'catch-up/rotated-back');
   if (loaded === undefined) return t.fail('no scenario catch-up/rotated-back');
-  const scenario = { ...loaded.scenario, steps: loaded.scenario.steps.filter((step) => !('op' in step && step.op === 'sidecar.resync')) };
-  const suite = { checks: [], scenarios: [{ ...loaded, scenario }], scenarioChecks: scenarioChecks(scenario), invariantChecks: invariantChecks([scenario]) };
-  const { verdicts } = await verdictsOf(baseCommand('repaired'), suite, { start, slow: 100 });
-  t.deepEqual(verdicts.filter(({ verdict }) => verdict !== 'passed').map(({ check }) => check), ['catch-up/rotated-back/resync-brings-the-key']);
-  t.true(verdicts.some(({ check }) => check.startsWith('invariants/i16')));
+  const { scenario } = loaded;
+  const suite = { checks: [], scenarios: [loaded], scenarioChecks: scenarioChecks(scenario), invariantChecks: invariantChecks([scenario]) };
+  const { verdicts } = await verdictsOf(mutantCommand('without-registry-names-keys'), suite, { start, slow: 100 });
+  t.deepEqual(verdicts.filter(({ verdict }) => verdict !== 'passed').map(({ check }) => check), ['invariants/i16-install-equals-apply']);
 });

@@ -4,7 +4,7 @@ import { edited, type Edit } from './edit.js';
 const confirm = (text: string, instead: string): Edit => ['repair/log-decides', text, instead];
 const calls = (text: string, instead: string): Edit => ['6E-1/admin-entries', text, instead];
 
-export const logDecidesMutants = edited({ format: 'scenarios' }, [
+const ofRepaired = edited({ format: 'scenarios' }, [
   // A damaged sidecar
   ['active-keys-believed', 'repair/log-decides', 'does not compare the active keys of its sidecar with the log',
     confirm('inLog !== 0 && !agrees', 'false')],
@@ -46,3 +46,13 @@ export const logDecidesMutants = edited({ format: 'scenarios' }, [
   ['overtaken-call-is-final', '6E-1/admin-codes', 'answers FAILED_PRECONDITION to a call that the cutover overtook',
     ['6E-1/admin-answers', 'marks.length > 0', "marks.length > 0 || reason === 'form-not-due'"]],
 ]);
+
+const ofProposal = edited({ format: 'scenarios', base: 'proposal' }, [
+  ['proposal-halts-at-envelope', '6E-2/ordinary-error-advances', 'halts at a stray envelope in the published design',
+    ['6E-2/apply-hook', 'const { proposal, payload } = opened;', `const { proposal, payload } = opened;
+      if (payload[0] === 1 && payload[1] === 0) {
+        return { outcome: 'halt', refusal: new Refusal('cutover-divergence', {}), payload: null };
+      }`]],
+]);
+
+export const logDecidesMutants = [...ofRepaired, ...ofProposal];

@@ -1,0 +1,58 @@
+/** What scenarios cannot show of spec/repair/log-decides.md: remedies, free choices, and data of earlier versions. */
+import test from 'ava';
+import { withoutUnmodelledRules } from '../../../conformance/adapters/reference/designs/unmodelled-rules.js';
+import { Kek } from '../../../src/base/kek.js';
+import { sidecarAtPath } from '../../../src/base/sidecar-file.js';
+import { Leader } from '../../../src/node/leader.js';
+import { repairedRules } from '../../../src/node/rules.js';
+import { nodeAead } from '../../../src/ports/aead-node.js';
+import {
+  applied, bootstrap, cutover, logOf, machine, NEXT, opened, operations, refused, request, rotation, sound, wrapped,
+} from '../../support/replica-logs.js';
+
+const SIDECAR = '/n1/encryption/keys.json';
+
+test('a member with the KEK of another cluster halts at the bootstrap, and names the remedy', async (t) => {
+  const replica = await opened(machine().ports, sound, new Kek(nodeAead, 'other', Buffer.alloc(32, 1)));
+  t.is(await applied(replica, logOf([bootstrap(), request('a')])), '1 halt apply-refused');
+  t.regex(replica.halted?.refusal.message ?? '', /Start this node with the KEK of its cluster$/);
+});
+
+test('a halt at a foreign key names the remedy, and keeps that key', async (t) => {
+  const { ports } = machine();
+  const log = logOf([bootstrap(), rotation(0x01, NEXT, 2)]);
+  const first = await opened(ports);
+  await applied(first, log.slice(0, 1));
+  await first.close();
+  const sidecar = sidecarAtPath(ports.files, SIDECAR);
+  const state = sidecar.read()!;
+  const foreign = { ...state.keys!.get('8')!, wrapped: wrapped(99) };
+  sidecar.write({ ...state, keys: new Map(state.keys).set(`${NEXT}`, foreign) });
+
+  const replica = await opened(ports);
+  t.is(await applied(replica, log), '2 halt key-id-rebound+apply-refused');
+  t.regex(replica.halted?.refusal.message ?? '', /a key of another log\. Keep the directory/);
+  t.deepEqual([...sidecar.read()!.keys!.get(`${NEXT}`)!.wrapped!], [...foreign.wrapped]);
+});
+
+test('a stray envelope that an earlier version has applied does not halt the replica', async (t) => {
+  const { ports } = machine();
+  // The membership entry makes the replay pass all later entries through the apply hook.
+  const log = logOf([bootstrap(), 'membership', { sealed: request('stray') }, cutover()]);
+  const earlier = await opened(ports, operations({ ...repairedRules, ...withoutUnmodelledRules }));
+  await applied(earlier, log.slice(0, 3));
+  await earlier.close();
+  t.is(await applied(await opened(ports), log), '2 drop, 3 drop, 4 apply');
+});
+
+test('a leader refuses a repeated bootstrap and a reserved opcode, and appends neither', async (t) => {
+  const replica = await opened(machine().ports);
+  await applied(replica, logOf([bootstrap()]));
+  const leader = await Leader.open(sound, replica);
+  const { index } = await leader.lead(2n);
+  replica.commit(index);
+  await replica.apply();
+  await refused(t, () => leader.place('bootstrap', bootstrap()), 'apply-refused');
+  await refused(t, () => leader.place('client-write', Uint8Array.of(0x06, 0x00)), 'request-invalid');
+  t.is(leader.place('client-write', request('a')).index, index + 1n as typeof index);
+});
