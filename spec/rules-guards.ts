@@ -71,7 +71,7 @@ export const guardRules = {
   },
   'open-then-classify': {
     wrong: 'looks for key changes in the log without unwrapping the entries',
-    clause: 'repair/open-then-classify', holes: ['H13b'], seam: 'opensBeforeClassifying', beside: ['checkSidecarPlace'], base: 'repaired', level: 'L1', property: 'I9',
+    clause: 'repair/open-then-classify', holes: ['H13b'], seam: 'opensBeforeClassifying', beside: ['checkSidecarPlace', 'confirmsSidecar'], base: 'repaired', level: 'L1', property: 'I9',
     check: { id: 'holes/h13b/missed-rotation-is-seen', outcome: 'ok', reasons: [] },
     models: ONE_START,
   },

@@ -173,7 +173,7 @@ export const leaderRules = {
   },
   'snap-needs-keys': {
     wrong: 'installs a snapshot without the keys for later entries',
-    clause: 'repair/snapshot-adoption', holes: ['H16'], seam: 'checkSnapshotKeys', beside: ['sidecarAfterInstall'], base: 'repaired', level: 'L2', property: 'I9',
+    clause: 'repair/snapshot-adoption', holes: ['H16'], seam: 'checkSnapshotKeys', beside: ['sidecarAfterInstall', 'needsRegistryKeys'], base: 'repaired', level: 'L2', property: 'I9',
     check: { id: 'snapshot/keys-missing/refused-without-keys', outcome: 'ok', reasons: [] },
     models: keys('I9', FOLLOWS),
   },
@@ -270,7 +270,7 @@ export const leaderRules = {
   },
   'no-early-index': {
     wrong: 'starts although plaintext entries are above the recorded cutover',
-    clause: 'repair/no-early-index', holes: ['H25'], seam: 'refusesEarlyIndex', base: 'repaired', level: 'L2', property: 'I2',
+    clause: 'repair/no-early-index', holes: ['H25'], seam: 'refusesEarlyIndex', beside: ['confirmsSidecar'], base: 'repaired', level: 'L2', property: 'I2',
     check: { id: 'milestones/data-of-6e-1-alone/refused-with-a-reason', outcome: 'ok', reasons: [] },
     models: { model: 'cutover', property: 'I2', bound: { deaths: 1 }, alone: true, constants: { Data: '6E-1' } },
   },

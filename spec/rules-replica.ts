@@ -33,7 +33,7 @@ export const replicaRules = {
   },
   'unwrap-failure-halts': {
     wrong: 'skips an entry that does not unwrap, and counts it as applied',
-    clause: '6E-2/unwrap-failure-halts', holes: [], seam: 'onUnwrapFailure', base: 'repaired', level: 'L1', property: 'I13',
+    clause: '6E-2/unwrap-failure-halts', holes: [], seam: 'onUnwrapFailure', beside: ['strayEnvelope'], base: 'repaired', level: 'L1', property: 'I13',
     check: { id: 'halt/what-does-not-open/flipped-tag', outcome: 'ok', reasons: [] },
     models: dispatch('I13', 'damaged'),
   },
@@ -152,19 +152,19 @@ export const replicaRules = {
   },
   'log-identity-checked': {
     wrong: 'starts with any combination of log and sidecar',
-    clause: 'repair/log-identity', holes: ['H11'], seam: 'logIdentity', base: 'repaired', level: 'L1', property: 'I13',
+    clause: 'repair/log-identity', holes: ['H11'], seam: 'logIdentity', beside: ['confirmsSidecar'], base: 'repaired', level: 'L1', property: 'I13',
     check: { id: 'identity/sidecar-and-log/new-log', outcome: 'ok', reasons: [] },
     models: ONE_LOG,
   },
   'log-identity-not-adopted-late': {
     wrong: 'creates a new identity for a log without one, although a cutover is recorded',
-    clause: 'repair/log-identity', holes: ['H11'], seam: 'logIdentity', base: 'repaired', level: 'L1', property: 'I8',
+    clause: 'repair/log-identity', holes: ['H11'], seam: 'logIdentity', beside: ['confirmsSidecar'], base: 'repaired', level: 'L1', property: 'I8',
     check: { id: 'identity/identity-file/both-gone-behind-a-cutover', outcome: 'ok', reasons: [] },
     models: ONE_LOG,
   },
   'sidecar-in-place': {
     wrong: 'starts with a sidecar that is older than its store',
-    clause: 'repair/sidecar-in-place', holes: ['H11'], seam: 'checkSidecarPlace', beside: ['checkSidecarLag'], base: 'repaired', level: 'L1', property: 'I8',
+    clause: 'repair/sidecar-in-place', holes: ['H11'], seam: 'checkSidecarPlace', beside: ['checkSidecarLag', 'confirmsSidecar'], base: 'repaired', level: 'L1', property: 'I8',
     check: { id: 'identity/older-sidecar/of-before-the-cutover', outcome: 'ok', reasons: [] },
     models: ONE_LOG,
   },

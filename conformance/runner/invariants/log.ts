@@ -8,7 +8,7 @@
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { markersOf } from './places.js';
-import type { Found, Seen, Watcher } from './watched.js';
+import { resultsOf, type Found, type Seen, type Watcher } from './watched.js';
 
 /** A call of the cutover, by the name that it has in the scenario. */
 interface Call { readonly entries: Standing[]; notAppended: boolean }
@@ -23,6 +23,8 @@ export class LogWatch implements Watcher {
   readonly #encrypted = new Map<string, Standing>();
   /** The entries whose nonce was looked at: most of a log is there at each step. */
   readonly #seen = new WeakSet<Standing>();
+  /** By index, whether every replica that has applied the entry has rejected it. Then it takes no effect. */
+  readonly #rejected = new Map<bigint, boolean>();
 
   see({ moment, step, watched, found }: Seen): void {
     const { op, outcome, made, before, log, commit } = moment;
@@ -36,6 +38,10 @@ export class LogWatch implements Watcher {
     }
     for (const entry of [...made === null ? [] : [made], ...log ?? []]) if (!this.#seen.has(entry)) this.#nonce(entry, found);
     if (log !== null) this.#commit(log, commit, found);
+    for (const result of resultsOf(moment).filter((one) => one.outcome === 'apply')) {
+      const index = BigInt(result.index);
+      this.#rejected.set(index, result.refused !== undefined && this.#rejected.get(index) !== false);
+    }
     this.#never(log, found);
   }
 
@@ -69,7 +75,8 @@ export class LogWatch implements Watcher {
     for (const [name, { entries, notAppended }] of this.#calls) {
       if (!notAppended) continue;
       const there = entries.find((entry) => sameEntry(this.#committed.get(entry.index), entry) && log !== null && markersOf(log).some((marker) => marker.index === entry.index));
-      if (there !== undefined) found('I12', `no committed entry of the call "${name}", which was answered with "not appended"`, `"${there.entry}" is committed at ${there.index}`);
+      if (there === undefined || this.#rejected.get(there.index) === true) continue;
+      found('I12', `no committed entry of the call "${name}", which was answered with "not appended"`, `"${there.entry}" is committed at ${there.index}`);
     }
   }
 

@@ -33,7 +33,9 @@ export const keyEntryMutants = edited({ format: 'scenarios' }, [
   ['snapshot-before-its-keys', 'repair/keys-first', 'installs a snapshot without the keys for later entries',
     ['node/snapshots', 'design.checkSnapshotKeys(read.body.keys.active, keys?.ids() ?? []);', ''],
     ['node/snapshots', 'design.sidecarAfterInstall(before, { cutover, keys: body.keys, mark: body.sidecarMark, epochs })', 'before']],
-  ['keys-for-no-purpose', 'repair/keys-first', 'gives another node its keys without their purposes', ['6E-1/admin-reads', 'purposesById: new Map(keys.map(', 'purposesById: new Map([].map(']],
+  ['keys-for-no-purpose', 'repair/keys-first', 'gives another node its keys without their purposes', ['6E-1/admin-reads', 'purposesById: new Map(keys.map(', 'purposesById: new Map([].map('],
+    // An install would correct the purposes of the active keys.
+    ['repair/snapshot-adoption', '...entry, purpose,', '...entry,']],
   ['keys-taken-as-active', 'repair/keys-first', 'activates the keys that it gets from the leader',
     ['repair/keys-first', 'sidecar.write({ ...before, keys:', 'sidecar.write({ ...before, active: { storage: arguments[1].activeStorageId, raft: arguments[1].activeRaftId }, keys:']],
   ['keys-in-memory-alone', 'repair/keys-first', 'loses the keys from the leader at the next start', ['repair/keys-first', 'lacking.length > 0', 'false']],

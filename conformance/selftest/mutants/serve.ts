@@ -10,6 +10,7 @@ import type { Design } from '../../../src/node/design.js';
 import { serve, type Streams } from '../../adapters/serve.js';
 import type { EditedMutant } from './edit.js';
 import { mutants } from './index.js';
+import { unmasking } from './masked.js';
 import type { Mutant } from './mutant.js';
 import * as reference from './reference.js';
 import { switches } from './switches.js';
@@ -65,7 +66,8 @@ export async function serveCommand(args: readonly string[], streams?: Streams): 
   const { aeadByName, compositionByName, compositions, designOf, referenceAdapter } = fromCopy ? await copied() : reference;
   const aead = await aeadByName(values.aead);
   const composition = compositionByName(values.composition) ?? mutant?.base ?? 'repaired';
-  const compose = (replaced: Partial<Design> = {}): Design => designOf(compositions[composition], replaced);
+  const compose = (replaced: Partial<Design> = {}): Design =>
+    designOf(compositions[composition], { ...mutant && unmasking(mutant.id), ...replaced });
   const virtual = values.virtual === true;
   if (fromCopy) {
     switches.on = edit;

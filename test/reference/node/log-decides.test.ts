@@ -54,5 +54,5 @@ test('a leader refuses a repeated bootstrap and a reserved opcode, and appends n
   await replica.apply();
   await refused(t, () => leader.place('bootstrap', bootstrap()), 'apply-refused');
   await refused(t, () => leader.place('client-write', Uint8Array.of(0x06, 0x00)), 'request-invalid');
-  t.is(leader.place('client-write', request('a')).index, index + 1n as typeof index);
+  t.is<bigint, bigint>(leader.place('client-write', request('a')).index, index + 1n);
 });

@@ -33,7 +33,7 @@ export const droppedRules: Readonly<Record<RuleId, Dropped>> = {
   'strict-greater': () => ({ mustUnwrap: (index, boundary) => index >= boundary }),
   'unset-is-infinity': () => ({ dispatchBoundary: (recorded) => recorded }),
   'undecodable-skipped': () => ({ onUndecodable: () => 'halt' }),
-  'unwrap-failure-halts': () => ({ onUnwrapFailure: () => 'skip' }),
+  'unwrap-failure-halts': () => ({ onUnwrapFailure: () => 'skip', strayEnvelope: () => null }),
   'ordinary-error-advances': () => ({ onOrdinaryError: () => 'halt' }),
 
   // 6E-2, cold start
@@ -61,11 +61,15 @@ export const droppedRules: Readonly<Record<RuleId, Dropped>> = {
   // Replay, and the identity of the log
   // What would halt is rejected otherwise.
   'replay-by-marks': () => ({ doneBefore: () => false, rejectsAtApply: proposalRules.rejectsAtApply }),
-  'log-identity-checked': () => ({ logIdentity: () => 'none' }),
+  'log-identity-checked': () => ({ logIdentity: () => 'none', confirmsSidecar: () => false }),
   'log-identity-not-adopted-late': (base) => ({
     logIdentity: (found) => found.inLog === 'none' && found.besideSidecar === 'none' ? 'adopt' : base.logIdentity(found),
+    confirmsSidecar: () => false,
   }),
-  'sidecar-in-place': () => ({ checkSidecarPlace: proposalRules.checkSidecarPlace, checkSidecarLag: () => Promise.resolve() }),
+  'sidecar-in-place': () => ({
+    checkSidecarPlace: proposalRules.checkSidecarPlace, checkSidecarLag: () => Promise.resolve(),
+    confirmsSidecar: () => false,
+  }),
 
   // What shows at a start
   ...droppedGuardRules,
