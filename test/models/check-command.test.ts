@@ -1,10 +1,9 @@
 /** `cutcheck check`, and `trace verify` with a module of one's own: specs of the test's own, in the shapes that people's specs have. */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { COMMAND } from '../tools/kills/process.js';
 import { withTlc, write } from '../support/with-tlc.js';
+import { cutcheck } from '../support/command.js';
 
 const LOGS = `---- MODULE Logs ----
 EXTENDS Naturals, Sequences
@@ -25,42 +24,42 @@ const SPECS = {
   'Wrong.tla': '---- MODULE Wrong ----\nEXTENDS Logs\nOther == Nowhere\n====\n',
 };
 
-const run = (t: ExecutionContext, cwd: string, args: readonly string[], code: number, env: NodeJS.ProcessEnv = {}): string => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, ...args], { cwd, encoding: 'utf8', env: { ...process.env, GITHUB_ACTIONS: '', ...env } });
+async function run(t: ExecutionContext, cwd: string, args: readonly string[], code: number, env = {}): Promise<string> {
+  const { code: status, stdout, stderr } = await cutcheck(args, { cwd, env: { GITHUB_ACTIONS: '', ...env } });
   t.is(status, code, stdout + stderr);
   return code === 2 ? stderr : stdout;
-};
+}
 
 withTlc('a counterexample shows what each step changed, and the verdict is one line', async (t, folder) => {
   write(folder, SPECS);
-  const told = run(t, folder, ['check', 'Logs.tla', '--itf', 'trace.itf.json', '--junit', 'junit.xml'], 1, { GITHUB_ACTIONS: 'true' });
+  const told = await run(t, folder, ['check', 'Logs.tla', '--itf', 'trace.itf.json', '--junit', 'junit.xml'], 1, { GITHUB_ACTIONS: 'true' });
   t.regex(told, /^ {2}3\. Put\n {5}log\.n2\.last: 1 → 2\n {5}log\.n2\.data: <<"n1">> → <<"n1", "n1">>\nLogs\.tla: breaks Small after 2 steps · 8 distinct states · [\d.]+ s\n::error file=Logs\.tla,line=9::breaks Small\n$/m);
   t.like(JSON.parse(readFileSync(join(folder, 'trace.itf.json'), 'utf8')), { vars: ['lead', 'log'] });
   t.regex(readFileSync(join(folder, 'junit.xml'), 'utf8'), /<testcase classname="TLC" name="Logs\.cfg".*\n.*<failure/);
-  t.regex(run(t, folder, ['check', 'Logs.tla', '--mermaid'], 1), /^flowchart TD\n(.*\n){3} {2}s1 -->\|"Put"\| s2\n/);
-  t.regex(run(t, folder, ['check', 'Ring.tla'], 1), /Then nothing more happens\.\nRing\.tla: breaks Live/);
-  t.regex(run(t, folder, ['check', 'Wrong.tla', '--config', 'Logs.cfg', '--annotations'], 6), /Unknown operator: `Nowhere'[^]*::error file=Wrong\.tla,line=3::no result/);
-  t.regex(run(t, folder, ['check', 'None.tla'], 2), /None\.tla: expected a module of TLA\+, and there is no such file/);
-  t.regex(run(t, folder, ['check', 'Halves.tla', '--config', 'none.cfg'], 1), /^Halves\.tla: breaks an assumption: .*line 3/);
-  t.regex(run(t, folder, ['check', 'Logs.tla', '--config', 'wide.cfg'], 2), /wide\.cfg: expected a configuration of TLC in UTF-8/);
-  t.regex(run(t, folder, ['check', 'Logs.tla', '--junit', '.'], 2), /--junit: expected a file, got the directory \./);
+  t.regex(await run(t, folder, ['check', 'Logs.tla', '--mermaid'], 1), /^flowchart TD\n(.*\n){3} {2}s1 -->\|"Put"\| s2\n/);
+  t.regex(await run(t, folder, ['check', 'Ring.tla'], 1), /Then nothing more happens\.\nRing\.tla: breaks Live/);
+  t.regex(await run(t, folder, ['check', 'Wrong.tla', '--config', 'Logs.cfg', '--annotations'], 6), /Unknown operator: `Nowhere'[^]*::error file=Wrong\.tla,line=3::no result/);
+  t.regex(await run(t, folder, ['check', 'None.tla'], 2), /None\.tla: expected a module of TLA\+, and there is no such file/);
+  t.regex(await run(t, folder, ['check', 'Halves.tla', '--config', 'none.cfg'], 1), /^Halves\.tla: breaks an assumption: .*line 3/);
+  t.regex(await run(t, folder, ['check', 'Logs.tla', '--config', 'wide.cfg'], 2), /wide\.cfg: expected a configuration of TLC in UTF-8/);
+  t.regex(await run(t, folder, ['check', 'Logs.tla', '--junit', '.'], 2), /--junit: expected a file, got the directory \./);
   write(folder, { 'Logs.cfg': 'INIT Init\nNEXT Next\n' });
-  t.regex(run(t, folder, ['check', 'Logs.tla', '--for', '2s'], 0), /^Logs\.tla: nothing found · /);
+  t.regex(await run(t, folder, ['check', 'Logs.tla', '--for', '2s'], 0), /^Logs\.tla: nothing found · /);
 });
 
 withTlc('a file says what all configurations come to, and one command shows what is different', async (t, folder) => {
   write(folder, SPECS);
-  t.regex(run(t, folder, ['check', 'expected.json', '--record'], 0), /3 results written to expected\.json/);
+  t.regex(await run(t, folder, ['check', 'expected.json', '--record'], 0), /3 results written to expected\.json/);
   const file = join(folder, 'expected.json');
   const recorded = readFileSync(file, 'utf8');
   t.deepEqual((JSON.parse(recorded) as { configurations: unknown }).configurations, [
     { module: 'Logs.tla', result: 'breaks Small', steps: 2 }, { module: 'Ring.tla', result: 'breaks Live' }, { module: 'Sums.tla', result: 'holds', states: 0 },
   ]);
-  t.regex(run(t, folder, ['check', 'expected.json'], 0), /3 configurations: 3 as expected, 0 not/);
+  t.regex(await run(t, folder, ['check', 'expected.json'], 0), /3 configurations: 3 as expected, 0 not/);
   write(folder, { 'expected.json': `\ufeff${recorded.replace('breaks Small', 'holds').replaceAll('\n', '\r\n')}` });
-  t.regex(run(t, folder, ['check', 'expected.json'], 1), /^DIFFERS {2}Logs\.cfg: expected "holds", got "breaks Small"$/m);
+  t.regex(await run(t, folder, ['check', 'expected.json'], 1), /^DIFFERS {2}Logs\.cfg: expected "holds", got "breaks Small"$/m);
   write(folder, { 'expected.json': '{ "configurations": [{ "modul": "Logs.tla" }] }' });
-  t.regex(run(t, folder, ['check', 'expected.json'], 2), /expected\.json: configurations\.0/);
+  t.regex(await run(t, folder, ['check', 'expected.json'], 2), /expected\.json: configurations\.0/);
   t.true(existsSync(file));
 });
 
@@ -80,22 +79,22 @@ withTlc('several workers miss no temporal property, and the one that is violated
   write(folder, { 'Temporal.tla': TEMPORAL, 'Temporal.cfg': 'SPECIFICATION Spec\nPROPERTIES Grows Settles\n', 'open.cfg': 'SPECIFICATION Spec\nINVARIANT Open\n' });
   // With two workers, TLC 2.18 misses it in every second run.
   for (let time = 0; time < 3; time += 1) {
-    t.regex(run(t, folder, ['check', 'Temporal.tla', '--workers', '2'], 1), /\nwarning: TLC ran with one worker, .*\nTemporal\.tla: breaks Settles after /);
+    t.regex(await run(t, folder, ['check', 'Temporal.tla', '--workers', '2'], 1), /\nwarning: TLC ran with one worker, .*\nTemporal\.tla: breaks Settles after /);
   }
-  t.regex(run(t, folder, ['check', 'Temporal.tla', '--config', 'open.cfg', '--workers', '2'], 1), /\n {5}calls\[2\]\.phase: "new" → "over"\n(?: {5}x: .*\n)?Temporal\.tla: breaks Open after 1 /);
+  t.regex(await run(t, folder, ['check', 'Temporal.tla', '--config', 'open.cfg', '--workers', '2'], 1), /\n {5}calls\[2\]\.phase: "new" → "over"\n(?: {5}x: .*\n)?Temporal\.tla: breaks Open after 1 /);
   // A file of an earlier version does not have the name.
   write(folder, { 'expected.json': '{ "configurations": [{ "module": "Temporal.tla", "result": "breaks a temporal property" }] }' });
-  run(t, folder, ['check', 'expected.json'], 0);
+  await run(t, folder, ['check', 'expected.json'], 0);
 });
 
 withTlc('what cannot be evaluated is no result, and is never expected', async (t, folder) => {
   write(folder, { 'Empty.tla': '---- MODULE Empty ----\nEXTENDS Sequences\nASSUME Head(<<>>) = 1\n====\n', 'Empty.cfg': '' });
-  t.regex(run(t, folder, ['check', 'Empty.tla'], 6), /^Empty\.tla: no result: .*Head/);
-  t.regex(run(t, folder, ['check', 'expected.json', '--record'], 6), /NOT RECORDED {2}Empty\.cfg: no result: .*\n0 results written/);
+  t.regex(await run(t, folder, ['check', 'Empty.tla'], 6), /^Empty\.tla: no result: .*Head/);
+  t.regex(await run(t, folder, ['check', 'expected.json', '--record'], 6), /NOT RECORDED {2}Empty\.cfg: no result: .*\n0 results written/);
   t.deepEqual(JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')), { configurations: [{ module: 'Empty.tla' }] });
-  t.regex(run(t, folder, ['check', 'expected.json'], 6), /DIFFERS {2}Empty\.cfg: no result: /);
-  t.regex(run(t, folder, ['check', 'Empty.tla', '--jar', 'none.jar'], 102), /^$/);
-  t.regex(run(t, folder, ['check', 'Empty.tla', '--tlc', '2'], 2), /--tlc: expected "1\.8", got "2"/);
+  t.regex(await run(t, folder, ['check', 'expected.json'], 6), /DIFFERS {2}Empty\.cfg: no result: /);
+  t.regex(await run(t, folder, ['check', 'Empty.tla', '--jar', 'none.jar'], 102), /^$/);
+  t.regex(await run(t, folder, ['check', 'Empty.tla', '--tlc', '2'], 2), /--tlc: expected "1\.8", got "2"/);
 });
 
 withTlc('events of one\'s own are held against a trace module of one\'s own', async (t, folder) => {
@@ -112,10 +111,10 @@ Small == count < 3
 `,
     'Count.cfg': 'INIT Init\nNEXT Next\n', 'small.cfg': 'INIT Init\nNEXT Next\nINVARIANT Small\n', 'good.ndjson': '{"count":1}\r\n\r\n{"count":2}\n{"count":3}', 'bad.ndjson': '{"count":1}\n{"count":3}\n', 'odd.ndjson': '{"count":1.5}\n',
   });
-  t.is(run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla'], 0), 'Count.tla allows all 3 events\n');
-  t.is(run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla', '--config', 'small.cfg'], 1), 'Count.tla: the events violate Small\n');
-  t.is(run(t, folder, ['trace', 'verify', 'bad.ndjson', '--module', 'Count.tla'], 1), 'Count.tla does not allow event 2 of 2: {"count":3}\n  the model has: count = 2\n');
-  t.regex(run(t, folder, ['trace', 'verify', 'odd.ndjson', '--module', 'Count.tla'], 2), /odd\.ndjson: line 1: count: expected whole numbers/);
+  t.is(await run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla'], 0), 'Count.tla allows all 3 events\n');
+  t.is(await run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla', '--config', 'small.cfg'], 1), 'Count.tla: the events violate Small\n');
+  t.is(await run(t, folder, ['trace', 'verify', 'bad.ndjson', '--module', 'Count.tla'], 1), 'Count.tla does not allow event 2 of 2: {"count":3}\n  the model has: count = 2\n');
+  t.regex(await run(t, folder, ['trace', 'verify', 'odd.ndjson', '--module', 'Count.tla'], 2), /odd\.ndjson: line 1: count: expected whole numbers/);
 });
 
 withTlc('what the model has is told whole, also where TLC breaks it over lines', async (t, folder) => {
@@ -132,17 +131,17 @@ Next == /\\ at <= Len(Trace) /\\ log' = log /\\ at' = at + 1
     'Log.cfg': 'INIT Init\nNEXT Next\n', 'short.ndjson': '{"length":6}\n{"length":5}\n',
   });
   const log = Array.from({ length: 6 }, (_, n) => `[term |-> ${n + 1}, value |-> "a [value] >>"]`).join(', ');
-  t.is(run(t, folder, ['trace', 'verify', 'short.ndjson', '--module', 'Log.tla'], 1), `Log.tla does not allow event 2 of 2: {"length":5}\n  the model has: log = << ${log} >>\n  the model has: length = 6\n`);
+  t.is(await run(t, folder, ['trace', 'verify', 'short.ndjson', '--module', 'Log.tla'], 1), `Log.tla does not allow event 2 of 2: {"length":5}\n  the model has: log = << ${log} >>\n  the model has: length = 6\n`);
 });
 
 withTlc('a question to the models is searched where the rule can matter, and says how far', async (t, folder) => {
-  const told = run(t, folder, ['model', 'cutover', '--drop', 'startup-init'], 1);
+  const told = await run(t, folder, ['model', 'cutover', '--drop', 'startup-init'], 1);
   t.regex(told, /breaks I8 in 7 steps\nI8 requires: the wrap switch .*\nsearched: nodes=2 terms=2 calls=2 proposals=1 crashes=1 rotations=1 snapshots=false stepdowns=false tails=false callers=write\n$/);
-  t.regex(run(t, folder, ['model', 'members', '--drop', 'asked-when-they-join'], 1), /5\. n2 does not support the cutover, and halts at the cutover entry\.\n.*breaks I2 in 5 steps\n/);
-  t.regex(run(t, folder, ['model', 'members', '--drop', 'strict-greater'], 2), /the model members does not have the rule strict-greater; it has: yes-attests/);
-  t.regex(run(t, folder, ['model', 'cutover', '--drop', 'yes-attests'], 2), /does not have the rule yes-attests, but "members" does/);
+  t.regex(await run(t, folder, ['model', 'members', '--drop', 'asked-when-they-join'], 1), /5\. n2 does not support the cutover, and halts at the cutover entry\.\n.*breaks I2 in 5 steps\n/);
+  t.regex(await run(t, folder, ['model', 'members', '--drop', 'strict-greater'], 2), /the model members does not have the rule strict-greater; it has: yes-attests/);
+  t.regex(await run(t, folder, ['model', 'cutover', '--drop', 'yes-attests'], 2), /does not have the rule yes-attests, but "members" does/);
   // If there is only one node, it has no other to ask.
-  t.regex(run(t, folder, ['model', 'members', '--drop', 'yes-attests', '--bound', 'nodes=1'], 0), /holds in all .*\n.*\n.*\nnever happened: Add, Join, Leave, Wipe\nyes-attests needs other bounds/);
+  t.regex(await run(t, folder, ['model', 'members', '--drop', 'yes-attests', '--bound', 'nodes=1'], 0), /holds in all .*\n.*\n.*\nnever happened: Add, Join, Leave, Wipe\nyes-attests needs other bounds/);
   // With two nodes, no leader could step down.
-  t.regex(run(t, folder, ['model', 'cutover', '--bound', 'stepdowns=true', '--config'], 0), /Node = \{n1, n2, n3\}/);
+  t.regex(await run(t, folder, ['model', 'cutover', '--bound', 'stepdowns=true', '--config'], 0), /Node = \{n1, n2, n3\}/);
 });

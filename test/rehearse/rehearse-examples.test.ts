@@ -15,7 +15,8 @@ import type { Rehearsal } from '../../conformance/rehearse/report/schema.js';
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-const env = terminal(join(home, 'npm'));
+// Nothing is downloaded, and each of the many client processes would read these certificates.
+const env = { ...terminal(join(home, 'npm')), NODE_EXTRA_CA_CERTS: undefined };
 
 /** @param program what has to be installed: a command that ends with 0 then @param shown what the check says that sees the new configuration @param leads whether each node has led */
 function example(name: string, program: string, shown: string, leads: CheckVerdict = 'passed'): void {

@@ -1,10 +1,8 @@
 /** `cutcheck rehearse`: what it leaves when it is interrupted, and what it says of a wrong cluster file. Its verdicts are in rehearse-verdicts. */
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import test from 'ava';
-import { COMMAND } from '../tools/kills/process.js';
 import { readClusterFile } from '../../conformance/rehearse/config/file.js';
 import type { ClusterFile } from '../../conformance/rehearse/config/schema.js';
 import { EXAMPLE } from '../../conformance/rehearse/config/example.js';
@@ -15,6 +13,7 @@ import { unusedEntries } from '../../conformance/rehearse/config/unused.js';
 import { home, start, TOY } from '../support/toy-cluster.js';
 import { alive } from '../support/puppet-run.js';
 import { rehearsal } from '../../conformance/rehearse/report/schema.js';
+import { cutcheck } from '../support/command.js';
 
 for (const [signal, exitCode] of [['SIGINT', 130], ['SIGQUIT', 131]] as const) {
   test(`after ${signal}, no process and no file is left`, async (t) => {
@@ -138,10 +137,11 @@ test('a node has as many ports as the commands name, and the others reach each o
   t.is(cluster.fill('{addresses2} {n1_2}', undefined, cluster.only([...n2 === undefined ? [] : [n2]])), `127.0.0.1:${n2?.ports[1]} 127.0.0.1:${n2?.ports[1]}`);
 });
 
-test('an example is written into a new directory only', async (t) => {
-  const write = (...words: readonly string[]): Promise<string> => new Promise((resolve) => {
-    execFile(process.execPath, [COMMAND, 'rehearse', '--example', ...words], { cwd: home }, (error, _stdout, stderr) => resolve(`${error?.code ?? 0} ${stderr.trim()}`));
-  });
+test.serial('an example is written into a new directory only', async (t) => {
+  const write = async (...words: readonly string[]): Promise<string> => {
+    const { code, stderr } = await cutcheck(['rehearse', '--example', ...words], { cwd: home });
+    return `${code} ${stderr.trim()}`;
+  };
   t.is(await write('nats', 'my nats'), "0 cutcheck: wrote the example nats. Try it: cutcheck rehearse 'my nats/cluster.json' --faults none");
   t.is(readClusterFile(join(home, 'my nats/cluster.json')).name, 'NATS JetStream');
   t.regex(await write('etcd', 'my nats'), /^2 .*my nats: expected a new or an empty directory, and there are files; name another/);

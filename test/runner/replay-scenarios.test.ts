@@ -5,7 +5,8 @@ import test from 'ava';
 import type { ReplayEvent } from '../../conformance/runner/replay/replay.js';
 import type { ScenarioFile } from '../../conformance/suite/scenarios/schema.js';
 import { manyCommands } from '../support/many-commands.js';
-import { cutcheck, stepsOf } from '../support/replay-command.js';
+import { cutcheck } from '../support/command.js';
+import { stepsOf } from '../support/replay-command.js';
 import { home, puppet, replica } from '../support/puppet-run.js';
 
 const ndjson = (text: string): unknown[] => text.trim().split('\n').map((line) => JSON.parse(line) as unknown);
@@ -69,7 +70,7 @@ test.serial('it waits before each step, when it is asked to', async (t) => {
     ['', 12, /3 passed/],
   ];
   for (const [input, steps, last] of table) {
-    const { code, stdout, stderr } = await cutcheck(['replay', 'start/applies-nothing', '--step'], input);
+    const { code, stdout, stderr } = await cutcheck(['replay', 'start/applies-nothing', '--step'], { input });
     t.deepEqual([code, stderr], [0, ''], 'nobody is prompted who is no terminal');
     t.is(stepsOf(stdout).length, steps, JSON.stringify(input));
     t.regex(stdout, last);

@@ -9,7 +9,8 @@ import { InputError } from '../../spec/common/errors.js';
 import type { RunEvent } from '../../conformance/runner/report/events.js';
 import { readTranscript, Transcripts } from '../../conformance/runner/report/transcripts.js';
 import { changes } from '../../conformance/runner/replay/changes.js';
-import { cutcheck, stepsOf } from '../support/replay-command.js';
+import { cutcheck } from '../support/command.js';
+import { stepsOf } from '../support/replay-command.js';
 import { home } from '../support/puppet-run.js';
 
 // ── Scenarios ───────────────────────────────────────────────────────────────────────────────────────────────────

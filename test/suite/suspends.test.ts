@@ -28,7 +28,8 @@ async function broken(composition: Composition, chosen: readonly LoadedScenario[
 
 test('the invariants that a scenario suspends are those that its steps break', async (t) => {
   const suspended = new Set(suite.scenarios.flatMap(({ scenario }) => scenario.suspends.map((invariant) => `${scenario.id} ${invariant}`)));
-  const byRepaired = await broken('repaired', suite.scenarios);
+  // The whole run in `shown-runs` judges the other scenarios by all invariants already.
+  const byRepaired = await broken('repaired', suite.scenarios.filter(({ scenario }) => scenario.suspends.length > 0));
   t.deepEqual([...byRepaired].filter((one) => !suspended.has(one)), [], 'broken, and not suspended');
   let left = [...suspended].filter((one) => !byRepaired.has(one));
   for (const composition of ['proposal', 'upstream'] as const) {

@@ -17,8 +17,8 @@ import { startBundledInProcess } from './bundled-adapters.js';
 export const MAIN = fileURLToPath(new URL('../../conformance/cli/main.js', import.meta.url));
 
 export interface CommandResult {
-  /** Null if a signal has killed the process. */
-  readonly code: number | null;
+  /** -1 if a signal has killed the process. */
+  readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
@@ -61,7 +61,7 @@ export async function cutcheckProcess(
   child.stdin.on('error', () => undefined);
   child.stdin.end(input);
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  return { code: child.exitCode, stdout, stderr };
+  return { code: child.exitCode ?? -1, stdout, stderr };
 }
 
 async function runInProcess(args: readonly string[], options: InProcessOptions): Promise<CommandResult> {

@@ -2,13 +2,13 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { ran, type Ran } from '../../support/many-commands.js';
+import { cutcheck, type CommandResult } from '../../support/command.js';
 
 const program = fileURLToPath(import.meta.url);
 const idle: ChildProcess[] = [];
 
 /** Runs `cutcheck admin` with these arguments. Calls at the same time get processes of their own. */
-export async function runAdmin(args: readonly string[]): Promise<Ran> {
+export async function runAdmin(args: readonly string[]): Promise<CommandResult> {
   const child = idle.pop() ?? fork(program, { execArgv: [], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const answered = new AbortController();
   child.channel?.ref();
@@ -16,7 +16,7 @@ export async function runAdmin(args: readonly string[]): Promise<Ran> {
   const [answer] = await Promise.race([
     once(child, 'message', answered),
     once(child, 'exit', answered).then(() => { throw new Error(`"admin ${args.join(' ')}" has crashed`); }),
-  ]) as [Ran];
+  ]) as [CommandResult];
   answered.abort();
   // An idle process keeps nobody waiting, and ends with its parent.
   child.unref();
@@ -26,10 +26,8 @@ export async function runAdmin(args: readonly string[]): Promise<Ran> {
 }
 
 if (process.argv[1] === program) {
-  let count = 0;
   process.on('disconnect', () => process.exit(0));
   process.on('message', (args: readonly string[]) => {
-    count += 1;
-    void ran(args, count).then((answer) => process.send?.(answer));
+    void cutcheck(args).then((answer) => process.send?.(answer));
   });
 }
