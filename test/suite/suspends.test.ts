@@ -13,6 +13,9 @@ import { baseCommand, servedInProcess } from '../../conformance/runner/process/b
 
 const suite = loadSuite();
 
+/** The reference recovers here, but repair/log-decides also lets a store refuse its start. */
+const FOR_OTHER_STORES = ['damage/index-hides-a-snapshot I2', 'damage/index-too-high I2'];
+
 /** The invariants that are broken, each with its scenario. */
 async function broken(composition: Composition, chosen: readonly LoadedScenario[]): Promise<Set<string>> {
   const scenarios = chosen.map(({ scenario, ...rest }) => ({ ...rest, scenario: { ...scenario, suspends: [] } }));
@@ -36,5 +39,5 @@ test('the invariants that a scenario suspends are those that its steps break', a
     const by = await broken(composition, suite.scenarios.filter(({ scenario: { id } }) => left.some((one) => one.startsWith(`${id} `))));
     left = left.filter((one) => !by.has(one));
   }
-  t.deepEqual(left, [], 'suspended, and not broken');
+  t.deepEqual(left, FOR_OTHER_STORES, 'suspended, and not broken');
 });
