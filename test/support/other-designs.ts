@@ -9,7 +9,7 @@ import { Halted, Refused, type AdapterHandlers, type OperationHandlers } from '.
 
 export type Design = (adapter: AdapterHandlers) => AdapterHandlers;
 
-const handled = <Op extends keyof OperationHandlers>({ operations = {} }: AdapterHandlers, op: Op): NonNullable<OperationHandlers[Op]> => {
+export const handled = <Op extends keyof OperationHandlers>({ operations = {} }: AdapterHandlers, op: Op): NonNullable<OperationHandlers[Op]> => {
   const handler = operations[op];
   if (handler === undefined) throw new Error(`nobody answers "${op}"`);
   return handler;
