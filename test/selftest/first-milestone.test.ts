@@ -14,6 +14,7 @@ const NEEDS_6E_2: Readonly<Record<string, string>> = {
   'boundary-only-when-applied': 'the sidecar is right; only the boundary of the apply hook is wrong, during a replay',
   'recorded-cutover-registers-again': 'it needs a registration above the cutover, which 6E-2 wraps',
   'recorded-cutover-raises-row-back': 'it needs a registration above the cutover, which 6E-2 wraps',
+  'overtaken-call-is-final': 'it needs the refusal form-not-due, which only a leader that wraps can give',
   'switched-when-appended': '6E-1 has no wrap switch',
   'hold-stays-without-effect': '6E-1 has no gate',
 };
