@@ -8,7 +8,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { shellWords } from '../../spec/common/text.js';
 import { COMMAND } from '../tools/kills/process.js';
 import { manyCommands } from '../support/many-commands.js';
-import { cutcheck, type Ran } from '../support/replay-command.js';
+import { cutcheckProcess, type CommandResult as Ran } from '../support/command.js';
 import { alive, home, marker, puppet } from '../support/puppet-run.js';
 
 const ENVELOPES = { formats: { 'proposal-envelope': ['codec'] } };
@@ -45,7 +45,8 @@ for (const [signal, expected] of [['SIGINT', 130], ['SIGTERM', 143], ['SIGHUP', 
     const out = join(home, `out-${signal}`);
     const mark = marker();
     let pid: number | undefined;
-    const ran = cutcheck(['run', '--out', out, '--', ...puppet('ignores-sigterm-always', ENVELOPES, mark)], '', (id) => { pid = id; });
+    const ran = cutcheckProcess(['run', '--out', out, '--', ...puppet('ignores-sigterm-always', ENVELOPES, mark)],
+      { onStart: (child) => { pid = child.pid; } });
     const asked = (): boolean => existsSync(join(out, 'events.ndjson')) && readFileSync(join(out, 'events.ndjson'), 'utf8').includes('"op":"vec"');
     let over = false;
     void ran.then(() => { over = true; });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { safetyReport } from '../../conformance/runner/safety/report/report.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { cutcheck as inProcess } from '../support/command.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-safety-'));
@@ -15,7 +16,10 @@ const node = (...args: string[]) => new Promise<{ code: unknown; text: string }>
   execFile(process.execPath, args, { cwd: home }, (error, out, err) =>
     resolve({ code: error?.code ?? 0, text: out + err }));
 });
-const cutcheck = (...args: string[]) => node(join(root, 'dist/conformance/cli/main.js'), ...args);
+async function cutcheck(...args: string[]) {
+  const { code, stdout, stderr } = await inProcess(args, { cwd: home });
+  return { code, text: stdout + stderr };
+}
 const read = (file: string) => readFileSync(join(home, file), 'utf8');
 const guide = readFileSync(join(root, 'docs/test-your-store.md'), 'utf8');
 const shownInGuide = (beginning: string) => guide.slice(guide.indexOf(`\n${beginning}`) + 1).split('```')[0]!;

@@ -3,7 +3,7 @@
  * npm fetches the dependencies where its cache does not have them.
  */
 import { execFile, spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -159,18 +159,6 @@ withTlc('the packed tarball has what TLC reads', async (t) => {
   t.like(await run(packed, command(packed), ['model', '--record']), { code: 2, stderr: 'cutcheck: --record: expected a checkout of cutcheck, which has tla/traces, got the installed package\n' });
 });
 
-test.serial('in a clone, the first reader builds the book', async (t) => {
-  const folder = join(home, 'read');
-  const left = ['.git', 'node_modules', 'coverage', 'site', 'dist/book/index.html'].map((name) => join(root, name));
-  cpSync(root, folder, { recursive: true, filter: (path) => !left.includes(path) });
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  // No browser opens for a page that there is not.
-  const { code, stderr } = await run(folder, process.execPath, ['dist/conformance/cli/main.js', 'book', 'nowhere']);
-  t.is(code, 2);
-  t.regex(stderr, /^cutcheck: building the book, once\ncutcheck: .*"nowhere"/);
-  t.true(existsSync(join(folder, 'dist/book/index.html')));
-});
-
 /** The checkout as git would have it, and nothing that was built. */
 async function clone(t: ExecutionContext): Promise<string> {
   const folder = join(home, 'clone');
@@ -201,10 +189,22 @@ withProgram('git', 'from git the same is installed; without the compiler the ins
   t.false(existsSync(join(repository, 'dist')));
 });
 
-withProgram('git', 'the install command of the README makes cutcheck a command everywhere', async (t) => {
+withProgram('git', 'the install command of the README makes cutcheck a command, and builds the book once', async (t) => {
   const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
   mkdirSync(join(prefix, 'lib'), { recursive: true });
   const install = blocksOf('README.md').find(({ text }) => text.includes('npm link'))?.text ?? '';
-  await promisify(execFile)('sh', ['-c', install], { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 });
+  const [ci = '', link = ''] = install.split(' && ');
+  const options = { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 };
+  await promisify(execFile)('sh', ['-c', ci], options);
+
+  // The first reader builds the book. No browser opens for a page that does not exist.
+  const { code, stderr } = await run(repository, process.execPath, ['dist/conformance/cli/main.js', 'book', 'nowhere']);
+  t.is(code, 2);
+  t.regex(stderr, /^cutcheck: building the book, once\ncutcheck: .*"nowhere"/);
+  const builtAt = (): number => statSync(join(repository, 'dist/book/index.html')).mtimeMs;
+  const first = builtAt();
+
+  await promisify(execFile)('sh', ['-c', link], options);
+  t.is(builtAt(), first);
   t.regex(await says(t, home, join(prefix, 'bin/cutcheck'), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
 });

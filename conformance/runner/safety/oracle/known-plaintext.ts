@@ -110,14 +110,20 @@ export function repeatedBlocks(bytes: Buffer, repetitions = ECB): string[] {
   return repetitions.flatMap(({ period, run, variety }) => {
     const blocks = new Set<string>();
     for (let at = 0; at + run <= bytes.length; at += 32 * run / ECB_REPEATS) {
-      if (bytes[at] !== bytes[at + period]) continue;
+      if (bytes[at] !== bytes[at + period] || !isBinary(bytes, at, at + period)) continue;
       if (bytes.compare(bytes, at, at + run - period, at + period, at + run) !== 0) continue;
       // Sorted, so that it does not matter where in the block the run was met.
       const block = Buffer.from([...new Set(bytes.subarray(at, at + period))]).sort();
-      if (block.length >= variety && isBinary(block)) blocks.add(block.toString('hex'));
+      if (block.length >= variety) blocks.add(block.toString('hex'));
     }
     return [...blocks];
   });
 }
 
-const isBinary = (block: Buffer): boolean => block.some((byte) => byte >= 0x80) && block.some((byte) => byte < 0x80);
+/** Whether the top bit varies in this range. It does not in text, nor in the zeros of a preallocated file. */
+function isBinary(bytes: Buffer, from: number, to: number): boolean {
+  for (let at = from + 1; at < to; at += 1) {
+    if ((bytes[at]! ^ bytes[from]!) >= 0x80) return true;
+  }
+  return false;
+}
