@@ -1,14 +1,13 @@
 /** Says on stderr that a run of Stage 6E waits for its adapter. In a pipe, there is no progress bar to show it. */
 import { printable } from '../../spec/common/text.js';
 import type { EventOf, RunEvent } from '../runner/report/events.js';
-import { tell } from '../shared/exit.js';
 
-/** Below the default timeout of a request. */
-const PATIENCE_MS = 8_000;
+/** Below the default timeout of a request. `--slow` stretches it a little, since the user expects slow answers. */
+export const patienceFor = (slow: number): number => 8_000 * Math.min(Math.max(slow, 1), 3);
 /** Between two notices, as a multiple of the patience. */
 const PAUSE = 4;
 
-export function watchForHangs(say = tell, patienceMs = PATIENCE_MS) {
+export function watchForHangs(say: (sentence: string) => void, patienceMs: number) {
   let pending: EventOf<'request'> | undefined;
   let hasPlan = false;
   let lastProgress = performance.now();

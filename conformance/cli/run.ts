@@ -17,7 +17,7 @@ import { commandOf, referenceOptions, slowOf } from './adapter.js';
 import { type ReferenceFlags } from '../runner/process/bundled.js';
 import { directoryOf } from './directory.js';
 import { tell } from '../shared/exit.js';
-import { watchForHangs } from './hang-notices.js';
+import { patienceFor, watchForHangs } from './hang-notices.js';
 import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, crashStateProgress, progressBar } from './progress.js';
@@ -145,7 +145,7 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const traced = flags.strace === true ? new TracedSyncs() : null;
   const progress = progressBar();
   const ended = new AbortController();
-  const hangs = watchForHangs();
+  const hangs = watchForHangs(tell, patienceFor(flags.slow));
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {

@@ -60,7 +60,9 @@ for (const [signal, expected] of [['SIGINT', 130], ['SIGTERM', 143], ['SIGHUP', 
     const { code, stdout, stderr } = await ran;
     t.is(code, expected, stderr);
     t.is(stdout, '');
-    t.is(stderr, `cutcheck: ended by ${signal}; no report was written.\n`);
+    // On a busy machine, the run has time to say that its adapter hangs.
+    const ending = stderr.replace(/^cutcheck: (waiting for the adapter|the adapter hangs).*\n/gm, '');
+    t.is(ending, `cutcheck: ended by ${signal}; no report was written.\n`);
     t.deepEqual(alive(mark), []);
     t.false(existsSync(join(out, 'report.json')) || existsSync(join(out, 'junit.xml')));
   });

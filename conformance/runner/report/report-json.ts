@@ -86,7 +86,7 @@ export function reportOf(tallied: Tally): Report {
     }])),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
-    notes: [...listNotes(tallied), ...searchNotes(tallied), ...syncNotes(tallied), ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(run, hello, crashes) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
+    notes: [...listNotes(tallied), ...searchNotes(tallied), ...syncNotes(tallied), ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(tallied) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
   };
 }
 
@@ -245,8 +245,9 @@ function scenariosOf(required: readonly TalliedCheck[], run: Tally['scenarios'])
 }
 
 /** Crash points at which no node died, although the run asked for all points. */
-function neverReached({ crash, selection }: EventOf<'run'>, hello: Tally['hello'], crashes: Tally['crashes']): string[] {
-  if (selection.run.length > 0) return [];
+function neverReached({ run: { crash }, hello, crashes, checks }: Tally): string[] {
+  // A few selected scenarios need not reach every point.
+  if (checks.some(({ check }) => check.implied === true)) return [];
   const reached = new Set(crashes.map(({ point }) => point));
   const never = crash === 'all' && crashes.length > 0 ? (hello?.crashPoints ?? []).map((point) => printable(point)).filter((point) => !reached.has(point)) : [];
   return never.length === 0 ? [] : [`never reached in a scenario that is crashable: ${never.join(', ')}`];
