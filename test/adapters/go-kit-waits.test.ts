@@ -47,6 +47,13 @@ withGo('a wait that nothing explains is a fault, and no refusal', async (t) => {
   t.regex(failures[0]?.got ?? '', /expected the cutover to go on.*deadlock/);
 });
 
+withGo('a failed write to the log has the outcome unknown', async (t) => {
+  const save = 'if err := n.disk.save(logFile, log)';
+  const failsSecondWrite: Edit = ['base_log.go', save, `if len(log.Entries) > 1 { return errStoreFailure }\n${save}`];
+  const { failures } = await judge(buildGoStore(home, [failsSecondWrite]), ['barrier/six-steps/*']);
+  t.regex(failures[0]?.got ?? '', /not known.*store-failure/);
+});
+
 withGo('a panic in the cutover is a fault with its location', async (t) => {
   const store = buildGoStore(home, [before(BLOCK, 'if l != nil { panic("boom") }')]);
   const { failures } = await judge(store, ['barrier/six-steps/*'], '--out', 'panic');

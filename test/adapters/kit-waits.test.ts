@@ -104,6 +104,20 @@ test.serial('deadlines, heartbeats and a drain that polls do not hold the kit up
   t.deepEqual(failuresOf(await judge(edits, SCENARIOS)), []);
 });
 
+test.serial('a failed write to the log is no refusal if the store calls its outcome unknown', async (t) => {
+  const failsSecondWrite: Edit = ['adapter.js', 'open: openStore,', `async open(place) {
+    const { Refused } = await import('#kit/serve');
+    const { Unknown } = await import('#kit/invocation');
+    const store = openStore(place);
+    return {
+      ...store,
+      append: (entries) => entries[0].index > 1n ? Promise.reject(new Refused(['store-failure'])) : store.append(entries),
+      propose: (...args) => store.propose(...args).catch(() => Promise.reject(new Unknown())),
+    };
+  },`];
+  t.regex(failuresOf(await judge([failsSecondWrite], ['barrier/six-steps/*'])).join(), /the log write failed/);
+});
+
 test.serial('a wait that nothing explains is a fault that says what to do, and no refusal', async (t) => {
   const hangs = beforePropose("if (caller === 'client-write') await new Promise(() => {});");
   const impatient: Edit = ['cutcheck/pending-work.js', 'PATIENCE_MS = 5000', 'PATIENCE_MS = 100'];

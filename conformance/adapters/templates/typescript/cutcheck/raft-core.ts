@@ -38,6 +38,10 @@ export class RaftCore implements Raft {
     return this.#leads;
   }
 
+  get isHalted(): boolean {
+    return this.#replica().isHalted;
+  }
+
   get role(): object {
     return { is: this.#leads ? 'leader' : 'follower', term: this.#term };
   }
@@ -147,7 +151,7 @@ export class RaftCore implements Raft {
     this.#leads = false;
     if (term > this.#term) this.#term = term;
     await this.store.follow(leader);
-    const reason = this.#replica().isHalted ? 'replica-halted' : 'not-leader';
+    const reason = this.isHalted ? 'replica-halted' : 'not-leader';
     for (const invocation of this.#proposers) invocation.reject(new Refused([reason]));
     this.#proposers.clear();
   }

@@ -35,6 +35,9 @@ export class Halted extends Refused {
 /** The store does not do this. */
 export class Unsupported extends Error {}
 
+/** The outcome `unknown`: the node cannot say whether it has appended an entry. */
+export class UnknownOutcome extends Error {}
+
 /** The kit cannot drive the store. The message says what to do. */
 export class AdapterFault extends Error {}
 
@@ -85,6 +88,7 @@ async function outcomeOf(handler: Handler | undefined, op: string, args: Members
 
 function outcomeOfError(error: unknown): object {
   if (error instanceof Unsupported) return { unsupported: { what: error.message } };
+  if (error instanceof UnknownOutcome) return { unknown: { detail: error.message } };
   if (error instanceof AdapterFault) return { fault: { message: error.message } };
   if (error instanceof Halted) {
     return { halted: { reasons: error.reasons, index: error.index, results: error.results, detail: detailOf(error) } };

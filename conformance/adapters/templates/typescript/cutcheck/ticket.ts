@@ -2,7 +2,7 @@
 import { Invocation } from './invocation.ts';
 import type { Caller } from './leader.ts';
 import type { RaftCore } from './raft-core.ts';
-import { reasonsOf, Refused } from './serve.ts';
+import { reasonsOf, Refused, UnknownOutcome } from './serve.ts';
 import { delaysProposal } from './waits.ts';
 
 interface Status {
@@ -33,7 +33,9 @@ export class Ticket {
     const wasProposed = this.#invocation.proposal !== null;
     const entry = await this.#core.admit(this.#invocation);
     if (entry !== null) return { index: entry.index, term: entry.term, data: entry.data };
-    if (wasProposed) await this.#core.waitFor(this.#invocation, 'propose to throw after a failed append', () => false);
+    if (!wasProposed) throw this.#refusal();
+    await this.#core.waitFor(this.#invocation, 'propose to throw after a failed append', () => false);
+    if (this.#core.isHalted && this.#status().state === 'unknown') throw new UnknownOutcome('the log write failed');
     throw this.#refusal();
   }
 
