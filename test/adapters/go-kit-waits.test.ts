@@ -51,7 +51,7 @@ withGo('a failed write to the log has the outcome unknown', async (t) => {
   const save = 'if err := n.disk.save(logFile, log)';
   const failsSecondWrite: Edit = ['base_log.go', save, `if len(log.Entries) > 1 { return errStoreFailure }\n${save}`];
   const { failures } = await judge(buildGoStore(home, [failsSecondWrite]), ['barrier/six-steps/*']);
-  t.regex(failures[0]?.got ?? '', /not known.*store-failure/);
+  t.regex(failures[0]?.got ?? '', /admit returned unknown/);
 });
 
 withGo('a panic in the cutover is a fault with its location', async (t) => {

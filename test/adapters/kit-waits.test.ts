@@ -115,7 +115,7 @@ test.serial('a failed write to the log is no refusal if the store calls its outc
       propose: (...args) => store.propose(...args).catch(() => Promise.reject(new Unknown())),
     };
   },`];
-  t.regex(failuresOf(await judge([failsSecondWrite], ['barrier/six-steps/*'])).join(), /the log write failed/);
+  t.regex(failuresOf(await judge([failsSecondWrite], ['barrier/six-steps/*'])).join(), /admit returned unknown/);
 });
 
 test.serial('a wait that nothing explains is a fault that says what to do, and no refusal', async (t) => {

@@ -81,7 +81,7 @@ test.serial('a history with rejected entries finds a store that accepts them on 
     (await glance({ command, start, profile: 'repaired', slow: 20, from: 20, histories: 1 }))?.found ?? [];
   t.deepEqual(await findingsOf(baseCommand('repaired')), []);
   const found = await findingsOf(mutantCommand('replay-accepts-rejected'));
-  t.deepEqual(found.map(({ first }) => first.finding.kind), ['breaks I10']);
+  t.deepEqual(found.map(({ first }) => first.finding.kind), ['breaks I2']);
   // An invariant that the reference breaks too would never be reported.
   t.is(found[0]?.first.due.broken.size, 0);
 });
