@@ -57,6 +57,7 @@ for (const [release, hasCutOver] of [['0ccedc5', true], ['f4d7b6f', false]] as c
       await expectValues(name);
     }
 
+    await write(group, 'third', 'registers the leader');
     const bootstrap = ['bootstrap', '--adopted-keys', '--kek', group.kek];
     const refusal = await group.admin(MEMBERS, hasCutOver ? bootstrap : rotate('raft'), { timeoutMs: LONG_MS });
     t.regex(refusal.stderr, hasCutOver ? /apply-refused/ : /Keep the sidecar, .* --adopted-keys/);

@@ -12,7 +12,10 @@ const MASKED_BY: Readonly<Record<string, readonly string[]>> = {
     'new-log-adopted', 'replayed-not-handed-over', 'rotation-of-storage-always', 'starts-after-a-gap',
     'starts-empty-after-a-gap', 'storage-envelope-off-opens', 'trusts-a-sidecar-before-the-log',
   ],
-  strayEnvelope: ['cutover-entry-wrapped', 'cutover-not-loaded', 'cutover-not-recorded', 'seals-behind-a-call'],
+  strayEnvelope: [
+    'cutover-entry-wrapped', 'cutover-not-loaded', 'cutover-not-recorded', 'seals-behind-a-call',
+    'trusts-a-sidecar-before-the-log',
+  ],
   needsRegistryKeys: ['snapshot-before-its-keys', 'snapshot-keys-not-asked', 'snapshot-without-its-key'],
   ignoresForeignKeys: ['uncommitted-key-stays'],
   checkRequestedEpoch: ['writers-to-the-last-epoch'],
