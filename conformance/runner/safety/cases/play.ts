@@ -164,6 +164,8 @@ export class Play {
       this.#untested = error.message;
     }
     this.cluster.search.finish();
+    const { lostEntry } = this.cluster.findings;
+    if (lostEntry !== null) throw lostEntry;
   }
 
   /** A note: logs are often collected and kept in plaintext. */

@@ -37,17 +37,20 @@ export function violationOf({ id }: Pick<Node, 'id'>, { index, kind }: LogDiffer
 
 /**
  * After an ordinary restart. No write was torn, so other bytes may be a harmless re-encoding, and are only a note.
- *
- * @throws Violation
+ * A loss does not end the case at once: the kit still has the entry, so the node can go on.
  */
 export async function checkOwnLog(driver: Driver, node: Node): Promise<void> {
   if (driver.declared.ownLog !== true) return;
+  const { findings } = driver;
   // The applied index of a node that has started is at least that of its snapshot.
   const differences = await compareOwnLog(driver, node, node.applied);
-  if (differences === null) driver.findings.hidesLog = true;
+  if (differences === null) findings.hidesLog = true;
   for (const difference of differences ?? []) {
     const violation = violationOf(node, difference);
-    if (difference.kind !== 'bytes') throw violation;
-    driver.findings.note('changed-entry', `after a restart, ${violation.message}`);
+    if (difference.kind === 'bytes') findings.note('changed-entry', `after a restart, ${violation.message}`);
+    else if (findings.lostEntry === null) {
+      findings.lostEntry = violation;
+      driver.events.push(violation.message);
+    }
   }
 }

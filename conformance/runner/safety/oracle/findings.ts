@@ -28,6 +28,11 @@ export class Findings {
   readonly leaks: Violation[] = [];
   /** A node keeps its own log, and has not shown it after a restart. */
   hidesLog = false;
+  /**
+   * The first entry that a restart has lost from a node's own log. It fails the case unless another violation ends it,
+   * so that a list of known failures which has that other violation stays valid.
+   */
+  lostEntry: Violation | null = null;
   readonly #goesOnAfter: (leak: Violation) => boolean;
 
   constructor(goesOnAfter: (leak: Violation) => boolean) {
