@@ -1,5 +1,5 @@
 /** The second implementation of Stage 6E passes the whole suite, with the commands of its README. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { report as reportSchema } from '../../conformance/runner/report/schema.j
 import { packageRoot } from '../../spec/common/package-root.js';
 import { buildGoStore, GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
 import { blocksOf, isRun } from '../support/page-blocks.js';
+import { withTlc } from '../support/with-tlc.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-store-'));
@@ -29,13 +30,35 @@ test('the README has one command for each profile', (t) => {
   t.is(commands.length, 2);
 });
 
-for (const [at, profile] of ['repaired', 'proposal'].entries()) {
+const PROFILES = ['repaired', 'proposal'] as const;
+const runs = new Map<string, SpawnSyncReturns<string>>();
+
+/** Runs the README's command for a profile once. The report is in the folder of that name. */
+function runUnder(profile: (typeof PROFILES)[number]): SpawnSyncReturns<string> {
+  const command = (commands[PROFILES.indexOf(profile)] ?? '')
+    .replace(/(npx )?cutcheck run/, () => `node "$CLI" run --slow 10 --out ${profile}`);
+  const run = runs.get(profile) ?? spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
+  runs.set(profile, run);
+  return run;
+}
+
+// Without Go, the other tests of this file say that they did not run.
+if (spawnSync('go', ['version']).status === 0) {
+  withTlc('the model allows the trace of the Go store', async (t) => {
+    runUnder('repaired');
+    const verify = [env.CLI, 'trace', 'verify', 'repaired/events.ndjson'];
+    const { status, stdout, stderr } = spawnSync(process.execPath, verify, { cwd: home, encoding: 'utf8' });
+    t.is(status, 0, stdout + stderr);
+    t.true(Number(/(\d+) allowed/.exec(stdout)?.[1]) > 70, stdout);
+  });
+}
+
+for (const profile of PROFILES) {
   withGo(`the Go store conforms under the profile ${profile}`, (t) => {
-    const command = (commands[at] ?? '').replace('npx cutcheck run', () => 'node "$CLI" run --slow 10');
-    const { status, stdout, stderr } = spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
+    const { status, stdout, stderr } = runUnder(profile);
     t.is(status, 0, stdout + stderr);
     t.regex(stdout, new RegExp(`^conformant: go-store \\(profile ${profile}`, 'm'));
-    const report = reportSchema.parse(JSON.parse(readFileSync(join(home, 'cutcheck-report/report.json'), 'utf8')));
+    const report = reportSchema.parse(JSON.parse(readFileSync(join(home, profile, 'report.json'), 'utf8')));
     t.is(report.partial, null);
     t.is(report.milestones?.length, 5);
     t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 20 && failed === 0));
