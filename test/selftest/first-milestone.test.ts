@@ -10,7 +10,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 
 /** The mutants of 6E-1 clauses that only a later milestone kills, each with the reason. */
 const NEEDS_6E_2: Readonly<Record<string, string>> = {
-  'node-stale-key-cuts-over': 'only the vectors of the apply hook judge it; cutover-stale-key-recorded is the same edit',
+  'node-stale-key-cuts-over': "only the apply hook's vectors judge it; cutover-stale-key-recorded is the same edit",
   'boundary-only-when-applied': 'the sidecar is right; only the boundary of the apply hook is wrong, during a replay',
   'recorded-cutover-registers-again': 'it needs a registration above the cutover, which 6E-2 wraps',
   'recorded-cutover-raises-row-back': 'it needs a registration above the cutover, which 6E-2 wraps',
