@@ -16,7 +16,9 @@ test('a whole cutover by the calls of an operator', async (t) => {
   const again = await voter.call('BootstrapEncryption', bootstrapRequest({ wrappedRaftDek: wrapped(NEXT) }));
   t.is(told(again), 'OK applied at 2', 'its keys were made anew, and it was done before');
   t.like(again, { response: { wasAlreadyActive: true } });
-  t.is(told(await voter.call('BootstrapEncryption', bootstrapRequest({ writerBatch: [writer(n1), writer(n2)] }))), 'OK applied at 3', 'a writer more');
+  t.is(told(await voter.call('BootstrapEncryption', bootstrapRequest({ writerBatch: [writer(n1), writer(n2)] }))),
+    'FAILED_PRECONDITION not-appended apply-refused', 'a bootstrap is not repeated, not even for another writer');
+  t.is(told(await voter.call('RegisterEncryptionWriter', { dekId: RAFT, writers: [writer(n2)] })), 'OK applied at 3');
   const rotate = adminMessage('RotateDEKRequest', { purpose: ADMIN_PURPOSE.PURPOSE_RAFT, newDekId: NEXT, wrappedNewDek: wrapped(NEXT), proposerNodeId: n1 });
   t.is(told(await voter.call('RotateDEK', rotate)), 'OK applied at 4');
   t.is(told(await voter.call('RegisterEncryptionWriter', { dekId: NEXT, writers: [writer(n2)] })), 'OK applied at 5');
@@ -111,11 +113,12 @@ test('whatever an operator asks, in whatever order, is refused or done, and the 
   await fc.assert(fc.asyncProperty(fc.array(calls, { minLength: 1, maxLength: 12 }), async (asked) => { t.is(await trouble(sound, asked), null); }), { numRuns: 400 });
 });
 
-test('an operator who names the last epoch but one leaves a member one start; the next one is refused, and says what to do', async (t) => {
+test('an operator who names the last epoch but one keeps no member from starting', async (t) => {
   const asked = [['BootstrapEncryption', bootstrapRequest()], ['RegisterEncryptionWriter', { dekId: RAFT, writers: [writer(n1, 0xfffe)] }]] as const;
   const restart = ['restart', {}] as const;
-  t.is(await trouble(sound, [...asked, restart]), null);
-  t.regex(await trouble(sound, [...asked, restart, restart]) ?? '', /^local-epoch-exhausted: .* Let the node join anew under another raft id/);
+  t.is(await trouble(sound, [...asked, restart, restart]), null);
+  const unguarded = operations(undefined, { checkRequestedEpoch: () => {} });
+  t.regex(await trouble(unguarded, [...asked, restart, restart]) ?? '', /^local-epoch-exhausted: .* Let the node join anew under another raft id/);
 });
 
 test('no call puts a writer in the place of a member that has no row yet: its next start would be refused', async (t) => {

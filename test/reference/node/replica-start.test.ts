@@ -99,10 +99,11 @@ test('an older sidecar beside a newer store is refused, whichever entry it has n
   const log = logOf([bootstrap(), request('a'), cutover(), { sealed: rotation(0x01, NEXT, 2) }, { sealed: request('b'), under: NEXT }]);
   const { checkSidecarPlace, opensBeforeClassifying } = proposalRules;
   for (const [upTo, last] of [[1n, 3n], [1n, 5n], [3n, 4n]] as const) {
+    const unconfirmed = { ...repairedRules, confirmsSidecar: () => false };
     // The mark of the store, or the guard that opens before it classifies: one is enough.
     for (const [rules, refuses] of [
-      [repairedRules, true], [{ ...repairedRules, checkSidecarPlace }, true], [{ ...repairedRules, opensBeforeClassifying }, true],
-      [{ ...repairedRules, checkSidecarPlace, opensBeforeClassifying }, upTo < 3n], [proposalRules, upTo < 3n],
+      [repairedRules, true], [{ ...unconfirmed, checkSidecarPlace }, true], [{ ...unconfirmed, opensBeforeClassifying }, true],
+      [{ ...unconfirmed, checkSidecarPlace, opensBeforeClassifying }, upTo < 3n], [proposalRules, upTo < 3n],
     ] as const) {
       const { ports } = machine();
       const design = operations(rules);
