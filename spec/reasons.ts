@@ -214,7 +214,7 @@ export const reasons = {
   // Start-up guards
   'cutover-divergence': row(
     'ErrEnvelopeCutoverDivergence', '6E-3/cutover-divergence', 'the sidecar contradicts the log, the snapshot or the store',
-    NEWEST_COPY),
+    `${NEWEST_COPY}. Keep the old directory: its values need the keys in its sidecar`),
   'local-epoch-rollback': row('ErrLocalEpochRollback', '6E-3/local-epoch-rollback', 'the epoch in the sidecar is behind the registry', NEWEST_COPY),
   'epoch-behind-registry': row(null, '6E-3/local-epoch-rollback', 'the epoch of this run is behind the registry', NEWEST_COPY),
   'sidecar-behind-log': row('ErrSidecarBehindRaftLog', '6E-3/sidecar-behind-log', 'the sidecar is behind the log and has missed a key change',

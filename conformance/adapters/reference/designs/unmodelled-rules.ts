@@ -4,6 +4,12 @@ import { never, noFault } from './departures.js';
 
 const noCheck = (): void => {};
 
+/**
+ * Spread this over a design to take these clauses out of it.
+ *
+ * @clause repair/log-decides repair/foreign-keys repair/damaged-header-halts repair/stray-envelope-halts
+ *   repair/registry-names-keys repair/members-keep-starting
+ */
 export const withoutUnmodelledRules = {
   confirmsSidecar: never,
   ignoresForeignKeys: never,
