@@ -37,7 +37,8 @@ function staleAdmits(steps: readonly WrittenStep[]): WrittenStep[] {
     if (!('op' in step)) continue;
     if (step.op === 'propose') acceptedAt.set(step.ticket, at);
     if (step.op === 'role') for (const node of [step.on].flat()) roleChangedAt.set(node, at);
-    if (step.op === 'admit' && (roleChangedAt.get(step.on) ?? 0) > (acceptedAt.get(step.ticket) ?? at)) stale.push(step);
+    if (step.op !== 'admit') continue;
+    if ((roleChangedAt.get(step.on) ?? 0) > (acceptedAt.get(step.ticket) ?? at)) stale.push(step);
   }
   return stale;
 }

@@ -37,7 +37,7 @@ const failuresOf = ({ failures }: Report): string[] =>
 const WORK = {
   'WebCrypto': `
     const key = await crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, ['encrypt']);
-    globalThis.work = () => crypto.subtle.encrypt({ name: 'AES-GCM', iv: new Uint8Array(12) }, key, new Uint8Array(9));`,
+    globalThis.work = () => crypto.subtle.encrypt({ name: 'AES-GCM', iv: new Uint8Array(12) }, key, Buffer.alloc(9));`,
   'level': `
     const database = new (await import('level')).Level('level-' + process.pid);
     await database.open();
@@ -111,7 +111,8 @@ test.serial('a failed write to the log is no refusal if the store calls its outc
     const store = openStore(place);
     return {
       ...store,
-      append: (entries) => entries[0].index > 1n ? Promise.reject(new Refused(['store-failure'])) : store.append(entries),
+      append: (entries) =>
+        entries[0].index > 1n ? Promise.reject(new Refused(['store-failure'])) : store.append(entries),
       propose: (...args) => store.propose(...args).catch(() => Promise.reject(new Unknown())),
     };
   },`];

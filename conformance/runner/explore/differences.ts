@@ -106,9 +106,9 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       }
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
       const context = {
-        ...isBootstrap && repeatedBootstrap(one.moment.states.at(-1)),
-        epoch: Number.isNaN(raised) ? kept : raised,
-        inRepairedBarrier: due.hello.profile === 'repaired' && one.moment.states.at(-1)?.gate?.users === 'closed',
+        ...isBootstrap && repeatedBootstrap(one.latest),
+        epoch: there.latest?.epochs?.raft ?? one.latest?.epochs?.raft ?? 0,
+        inRepairedBarrier: due.hello.profile === 'repaired' && one.latest?.gate?.users === 'closed',
       };
       for (const found of outcomes(one.answer, there.answer, ownWire)) {
         yield { ...place, ...afterCutover, ...sidecarAhead, ...context, of: 'answer', ...found };
@@ -183,7 +183,13 @@ const isPending = ({ moment: { log }, state }: Heard, changes: ReadonlySet<strin
 /** What the step needs did not come about. */
 const LEFT_OUT: Members = { refused: { reasons: [] } };
 
-interface Heard { readonly moment: Moment; readonly answer: Members; readonly state: Members | null }
+interface Heard {
+  readonly moment: Moment;
+  readonly answer: Members;
+  readonly state: Members | null;
+  /** The last state that the node has reported. The runner does not ask for it after every operation. */
+  readonly latest: StateMessage | undefined;
+}
 
 class Telling {
   readonly #steps = new Map<string, Heard[]>();
@@ -191,6 +197,7 @@ class Telling {
   constructor({ played, followed, hello }: Told) {
     const names = new Map(followed.flatMap(({ step, number }) => 'op' in step && step.op === 'propose' ? [[number, step.ticket] as const] : []));
     const tickets = new Map<string, Map<string, string>>();
+    const latest = new Map<string, StateMessage>();
     for (const moment of played.moments) {
       const { node, step } = moment;
       const own = moment.op === 'open' ? new Map<string, string>() : tickets.get(node) ?? new Map<string, string>();
@@ -198,8 +205,12 @@ class Telling {
       const given = ticketOf(moment, names.get(step));
       if (given !== null) own.set(...given);
       const state = moment.states.at(-1);
+      if (state !== undefined) latest.set(node, state);
       const key = `${step} ${node}`;
-      this.#steps.set(key, [...this.#steps.get(key) ?? [], { moment, answer: meaningOf(moment.outcome, moment.op, hello.reasons), state: state === undefined ? null : standingOf(state, own) }]);
+      this.#steps.set(key, [...this.#steps.get(key) ?? [], {
+        moment, answer: meaningOf(moment.outcome, moment.op, hello.reasons),
+        state: state === undefined ? null : standingOf(state, own), latest: latest.get(node),
+      }]);
     }
   }
 

@@ -52,7 +52,7 @@ export const FREEDOMS: readonly Freedom[] = [
       && ((expected === 'unknown' && got === 'applied') || (expected === 'UNKNOWN' && got === 'OK')),
   },
   { clause: 'repair/refuse-before-append', holds: eitherOf('leader-not-ready', 'key-change-pending') },
-  // The reference refuses every repeated bootstrap at the append. A leader may refuse it earlier, or append a valid one.
+  // The reference refuses every repeated bootstrap at the append. Others may do so earlier, or append a valid one.
   {
     clause: 'repair/refuse-before-append', parts: true,
     holds: ({ bootstrap, op, got }) => bootstrap !== undefined && op === 'propose' && names(got, 'apply-refused'),
@@ -71,7 +71,8 @@ export const FREEDOMS: readonly Freedom[] = [
   // A leader without keys may wait for an unapplied key entry, where the reference refuses to add a member.
   {
     clause: 'repair/bound-evidence', parts: true,
-    holds: ({ pending, op, expected, got }) => pending && op === 'members.add' && expected === 'answer' && got === 'waits',
+    holds: ({ pending, op, expected, got }) =>
+      pending && op === 'members.add' && expected === 'answer' && got === 'waits',
   },
   // A start that only one of them makes also takes epochs.
   { clause: 'base/older-state', parts: true, holds: ({ older, path }) => older === true && path.length === 0 },
