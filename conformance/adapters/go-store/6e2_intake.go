@@ -36,6 +36,9 @@ func (n *node) Propose(ctx context.Context, caller cutcheck.Caller, payload []by
 	ctx, stop := l.during(ctx)
 	defer stop()
 	if caller == cutcheck.CallerRegistration && payload == nil {
+		if n.closedByLog() { // the gate comes before the epoch
+			return errCutoverInProgress
+		}
 		if err := n.claimEpoch(); err != nil {
 			return err
 		}
