@@ -56,3 +56,20 @@ test('a leader refuses a repeated bootstrap and a reserved opcode, and appends n
   await refused(t, () => leader.place('client-write', Uint8Array.of(0x06, 0x00)), 'request-invalid');
   t.is<bigint, bigint>(leader.place('client-write', request('a')).index, index + 1n);
 });
+
+test('a log that an earlier version has cut over with adopted keys still opens after a replay', async (t) => {
+  const other = machine().ports;
+  await applied(await opened(other), logOf([bootstrap(), cutover()]));
+  // This log has no bootstrap, so a replay rejects its cutover entry, and the store records no cutover.
+  const log = logOf([request('plain'), cutover(), { sealed: request('encrypted') }]);
+  const { ports } = machine();
+  const unapplied = await opened(ports);
+  await unapplied.append(log);
+  await unapplied.close();
+  sidecarAtPath(ports.files, SIDECAR).write(sidecarAtPath(other.files, SIDECAR).read()!);
+
+  const replayed = await opened(ports);
+  t.is(await applied(replayed, log), '1 apply, 2 apply, 3 apply');
+  await replayed.close();
+  t.like((await opened(ports)).state(), { cutover: 2n, applied: 3n });
+});
