@@ -41,8 +41,8 @@ func open(start cutcheck.Start) (cutcheck.Store, error) {
 			continue
 		}
 		active, registered := next.Keys[id], next.Rows[id][uint16(s.id)]
-		collides := purpose == cutcheck.PurposeStorage || next.Cutover != 0 && registered.Last > active.Epoch
-		if registered.Node != s.id && registered.Node != 0 && collides {
+		encrypts := purpose == cutcheck.PurposeStorage || next.Cutover != 0
+		if registered.Node != s.id && registered.Node != 0 && encrypts {
 			return nil, cutcheck.Refuse("local-epoch-rollback") // the row of another node with the same 16 bits
 		}
 		if registered.Node == s.id && registered.Last > active.Epoch {
