@@ -132,6 +132,11 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
     const nodes = new Set(scenario.steps.flatMap(({ on }) => on)).size;
     if (rank(hello.level) >= rank(scenario.level) && nodes > (hello.limits.maxNodes ?? nodes)) lackingOf.get(scenario.id)?.add(`${nodes} nodes in a process`);
   }
+  for (const { scenario } of scenarios.filter((one) => rank(one.scenario.level) <= rank(hello.level))) {
+    for (const [clause, chosen] of Object.entries(scenario.choices ?? {})) {
+      if (hello.choices[clause] !== chosen) lackingOf.get(scenario.id)?.add(`the choice ${chosen} for ${clause}`);
+    }
+  }
   // Where a node has no files of a role, its scenarios cannot be played; where it lacks more, that says enough.
   for (const { scenario } of scenarios) {
     const lacking = lackingOf.get(scenario.id);

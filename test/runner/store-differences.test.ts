@@ -94,6 +94,17 @@ for (const [what, design, profile, scenarios] of CHOICES) {
   });
 }
 
+test.serial('a halt that is a SHOULD is demanded only from a store that declares it', async (t) => {
+  const neverHalts = { strayEnvelope: () => null };
+  const declaresNoChoice: Design = (adapter) =>
+    ({ ...adapter, hello: async (args) => ({ ...await adapter.hello(args), choices: {} }) });
+  for (const id of ['damage/header-of-an-encrypted-entry', 'damage/header-of-the-cutover-entry']) {
+    t.deepEqual((await verdictsIn(id, variant('repaired', neverHalts))).failed, ['halts']);
+    const { failed, passed } = await verdictsIn(id, variant('repaired', neverHalts, declaresNoChoice));
+    t.deepEqual([...failed, ...passed], []);
+  }
+});
+
 test.serial('a check is not run if no write waits when the leader halts', async (t) => {
   t.deepEqual((await verdictsIn('intake/halt', {})).notRun, []);
   const { failed, notRun, passed } = await verdictsIn('intake/halt', variant('repaired', {}, waitsForItsNoOp));

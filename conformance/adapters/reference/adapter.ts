@@ -49,7 +49,10 @@ export function referenceAdapter(aead: Aead, designed: Design | ((profile: Profi
         caps: Object.keys(CAPABILITIES).filter((capability) => options.virtual !== true || capability !== 'disk.dir'),
         files,
         crashPoints: [...CRASH_POINTS],
-        choices: { 'base/sidecar-json': 'strict', '6E-1/follower-call': design.followerCall(false) },
+        choices: {
+          'base/sidecar-json': 'strict', '6E-1/follower-call': design.followerCall(false),
+          'repair/damaged-header-halts': 'halts', 'repair/stray-envelope-halts': 'halts',
+        },
       };
     },
     vec: (args) => (vec ??= vectorAnswerer(aead, designFor(options.profile ?? 'repaired')))(args),

@@ -52,6 +52,7 @@ function capabilityGaps(tallied: Tally): Gap[] {
   return [...new Set(undeclaredChecks(tallied).flatMap(({ lacks }) => lacks ?? []))].map((need) => {
     const role = /^the role (.*)/.exec(need)?.[1];
     if (role !== undefined) return { what: `damaged ${role} files`, remedy: `declare ${need} in "files"` };
+    if (need.startsWith('the choice ')) return { what: 'optional rules', remedy: `declare ${need} in "choices"` };
     return { what: SUBJECTS[need] ?? need, remedy: `declare ${need.includes(' ') ? need : `"${need}" in "caps"`}` };
   });
 }

@@ -139,6 +139,8 @@ export const scenario = z.strictObject({
   level: level,
   since: z.string().regex(/^\d+\.\d+\.\d+$/).describe('The version of cutcheck that it was written for. It has no effect.'),
   needs: z.array(capability).default([]).describe('Capabilities that a node needs beyond the level.'),
+  choices: z.record(z.string(), z.string()).optional()
+    .describe('By clause, an alternative. The scenario runs only if the adapter declares these choices.'),
   milestone: z.enum(MILESTONES).optional()
     .describe('The milestone that its steps need. Default: the suite infers it for each step.'),
   sync: z.boolean().default(false).describe('True: the scenario is about the disk, so the node must sync.'),
