@@ -1,6 +1,6 @@
 /**
  * What a scenario suspends it breaks by its own doing, and what it does not suspend holds: played with nothing suspended, by the repaired design
- * and, where that does not get so far, by the others of the whole.
+ * and, where that does not get so far, by the other designs.
  */
 import test from 'ava';
 import type { Composition } from '../../spec/rules.js';
@@ -35,7 +35,7 @@ test('the invariants that a scenario suspends are those that its steps break', a
   const byRepaired = await broken('repaired', suite.scenarios.filter(({ scenario }) => scenario.suspends.length > 0));
   t.deepEqual([...byRepaired].filter((one) => !suspended.has(one)), [], 'broken, and not suspended');
   let left = [...suspended].filter((one) => !byRepaired.has(one));
-  for (const composition of ['proposal', 'upstream'] as const) {
+  for (const composition of ['proposal', 'upstream', '6e-1'] as const) {
     const by = await broken(composition, suite.scenarios.filter(({ scenario: { id } }) => left.some((one) => one.startsWith(`${id} `))));
     left = left.filter((one) => !by.has(one));
   }

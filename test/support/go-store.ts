@@ -45,7 +45,7 @@ export const MISTAKES = {
   1: {
     title: 'the dispatch rule is not strict',
     edits: [['6e2_apply_hook.go', 'index > n.sidecar.Cutover', 'index >= n.sidecar.Cutover']],
-    fails: ['dispatch/sealed-at-or-below/below-stays-closed'],
+    fails: ['replay/from-below-the-cutover/cutover-entry-plain-again'],
   },
   2: {
     title: 'the unwrap comes before the proposal is decoded',
