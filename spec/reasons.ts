@@ -33,9 +33,9 @@ const READABLE_KEK = 'Name a KEK file that this process may read';
 
 export const reasons = {
   // Proposal envelope and contexts
-  'too-short': row(null, 'base/proposal-decode', 'fewer bytes than the fixed part'),
-  'version-byte': row(null, 'base/proposal-decode', 'the first byte is not that of the layout'),
-  'length': row(null, 'base/read-context', 'the length is not that of the layout'),
+  'too-short': row(null, 'base/proposal-decode', 'fewer bytes than the fixed-size header needs'),
+  'version-byte': row(null, 'base/proposal-decode', 'an unknown version in the first byte'),
+  'length': row(null, 'base/read-context', 'a length that the format does not allow'),
   'text-too-long': row('errConfChangeContextTooLarge', 'base/conf-change-text-limit', 'a text of more than 65535 bytes'),
 
   // Envelope, cipher, key store, nonces
@@ -51,7 +51,7 @@ export const reasons = {
   'key-id-rebound': row('ErrKeyConflict', 'base/key-store-set', 'the id already holds another key',
     'In a call, name a key id that was never used. At a start, put the newest copy of the sidecar, encryption/keys.json, back'),
   'write-count-exhausted': row('ErrWriteCountExhausted', 'base/nonce-exhaustion', 'this run has no nonce left',
-    'Restart the node: each start counts anew'),
+    'Restart the node: each start takes a new epoch, with new nonces'),
 
   // Stored values
   'value-too-short': row(null, 'base/value-header-checks', 'a stored value of fewer than nine bytes', DAMAGED_VALUE),
@@ -81,17 +81,17 @@ export const reasons = {
   'json-number': row(null, 'base/sidecar-u64', 'a number that is not plain digits', NEWEST_COPY),
   'json-type': row(null, 'base/sidecar-types', 'a field of the wrong type or out of range', NEWEST_COPY),
   'json-depth': row(null, 'base/sidecar-json', 'nesting above the limit', NEWEST_COPY),
-  'json-strict': row(null, 'base/sidecar-json', 'a feature that the alternative strict refuses', NEWEST_COPY),
+  'json-strict': row(null, 'base/sidecar-json', 'JSON that only a lenient parser accepts', NEWEST_COPY),
   'base64': row(null, 'base/sidecar-base64', 'a wrapped key that is not padded base64', NEWEST_COPY),
   'sidecar-version': row('ErrSidecarVersion', 'base/sidecar-versions', 'a sidecar version other than 1 and 2', NEWEST_COPY),
-  'sidecar-key-id-format': row('ErrSidecarKeyIDFormat', 'base/sidecar-key-ids', 'a key id that is no decimal u32', NEWEST_COPY),
+  'sidecar-key-id-format': row('ErrSidecarKeyIDFormat', 'base/sidecar-key-ids', 'a key id that is not a decimal u32', NEWEST_COPY),
   'sidecar-key-id-reserved': row('ErrSidecarReservedKeyID', 'base/sidecar-key-ids', 'a key id of 0', NEWEST_COPY),
   'sidecar-purpose': row('ErrSidecarPurpose', 'base/sidecar-purposes', 'a purpose other than storage and raft', NEWEST_COPY),
   'sidecar-active-key-missing': row('ErrSidecarActiveKeyMissing', 'base/sidecar-active', 'an active key id without an entry', NEWEST_COPY),
   'sidecar-active-purpose-mismatch': row(
     'ErrSidecarActivePurposeMismatch', 'base/sidecar-active', 'an active key id whose entry has the other purpose',
     NEWEST_COPY),
-  'state-absent': row(null, 'base/sidecar-write-checks', 'nothing to write'),
+  'state-absent': row(null, 'base/sidecar-write-checks', 'a sidecar write without a state'),
   'sidecar-unreadable': row(null, 'base/sidecar-file-state', 'a sidecar that cannot be read or parsed', NEWEST_COPY),
   'not-found': row(null, 'base/sidecar-file-state', 'there is no file at the path'),
   'unreadable': row(null, 'base/sidecar-file-state', 'the path cannot be read',
@@ -104,14 +104,14 @@ export const reasons = {
   'key-not-in-sidecar': row(null, 'base/sidecar-bump-epoch', 'the sidecar has no entry for the key', 'Name a key that exists'),
   'local-epoch-exhausted': row('ErrLocalEpochExhausted', 'base/sidecar-bump-epoch', 'the epoch is 65535, the last one, or a request names one close to it',
     'Let the node join anew under another raft id, with an empty directory'),
-  'argument-absent': row(null, 'base/sidecar-hydrate', 'a part of the call is missing'),
+  'argument-absent': row(null, 'base/sidecar-hydrate', 'a required argument is missing'),
   'argument-zero': row(null, '6E-2/wrap-switch', 'a cutover index or key id of 0 where one is needed'),
 
   // KEK
   'open-failed': row(null, 'base/kek-file-checks', 'the KEK file cannot be opened', READABLE_KEK),
   'not-a-regular-file': row(null, 'base/kek-file-checks', 'the KEK path is not a regular file', READABLE_KEK),
   'kek-file-permissions': row('ErrInsecureKEKFile', 'base/kek-file-checks', 'group or others have a permission on the KEK file',
-    'Take all permissions on the KEK file from group and others'),
+    'Make the KEK file accessible only to its owner, with chmod 600'),
   'kek-length': row(null, 'base/kek-file-checks', 'a KEK file that is not 32 bytes long',
     'Name the file that holds the 32 bytes of the KEK, and nothing else'),
   'kek-uninitialised': row('ErrNilFileWrapper', 'base/kek-unwrap-checks', 'a KEK that was never loaded'),
@@ -131,7 +131,7 @@ export const reasons = {
   'snapshot-header-magic': row('ErrSnapshotHeaderUnknownMagic', 'base/snapshot-header-magic', 'a header of an unknown version',
     'Update this node: a newer version has taken the snapshot'),
   'inner-stream': row(null, 'base/snapshot-restore', 'the store stream after the header is unusable', SEND_AGAIN),
-  'snapshot-token': row('ErrFSMSnapshotTokenInvalid', 'base/snapshot-token', 'the bytes are no token'),
+  'snapshot-token': row('ErrFSMSnapshotTokenInvalid', 'base/snapshot-token', 'the bytes are not a snapshot token'),
   'snapshot-token-crc': row('ErrFSMSnapshotTokenCRC', 'base/snapshot-payload-file', 'the payload is not the one that the token names', SEND_AGAIN),
   'snapshot-file-crc': row('ErrFSMSnapshotFileCRC', 'base/snapshot-payload-file', 'the checksum at the end of the file does not match the payload',
     SEND_AGAIN),
@@ -139,7 +139,7 @@ export const reasons = {
   'snapshot-not-found': row('ErrFSMSnapshotNotFound', 'base/snapshot-payload-file', 'no payload file for the token', SEND_AGAIN),
   'snapshot-too-large': row('ErrFSMSnapshotTooLarge', 'base/snapshot-payload-file', 'a payload file above the limit'),
   'snapshot-old': row(null, 'repair/snapshot-adoption', 'a snapshot that is not above the applied index',
-    'Do nothing: the replica has more than this snapshot'),
+    'Do nothing: the replica has already applied what this snapshot covers'),
   'snapshot-body': row(null, 'repair/snapshot-adoption', 'a malformed body after the header of a snapshot', SEND_AGAIN),
   'snapshot-key-missing': row(null, 'repair/snapshot-adoption', 'a key that the snapshot needs is not loaded',
     'Get the keys from the leader first, with ResyncSidecar'),
@@ -155,7 +155,7 @@ export const reasons = {
 
   // Replica
   'log-gap': row(null, 'base/log-append', 'an index that does not follow the one before it'),
-  'log-committed': row(null, 'base/log-append', 'other bytes for an entry that is committed or applied'),
+  'log-committed': row(null, 'base/log-append', 'an append that would change a committed or applied entry'),
   'commit-beyond-log': row(null, 'base/log-append', 'a commit index above the end of the log'),
   'log-unreadable': row(null, 'base/log-append', 'a log, or a state, that cannot be opened or read', ONE_COPY),
   'state-differs': row(null, 'base/applied-index', 'a member that has other entries than its leader, or fewer than it has acknowledged',
@@ -163,13 +163,13 @@ export const reasons = {
   'log-identity-missing': row(
     null, 'repair/log-identity', 'the identity of the log is missing at one of its two places, or at both beside a recorded cutover',
     ONE_COPY),
-  'log-identity-differs': row(null, 'repair/log-identity', 'the identity is that of another log', ONE_COPY),
+  'log-identity-differs': row(null, 'repair/log-identity', 'the sidecar or the store belongs to another log', ONE_COPY),
   'sidecar-missing': row(null, 'repair/log-identity', 'the log has changed keys, and there is no sidecar', NEWEST_COPY),
   'replica-halted': row(null, 'base/halted-replica', 'the replica has halted', 'Find out why it halted, correct that, and restart the node'),
 
   // Dispatch, propose, cutover
   'raft-unwrap-failed': row(
-    'ErrRaftUnwrapFailed', '6E-2/unwrap-failure-halts', 'an entry above the cutover index did not unwrap; the outer reason of its cause',
+    'ErrRaftUnwrapFailed', '6E-2/unwrap-failure-halts', 'an entry above the cutover index did not unwrap; it accompanies the reason that names the cause',
     WRONG_ENTRY),
   'membership-protobuf': row(null, '6E-2/membership-entry-plain', 'a membership entry that does not parse', WRONG_ENTRY),
   'raft-key-absent': row(null, '6E-2/start-up-sets-switch', 'a recorded cutover without an active raft key', NEWEST_COPY),
@@ -181,9 +181,9 @@ export const reasons = {
   'form-not-due': row(
     null, 'repair/append-rule', 'a payload in the wrong form: plaintext after the cutover, wrapped before it, or wrapped under an old key',
     'Repeat the write'),
-  'cutover-already-active': row(null, 'repair/append-rule', 'a cutover entry, and a cutover is already recorded', 'Do nothing: the cutover is done'),
-  'call-expired': row(null, 'repair/honest-outcomes', 'the caller left, or its deadline passed', 'Repeat the call with a longer time limit'),
-  'hold-expired': row(null, 'repair/bounded-hold', 'the call blocked users for too long, and ended', 'Repeat the call when fewer writes wait'),
+  'cutover-already-active': row(null, 'repair/append-rule', 'a second cutover entry after the cutover', 'Do nothing: the cutover is done'),
+  'call-expired': row(null, 'repair/honest-outcomes', 'the caller cancelled, or its deadline passed', 'Repeat the call with a longer time limit'),
+  'hold-expired': row(null, 'repair/bounded-hold', 'the call blocked users for too long, and ended', 'Repeat the call when the write load is lower'),
   'cutover-key-stale': row(null, '6E-1/stale-key-no-op', 'the cutover entry had no effect, because its key was no longer active', 'Repeat the call'),
   'cutover-without-6e-2': row(null, 'repair/no-early-index', 'a cutover in an implementation without 6E-2',
     'First update all nodes to a version with 6E-2'),
@@ -203,7 +203,7 @@ export const reasons = {
   'writer-twice': row(null, '6E-1/admin-requests', 'the same writer twice', 'Name each writer once'),
   'member-unreachable': row(null, '6E-1/capability-check', 'a member that did not answer in time, or another node that answered for it',
     'Start that member, or remove it from the group'),
-  'member-not-capable': row(null, '6E-1/capability-check', 'a member that cannot take the cutover', 'Update that member, and start it with its KEK'),
+  'member-not-capable': row(null, '6E-1/capability-check', 'a member that reports that it is not ready for the cutover', 'Update that member, and start it with its KEK'),
   'members-unknown': row(null, '6E-1/capability-check', 'a configuration that is empty or cannot be read', REPEAT),
   'key-change-pending': row(null, 'repair/refuse-before-append', 'another entry that changes keys is not applied yet', REPEAT),
   'no-majority': row(null, 'base/leader-role', 'a change of members after which no quorum of voters would be reachable',
@@ -229,10 +229,10 @@ export const reasons = {
   'flag-without-kek': row('ErrKEKRequiredWithFlag', '6E-3/flag-and-sidecar', 'encryption is on, and there is no KEK',
     'Name the KEK file of this node, or switch encryption off where it was never on'),
   'sidecar-without-flag': row('ErrSidecarPresentWithoutFlag', '6E-3/flag-and-sidecar', 'there is a sidecar, and encryption is off',
-    'Switch encryption on, with the KEK of this node. Leave the sidecar where it is: without it, what is wrapped is lost'),
+    'Switch encryption on, with the KEK of this node. Leave the sidecar where it is: without it, encrypted data cannot be read'),
   'node-id-collision': row('ErrNodeIDCollision', '6E-3/node-id-collision', 'two members have the same node_id16',
     'Remove one of the two members, and let it join anew under another raft id'),
-  'more-than-one-group': row(null, '6E-1/single-group', 'not exactly one raft group uses the sidecar', 'Give each raft group a sidecar of its own, or run one group'),
+  'more-than-one-group': row(null, '6E-1/single-group', 'several Raft groups share the sidecar, or none uses it', 'Give each raft group a sidecar of its own, or run one group'),
   'directory-absent': row(null, '6E-3/start-up-order', 'a directory is missing'),
   'earlier-error': row(null, '6E-3/start-up-order', 'an earlier step had already refused'),
   'state-machine-cannot-report': row(null, '6E-3/cutover-divergence', 'the state machine cannot say which cutover index it restored'),
