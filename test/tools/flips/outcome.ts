@@ -6,7 +6,7 @@ import { orRefused, startMember, type DiskImage, type Group, type Member, type W
 
 const HARM = ['HEALTHY MEMBER STOPS', 'LOST WRITE', 'PLAINTEXT', 'DIVERGENCE'] as const;
 export type Outcome = (typeof HARM)[number]
-  | 'refuses to start' | 'halts' | 'refuses a proposal' | 'a read fails' | 'a registry row differs' | 'no effect';
+  | 'refuses to start' | 'halts' | 'refuses a proposal' | 'a read fails' | 'its digest differs' | 'no effect';
 
 export const isHarm = (outcome: Outcome): boolean => HARM.some((harm) => harm === outcome);
 
@@ -52,7 +52,7 @@ export async function outcomeOf(design: Design, { victim, healthy, writes }: Gro
   if (hasHalted) return 'halts';
   if (!agrees) return 'DIVERGENCE';
   // The cutover entry is plaintext, so nothing authenticates the node id and the epoch that it registers.
-  if (!registryAgrees) return 'a registry row differs';
-  if (Buffer.compare(victim.replica.chain, healthy.replica.chain) !== 0) return 'DIVERGENCE';
+  if (Buffer.compare(victim.replica.chain, healthy.replica.chain) !== 0) return 'its digest differs';
+  if (!registryAgrees) return 'DIVERGENCE';
   return reads.includes('error') ? 'a read fails' : 'no effect';
 }

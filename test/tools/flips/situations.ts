@@ -64,6 +64,9 @@ export const SITUATIONS: Readonly<Record<string, Situation>> = {
     { applied: [...KEYS, compaction], unapplied: [], later: [storageCutover, raftCutover] },
   'compacted after both cutovers':
     { applied: [...KEYS, ...CUTOVERS, compaction], unapplied: [], later: LATER_ROTATIONS },
+  // A flip can give the retired key 1 the id that the later rotation takes.
+  'with values under a retired key':
+    { applied: [write, bootstrap, ...CUTOVERS, ...ROTATIONS, write], unapplied: [], later: [rotation('storage', 5)] },
   'with unapplied cutovers': { applied: KEYS, unapplied: CUTOVERS, later: [] },
   'with unapplied rotations': { applied: [write, bootstrap, ...CUTOVERS], unapplied: [...ROTATIONS, write], later: [] },
 };

@@ -53,8 +53,8 @@ async function finish(design: Design, group: Group, leader: 'victim' | 'healthy'
   const victimRefused = leader === 'victim' && await orRefused(playUnder('victim')) === null;
   if (steps.length > 0 && await orRefused(playUnder('healthy')) === null) return 'HEALTHY MEMBER STOPS';
   const outcome = await outcomeOf(design, group);
-  // Both logs are intact here, so the registries must be equal too.
-  if (outcome === 'a registry row differs') return 'DIVERGENCE';
+  // Both logs are intact here, so the digests must be equal too.
+  if (outcome === 'its digest differs') return 'DIVERGENCE';
   return outcome === 'no effect' && victimRefused ? 'refuses a proposal' : outcome;
 }
 
