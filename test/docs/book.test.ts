@@ -105,7 +105,7 @@ test('every link of the book leads to a page and an anchor, and every run to a s
 
 test('a guide that follows the code shows each function that it names, and fails the build when one is gone', (t) => {
   const page = html.get('docs/code.html') ?? '';
-  const [, place = ''] = /id="5-the-append-rule-has-the-last-word" data-code="([^"]+)"/.exec(page) ?? [];
+  const [, place = ''] = /id="5-the-leader-appends-it" data-code="([^"]+)"/.exec(page) ?? [];
   t.regex(place, /^src\/node\/append-point\.ts:\d+-\d+ src\/repair\/append-rule\.ts:\d+-\d+$/);
   const [from = 0] = /:(\d+)/.exec(place)?.slice(1).map(Number) ?? [];
   t.true(linesShown('docs/code.html', 'src/node/append-point.ts').has(from));
