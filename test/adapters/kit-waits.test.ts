@@ -104,6 +104,13 @@ test.serial('deadlines, heartbeats and a drain that polls do not hold the kit up
   t.deepEqual(failuresOf(await judge(edits, SCENARIOS)), []);
 });
 
+test.serial('a drain that polls with immediates does not hold the kit up', async (t) => {
+  const polls: Edit = ['6E-2/barrier.js', 'gate.drained()', `(async () => {
+    while (gate.inFlightCount > 0) await new Promise(setImmediate);
+  })()`];
+  t.like(await judge([polls], SCENARIOS), { verdict: 'conformant' });
+});
+
 test.serial('a failed write to the log is no refusal if the store calls its outcome unknown', async (t) => {
   const failsSecondWrite: Edit = ['adapter.js', 'open: openStore,', `async open(place) {
     const { Refused } = await import('#kit/serve');

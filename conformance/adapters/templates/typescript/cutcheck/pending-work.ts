@@ -13,6 +13,8 @@ export const PATIENCE_MS = 5000;
 const LONGEST_DELAY_MS = 250;
 /** A call that starts this many timers in a row, without an event from the kit, is taken to be polling. */
 const MOST_DELAYS = 8;
+/** The same for immediates, within one wait of the kit. */
+const MOST_IMMEDIATES = 1000;
 /** Some changes have no event, such as a timer that is cleared. */
 const RECHECK_MS = 5;
 
@@ -39,6 +41,7 @@ const pending = new Map<number, Work>();
 const handleTypes = new Set<string>();
 const sleepers = new Set<() => void>();
 let isKitScheduling = false;
+let immediates = 0;
 
 const hook = createHook({
   init(id: number, type: string, _trigger: number, resource: Resource) {
@@ -53,12 +56,17 @@ const hook = createHook({
 });
 
 function kindOf(type: string, resource: Resource): Work['kind'] | null {
-  if (type === 'Immediate') return 'immediate';
+  if (type === 'Immediate') return countImmediate() ? 'immediate' : null;
   if (type === 'Timeout') return countDelay(resource) ? 'timer' : null;
   if (FILE_REQUEST.test(type)) return 'file';
   if (type in asyncWrapProviders) return type.endsWith('REQUEST') ? 'crypto' : null;
   const isJavaScript = type === 'TickObject' || resource instanceof AsyncResource;
   return isJavaScript || handleTypes.has(type) ? null : 'addon';
+}
+
+function countImmediate(): boolean {
+  immediates += 1;
+  return immediates <= MOST_IMMEDIATES;
 }
 
 /** Does this timer delay a call? Intervals and the timers of background tasks would never end. */
@@ -132,7 +140,8 @@ export async function settle(quietMs: number): Promise<void> {
       continue;
     }
     const leftMs = quietSince + quietMs - performance.now();
-    if (leftMs <= 0) return;
+    if (leftMs <= 0) break;
     await sleep(leftMs);
   }
+  immediates = 0;
 }
