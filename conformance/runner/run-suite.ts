@@ -16,9 +16,9 @@ import { SafetyOnly } from './process/handshake.js';
 import { trackProgress, type Progress } from './progress.js';
 import type { Compared } from './report/baseline.js';
 import {
-  knownIn, readBaseline, repairsIn, stamped, withRepairs, writeBaseline, type BaselineFile,
+  knownIn, notRunIn, readBaseline, repairsIn, stamped, withNotRun, withRepairs, writeBaseline, type BaselineFile,
 } from './report/baseline-file.js';
-import type { RunEvent } from './report/events.js';
+import type { PlannedCheck, RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
 import type { CrashOptions } from './safety/crash/check.js';
@@ -163,15 +163,14 @@ async function judgeStage6E(
   const library = loadSuite({ vectors, scenarios, cache });
   const baseline = baselineOf(options, record, checkIds(library));
   const isWhole = only.length + skip.length === 0 && !failFast && (milestone ?? '6E-3') === '6E-3';
-  const testedRepairs: string[] = [];
+  const notRunBefore = baseline === null ? undefined : notRunIn(baseline);
+  let sent: readonly PlannedCheck[] = [];
   const report = await run({
     ...more, library, signal, profile, milestone, run: only, skip, crash, slow, failFast,
     command: command ?? referenceCommand(more, profile),
     onEvent: (event) => {
       track(event);
-      for (const check of event.type === 'plan' ? event.checks : []) {
-        if (check.row === 'repairs' && check.run === 'sent') testedRepairs.push(check.id);
-      }
+      if (event.type === 'plan') sent = event.checks.filter((check) => check.run === 'sent');
       more.onEvent?.(event);
     },
     data: options.data ?? null,
@@ -180,7 +179,10 @@ async function judgeStage6E(
     jobs: options.jobs ?? 2,
     again: { command: command ?? null, options: flagsOf(options, more) },
     ...baseline !== null && {
-      baseline: { file: baseline.path, known: knownIn(baseline), repairs: record ? 'all' : repairsIn(baseline) },
+      baseline: {
+        file: baseline.path, known: knownIn(baseline), repairs: record ? 'all' : repairsIn(baseline),
+        ...!record && notRunBefore !== undefined && { not_run: notRunBefore },
+      },
     },
     // A whole run ends with random histories, in which the store is compared with the reference.
     ...command !== undefined && isWhole && {
@@ -189,8 +191,15 @@ async function judgeStage6E(
   });
   if (record && baseline !== null && isRecordable(report)) {
     // A part of the suite must not make an older list demand the repairs that it has left out.
+    const testedRepairs = sent.filter(({ row }) => row === 'repairs').map(({ id }) => id);
     const repairs = isWhole || !existsSync(baseline.path) ? 'all' : testedRepairs;
-    writeBaseline(profile === 'proposal' ? withRepairs(baseline, repairs) : baseline, report.baseline, report.failures);
+    let list = profile === 'proposal' ? withRepairs(baseline, repairs) : baseline;
+    // A selection cannot say which of the other checks would run.
+    if (only.length === 0 || notRunBefore !== undefined) {
+      const unselected = (notRunBefore ?? []).filter((check) => !sent.some(({ id }) => id === check));
+      list = withNotRun(list, [...unselected, ...(report.not_run ?? []).map(({ check }) => check)]);
+    }
+    writeBaseline(list, report.baseline, report.failures);
   }
   return report;
 }

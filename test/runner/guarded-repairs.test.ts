@@ -35,3 +35,23 @@ test('an older list gets a note, and then covers only the repairs that were reco
   t.regex(uncovered.notes.join(), /old\.txt does not cover the repairs.*--record/);
   t.is((await judge(list, 'repaired', 'h2')).code, 3);
 });
+
+test('a check whose situation no longer arises fails against the list, until it is recorded', async (t) => {
+  const baseline = join(home, 'not-run.txt');
+  // The published design refuses the undamaged twin of this scenario's start.
+  const run = ['cutover/first-wins/index-stays', 'compaction/older-state/*'];
+  const options = { profile: 'proposal', baseline, run, slow: 10, signal: new AbortController().signal } as const;
+  const codeOf = async (composition: 'proposal' | 'repaired', record = false) => {
+    const report = await judgeAdapter(options, { composition, record, cache: true });
+    return report.profile === 'safety' ? null : stage6EExitCode(report);
+  };
+  writeFileSync(baseline, '# An older list\n');
+  t.is(await codeOf('proposal'), 0);
+
+  writeFileSync(baseline, '#not-run holes/h25/unselected  # stays\n');
+  t.is(await codeOf('repaired'), 0);
+  t.is(await codeOf('proposal'), 1);
+  await codeOf('proposal', true);
+  t.regex(readFileSync(baseline, 'utf8'), /# stays\n[^]*^#not-run compaction\/older-state\//m);
+  t.is(await codeOf('proposal'), 0);
+});

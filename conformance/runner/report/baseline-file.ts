@@ -108,6 +108,26 @@ export function withRepairs(file: BaselineFile, added: 'all' | readonly string[]
   return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
 }
 
+const NOT_RUN = /^\s*#not-run(?:\s+([^\s#]+\/\S+))?\s*(?:#.*)?$/i;
+
+/** The checks whose situation did not arise. `#not-run` alone names none. Undefined: the list does not say. */
+export function notRunIn({ lines }: BaselineFile): string[] | undefined {
+  const marks = lines.map(({ text }) => NOT_RUN.exec(text)).filter((mark) => mark !== null);
+  return marks.length === 0 ? undefined : marks.flatMap(([, check]) => check?.toLowerCase() ?? []);
+}
+
+/** The list with exactly these checks marked as not run. Marks that stay keep their place and remark. */
+export function withNotRun(file: BaselineFile, checks: readonly string[]): BaselineFile {
+  const kept = file.lines.filter(({ text }) => {
+    const check = NOT_RUN.exec(text)?.[1];
+    return check === undefined || checks.includes(check.toLowerCase());
+  });
+  const listed = notRunIn({ ...file, lines: kept });
+  const marks = checks.filter((check) => listed?.includes(check) !== true).map((check) => `#not-run ${check}`);
+  if (listed === undefined && marks.length === 0) marks.push('#not-run');
+  return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
+}
+
 /** The failures of a run, as its report has them. */
 type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
 

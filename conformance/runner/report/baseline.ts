@@ -79,6 +79,15 @@ export function isGuarded({ id, required, row }: PlannedCheck, list: KnownList):
   return required || (row === 'repairs' && (list?.repairs === 'all' || list?.repairs?.includes(id) === true));
 }
 
+/** The checks that passed when the list was recorded, and whose situation no longer arises. */
+export function noLongerRun({ run: { baseline, profile }, checks }: Tally): TalliedCheck[] {
+  if (baseline?.not_run === undefined) return [];
+  const listed = new Set([...baseline.not_run, ...baseline.known.map(({ check }) => check)]);
+  const isCovered = (check: PlannedCheck): boolean =>
+    check.row === 'repairs' && profile === 'proposal' ? isGuarded(check, baseline) : check.row !== undefined;
+  return checks.filter(({ check, verdict }) => verdict === 'not-run' && isCovered(check) && !listed.has(check.id));
+}
+
 export const hasNews = (compared: Compared | undefined): boolean =>
   compared?.differing.some(({ is }) => is === 'new' || is === 'changed') === true;
 
@@ -104,7 +113,11 @@ export function comparedWith(tallied: Tally): Compared | undefined {
     return kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] }));
   };
   const failing = [...guarded].filter(([, each]) => isFailing(each));
-  return compareWith(baseline, new Map(failing.map(([check, each]) => [check, differences(check, each)])), (one) => {
+  const differing = new Map(failing.map(([check, each]) => [check, differences(check, each)]));
+  for (const { check: { id }, why } of noLongerRun(tallied)) {
+    differing.set(id, [{ check: id, is: 'new', now: `no longer run: ${printable(why ?? '', 200)}` }]);
+  }
+  return compareWith(baseline, differing, (one) => {
     const each = guarded.get(one.check);
     const cases = each === undefined || each.verdict === 'deselected' ? [] : passingCases(each, one, tallied);
     // A run has the check of deaths only if it fails. Only a whole run shows that none is left.

@@ -114,6 +114,8 @@ export const events = z.discriminatedUnion('type', [
       file: z.string(), known: z.array(knownFailure),
       repairs: z.union([z.literal('all'), z.array(z.string())]).optional()
         .describe('The checks of repairs that the list covers under the profile proposal. Absent: none.'),
+      not_run: z.array(z.string()).optional()
+        .describe('The checks whose situation did not arise when the list was recorded. Absent: it does not say.'),
     }).optional().describe('The list of known failures that the run is compared with.'),
   }),
   z.object({ type: z.literal('hello'), declared: helloReply }),

@@ -1,5 +1,5 @@
 /** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
-import { isGuarded, knownBy, newsOf } from './baseline.js';
+import { isGuarded, knownBy, newsOf, noLongerRun } from './baseline.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { again, caseWords, replay } from './report-json.js';
 import { surplusNote } from './symptoms.js';
@@ -12,6 +12,7 @@ export function junitOf(tallied: Tally): string {
   const news = new Map(newsOf(tallied).map((each) => [each.check, each]));
   const root = newJunit();
   const secondsOf = timesOf(tallied);
+  const lapsed = noLongerRun(tallied);
   if (end.problem !== null) root.testSuite().name('adapter').testCase().className('adapter').name('can be driven').failure(end.problem, 'not-driven').stacktrace(end.problem);
   for (const shelf of new Set(checks.map(({ check }) => shelfOf(check)))) {
     const suite = root.testSuite().name(shelf);
@@ -19,7 +20,8 @@ export function junitOf(tallied: Tally): string {
       if (shelfOf(each.check) !== shelf) continue;
       const testCase = suite.testCase().className(shelf).name(each.check.id).time(secondsOf(each));
       const required = isGuarded(each.check, run.baseline) && each.verdict !== 'not-run';
-      if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
+      if (lapsed.includes(each)) testCase.failure(`no longer run: ${each.why ?? ''}`, each.verdict);
+      else if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
       else if (each.verdict !== 'passed') {
         const text = failureText(news.get(each.check) ?? each, again(run, each.check.id), (id) => replayOf(run, kept.get(id)));
