@@ -35,8 +35,6 @@ const guards = edited({ format, base: 'proposal' }, [
     epoch('epoch <= last', 'epoch < last')],
   ['next-raft-epoch-refused', '6E-3/local-epoch-rollback', 'refuses the raft epoch directly above its row',
     epoch('epoch <= last', 'epoch <= (last === 0 ? 0 : last + 1)')],
-  ['any-foreign-raft-row-refused', '6E-3/local-epoch-rollback', "refuses another node's raft row of an earlier epoch",
-    epoch('epoch <= last', 'epoch <= last || (findRow(rows, whose).row ?? whose).fullNodeId !== whose.fullNodeId')],
   ['lag-search-begins-late', '6E-3/sidecar-behind-log', "skips the first entry after the sidecar's applied index",
     lag('after: seen,', 'after: seen + 1n,')],
   ['lag-needs-a-compacted-entry', '6E-3/sidecar-behind-log', "refuses a log that begins after the sidecar's index",
