@@ -238,7 +238,8 @@ test('with the term a call ends, and its answer is honest under the repair rules
 });
 
 test('a replica that halts leads no more, and resolves nothing as done', async (t) => {
-  const adapter = await leading();
+  // A repaired leader refuses the reserved opcode.
+  const adapter = await leading('proposal');
   const { call } = await adapter.ok('cutover.begin');
   const { ticket } = await adapter.ok('propose', { source: 'rotation', data: '06' });
   await adapter.ok('admit', { ticket });

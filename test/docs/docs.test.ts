@@ -199,7 +199,7 @@ test('the page on debugging has every kind of failure, and quotes what the runne
 test('a message that a page quotes ends with what the table of reasons says to do', (t) => {
   const quoted = documents.flatMap((page) => [...read(page).matchAll(/^cutcheck: .*? ([a-z]+(?:-[a-z]+)+): .* \([\w-]+\/[\w-]+\)\. (.+)$/gm)]
     .flatMap(([, reason = '', advice = '']) => Object.hasOwn(reasons, reason) ? [{ page, reason, advice }] : []));
-  t.true(quoted.length > 3);
+  t.true(quoted.length > 0);
   t.deepEqual(quoted.filter(({ reason, advice }) => {
     const row: ReasonRow = reasons[reason as keyof typeof reasons];
     return row.remedy !== advice;

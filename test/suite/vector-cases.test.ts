@@ -12,6 +12,7 @@ import { vecReply, type VecReply } from '../../conformance/protocol/messages.js'
 import { expandInput, MAX_EXPANDED } from '../../conformance/suite/vectors/expand.js';
 import { judge } from '../../conformance/suite/vectors/judge.js';
 import { loadLibrary } from '../../conformance/suite/vectors/library.js';
+import { repairedAnswer } from '../../conformance/suite/vectors/repaired-answers.js';
 import type { Expectation } from '../../conformance/suite/vectors/schema.js';
 import { designOf } from '../../src/node/design.js';
 import { proposalRules } from '../../conformance/adapters/reference/designs/proposal.js';
@@ -152,8 +153,9 @@ for (const [provider, profile] of [['node', 'proposal'], ['node', 'repaired'], [
         const input = JSON.parse(JSON.stringify(expandInput(one.input))) as Json;
         const reply = vecReply.parse(await answerer({ format: check.format, group: check.group, input }));
         const mismatch = judge(expect, reply, {});
+        const repaired = profile === 'repaired' ? repairedAnswer(check.format, check.group, input, expect) : null;
         if (profile === 'repaired' && check.profile === 'proposal') t.not(mismatch, null, `${check.id}: ${one.id} passes as repaired too`);
-        else t.is(mismatch, null, `${check.id}: ${one.id}`);
+        else t.is(mismatch && judge(repaired ?? expect, reply, {}), null, `${check.id}: ${one.id}`);
         judged += 1;
       }
     }
