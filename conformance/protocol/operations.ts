@@ -50,7 +50,7 @@ export { CRASH_STATUS };
 
 /** Roles of files: what `files` of the handshake maps to paths and patterns below the directory of a node. */
 export const FILE_ROLES = {
-  sidecar: 'The sidecar.',
+  sidecar: 'The file that holds the keys and the cutover index of the node.',
   identity: 'The file beside the sidecar that holds the identity of the log.',
   log: 'All files of the Raft log.',
   fsm: 'All files of the state machine.',
