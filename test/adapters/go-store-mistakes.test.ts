@@ -32,7 +32,7 @@ const IN_DECISIONS: Mistake = {
   edits: [
     ['base_log.go', '		return errCommitBeyondLog\n', '		return nil\n'],
     ['base_log.go', '	if n.halted {\n		return errHalted\n	}\n', ''],
-    ['base_leader.go', 'return because(cutcheck.ErrUnknown, err)', '_ = cutcheck.ErrUnknown\n		return err'],
+    ['base_leader.go', '!p.applied {\n		return because(cutcheck.ErrUnknown, err)', '!p.applied {\n		return err'],
     ['6e2_barrier.go', 'because(cutcheck.ErrUnknown, cause)', 'cause'],
     ['repair_gate.go', '	case n.leader == nil:\n		return errNotLeader\n', ''],
   ],

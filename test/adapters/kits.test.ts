@@ -82,7 +82,8 @@ for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJ
   withTool(language, `an error that the table of reasons does not have is a fault in ${language}`, (t) => {
     const { status, stdout } = changed(t, breaks);
     t.is(status, 1);
-    t.regex(stdout, /the outcome "fault": .*boom.* \(if the store refuses with this error, add it to "reasons"\)/);
+    t.regex(stdout, /^FAIL disk\/log +exception at store\.\w+:\d+$/m);
+    t.regex(stdout, /got .*boom.* \(if the store refuses with this error, add it to "reasons"\)/);
   });
   withTool(language, `the kit in ${language} hides no mistake of a store that decides about its log`, (t) => {
     const { status, stdout } = changed(t, ...DECIDES[language] ?? []);

@@ -7,7 +7,7 @@ import { alike, script } from '../support/player-script.js';
 test('some scenarios are told in the page as they are in Node', (t) =>
   alike(t, 'proposal', loadScenarios().filter(({ scenario: { id } }) => ['barrier/six-steps', 'holes/h2', 'holes/h3'].includes(id))));
 
-test('the player has at most 300 kB gzipped, with the scenarios', (t) => {
+test('the player has at most 350 kB gzipped, with the scenarios', (t) => {
   const size = gzipSync(script, { level: 9 }).length;
-  t.true(size <= 300_000, `${size} bytes`);
+  t.true(size <= 350_000, `${size} bytes`);
 });

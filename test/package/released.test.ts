@@ -69,7 +69,9 @@ test('every command of the releases is there, with its flags', async (t) => {
     .map((commit) => listed(`surface-${commit}.json`) as { flags: typeof today });
   for (const [command, flags] of surfaces.flatMap((surface) => Object.entries(surface.flags))) {
     // The list was read from the help texts, and that of `admin` names an option of its subcommands.
-    const offered = ['--help', ...today[command] ?? [], ...command === 'admin' ? today['admin put'] ?? [] : []];
+    // It has `init LANGUAGE` as a command, where the language is an argument.
+    const name = command.replace(/^init \w+$/, 'init');
+    const offered = ['--help', ...today[name] ?? [], ...command === 'admin' ? today['admin put'] ?? [] : []];
     t.deepEqual(flags.filter((flag) => !offered.includes(flag)), [], `cutcheck ${command}: these are gone`);
   }
 });

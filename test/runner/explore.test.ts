@@ -91,8 +91,8 @@ test('what the spec leaves open stands beside its clause, and the comparison kno
   for (const clause of known) t.true(clauses[clause].free.length + clauses[clause].choices.length > 0, `${clause} leaves nothing open`);
   // What is no vector shows in histories.
   const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
-  // No history damages an entry, or a field of a sidecar.
-  const needDamage = ['repair/damaged-header-halts', 'repair/log-decides', 'repair/stray-envelope-halts'];
+  // No history damages a field of a sidecar.
+  const needDamage = ['repair/log-decides'];
   t.deepEqual(open.filter((id) => !known.some((one) => one === id)).sort(), needDamage);
 });
 

@@ -9,7 +9,9 @@ import { tally } from '../../conformance/runner/report/tally.js';
 import { run } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { Refusal } from '../../src/base/errors.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { strayEnvelope } from '../../src/repair/stray-envelope.js';
 import { ownLayoutAdapter } from '../support/own-layout.js';
 
 const aead = await aeadProvider('node');
@@ -40,10 +42,20 @@ test('the reference with another entry layout conforms at level L2, without the 
 });
 
 test('undeclared it fails them, and those that want reasons of the envelope', async (t) => {
-  const adapter = ownLayoutAdapter(aead);
+  // A replica that halts at a stray envelope never hands its bytes on, so no comparison could fail.
+  const adapter = ownLayoutAdapter(aead, { strayEnvelope: () => null });
   const { report } = await judged({ ...adapter, hello: async (args) => ({ ...await adapter.hello(args), wire: undefined }) }, ['dispatch/**', 'halt/**']);
   const failed = new Set(report.failures.map(({ check }) => check));
   for (const check of [...COMPARE, 'halt/what-does-not-open/other-version']) t.true(failed.has(check), check);
+});
+
+test('in another layout, an envelope before the cutover may halt a replica only as a stray one', async (t) => {
+  const refusal = new Refusal('raft-unwrap-failed', { clause: 'base/raft-unwrap', field: 'key', expected: '', got: '' });
+  const sniffing = ownLayoutAdapter(aead, { strayEnvelope: (...args) => strayEnvelope(...args) && refusal });
+  // The translator learns the raft key in the first scenario, and then gives the second its envelopes in this layout.
+  const { report } = await judged(sniffing, ['dispatch/around-the-cutover/*', 'dispatch/nothing-recorded/*']);
+  const failed = report.failures.filter(({ required }) => required).map(({ check }) => check);
+  t.deepEqual(failed, ['dispatch/nothing-recorded/sealed-look-is-not-opened']);
 });
 
 test('an entry that does not open must halt the replica in any layout', async (t) => {

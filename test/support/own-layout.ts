@@ -12,7 +12,7 @@ import { specFormats, type Formats } from '../../src/base/formats.js';
 import { keyId, proposalId, type KeyId } from '../../src/base/ids.js';
 import { KeyStore } from '../../src/base/key-store.js';
 import type { Aead } from '../../src/ports/aead.js';
-import { designOf } from '../../src/node/design.js';
+import { designOf, type Design } from '../../src/node/design.js';
 
 const AAD = Buffer.from('a log entry of another store');
 const NONCE = 12;
@@ -78,8 +78,9 @@ export function formatOf(aead: Aead): OwnFormat {
 }
 
 /** The adapter of the reference with that layout. */
-export function ownLayoutAdapter(aead: Aead): AdapterHandlers {
-  const adapter = referenceAdapter(aead, designOf(undefined, { formats: ownLayout }), { name: 'reference with another entry layout', virtual: true });
+export function ownLayoutAdapter(aead: Aead, replaced: Partial<Design> = {}): AdapterHandlers {
+  const design = designOf(undefined, { formats: ownLayout, ...replaced });
+  const adapter = referenceAdapter(aead, design, { name: 'reference with another entry layout', virtual: true });
   let translator: Translator | undefined;
   const translated = (entry: LogEntryMessage, way: 'toStore' | 'toSuite'): LogEntryMessage =>
     entry.type !== 'normal' || translator === undefined ? entry : { ...entry, data: Buffer.from(translator[way](BigInt(entry.index), Buffer.from(entry.data, 'hex'))).toString('hex') };

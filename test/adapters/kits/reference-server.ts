@@ -15,7 +15,7 @@ const bytes = (text: unknown): Buffer => Buffer.from(String(text), 'hex');
 
 interface Wire { readonly directory: string; readonly node: string; readonly kek: string; readonly sync: boolean }
 
-async function answer([call, id, args]: readonly [string, string, unknown]): Promise<object> {
+async function answer([call, id, args]: readonly [string, string, unknown], given: string[]): Promise<object> {
   if (call === 'open') {
     const { kek, ...place } = args as Wire;
     stores.set(id, await open({ ...place, kek: bytes(kek), as: {}, passed: () => {} }));
@@ -29,9 +29,8 @@ async function answer([call, id, args]: readonly [string, string, unknown]): Pro
         .map(({ index, term, type, data }) => ({ index: BigInt(index), term: BigInt(term), type, data: bytes(data) })));
       return {};
     case 'apply': {
-      const given: string[] = [];
       const refused = await store.apply(BigInt(Number(args)), (payload) => given.push(Buffer.from(payload).toString('hex')));
-      return { given, refused: reasonsOf(refused, REASONS) };
+      return { refused: reasonsOf(refused, REASONS) };
     }
     case 'commit':
       await store.commit(BigInt(Number(args)));
@@ -47,10 +46,12 @@ async function answer([call, id, args]: readonly [string, string, unknown]): Pro
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const told = await answer(JSON.parse(line) as [string, string, unknown]).catch((error: unknown) => {
+  // A replica can halt after its state machine got a payload, so a refusal carries the payloads too.
+  const given: string[] = [];
+  const told = await answer(JSON.parse(line) as [string, string, unknown], given).catch((error: unknown) => {
     const no = reasonsOf(error, REASONS);
     if (no.length === 0) throw error;
     return { no };
   });
-  process.stdout.write(`${JSON.stringify(told, (_, value: unknown) => typeof value === 'bigint' ? `${value}` : value)}\n`);
+  process.stdout.write(`${JSON.stringify({ ...told, given }, (_, value: unknown) => typeof value === 'bigint' ? `${value}` : value)}\n`);
 }

@@ -33,10 +33,12 @@ def error_of(names):
     return error
 
 
-def call(*message):
+def call(*message, give=None):
     server.stdin.write(json.dumps(message) + "\n")
     server.stdin.flush()
     answer = json.loads(server.stdout.readline())
+    for payload in answer.pop("given"):
+        give(bytes.fromhex(payload))
     if "no" in answer:
         raise error_of(answer["no"])
     return answer
@@ -54,10 +56,7 @@ class ReferenceStore:
         call("append", self.id, [{**entry._asdict(), "data": entry.data.hex()} for entry in entries])
 
     def apply(self, index, give):
-        answer = call("apply", self.id, index)
-        for payload in answer["given"]:
-            give(bytes.fromhex(payload))
-        return error_of(answer["refused"])
+        return error_of(call("apply", self.id, index, give=give)["refused"])
 
     again = apply
 
