@@ -142,7 +142,7 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
       level: 'L2', kit: { ...kit, reasons: [...kit.reasons, 'term-old'], operations: ['role'] }, ...adapter.declare,
     },
     open: async (place) => {
-      const node = new Node(() => replica(place.node), adapter);
+      const node: Node = new Node(() => replica(place.node), adapter);
       const timeout = (ms: number): AbortSignal => node.core.timeout(ms);
       const store = await openTracked(() => adapter.open({ ...place, raft: node.core, timeout }));
       nodes.set(place.node, node);
