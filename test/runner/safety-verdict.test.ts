@@ -183,6 +183,19 @@ test.serial('failures are grouped by their message, and shrinking keeps it', asy
   t.true(letters.failures.filter(({ steps }) => steps.length > 0).length <= 20);
 });
 
+test.serial('a failure repeats although random bytes change how its message begins', async (t) => {
+  let [isArmed, plays] = [false, 0];
+  const adapter = throwing(() => {
+    if (!isArmed) return null;
+    plays += 1;
+    return `unexpected ${plays <= 4 ? 'token' : 'number'} ${'z'.repeat(plays)}`;
+  });
+  const { headline, failures } =
+    await runSuite({ adapter, run: ['safety/leader/change'], slow: 10, onProgress() { isArmed = true; } });
+  t.deepEqual(failures.map(({ repeats }) => repeats), [undefined]);
+  t.notRegex(headline, /deterministic/);
+});
+
 test.serial('a failure that does not repeat is called so, and keeps its steps', async (t) => {
   let [isArmed, times] = [false, 0];
   const adapter = throwing(() => isArmed && times++ === 0 ? 'once' : null);

@@ -3,7 +3,7 @@ import type { Step } from '../../../suite/safety/scenario.js';
 import { isSchedule } from '../cases/cases.js';
 import type { Frame } from '../cases/frames.js';
 import type { Played } from '../cases/play.js';
-import { isReuse } from '../oracle/patterns.js';
+import { hasWildcard, isReuse } from '../oracle/patterns.js';
 import { clauseOf, PROPERTIES, type Violation } from '../oracle/properties.js';
 import type { SafetyFailure } from '../report/report.js';
 import { isSameAs, needsLuck, replay, replayOptions, type AnyPlayer, type Failure } from './failure.js';
@@ -106,7 +106,7 @@ export class Counterexamples {
     for (const [done, failure] of replays.entries()) {
       this.#options.onStatus?.(`${done} of ${replays.length} replays of failed schedules`);
       const { violation } = await player.play(failure.played.scenario, replayOptions(failure));
-      if (violation?.symptom === failure.violation.symptom || (violation && isSameAs(failure, violation))) continue;
+      if (isRepetition(failure, violation)) continue;
       failure.repeats = 'nothing';
       return;
     }
@@ -166,7 +166,10 @@ export class Counterexamples {
 
     const frames: Frame[] = [];
     const played = await player.play(smallest.scenario, { onFrame: (frame) => { frames.push(frame); } });
-    if (played.violation === null || !isSame(played.violation)) {
+    // Random bytes in a message can change even the words that all earlier plays have shared.
+    const hasRepeated = hasWildcard(failure.pattern) ? isRepetition(failure, played.violation)
+      : played.violation !== null && isSame(played.violation);
+    if (!hasRepeated) {
       if (!isReuse(failure.pattern)) failure.repeats = 'nothing';
       return null;
     }
@@ -237,6 +240,10 @@ export class Counterexamples {
     };
   }
 }
+
+/** Has another play failed in the same way, whatever the store's own words? */
+const isRepetition = (failure: Failure, other: Violation | null): boolean =>
+  other !== null && (other.symptom === failure.violation.symptom || isSameAs(failure, other));
 
 const isShrinkable = ({ repeats }: Failure): boolean => repeats === 'kind' || repeats === 'symptom';
 
