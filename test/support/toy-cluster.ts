@@ -14,7 +14,9 @@ export const TOY = {
   name: 'toy', nodes: 1, ready_text: 'ready',
   before: 'echo n1 > {home}/leads',
   start: 'echo ready {port}; touch {dir}/log; exec sleep 1000',
-  write: 'test -e {home}/cut || echo {value} >> {home}/n1/log; echo {value} > {home}/{key}.new && mv {home}/{key}.new {home}/{key}',
+  // Each write has its own temporary file. Otherwise one client could rename what another has just truncated.
+  write: 'test -e {home}/cut || echo {value} >> {home}/n1/log; '
+    + 'echo {value} > {home}/{key}.$$ && mv {home}/{key}.$$ {home}/{key}',
   read: 'cat {home}/{key} 2>/dev/null || true',
   cutover: 'touch {home}/cut', leader: 'cat {home}/leads', lead: 'true', log_files: ['log'],
   log: `echo '{"index":1,"form":"plain"}'; echo '{"index":2,"form":"cutover"}'; echo '{"index":3,"form":"sealed","nonce":"01"}'`,
