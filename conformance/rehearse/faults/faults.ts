@@ -101,9 +101,9 @@ export const FAULTS = {
     const [one, other] = [draws.pick(SINGLE), draws.pick(SINGLE)];
     return inOrder([...new Set([cutover, ...one(draws, took), ...other(draws, took)])]);
   } },
-  'back-after-first': { why: 'Who sees a problem on the first node returns to the old configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-first' }] },
-  'back-after-last': { why: 'The way back begins when all nodes work in the new way, and data was written in it.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-last' }] },
-  'round-too-early': { why: 'An operator does not wait for a round, so that nodes meet which are two rounds apart.', finding: null, named: true, steps: () => [{ ...cutover, how: 'round-too-early' }] },
+  'back-after-first': { why: 'An operator rolls back after the first node.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-first' }] },
+  'back-after-last': { why: 'An operator rolls back after all nodes have written data under the new configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'back-after-last' }] },
+  'round-too-early': { why: 'An operator begins a round early, so nodes run configurations that are two rounds apart.', finding: null, named: true, steps: () => [{ ...cutover, how: 'round-too-early' }] },
   'round-skipped': { why: 'An operator forgets a round.', finding: null, named: true, steps: () => [{ ...cutover, how: 'round-skipped' }] },
   'node-left-out': { why: 'An operator forgets a node, which keeps the old configuration.', finding: null, named: true, steps: () => [{ ...cutover, how: 'node-left-out' }] },
 } as const satisfies Readonly<Record<string, Fault>>;
