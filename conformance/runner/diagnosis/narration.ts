@@ -230,7 +230,7 @@ function begun(went: Went, { on, call }: Op<'cutover.begin'>, ok: Readonly<Recor
   if (ok === null) return { says: `The operator starts the cutover on ${on} (${code(call)}). It refuses: ${because(went)}.`, draws: [ask, `${on}--xoperator: ${plain(because(went))}`], kind: 'other' };
   const answer = ok['answer'] as CutoverAnswerMessage | undefined;
   if (answer !== undefined) return { says: `The operator starts the cutover on ${on} (${code(call)}). The answer is ${answerWords(answer)}.`, draws: [ask, `${on}-->>operator: ${plain(answerWords(answer))}`], kind: 'other' };
-  return { says: `The operator starts the cutover on ${on} (${code(call)}), which closes the gate.`, draws: [ask, note(on, 'closes the gate')], kind: 'other' };
+  return { says: `The operator starts the cutover on ${on} (${code(call)}): the barrier begins.`, draws: [ask, note(on, 'begins the barrier')], kind: 'other' };
 }
 
 function stepped(went: Went, { on, call }: Op<'cutover.step'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {

@@ -34,8 +34,10 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
 /** Says which failures come from a part of the design that the store lacks, and not from a bug. */
 function absentParts(causes: readonly Cause[], absent: readonly string[]): string[] {
   const checks = causes.filter((one) => one.isOfAbsent).reduce((sum, one) => sum + one.checks.length, 0);
+  // A store may report a gate that it never closes.
+  const parts = absent.map((field) => field === 'gate' ? 'closed "gate"' : `"${field}"`);
   return checks === 0 ? [] : [[
-    `The store shows no ${absent.map((field) => `"${field}"`).join(', ')} in its state. `
+    `The store shows no ${parts.join(', ')} in its state. `
       + `That probably fails ${count(checks, 'check')}, listed last.`,
     'This profile demands the design of Stage 6E. To test another design, use the profile safety.',
   ].join('\n')];
