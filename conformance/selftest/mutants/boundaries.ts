@@ -98,6 +98,8 @@ const calls = edited({ format }, [
     evidence('report.groupCount === 1', 'report.groupCount <= 1')],
   ['newer-protocol-refused', 'repair/bound-evidence', 'refuses a member with a later protocol version',
     evidence('report.protocolVersion >= PROTOCOL', 'report.protocolVersion === PROTOCOL')],
+  ['voters-may-share-a-row', 'repair/derived-identity', 'compares the members with the registry, not with each other',
+    evidence('taken.get(narrowNodeId(fullNodeId))', 'fullNodeId')],
   ['other-proposer-not-reported', 'repair/derived-identity', 'reports its proposer only if the epoch is lower',
     ['6E-1/admin-steps', 'registered?.fullNodeId === named.fullNodeId && registered.localEpoch === named.localEpoch',
       'registered?.localEpoch >= named.localEpoch']],

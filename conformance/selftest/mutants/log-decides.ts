@@ -22,6 +22,8 @@ const ofRepaired = edited({ format: 'scenarios' }, [
   // A damaged entry
   ['damaged-header-skipped', 'repair/damaged-header-halts', 'skips an encrypted entry whose header is damaged',
     ['repair/stray-envelope', 'isAboveCutover && isSkipped', 'false']],
+  ['stray-envelope-blames-the-key', '6E-2/unset-cutover-is-infinity', 'reports a failed unwrap without a cutover',
+    ['repair/stray-envelope', "new Refusal('cutover-divergence',", "new Refusal('raft-unwrap-failed',"]],
   ['unwrappable-rotation-halts', 'repair/refuse-before-append', 'halts at a rotation whose key does not unwrap',
     ['repair/refuse-before-append', 'fault !== null && design.rejectsAtApply',
       "fault !== null && !(kind === 'rotation' && fault.clause === 'base/kek-unwrap-checks') && design.rejectsAtApply"]],

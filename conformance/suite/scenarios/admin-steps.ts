@@ -20,7 +20,7 @@ const message = z.record(z.string(), pattern);
 
 export const adminStepShapes = {
   'members': z.strictObject({
-    on: nodes, op: z.literal('members'), voters: z.array(node), learners: z.array(node).optional(),
+    on: nodes, op: z.literal('members'), voters: z.array(joining), learners: z.array(joining).optional(),
     pending: z.literal(true).optional().describe('True: the log has a change of members that is not applied.'), groups: u32.optional().describe('1.'), ...around,
   }).describe('The members that the Raft core reports to the node. Other members than last time are another configuration.'),
   'admin': z.strictObject({
