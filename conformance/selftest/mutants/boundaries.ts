@@ -106,6 +106,8 @@ const calls = edited({ format }, [
 ]);
 
 const entries = edited({ format }, [
+  ['stale-entry-registers-first', '6E-1/stale-key-no-op', 'registers the proposer of a stale cutover entry',
+    cutoverEntry("case 'stale':", "case 'stale': registerWriter(parts.rows, entry.proposer);")],
   ['stale-key-with-a-higher-id-counts', '6E-1/stale-key-no-op', 'records a cutover under a stale key with a higher id',
     cutoverEntry('entryKey === activeRaftKey', 'entryKey >= activeRaftKey')],
   ['replayed-stale-cutover-counts', '6E-1/first-cutover-wins', 'records a replayed entry below the cutover index',
