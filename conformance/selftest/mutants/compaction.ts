@@ -19,5 +19,8 @@ export const compactionMutants = edited({ format: 'scenarios' }, [
     ['node/replica', 'this.#logApplier.replayLeases();\n    return takeSnapshot', 'return takeSnapshot']],
   ['complete-but-for-one', 'repair/watermark', 'records its keys as complete up to one entry too few',
     ['repair/keys-first', 'state.raftAppliedIndex >= cutTo ? state : { ...state, raftAppliedIndex: cutTo }', 'state.raftAppliedIndex >= cutTo - 1n ? state : { ...state, raftAppliedIndex: cutTo - 1n }']],
+  ['watermark-creates-a-sidecar', 'repair/watermark', 'creates a sidecar when it compacts a log without keys',
+    ['node/snapshots', 'before && design.sidecarBeforeCut(before,',
+      'design.sidecarBeforeCut(before ?? $use.NO_SIDECAR,']],
   ['hash-goes-with-the-log', 'base/compaction', 'begins the hash of its state anew when it compacts its log', lost('chain: new Uint8Array(32)')],
 ]);

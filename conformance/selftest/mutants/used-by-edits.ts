@@ -24,6 +24,7 @@ export { cipherKey } from '../../../src/base/cipher.js';
 export { decodeRegistration } from '../../../src/base/fsm-entries.js';
 export { narrowNodeId } from '../../../src/base/ids.js';
 export { probeFilesystem } from '../../../src/base/filesystem-probe.js';
+export { NO_SIDECAR } from '../../../src/base/apply-bootstrap.js';
 export { bumpSidecarEpoch } from '../../../src/base/sidecar-epochs.js';
 export { readSidecarFile } from '../../../src/base/sidecar-file.js';
 export { writeSidecarFile } from '../../../src/base/sidecar-write.js';
