@@ -50,7 +50,8 @@ test('undeclared it fails them, and those that want reasons of the envelope', as
 });
 
 test('in another layout, an envelope before the cutover may halt a replica only as a stray one', async (t) => {
-  const refusal = new Refusal('raft-unwrap-failed', { clause: 'base/raft-unwrap', field: 'key', expected: '', got: '' });
+  const refusal =
+    new Refusal('raft-unwrap-failed', { clause: 'base/raft-unwrap', field: 'key', expected: '', got: '' });
   const sniffing = ownLayoutAdapter(aead, { strayEnvelope: (...args) => strayEnvelope(...args) && refusal });
   // The translator learns the raft key in the first scenario, and then gives the second its envelopes in this layout.
   const { report } = await judged(sniffing, ['dispatch/around-the-cutover/*', 'dispatch/nothing-recorded/*']);
