@@ -75,6 +75,8 @@ test('TypeScript: an exception shows its source line, and an unhandled rejection
   for (const text of [ran.stdout, ran.html]) {
     for (const part of [name, 'TypeError', 'Unhandled rejection']) t.true(text.includes(part), ran.stdout);
   }
+  const { story } = ran.causes.find((cause) => cause.name === name) ?? {};
+  t.is(story?.at(-1), 'n1 gives no valid answer in the step "open".');
   t.true(ran.html.indexOf(name) < ran.html.indexOf('<table class="milestones">'));
   t.regex(ran.failures.find(({ kind }) => kind === 'fault')?.clause ?? '', /^(base|6E-\d)\//);
 });

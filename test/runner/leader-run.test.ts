@@ -273,7 +273,7 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   t.is(report.summary.failed, 2);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
     '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
-    ' {5}extra/toy/stops · step 10, n1\\.propose',
+    ' {5}fails at n1\\.propose \\(step 10 of the full scenario extra/toy/stops\\)',
     ' {7}expected the set-up needs n1 to accept a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
     ' {5}again: .*--run extra/toy/stops/one.*',

@@ -17,7 +17,7 @@ import type { Moment, Played } from '../scenarios/played.js';
 import {
   haltIndex, missingCutoverEntry, rejectionNote, wrongHalt, wrongRefusal, type StepFault,
 } from './step-faults.js';
-import { storyOf } from './story.js';
+import { storyOf, unansweredStep } from './story.js';
 
 export interface FailedPlay {
   /** The id of the case. */
@@ -66,6 +66,7 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
     return { ...symptom, got: printable(got, 400) };
   });
   const story = storyOf(followed, played, found?.moment.step ?? origin(first.step));
+  if (found === null && answered.length === 0) story.push(...unansweredStep(first.failure));
   return { type: 'diagnosis', case: id, title: printable(scenario.title), story, symptoms: noted };
 }
 

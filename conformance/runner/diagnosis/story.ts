@@ -2,6 +2,8 @@
 import { printable } from '../../../spec/common/text.js';
 import { isReason } from '../../../spec/reasons.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Failure } from '../report/events.js';
+import { lacksValidAnswer } from '../report/symptoms.js';
 import type { Played } from '../scenarios/played.js';
 import { beatsOf, broughtUp, setUp, wentBy, type Beat } from './narration.js';
 
@@ -20,6 +22,13 @@ export function storyOf(followed: readonly Followed[], played: Played, last: num
     previous = beat;
   }
   return sentences.map((sentence) => printable(plainText(sentence), 600));
+}
+
+/** A step without a valid answer has no outcome to narrate. This is its sentence; other failures need none. */
+export function unansweredStep(failure: Failure): string[] {
+  const { step } = failure;
+  if (step === undefined || !lacksValidAnswer(failure)) return [];
+  return [printable(`${step.node} gives no valid answer in the step "${step.op}".`)];
 }
 
 /** Names and answers get quotation marks in place of their Markdown; reasons get none. */

@@ -39,7 +39,9 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   } = causeReport(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
   const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${name}`;
-  const place = step === undefined ? id : `${id} · step ${step.number}, ${step.node}.${step.op}`;
+  // The story sums up steps, so its numbers are not those of the scenario.
+  const place = step === undefined ? `fails in ${id}`
+    : `fails at ${step.node}.${step.op} (step ${step.number} of the full scenario ${id})`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
   const difference = [
@@ -52,7 +54,7 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   ];
   const heading = title === undefined ? [] : labelled('     ', title);
   const body = cause.symptom?.source === 'vector' ? vectorLines(cause)
-    : [...heading, ...numbered(story), `     ${place}`, ...difference];
+    : [...heading, ...numbered(story), ...labelled('     ', place), ...difference];
   return [
     head,
     ...rule === undefined ? [] : labelled('     rule: ', rule),

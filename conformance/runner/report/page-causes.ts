@@ -62,7 +62,7 @@ function caseArticle(cause: Cause, tallied: Tally): string {
   const trace = [...exception?.stack.map((frame) => `at ${frame}`) ?? [], ...exception?.stderr ?? []];
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
-  const place = step === undefined ? id : `${id}, step ${step.number}`;
+  const place = step === undefined ? id : `Step ${step.number} of the full scenario ${id}`;
   const failures = failuresOf(cause.shown, tallied, isVector);
   return [
     `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,

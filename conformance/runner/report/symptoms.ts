@@ -1,4 +1,5 @@
 /** A failed check as a symptom: its clause, its words, and a signature by which equal failures are grouped. Pure. */
+import { isDeath } from '../process/deaths.js';
 import { NO_CLAUSE, type Failure, type FailureKind, type PlannedCheck, type Symptom } from './events.js';
 
 /** What ends a scenario without an answer to judge. The check that comes next has nothing to do with it. */
@@ -6,6 +7,10 @@ const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
   'timed-out': 'hang', 'malformed': 'answer', 'wrong-id': 'answer', 'answered-twice': 'answer',
   'garbage': 'output', 'line-too-long': 'output', 'stderr-flood': 'output',
 };
+
+/** The adapter threw, exited or broke the protocol. */
+export const lacksValidAnswer = ({ kind }: Failure): boolean =>
+  kind === 'fault' || isDeath(kind) || kind in PROTOCOL_ERRORS;
 
 export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
   const { step, member, wording } = failure;
