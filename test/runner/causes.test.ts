@@ -41,6 +41,17 @@ test('checks are grouped by the first step that differed, and the same differenc
   t.deepEqual(found.map(({ symptom, checks }) => [symptom?.check, checks.length]), [['a/one/early', 5], ['c/other/alone', 1]]);
 });
 
+test('a clause that fails in several scenarios comes before one that fails once after a shorter set-up', (t) => {
+  const late = ['b/one/x', 'b/two/x'].map((id) => ofClause('base/start', failed(id, 14, 'on')));
+  t.is(causes(failed('a/one/x', 3, 'off'), ...late)[0]?.symptom?.clause, 'base/start');
+});
+
+test('three checks of one wrong step count less than two scenarios', (t) => {
+  const ofOneStep = ['a/one/x', 'a/one/y', 'a/one/z'].map((id) => failed(id, 4, 'off'));
+  const ofTwoScenarios = ['b/one/x', 'b/two/x'].map((id) => ofClause('base/start', failed(id, 4, 'on')));
+  t.is(causes(...ofOneStep, ...ofTwoScenarios)[0]?.symptom?.clause, 'base/start');
+});
+
 test('starts that had to be refused for different reasons are different causes', (t) => {
   const started = (id: string, expected: string): TalliedCheck => failed(id, 4, 'ok', { expected, step: { number: 4, node: 'n1', op: 'open' } });
   const found = causes(

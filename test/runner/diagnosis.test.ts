@@ -60,6 +60,14 @@ test.serial('a guard that never refuses is blamed, and not the order of the guar
   t.deepEqual(clauses(['unsupported-filesystem']), ['6E-3/start-up-order']);
 });
 
+test.serial('a guard that fails its own check is blamed, although the store gives its reason elsewhere', async (t) => {
+  const scenarios = ['guards/order-of-the-disk/*', 'start/disk-that-does-not-sync/*'];
+  const { tallied } = await runMutant('probe-left-out', ...scenarios);
+  const run = { ...tallied, end: { ...tallied.end, start_refusals: ['unsupported-filesystem'] } };
+  const cause = causesOf(newsOf(tallied), run).find(({ shown }) => shown.id === 'guards/order-of-the-disk');
+  t.is(cause?.symptom?.clause, 'base/filesystem-probe');
+});
+
 test.serial('with a list, an unchanged known failure is not the cause of a changed one', async (t) => {
   const [flags, run] = [['--mutant', 'without-decode-first'], ['halt/what-does-not-open/*']];
   const { failures } = (await runReference(flags, { run })).report;

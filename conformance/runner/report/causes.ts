@@ -104,7 +104,7 @@ const UNTOLD = 1_000;
 
 /** How much a symptom counts against its clause. An invariant is broken by many mistakes, and names none of them. */
 const WEIGHTS: Readonly<Record<Symptom['source'], number>> = {
-  vector: 1, check: 1, step: 1, reason: 0.1, invariant: 0.001, unreached: 0.0001,
+  vector: 1, check: 1, step: 1, reason: 0.01, invariant: 0.001, unreached: 0.0001,
 };
 /** Formats are more basic than a replica, and a replica than a leader. */
 const LEVEL_WEIGHTS: Readonly<Record<string, number>> = { L0: 1, L1: 1 / 2, L2: 1 / 4 };
@@ -115,19 +115,26 @@ const PRIOR = 3;
 
 /**
  * Spectrum-based fault localisation: a clause is suspect if many cases fail first at its checks, and few of its checks
- * pass. Of equally suspect clauses the basic one wins, and the one that fails after fewer steps.
+ * pass. Basic clauses and early failures get a bonus. That for an early failure is small, because a scenario of a
+ * leader needs about ten steps of set-up. `npm run bench -- first-failure` measures a change to this ranking.
  */
 function mostSuspect(cases: readonly FailedCase[], passed: ReadonlyMap<string, number>): string | undefined {
   const evidence = new Map<string, { readonly weight: number; readonly steps: number }>();
-  for (const { clause, source, step } of cases.flatMap(({ symptoms }) => symptoms)) {
+  for (const { clause, source, step } of cases.flatMap(strongestSymptoms)) {
     const { weight = 0, steps = Infinity } = evidence.get(clause) ?? {};
     evidence.set(clause, { weight: weight + WEIGHTS[source], steps: Math.min(steps, step?.number ?? 1) });
   }
   const scores = [...evidence].map(([clause, { weight, steps }]) => {
     const share = weight / (weight + (passed.get(clause) ?? 0) + PRIOR);
-    return { clause, score: share * Math.sqrt(weight) * basicness(clause) / steps };
+    return { clause, score: share * weight * basicness(clause) / Math.sqrt(steps) };
   });
   return scores.sort((left, right) => right.score - left.score)[0]?.clause;
+}
+
+/** One for each clause: several checks of one wrong step are not independent evidence. */
+function strongestSymptoms({ symptoms }: FailedCase): Symptom[] {
+  const sorted = symptoms.toSorted((left, right) => WEIGHTS[right.source] - WEIGHTS[left.source]);
+  return sorted.filter((symptom) => symptom === sorted.find(({ clause }) => clause === symptom.clause));
 }
 
 function basicness(clause: string): number {

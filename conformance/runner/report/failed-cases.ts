@@ -38,10 +38,11 @@ export function failedCases(failing: readonly TalliedCheck[], run: Run): FailedC
       for (const { id, failure } of failed) add(id, { each, from: id, failure });
     }
   }
-  return [...byId].flatMap(([id, failed]) => [
+  const cases = [...byId].flatMap(([id, failed]) => [
     ...exceptionCase(id, failed.filter(isException), run),
     ...answerCase(id, failed.filter((one) => !isException(one)), run),
   ]);
+  return withMissingGuards(cases, run.end.start_refusals ?? []);
 }
 
 function exceptionCase(id: string, failed: readonly FailedCheck[], run: Run): FailedCase[] {
@@ -70,8 +71,7 @@ function answerCase(id: string, failed: readonly FailedCheck[], run: Run): Faile
   const first = Math.min(...symptoms.map(stepOf));
   const diagnosis = symptoms.length === 0 ? undefined : diagnosisOf(id, checks, run);
   const earliest = diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first);
-  const { start_refusals: refusals = [] } = run.end;
-  return [{ id, checks, diagnosis, symptoms: earliest.map((one) => withMissingGuard(one, refusals)) }];
+  return [{ id, checks, diagnosis, symptoms: earliest }];
 }
 
 /** A play has one diagnosis. If it has new and known failures, that is not about both. */
@@ -82,11 +82,22 @@ function diagnosisOf(id: string, own: readonly TalliedCheck[], run: Run): Failed
   return diagnosis?.symptoms.every(isOfOther) === true ? undefined : diagnosis;
 }
 
-/** A store that never refuses a start with some reason lacks that guard; the order of its guards may be right. */
-function withMissingGuard(symptom: Symptom, refusals: readonly string[]): Symptom {
-  const { clause, guard = '' } = symptom;
-  const isMissing = clause === '6E-3/start-up-order' && isReason(guard) && !refusals.includes(guard);
-  return isMissing ? { ...symptom, clause: reasons[guard].clause } : symptom;
+/**
+ * A check of the guards' order also fails if the earlier guard is missing. So that guard is blamed if it has never
+ * refused a start, or if it also fails to refuse in a check of its own clause.
+ *
+ * @param refusals the reasons with which the store has refused any start
+ */
+function withMissingGuards(cases: readonly FailedCase[], refusals: readonly string[]): FailedCase[] {
+  const symptoms = cases.flatMap((one) => one.symptoms);
+  const blameGuard = (symptom: Symptom): Symptom => {
+    const { guard = '' } = symptom;
+    if (symptom.clause !== '6E-3/start-up-order' || !isReason(guard)) return symptom;
+    const { clause } = reasons[guard];
+    const failsAlone = symptoms.some((one) => one.source === 'check' && one.clause === clause && one.guard === guard);
+    return failsAlone || !refusals.includes(guard) ? { ...symptom, clause } : symptom;
+  };
+  return cases.map((one) => ({ ...one, symptoms: one.symptoms.map(blameGuard) }));
 }
 
 const stepOf = ({ step }: Symptom): number => step?.number ?? Infinity;

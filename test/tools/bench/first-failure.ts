@@ -4,9 +4,10 @@ import { listMutants } from '../../../conformance/selftest/listed-mutants.js';
 import { runReference } from '../../support/reference-run.js';
 
 const SAMPLE = 60;
+const SEED = 1;
 
-/** A fixed random order, so that two versions are measured on the same mutants. */
-const rank = (id: string): string => createHash('sha256').update(`1${id}`).digest('hex');
+/** A fixed random order, so that the samples of two versions differ only where a mutant was added or removed. */
+const rank = (id: string): string => createHash('sha256').update(`${SEED}${id}`).digest('hex');
 
 export async function benchFirstFailure(): Promise<void> {
   // The other mutants are built on designs that fail the profile by themselves.
@@ -23,5 +24,5 @@ export async function benchFirstFailure(): Promise<void> {
     else console.log(`${id} violates ${clause}; the first cause names ${first}`);
     if (caught === SAMPLE) break;
   }
-  console.log(`the first cause names the clause of ${named} of ${caught} mutants`);
+  console.log(`the first cause names the clause of ${named} of ${caught} mutants (seed ${SEED})`);
 }
