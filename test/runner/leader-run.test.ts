@@ -271,9 +271,10 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   const behind = (check: string): Steps[number] => ({ on: 'n1', op: 'state', checks: [{ check, clause: 'base/applied-index', says: 'It comes so far.', expect: { ok: { applied: '2' } } }] });
   const { report, events } = await run({}, [{ id: 'toy/stops', level: 'L2', keys, entries, steps: [...begin, ...propose('call', 'cut'), write('held'), behind('one'), behind('two')] }], { skip: ['invariants/*'] });
   t.is(report.summary.failed, 2);
+  t.is(report.causes?.[0]?.step?.number, 10);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
     '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
-    ' {5}fails at n1\\.propose \\(step 10 of the full scenario extra/toy/stops\\)',
+    ' {5}fails at n1\\.propose in extra/toy/stops',
     ' {7}expected the set-up needs n1 to accept a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
     ' {5}again: .*--run extra/toy/stops/one.*',

@@ -7,6 +7,7 @@ import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import type { Report } from './schema.js';
 import { summaryLines } from './summary.js';
 import type { Tally } from './tally.js';
+import { labelled } from './wrap.js';
 import { count } from '../../../spec/common/text.js';
 
 export interface ConsoleOptions {
@@ -25,7 +26,8 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
   const { absent = [] } = tallied.end;
   const causes = causesOf(failing, tallied);
   const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());
-  const hint = like === null ? [] : [`     looks like: ${like.wrong} (${like.clause}; "cutcheck explain ${like.id}" has more)`];
+  const hint = like === null ? []
+    : labelled('     looks like: ', `${like.wrong} (a guess, under ${like.clause}; see "cutcheck explain ${like.id}")`);
   const blocks = [...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
   const summary = summaryLines(tallied, report, colors, { out, records, figures, causes: causes.length });
   return [...blocks, summary.join('\n')].join('\n\n') + '\n';

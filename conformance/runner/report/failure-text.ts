@@ -39,9 +39,9 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   } = causeReport(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
   const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${name}`;
-  // The story sums up steps, so its numbers are not those of the scenario.
-  const place = step === undefined ? `fails in ${id}`
-    : `fails at ${step.node}.${step.op} (step ${step.number} of the full scenario ${id})`;
+  // The story sums up steps, so the scenario's own number would contradict its numbers.
+  const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
+  const place = step === undefined ? `fails in ${scenario}` : `fails at ${step.node}.${step.op} in ${scenario}`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
   const difference = [
