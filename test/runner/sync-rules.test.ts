@@ -1,4 +1,8 @@
 /** `--strace` accepts each correct way to make the sidecar durable, and judges only what it can see. */
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test from 'ava';
 import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
 import { systemCallsIn } from '../../conformance/runner/process/system-calls.js';
@@ -43,4 +47,22 @@ test('a lock file that matches the pattern of the sidecar needs no fsync', (t) =
 test('a reply may use any descriptor, and a line that the store prints is no reply', (t) => {
   t.like(callsIn(['write(5<socket:[9]>, "{\\"id\\":12"..., 40 <unfinished ...>']), [{ does: 'reply' }]);
   t.deepEqual(callsIn(['write(1<socket:[8]>, "saving t"..., 19) = 19']), []);
+});
+
+test('a rename is read although its directory is removed while the path is resolved', (t) => {
+  const { realpathSync } = fs;
+  const directory = realpathSync(fs.mkdtempSync(join(tmpdir(), 'cutcheck-rename-')));
+  const removeAndResolve = (path: string) => {
+    fs.rmSync(directory, { recursive: true, force: true });
+    return realpathSync(path);
+  };
+  Object.assign(fs, { realpathSync: removeAndResolve });
+  syncBuiltinESMExports();
+  try {
+    t.is(callsIn([RENAME.replaceAll('/n1/keys', directory)])[0]?.path, join(directory, 'ring'));
+    t.false(fs.existsSync(directory));
+  } finally {
+    Object.assign(fs, { realpathSync });
+    syncBuiltinESMExports();
+  }
 });

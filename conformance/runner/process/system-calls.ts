@@ -1,5 +1,5 @@
 /** Reads the output of strace for `--strace`: the writes, fsyncs and renames of an adapter, and its replies. */
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 
 /** A call with a question mark does not exist on every architecture. */
@@ -19,7 +19,13 @@ export interface SystemCall {
 
 /** The path without symbolic links, as strace names a descriptor. Its last parts may no longer exist. */
 export function realPath(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
+  try {
+    return realpathSync(path);
+  } catch (error) {
+    // Asking first whether it exists would race with the removal of a finished scenario's directory.
+    if (dirname(path) === path) throw error;
+    return join(realPath(dirname(path)), basename(path));
+  }
 }
 
 const LINE = /^(\d+) +(\d+\.\d+) (<\.\.\. \w+ resumed>)?(.*?)( <unfinished \.\.\.>)?$/;
