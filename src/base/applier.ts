@@ -54,8 +54,8 @@ export interface ApplierParts {
   readonly replicatedRaftKey?: () => KeyId;
   /** The keys that follow from the earlier entries alone. Missing if the state machine does not keep them. */
   readonly replicatedKeys?: () => ReplicatedKeys;
-  /** Does the registry have a row under this key? Missing if the state machine cannot list its rows. */
-  readonly hasRowUnder?: (id: KeyId) => boolean;
+  /** Scans the registry for the keys that have a row. Missing if the state machine cannot list its rows. */
+  readonly registeredKeyIds?: () => ReadonlySet<KeyId>;
   /** The epochs of this run. */
   readonly epochs: Readonly<Record<Purpose, LocalEpoch>>;
   readonly clock: Clock;

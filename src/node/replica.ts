@@ -92,7 +92,7 @@ export class Replica<Of extends Requests = Requests> {
     const applier = this.applier = {
       kek, keys, sidecar: entrySidecar, rows: machine, replicatedRaftKey: () => machine.raftKey, epochs: sealing.epochs, clock: ports.clock,
       replicatedKeys: () => machine.replicatedKeys,
-      hasRowUnder: (id) => machine.registry().some(({ dekId }) => dekId === id),
+      registeredKeyIds: () => new Set(machine.registry().map(({ dekId }) => dekId)),
       installer: (index, raftKey) => sealing.install(index, raftKey), keepView: (view) => requests.keepView(view),
     };
     const handlers = entryHandlers(design, applier);

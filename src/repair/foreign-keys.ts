@@ -20,12 +20,13 @@ const FOREIGN_KEY = `The sidecar has a key of another log. ${REPLACE_MEMBER}`;
  *
  * @clause repair/foreign-keys
  */
-export function keysOfLog({ keys, hasRowUnder }: ApplierParts, { active }: ReplicatedKeys): KeyStore | null {
-  if (keys === null || hasRowUnder === undefined) return keys;
+export function keysOfLog({ keys, registeredKeyIds }: ApplierParts, { active }: ReplicatedKeys): KeyStore | null {
+  if (keys === null || registeredKeyIds === undefined) return keys;
+  const registered = registeredKeyIds();
   const named = new KeyStore(keys.aead);
   for (const id of keys.ids()) {
     const key = keys.get(id);
-    const isNamed = id === active.storage || id === active.raft || hasRowUnder(id);
+    const isNamed = id === active.storage || id === active.raft || registered.has(id);
     if (isNamed && key !== null) named.set(id, key);
   }
   return named;

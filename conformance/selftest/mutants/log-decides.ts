@@ -18,7 +18,7 @@ const ofRepaired = edited({ format: 'scenarios' }, [
   ['leader-tries-own-sidecar', 'repair/refuse-before-append', 'tries a key entry only with its own sidecar',
     ['repair/refuse-before-append', 'tryEntry(rules, shared, entry, index)', 'null']],
   ['inactive-keys-are-foreign', 'repair/refuse-before-append', 'halts at an entry that reuses the id of an inactive key',
-    ['repair/foreign-keys', 'hasRowUnder(id)', 'false']],
+    ['repair/foreign-keys', 'registered.has(id)', 'false']],
   // A damaged entry
   ['damaged-header-skipped', 'repair/damaged-header-halts', 'skips an encrypted entry whose header is damaged',
     ['repair/stray-envelope', 'isAboveCutover && isSkipped', 'false']],

@@ -4,6 +4,7 @@ import { withoutUnmodelledRules } from '../../../conformance/adapters/reference/
 import { Kek } from '../../../src/base/kek.js';
 import { sidecarAtPath } from '../../../src/base/sidecar-file.js';
 import { Leader } from '../../../src/node/leader.js';
+import { RegistryTable } from '../../../src/node/registry-table.js';
 import { repairedRules } from '../../../src/node/rules.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import {
@@ -33,6 +34,30 @@ test('a halt at a foreign key names the remedy, and keeps that key', async (t) =
   t.is(await applied(replica, log), '2 halt key-id-rebound+apply-refused');
   t.regex(replica.halted?.refusal.message ?? '', /a key of another log\. Keep the directory/);
   t.deepEqual([...sidecar.read()!.keys!.get(`${NEXT}`)!.wrapped!], [...foreign.wrapped]);
+});
+
+test.serial('a rotation scans the registry no more often when there are many keys', async (t) => {
+  const rotations = Array.from({ length: 20 }, (_, at) => rotation(0x01, NEXT + at, 2));
+  const log = logOf([bootstrap(), ...rotations]);
+  const replica = await opened(machine().ports);
+  await replica.append(log);
+
+  let scans = 0;
+  const read = Reflect.get(RegistryTable.prototype, 'read');
+  t.teardown(() => { RegistryTable.prototype.read = read; });
+  RegistryTable.prototype.read = function () {
+    scans += 1;
+    return read.call(this);
+  };
+  const scansPerEntry = [];
+  for (const { index } of log) {
+    scans = 0;
+    replica.commit(index);
+    await replica.apply();
+    scansPerEntry.push(scans);
+  }
+  t.is<number, number>(replica.sealing.raftKey, NEXT + rotations.length - 1);
+  t.is(Math.max(...scansPerEntry), 1);
 });
 
 test('a stray envelope that an earlier version has applied does not halt the replica', async (t) => {
