@@ -3,6 +3,7 @@ import test from 'ava';
 import pc from 'picocolors';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
+import { answersOf } from '../../conformance/runner/report/likeness.js';
 import { causeSections } from '../../conformance/runner/report/page-causes.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { newsOf } from '../../conformance/runner/report/baseline.js';
@@ -42,6 +43,10 @@ test.serial('a halt at another entry comes before the difference of its reasons'
   const printed = consoleOf(tallied, report, null, pc.createColors(false), { known: knownFaults });
   t.regex(printed, /^FAIL \S+ {3}6E-2\/dispatch-is-strict\n {5}rule: An entry MUST be unwrapped when/);
   t.regex(printed, /^ {6}1\. .*\n[^]* {7}expected n1 applies entry \d, the cutover entry\n[^]* {5}replay: cutcheck /m);
+
+  const twin = { id: 'twin', wrong: 'unwraps too early', clause: 'base/start', caught: answersOf(newsOf(tallied)) };
+  const hinted = consoleOf(tallied, report, null, pc.createColors(false), { known: () => [twin] });
+  t.regex(hinted, /looks like: unwraps too early \(a guess, under base\/start;/);
 });
 
 test.serial('a halt that the scenario expects is not blamed', async (t) => {
