@@ -52,6 +52,8 @@ export interface InvariantCheck {
   readonly crashes: boolean;
   /** Ids of the scenarios that do not suspend it. */
   readonly scenarios: readonly string[];
+  /** By the id of a scenario, the first step at which a violation no longer fails this check. */
+  readonly until?: Readonly<Record<string, number>>;
   readonly needs: readonly Capability[];
 }
 
@@ -59,7 +61,12 @@ export interface Suite extends Library {
   readonly scenarios: readonly LoadedScenario[];
   readonly scenarioChecks: readonly ScenarioCheck[];
   readonly invariantChecks: readonly InvariantCheck[];
+  /** Set if a run without `--run` plays only some of the scenarios that the tables generate. */
+  readonly cells?: { readonly played: number; readonly total: number };
 }
+
+/** Is this the id of a scenario that a table generates, or of one of its checks? */
+export const isCell = (id: string): boolean => id.startsWith('tables/');
 
 /** Directories of a user. */
 interface Added { readonly vectors?: string | undefined; readonly scenarios?: string | undefined }
@@ -125,6 +132,7 @@ const isCapability = (needs: string): needs is Capability => Object.hasOwn(CAPAB
 
 /** On real files a node that dies takes its whole process with it; what another leads lives in memory, and would be gone. */
 function diesBesideALeader(scenario: Scenario): boolean {
+  if (!scenario.steps.some((step) => 'op' in step && step.op === 'crash.now')) return false;
   const leading = new Set<string>();
   return follow(scenario).some(({ step, after }) => {
     if (after.role === 'follower') leading.delete(step.on);
