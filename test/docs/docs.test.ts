@@ -243,10 +243,10 @@ test('a test runs every block of commands, except those that say why not', (t) =
   t.deepEqual(blocks.filter(({ block }) => hasCommands(block) && !isRun(block)).map(({ page, block }) => `${page}: ${block.mark}`), [
     ...[
       ...Array.from({ length: 2 }, () =>
-        'badger/README.md: not run: npm run stores replays these findings and runs their witnesses, also in CI'),
+        'badger/README.md: not run: npm run stores replays these findings and runs their witnesses, also in full CI'),
       'badger/README.md: not run: the test real-stores replays both on this version',
-      'nats/README.md: not run: npm run stores replays these findings and runs their witnesses, also in CI',
-      'swarmkit/README.md: not run: it takes minutes; npm run stores builds the same, and CI runs a part of that',
+      'nats/README.md: not run: npm run stores replays these findings and runs their witnesses, also in full CI',
+      'swarmkit/README.md: not run: it takes minutes; npm run stores builds the same, and full CI runs a part of that',
     ].map((line) => `conformance/adapters/stores/${line}`),
     'docs/adapter-guide.md: not run: needs the functions of your own store',
     'docs/crash-states.md: not run: COMMAND stands for your adapter; the walk-through runs it on an example',

@@ -2,18 +2,19 @@
  * Runs the tests. The last lines name each failure with the command that runs it alone, and give the count
  * `N passed, N failed` (and `, N skipped`). dist/test-times.txt has the CPU time of each worker.
  *
- * Without arguments it leaves out the long files (test/long.ts). With `--all` it runs everything, and checks the
- * coverage floor. With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
+ * Without arguments it leaves out the long files (test/long.ts). `--presubmit` adds those of that tier. `--all` runs
+ * everything, and checks the coverage floor. Both repeat the TypeScript kit's tests with the executable that
+ * CUTCHECK_SECOND_NODE names. With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
  * The list is made from the sources, so that the output of a deleted test is never run again.
  */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
-import { COUNTED, LONG } from '../long.js';
+import { COUNTED, FULL_ONLY, LONG, PRESUBMIT, TYPESCRIPT_KIT } from '../long.js';
 import { SMALL } from '../small.js';
 import { SEED } from '../support/seed.js';
 import { notCovered } from './covered.js';
@@ -34,8 +35,9 @@ if (built.size < files.length) throw new Error('two test files have the same nam
 const known = [...built.keys()].sort();
 const [first, ...more] = process.argv.slice(2);
 const all = first === '--all';
-const named = first === undefined || all ? more : [first, ...more];
-for (const name of [...named, ...Object.keys(LONG), ...SMALL]) {
+const presubmit = first === '--presubmit';
+const named = first === undefined || all || presubmit ? more : [first, ...more];
+for (const name of [...named, ...Object.keys(LONG), ...SMALL, ...TYPESCRIPT_KIT]) {
   if (!known.includes(name)) {
     console.error(`no test file "${name}"; there are: ${known.join(', ')}`);
     process.exit(2);
@@ -57,7 +59,7 @@ process.env['CUTCHECK_CARGO_TARGET'] = cargoTarget;
 process.once('exit', () => rmSync(cargoTarget, { recursive: true, force: true }));
 
 writeFileSync(join(root, FAILURE_LOG), '');
-if (all) console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);
+if (all || presubmit) console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);
 
 const results = new Results();
 const long = Object.keys(LONG);
@@ -97,16 +99,42 @@ async function runAll(): Promise<void> {
   await Promise.all([reportCoverage(), runAva(root, pathsOf(long.filter((name) => !COUNTED.includes(name))), results)]);
 }
 
+/** Ava and the adapters take `node` from the path. */
+async function runKitOnSecondNode(): Promise<void> {
+  const node = process.env['CUTCHECK_SECOND_NODE'] ?? '';
+  if (node === '') {
+    console.log(`the TypeScript kit was tested only on Node ${process.version}; CUTCHECK_SECOND_NODE adds another`);
+    return;
+  }
+  const runtime = `Node ${execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()}`;
+  const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env['PATH']}` };
+  const repeated = new Results();
+  await runAva(root, pathsOf(TYPESCRIPT_KIT), repeated, { env });
+  console.log(`the TypeScript kit passed ${repeated.passed} tests on ${runtime}`);
+  results.passed += repeated.passed;
+  results.skipped += repeated.skipped;
+  results.failures.push(...repeated.failures.map((failure) => ({ ...failure, what: `${failure.what} (${runtime})` })));
+  results.times.push(...repeated.times.map((time) => ({ ...time, name: `${time.name} (${runtime})` })));
+}
+
+const fewerCases = { ...process.env, CUTCHECK_FEWER_CASES: '1' };
+let leftOut: readonly string[] = [];
 if (all) {
   buildBookFor(root, known);
   await runAll();
+  await runKitOnSecondNode();
+} else if (presubmit) {
+  buildBookFor(root, known);
+  await runWithShort(Object.keys(PRESUBMIT), fewerCases);
+  await runKitOnSecondNode();
+  leftOut = Object.keys(FULL_ONLY);
 } else if (named.length > 0) {
   buildBookFor(root, named);
   await runAva(root, pathsOf(named), results);
 } else {
   buildBookFor(root, short);
-  await runWithShort([], { ...process.env, CUTCHECK_FEWER_CASES: '1' });
-  console.log(`left out: ${long.length} long test files, and most random cases; "npm run test:all" runs them`);
+  await runWithShort([], fewerCases);
+  leftOut = long;
 }
 if (results.passed + results.failures.length === 0) results.failures.push({ what: 'no test ran' });
 
@@ -114,7 +142,8 @@ const times = results.timeLines();
 writeFileSync(join(root, 'dist/test-times.txt'), `${times.join('\n')}\n`);
 if (results.failures.length === 0) console.log(['most expensive files:', ...times.slice(0, 10)].join('\n'));
 console.log(`property tests ran with CUTCHECK_SEED=${SEED}`);
-const summary = results.summaryLines().join('\n');
+const omission = `left out: ${leftOut.length} long test files, and most random cases; "npm run test:all" runs them`;
+const summary = [...leftOut.length > 0 ? [omission] : [], ...results.summaryLines()].join('\n');
 // CI repeats it after its other steps.
 writeFileSync(join(root, 'dist/test-summary.txt'), `${summary}\n`);
 console.log(summary);

@@ -37,7 +37,7 @@ function mutationBlocks({ mutations, survivors }: SurvivorList): string[] {
   return [
     '### Mutation score',
     paragraph(`The suite kills **${mutations - survivors.length} of ${mutations} mutations** of the TypeScript`,
-      "example's modules for Stage 6E. `npm run mutate -- example` makes one mistake at a time: it drops a condition",
+      "example's modules for Stage 6E. `npm run mutate` makes one mistake at a time: it drops a condition",
       'or a statement, or changes the boundary or direction of a comparison. It then runs the scenario checks that',
       '`proposal` requires, without vectors, random histories or `--crash`.'),
     paragraph(`Of the survivors, ${survivors.length - hidden} violate no clause of that profile, and ${hidden} would`,
@@ -171,7 +171,8 @@ const COMMANDS = [
   '## Run it again',
   paragraph('In a clone, with Go 1.26, a C compiler, Linux and strace. A run exits with 0 if it fails exactly as its',
     'list of known failures says, and each failure belongs to one of the findings above. Builds and reports stay in',
-    '`dist/stores`. CI replays every finding, runs its witness, and plays a few cases of each run on public code.'),
+    '`dist/stores`. The full tier of CI replays every finding, runs its witness, and plays',
+    'a few cases of each run on public code.'),
   table(['command', 'effect'], [
     ['`npm run stores`', 'confirms every finding, and plays every run'],
     ['`npm run stores -- NAME`', `the same for one folder of \`${STORES}\`, or one run`],
