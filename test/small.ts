@@ -16,7 +16,7 @@ export const SMALL: readonly string[] = [
   'causes', 'chain', 'disk-model', 'judging', 'last-words', 'plaintext', 'prepared', 'replay', 'safety-connection',
   'safety-protocol', 'scenario-run',
   // selftest, suite
-  'edits', 'mutations', 'rules', 'selftest',
+  'edits', 'rules', 'selftest',
   'coherence', 'leader-scenarios', 'oracle', 'scenario-patterns', 'scenarios', 'vector-cases', 'vector-import',
   'vectors',
 ];

@@ -7,7 +7,14 @@
 import type { Block, Expression, Node } from 'typescript';
 import { ts } from '../../docs/book/code/typescript.js';
 import { transpile, wordsIn } from './missing-names.js';
-import { mayAct } from './mutate/mutations.js';
+
+/** Calls that have no side effect. */
+const HARMLESS = new RegExp(
+  '\\b(?:has|get|includes|some|every|find|findRow|startsWith|endsWith|test|is[A-Z]\\w*|equals?|compare'
+  + '|Number|BigInt|String)\\(', 'g');
+
+/** Whether an expression may have a side effect. An edit of it then matters even where its value stays the same. */
+const mayAct = (text: string): boolean => /\bawait\b|\+\+|--|[^=!<>]=[^=>]|\w\(/.test(text.replace(HARMLESS, '['));
 
 /** An edit of this file. */
 export interface FileEdit { readonly mutant: string; readonly text: string; readonly instead: string }

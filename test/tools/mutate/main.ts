@@ -1,5 +1,4 @@
-/** `npm run mutate`: measures the suite by the mechanical mistakes that it finds in the reference or in the example. */
-import { fileURLToPath } from 'node:url';
+/** `npm run mutate`: measures the suite by the mechanical mistakes that it finds in the TypeScript example. */
 import { Command } from 'commander';
 import { UsageError } from '../../../spec/common/errors.js';
 import { useTmpfs } from '../test-run/scratch.js';
@@ -9,10 +8,7 @@ import { readSurvivors, SURVIVORS_FILE } from './example/survivors.js';
 const collect = (text: string, before: readonly string[]): string[] => [...before, text];
 
 const program = new Command('npm run mutate --');
-program.command('reference', 'try a sample of the mutations of the reference (the default)', {
-  isDefault: true, executableFile: fileURLToPath(new URL('./reference.js', import.meta.url)),
-});
-program.command('example')
+program.command('example', { isDefault: true })
   .description('try all mutations of the Stage 6E modules of the TypeScript example, under the profile proposal')
   .option('--only <text>', 'try the mutations whose name has this text, such as a function (repeatable)', collect, [])
   .option('--run <pattern>', 'use only these checks (repeatable)', collect, [])
