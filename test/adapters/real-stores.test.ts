@@ -1,8 +1,6 @@
 /**
  * The stores of docs/results.md: each builds, each finding fails with its message and has its witness, and a few cases
  * of each run agree with its list of known failures. Then `npm run stores` itself, on a small store.
- *
- * Without Go 1.26 the tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,17 +16,15 @@ import { readStores } from '../tools/stores/manifest.js';
 import { resultsPage } from '../tools/stores/page.js';
 import { play } from '../tools/stores/run.js';
 import { runsPage } from '../tools/stores/runs-page.js';
+import { testNeeding } from '../support/with-program.js';
 
-const hasGo = isRecentGo(await goVersion()) || (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
+const hasGo = isRecentGo(await goVersion());
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-real-stores-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const SLOW = 10;
 
-function withGo(title: string, work: (t: ExecutionContext) => Promise<void>): void {
-  if (hasGo) test.serial(title, work);
-  else test.skip(`${title} (not run: it needs Go 1.26)`, work);
-}
+const withGo = testNeeding('Go 1.26', hasGo);
 
 for (const store of readStores()) {
   let made: Workspace | undefined;

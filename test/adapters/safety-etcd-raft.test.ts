@@ -1,19 +1,18 @@
 /**
  * The glue for etcd's `raft.Node`, under a store that checks each Ready against the library's contract.
- *
- * Without Go or the library, the tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
 import { runSafety } from '../../conformance/runner/safety/run.js';
 import { stepsOf } from '../../conformance/suite/safety/notation.js';
 import { checkStates } from '../runner/crash-states/check.js';
 import { withStrace } from '../support/strace.js';
+import { testNeeding } from '../support/with-program.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-etcd-raft-'));
@@ -26,12 +25,8 @@ const project = join(home, 'store');
 const run = (cwd: string, command: string, ...args: string[]) =>
   spawnSync(command, args, { cwd, encoding: 'utf8' });
 
-const runs = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '' || run(PINNED, 'go', 'mod', 'download').status === 0;
-
-function withGo(title: string, work: (t: ExecutionContext) => Promise<void>) {
-  if (runs) test.serial(title, work);
-  else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
-}
+const runs = run(PINNED, 'go', 'mod', 'download').status === 0;
+const withGo = testNeeding('Go and its modules', runs);
 
 function copyReplacing(from: string, to: string, old: string, replacement: string) {
   writeFileSync(to, readFileSync(from, 'utf8').replaceAll(old, replacement));

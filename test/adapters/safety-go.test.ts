@@ -2,8 +2,6 @@
  * The profile `safety` in Go: the example of the kit, the stores in safety-go/stores, and those on etcd's Raft and on
  * hashicorp/raft. Each passes, and a variant with a bug fails with the property that it breaks. Only the example
  * gets the whole suite.
- *
- * Without Go or a store's modules, its tests say so and are skipped; with CUTCHECK_REQUIRE_GO set they fail instead.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,6 +16,7 @@ import type { SafetyReport } from '../../conformance/runner/safety/report/report
 import { runSafety } from '../../conformance/runner/safety/run.js';
 import { connect } from '../support/safety-connection.js';
 import { playTranscript, transcript } from '../support/safety-transcript.js';
+import { testNeeding } from '../support/with-program.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-safety-go-'));
@@ -31,13 +30,11 @@ const env = { ...process.env, CUTCHECK };
 const run = (cwd: string, command: string, ...args: string[]) =>
   spawnSync(command, args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 26 });
 
-const required = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
 const hasGo = run(root, 'go', 'version').status === 0;
 const hasModules = (folder: string) => hasGo && run(folder, 'go', 'mod', 'download').status === 0;
 
 function withGo(there: boolean, title: string, work: (t: ExecutionContext) => void | Promise<void>) {
-  if (there || required) test.serial(title, work);
-  else test.skip(`${title} (not run: no Go on this machine, or no way to its modules)`, work);
+  testNeeding('Go and its modules', there)(title, work);
 }
 
 function done(t: ExecutionContext, folder: string, ...command: [string, ...string[]]) {

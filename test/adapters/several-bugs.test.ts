@@ -8,6 +8,7 @@ import { report as reportSchema } from '../../conformance/runner/report/schema.j
 import { cutcheck } from '../support/command.js';
 import { editFile, linkPackages } from '../support/example-project.js';
 import { buildGoStore, MISTAKES, withGo, type Edit } from '../support/go-store.js';
+import { testNeeding } from '../support/with-program.js';
 
 const home = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck-bugs-')));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -81,7 +82,7 @@ test('TypeScript: an exception shows its source line, and an unhandled rejection
   t.regex(ran.failures.find(({ kind }) => kind === 'fault')?.clause ?? '', /^(base|6E-\d)\//);
 });
 
-const withPython = spawnSync('python3', ['--version']).status === 0 ? test : test.skip;
+const withPython = testNeeding('python3', spawnSync('python3', ['--version']).status === 0);
 
 withPython('Python: an exception shows its line, and a needless refusal its message', async (t) => {
   const store = await project('python', 'python');

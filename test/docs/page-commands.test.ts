@@ -12,17 +12,18 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { linkPackages } from '../support/example-project.js';
 import { blocksOf, documents, isRun, testOf } from '../support/page-blocks.js';
 import { follow, terminal } from '../support/terminal.js';
+import { testNeeding } from '../support/with-program.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-pages-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const env = terminal(join(home, 'npm'));
 
-/** A command of a page, what shows that its program is there, and the variable that demands the program. */
+/** A command of a page, and what shows that its program is there. */
 const PROGRAMS = [
-  [/\bgo build\b/, 'go version', 'CUTCHECK_REQUIRE_GO'],
-  [/--example nats\b/, 'nats-server --version', 'CUTCHECK_REQUIRE_STORES'],
-  [/\bcutcheck (model|trace)\b/, 'java -version', 'CUTCHECK_REQUIRE_TLC'],
+  [/\bgo build\b/, 'go version'],
+  [/--example nats\b/, 'nats-server --version'],
+  [/\bcutcheck (model|trace)\b/, 'java -version'],
 ] as const;
 
 /** `npm install` runs `prepare` in a clone, and other tests need the build as it is. So this clone has no scripts. */
@@ -50,9 +51,9 @@ for (const page of documents) {
   const commands = blocksOf(page).filter((block) => isRun(block) && testOf(page, block) === 'page-commands').map(({ text }) => text).join('');
   if (commands === '') continue;
   const title = `the commands of ${page} work as they stand there`;
-  const missing = PROGRAMS.find(([command, shows, variable]) =>
-    command.test(commands) && (process.env[variable] ?? '') === '' && spawnSync('sh', ['-c', shows], { env }).status !== 0);
+  const missing = PROGRAMS.find(([command, shows]) =>
+    command.test(commands) && spawnSync('sh', ['-c', shows], { env }).status !== 0);
   // One after the other: a rehearsal needs a quiet machine.
-  if (missing === undefined) test.serial(title, (t) => follow(t, page, directoryFor(page), env));
-  else test.skip(`${title} (not run: "${missing[1]}" fails on this machine)`, () => undefined);
+  const declare = testNeeding(`the program of "${missing?.[1]}"`, missing === undefined);
+  declare(title, (t) => follow(t, page, directoryFor(page), env));
 }

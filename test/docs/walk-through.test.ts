@@ -23,7 +23,5 @@ test('the Go code of the page is that of the example', (t) => {
 });
 
 const hasModules = spawnSync('go', ['mod', 'download'], { cwd: EXAMPLE, env }).status === 0;
-const requiresGo = (process.env['CUTCHECK_REQUIRE_GO'] ?? '') !== '';
 
-withStrace('the commands of the page work, and print what it shows', (t) => follow(t, PAGE, home, env),
-  hasModules || requiresGo);
+withStrace('the commands of the page work, and print what it shows', (t) => follow(t, PAGE, home, env), hasModules);

@@ -1,7 +1,5 @@
 /**
  * The examples for stores that many know, as their readers use them: written into a directory, and rehearsed without a fault.
- *
- * Where a store is not installed, the test says so and is skipped; with CUTCHECK_REQUIRE_STORES set it fails instead.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -11,6 +9,7 @@ import test from 'ava';
 import { follow, terminal } from '../support/terminal.js';
 import type { CheckVerdict } from '../../conformance/rehearse/checks/check.js';
 import type { Rehearsal } from '../../conformance/rehearse/report/schema.js';
+import { testNeeding } from '../support/with-program.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-test-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -22,12 +21,8 @@ const env = { ...terminal(join(home, 'npm')), NODE_EXTRA_CA_CERTS: undefined };
 function example(name: string, program: string, shown: string, leads: CheckVerdict = 'passed'): void {
   const there = spawnSync('sh', ['-c', program], { env }).status === 0;
   const title = `the example ${name} survives its rolling restart`;
-  if (!there && (process.env['CUTCHECK_REQUIRE_STORES'] ?? '') === '') {
-    test.skip(`${title} (not run: no ${name} on this machine)`, () => undefined);
-    return;
-  }
   // One cluster at a time: a real store that waits too long for a processor loses its quorum.
-  test.serial(title, async (t) => {
+  testNeeding(name, there)(title, async (t) => {
     const directory = join(home, name);
     const written = spawnSync('cutcheck', ['rehearse', '--example', name, directory], { env, encoding: 'utf8' });
     t.is(written.status, 0, written.stderr);

@@ -1,17 +1,15 @@
 /**
  * For tests that open pages: Chromium, and what every page has to keep.
- *
- * Where there is no Chromium, one line says so and they are skipped; with CUTCHECK_REQUIRE_BROWSER set they fail instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { chromium, type Browser, type Page } from 'playwright-core';
+import { testNeeding } from './with-program.js';
 
 const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome', '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'];
-const place = PLACES.find((one) => existsSync(one));
-const required = (process.env['CUTCHECK_REQUIRE_BROWSER'] ?? '') !== '';
+const place = PLACES.find((one) => existsSync(one)) ?? '';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** One for all tests of a file: to start it takes longer than to open a page, and each page is alone in it. */
@@ -20,12 +18,7 @@ test.after.always(async () => (await started)?.close());
 
 /** A test that opens pages. */
 export function withBrowser(title: string, work: (t: ExecutionContext, browser: Browser) => Promise<void>): void {
-  if (place === undefined && !required) {
-    test.skip(`NO PAGE WAS OPENED, since there is no Chromium: ${title}`, () => undefined);
-    return;
-  }
-  test.serial(title, async (t) => {
-    if (place === undefined) return t.fail(`expected Chromium in one of ${PLACES.join(', ')}`);
+  testNeeding(`Chromium in one of ${PLACES.join(', ')}`, place !== '')(title, async (t) => {
     started ??= chromium.launch({ executablePath: place, args: ['--no-sandbox'] });
     await work(t, await started);
   });

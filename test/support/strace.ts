@@ -1,12 +1,12 @@
-/** Tests that need strace. Without it they say so and are skipped; with CUTCHECK_REQUIRE_STRACE set they fail. */
+/** Tests that need strace. */
 import { spawnSync } from 'node:child_process';
-import test, { type ExecutionContext } from 'ava';
+import type { ExecutionContext } from 'ava';
+import { testNeeding } from './with-program.js';
 
 const canTrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
-const required = (process.env['CUTCHECK_REQUIRE_STRACE'] ?? '') !== '';
 
 /** @param hasTools false if another program is missing */
 export function withStrace(title: string, work: (t: ExecutionContext) => void | Promise<void>, hasTools = true): void {
-  if ((canTrace && hasTools) || required) test.serial(title, work);
-  else test.skip(`${title} (not run: this machine lacks strace or another tool, or may not trace)`, work);
+  const need = canTrace ? 'the compiler and libraries of its store' : 'strace, and the permission to trace';
+  testNeeding(need, canTrace && hasTools)(title, work);
 }

@@ -1,7 +1,5 @@
 /**
  * For tests that run TLC: a folder of their own, and a model to put there.
- *
- * Where there is no Java or no jar, one line says so and they are skipped; with CUTCHECK_REQUIRE_TLC set they fail instead.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,21 +8,14 @@ import test, { type ExecutionContext } from 'ava';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
 import { hasNamespaces } from './only-loopback.js';
+import { testNeeding } from './with-program.js';
 
-const required = (process.env['CUTCHECK_REQUIRE_TLC'] ?? '') !== '';
 const missing = await Promise.all([findJava(), findJar()]).then(() => null, (error: Error) => error.message);
 
-let told = false;
-
-/** A test that runs TLC, in a folder of its own. Where it cannot, one line of each file says so. */
+/** A test that runs TLC, in a folder of its own. */
 export const withTlc = (title: string, work: (t: ExecutionContext, folder: string) => Promise<void>): void => {
-  if (missing !== null && !required) {
-    if (!told) test.skip(`TLC DID NOT RUN, and nothing was tested that needs it: ${missing}`, () => undefined);
-    told = true;
-    return;
-  }
   // One after the other: each takes a core.
-  test.serial(title, async (t) => {
+  testNeeding(`TLC (${missing})`, missing === null)(title, async (t) => {
     const folder = mkdtempSync(join(tmpdir(), 'cutcheck-test-tlc-'));
     try {
       await work(t, folder);

@@ -1,14 +1,12 @@
-/** What the tests of Rust projects share. Without cargo they are skipped; with CUTCHECK_REQUIRE_RUST set they fail. */
+/** What the tests of Rust projects share. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
 import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
 import { home, root, run } from '../kits/tools.js';
+import { testNeeding } from '../../support/with-program.js';
 
-const runs = run('cargo', ['--version']).status === 0 || (process.env['CUTCHECK_REQUIRE_RUST'] ?? '') !== '';
-export const withCargo = (title: string, work: (t: ExecutionContext) => void | Promise<void>): void =>
-  runs ? test.serial(title, work) : test.serial.skip(`${title} (not run: no cargo on this machine)`, work);
+export const withCargo = testNeeding('cargo', run('cargo', ['--version']).status === 0);
 
 // Compiling takes most of the time. So all projects share a target directory, and dependencies get no debug info.
 const target = process.env['CUTCHECK_CARGO_TARGET'] ?? join(home, 'target');
