@@ -16,7 +16,6 @@ interface Witness { readonly node: string; readonly state: StateMessage }
 /** A key that a node must have from now on. */
 interface Owed { readonly invariant: 'I16' | 'I17'; readonly since: string }
 
-const nameOf = ({ entry, index, term }: Standing): string => `${index} ${term} ${entry}`;
 const loadedIn = (state: StateMessage | null): number[] => (state?.keys ?? []).flatMap((key) => key.loaded ? [key.id] : []);
 const rowsOf = ({ registry = [] }: StateMessage): string[] => registry.map((row) =>
   `the row of node ${row.full_node_id} under key ${row.dek_id} with epochs ${row.first_seen} to ${row.last_seen}`);
@@ -29,13 +28,12 @@ export class CatchUpWatch implements Watcher {
   /** By name, the index of each snapshot, the entries that it stands for, and the keys that its registry names. */
   readonly #snapshots = new Map<string, {
     readonly index: bigint; readonly entries: readonly Standing[]; readonly registered: readonly number[];
+    readonly effective: readonly Standing[];
   }>();
   /** By the name of a call, the ids of the keys in its answer. */
   readonly #answers = new Map<string, readonly number[]>();
   /** By node and key id. */
   readonly #owed = new Map<string, Map<number, Owed>>();
-  /** Entries that a state machine refused: they have no effect. */
-  readonly #refused = new Set<string>();
   /** By key id, the highest index at which an applied entry made it active. */
   readonly #activated = new Map<number, bigint>();
 
@@ -65,12 +63,14 @@ export class CatchUpWatch implements Watcher {
     }
   }
 
-  #note({ moment, step, watched }: Seen): void {
+  #note({ moment, step, effective, watched }: Seen): void {
     const { op, outcome, log } = moment;
     const ok = (outcome['ok'] ?? {}) as { readonly index?: string; readonly next?: AdminNextMessage };
     if (op === 'snapshot.take' && 'snapshot' in step && ok.index !== undefined && log !== null) {
       const registered = ((moment.states.at(-1) ?? watched.last)?.registry ?? []).map((row) => row.dek_id);
-      this.#snapshots.set(step.snapshot, { index: BigInt(ok.index), entries: log.slice(0, Number(ok.index)), registered });
+      const index = BigInt(ok.index);
+      const upTo = (entries: readonly Standing[]): Standing[] => entries.filter((entry) => entry.index <= index);
+      this.#snapshots.set(step.snapshot, { index, entries: upTo(log), effective: upTo(effective), registered });
     }
     if ('call' in step && ok.next?.is === 'answer') {
       this.#answers.set(step.call, Object.keys(ok.next.response?.wrapped_deks_by_id ?? {}).map(Number));
@@ -78,7 +78,6 @@ export class CatchUpWatch implements Watcher {
     for (const { index, refused } of resultsOf(moment)) {
       const entry = log?.[Number(index) - 1];
       if (entry === undefined) continue;
-      if (refused !== undefined) this.#refused.add(nameOf(entry));
       for (const id of refused === undefined ? keysBrought(entry) : []) {
         if (entry.index > (this.#activated.get(id) ?? 0n)) this.#activated.set(id, entry.index);
       }
@@ -107,8 +106,7 @@ export class CatchUpWatch implements Watcher {
     if (!('snapshot' in step) || 'shorten' in step || 'cutover' in step) return;
     const [snapshot, state] = [this.#snapshots.get(step.snapshot), states.at(-1)];
     if (snapshot === undefined || state === undefined) return;
-    const { index, entries } = snapshot;
-    const effective = entries.filter((entry) => !this.#refused.has(nameOf(entry)));
+    const { index, entries, effective } = snapshot;
     const keys = keyHistory(effective);
     const brought = [...keys.brought.keys()];
     if (!('ok' in outcome)) {

@@ -11,6 +11,7 @@ import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
 import { CatchUpWatch } from './catch-up.js';
 import { Chains } from './chain.js';
+import { effectiveLogOf } from './effective-log.js';
 import { LeaderWatch } from './leader.js';
 import { LogWatch } from './log.js';
 import { ReplicaWatch } from './replica.js';
@@ -30,6 +31,7 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
   /** The applied indexes of the states that were kept, by the names of the copies. */
   const kept = new Map<string, bigint>();
   const chains = new Chains(before);
+  const effectiveLog = effectiveLogOf(moments);
   const steps = new Map(followed.map(({ number, step }) => [`${number} ${step.on}`, step]));
   for (const moment of moments) {
     const { node, op } = moment;
@@ -55,7 +57,8 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     const watchers = groups.get(groupOf(node))
       ?? [new ReplicaWatch(), new ResultWatch(chains), new LogWatch(), new LeaderWatch(), new CatchUpWatch(chains)];
     groups.set(groupOf(node), watchers);
-    for (const watcher of watchers) watcher.see({ moment, step, watched, found });
+    const effective = effectiveLog(node, moment.log);
+    for (const watcher of watchers) watcher.see({ moment, step, effective, watched, found });
     for (const state of moment.states) {
       watched.last = state;
       if (state.cutover !== undefined) watched.cutover = BigInt(state.cutover);

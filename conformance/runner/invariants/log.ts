@@ -8,7 +8,7 @@
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { markersOf } from './places.js';
-import { resultsOf, type Found, type Seen, type Watcher } from './watched.js';
+import type { Found, Seen, Watcher } from './watched.js';
 
 /** A call of the cutover, by the name that it has in the scenario. */
 interface Call { readonly entries: Standing[]; notAppended: boolean }
@@ -23,12 +23,10 @@ export class LogWatch implements Watcher {
   readonly #encrypted = new Map<string, Standing>();
   /** The entries whose nonce was looked at: most of a log is there at each step. */
   readonly #seen = new WeakSet<Standing>();
-  /** By index, whether every replica that has applied the entry has rejected it. Then it takes no effect. */
-  readonly #rejected = new Map<bigint, boolean>();
 
-  see({ moment, step, watched, found }: Seen): void {
-    const { op, outcome, made, before, log, commit } = moment;
-    if (made !== null && (op === 'admit' || op === 'cutover.step')) this.#appended(made, before, watched.last?.applied, found);
+  see({ moment, step, effective, watched, found }: Seen): void {
+    const { op, outcome, made, log, commit } = moment;
+    if (made !== null && (op === 'admit' || op === 'cutover.step')) this.#appended(made, effective, watched.last?.applied, found);
     if ('call' in step && 'ok' in outcome) {
       const call = this.#calls.get(step.call) ?? { entries: [], notAppended: false };
       this.#calls.set(step.call, call);
@@ -37,27 +35,23 @@ export class LogWatch implements Watcher {
       if (answer?.is === 'not-appended') call.notAppended = true;
     }
     for (const entry of [...made === null ? [] : [made], ...log ?? []]) if (!this.#seen.has(entry)) this.#nonce(entry, found);
-    if (log !== null) this.#commit(log, commit, found);
-    for (const result of resultsOf(moment).filter((one) => one.outcome === 'apply')) {
-      const index = BigInt(result.index);
-      this.#rejected.set(index, result.refused !== undefined && this.#rejected.get(index) !== false);
-    }
-    this.#never(log, found);
+    if (log !== null) this.#commit(log, effective, commit, found);
+    this.#never(effective, found);
   }
 
   /** I5 */
-  #appended(made: Standing, before: readonly Standing[] | null, applied: string | undefined, found: Found): void {
-    if (before === null || applied === undefined || made.form === 'empty') return;
-    const unapplied = markersOf(before).find(({ index }) => index > BigInt(applied));
+  #appended(made: Standing, effective: readonly Standing[], applied: string | undefined, found: Found): void {
+    if (applied === undefined || made.form === 'empty') return;
+    const unapplied = markersOf(effective).find(({ index }) => index > BigInt(applied) && index < made.index);
     if (unapplied !== undefined) found('I5', `nothing appended after the unapplied cutover entry at ${unapplied.index} (applied index ${applied})`, `"${made.entry}" at ${made.index}`);
   }
 
-  /** I1 and I4, of what is committed for the first time. */
-  #commit(log: readonly Standing[], commit: bigint, found: Found): void {
+  /** I1 and I4, of what is committed for the first time. A rejected entry must have the right form too. */
+  #commit(log: readonly Standing[], effective: readonly Standing[], commit: bigint, found: Found): void {
     // What was committed before stands at the beginning of each log.
     const fresh = log.slice(this.#committed.size).filter(({ index }) => index <= commit);
     if (fresh.length === 0) return;
-    const committed = log.filter(({ index }) => index <= commit);
+    const committed = effective.filter(({ index }) => index <= commit);
     const cutover = cutoverIn(committed);
     const [, ...further] = markersOf(committed);
     for (const entry of fresh) {
@@ -71,11 +65,11 @@ export class LogWatch implements Watcher {
   }
 
   /** I12 */
-  #never(log: readonly Standing[] | null, found: Found): void {
+  #never(effective: readonly Standing[], found: Found): void {
     for (const [name, { entries, notAppended }] of this.#calls) {
       if (!notAppended) continue;
-      const there = entries.find((entry) => sameEntry(this.#committed.get(entry.index), entry) && log !== null && markersOf(log).some((marker) => marker.index === entry.index));
-      if (there === undefined || this.#rejected.get(there.index) === true) continue;
+      const there = entries.find((entry) => sameEntry(this.#committed.get(entry.index), entry) && markersOf(effective).some((marker) => marker.index === entry.index));
+      if (there === undefined) continue;
       found('I12', `no committed entry of the call "${name}", which was answered with "not appended"`, `"${there.entry}" is committed at ${there.index}`);
     }
   }

@@ -12,8 +12,9 @@ export class ReplicaWatch implements Watcher {
   /** The cutover that was ever recorded, by any node. */
   #recorded: bigint | null = null;
 
-  see({ moment, watched, found }: Seen): void {
-    const { op, outcome, log } = moment;
+  see({ moment, effective, watched, found }: Seen): void {
+    const { op, outcome } = moment;
+    const log = moment.log === null ? null : effective;
     if (op === 'open' && 'refused' in outcome) found('I2', 'a node that starts', outcomeText(outcome));
     if (op === 'apply' && 'halted' in outcome) {
       found('I2', 'a node that does not halt', outcomeText(outcome));

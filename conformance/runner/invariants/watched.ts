@@ -1,6 +1,7 @@
 /** What one that watches invariants is shown, and how it says that one of them is broken. */
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
+import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Moment } from '../scenarios/played.js';
 
 /** What is remembered of a node. */
@@ -29,6 +30,8 @@ export type Found = (invariant: Invariant, expected: string, got: string, about?
 export interface Seen {
   readonly moment: Moment;
   readonly step: Step;
+  /** The node's log without the rejected entries; empty if it is unknown. Keys and cutover follow from this log. */
+  readonly effective: readonly Standing[];
   /** Of the node, as it was before. */
   readonly watched: Watched;
   readonly found: Found;
