@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { GroupNode } from '../../src/group/group-node.js';
+import type { Replica, ReplicaPorts } from '../../src/node/replica.js';
 
 const run = promisify(execFile);
 
@@ -56,14 +57,31 @@ export const open = (_design, { startCore, ...ports }, options) =>
 export async function earlierGroupNode(
   commit: string, folder: string, kek: Uint8Array,
 ): Promise<typeof GroupNode.open> {
+  return await bundled(commit, folder, opening(kek));
+}
+
+/** Starts the replica in `/n1`, with the bytes of its KEK or without one. */
+export type OpenReplica = (ports: ReplicaPorts, kek: Uint8Array | null) => Promise<Replica>;
+
+/** `Replica.open` as of a commit. @param folder that does not exist */
+export const earlierReplica = (commit: string, folder: string): Promise<OpenReplica> => bundled(commit, folder, `
+import { Kek } from './src/base/kek.ts';
+import { designOf } from './src/node/design.ts';
+import { Replica } from './src/node/replica.ts';
+import { nodeAead } from './src/ports/aead-node.ts';
+export const open = (ports, kek) =>
+  Replica.open(designOf(), ports, { directory: '/n1', kek: kek && new Kek(nodeAead, 'test', kek) });`);
+
+/** The export `open` of a module that imports the sources of a commit. */
+async function bundled<Open>(commit: string, folder: string, source: string): Promise<Open> {
   await checkOut(commit, ['package.json', 'spec', 'src'], folder);
   // From here, it finds the module of its raft core.
   const outfile = join(folder, 'dist/src/ports/open.js');
   await build({
-    stdin: { contents: opening(kek), resolveDir: folder }, outfile,
+    stdin: { contents: source, resolveDir: folder }, outfile,
     bundle: true, packages: 'external', platform: 'node', format: 'esm', tsconfigRaw: {}, logLevel: 'silent',
   });
-  return (await import(pathToFileURL(outfile).href) as { readonly open: typeof GroupNode.open }).open;
+  return (await import(pathToFileURL(outfile).href) as { readonly open: Open }).open;
 }
 
 async function checkOut(commit: string, paths: readonly string[], folder: string): Promise<void> {
