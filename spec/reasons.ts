@@ -176,6 +176,7 @@ export const reasons = {
   'cutover-in-progress': row('ErrEnvelopeCutoverInProgress', '6E-2/barrier-1-block', 'a cutover is in progress', REPEAT),
   'not-leader': row(null, '6E-1/follower-call', 'the node does not lead, or its term is over',
     'Call the leader. The message names it if it is known'),
+  'proposal-dropped': row(null, '6E-2/intake', 'Raft dropped the proposal, although the node leads', 'Repeat the call'),
   'term-old': row(null, 'base/leader-role', 'a term that is not above those that the node knows'),
   'leader-not-ready': row(null, 'repair/fresh-epoch', 'the leader has not applied the first entry of its own term yet', REPEAT),
   'form-not-due': row(
