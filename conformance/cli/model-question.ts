@@ -9,6 +9,8 @@ import { boundWord, INVARIANTS, LIVENESS, MODEL_NAMES, models, MODULES, type Bou
 import { suiteEvidence, withOwnProperties } from '../models/rule-evidence.js';
 import { rulesRead } from '../models/rules-read.js';
 import { LEVEL, parseModule, type Expression } from '../models/tlc/sany.js';
+import { SHORT_CONFIGURATIONS } from '../models/short-models.js';
+import { didYouMean, nameIn } from '../shared/nearest.js';
 import { checkText } from './spec-file.js';
 
 const isIn = <K extends string>(record: Readonly<Record<K, unknown>>, key: string): key is K => Object.hasOwn(record, key);
@@ -19,16 +21,19 @@ export interface Asked {
   readonly distributed?: string;
 }
 
+/** The models and their configurations. */
+export const NAMES = [...MODEL_NAMES, ...[...SHORT_CONFIGURATIONS, ...configurations].map(({ name }) => name)];
+
 /** @throws UsageError, InputError, SetUpError, SanyError */
 export async function questionOf(name: string, asked: Asked): Promise<Configuration> {
   const { design, drop, bound, property, module, distributed } = asked;
   const known = configurations.find((one) => one.name === name);
   const modelName = known?.model ?? MODEL_NAMES.find((one) => one === name);
-  if (modelName === undefined) throw new UsageError(`expected a model or a configuration, got "${name}"; "cutcheck model --list" lists them`);
-  const composition = design ?? known?.design ?? 'repaired';
-  if (!isIn(COMPOSITIONS, composition)) throw new UsageError(`--design: expected one of ${Object.keys(COMPOSITIONS).join(', ')}`);
+  if (modelName === undefined) throw new UsageError(`expected a model or a configuration, got "${name}"; "cutcheck model --list" lists them${didYouMean(name, NAMES)}`);
+  const composition = design?.toLowerCase() ?? known?.design ?? 'repaired';
+  if (!isIn(COMPOSITIONS, composition)) throw new UsageError(`--design: expected one of ${Object.keys(COMPOSITIONS).join(', ')}${didYouMean(composition, Object.keys(COMPOSITIONS))}`);
   const dropped = drop.map((rule): ModelledRule => {
-    const found = MODELLED.find((one) => one === rule || modelSwitch(one) === rule);
+    const found = MODELLED.find((one) => nameIn([one, modelSwitch(one)], rule) !== undefined);
     if (found === undefined) throw unknownRule(rule);
     if (!designs[composition].on.includes(found)) throw new UsageError(`--drop: ${composition} does not have the rule ${found}`);
     checkDrop(modelName, found, module);
@@ -49,7 +54,7 @@ export async function questionOf(name: string, asked: Asked): Promise<Configurat
 function unknownRule(rule: string): UsageError {
   const unknown = `--drop: the models know no rule "${rule}"`;
   if (isIn(rules, rule)) return new UsageError([`${unknown}.`, ...suiteEvidence(rule)].join('\n'));
-  return new UsageError(`${unknown}; they know: ${MODELLED.join(', ')}`);
+  return new UsageError(`${unknown}; they know: ${MODELLED.join(', ')}${didYouMean(rule, MODELLED)}`);
 }
 
 /** Dropping a rule that the model never reads would change nothing, and the answer would be that all holds. */
@@ -115,7 +120,7 @@ function askedOf(name: ModelName, design: Composition, property: string | undefi
   const invariants = [...model.outcomes, ...model.restated, ...name === 'cutover' ? OF_ANSWERS : []];
   if (isIn(INVARIANTS, property) && invariants.includes(property)) return { invariants: [property satisfies InvariantId] };
   if (isIn(LIVENESS, property) && model.liveness.includes(property)) return { liveness: property satisfies LivenessId };
-  throw new UsageError(`--property: ${name} has no "${property}", and no module of --module defines it; it has: ${[...invariants, ...model.liveness].join(', ')} (design: ${design})`);
+  throw new UsageError(`--property: ${name} has no "${property}", and no module of --module defines it; it has: ${[...invariants, ...model.liveness].join(', ')} (design: ${design})${didYouMean(property, [...invariants, ...model.liveness])}`);
 }
 
 function boundsOf(name: ModelName, bounds: readonly string[]): Partial<Bounds> {
@@ -125,7 +130,7 @@ function boundsOf(name: ModelName, bounds: readonly string[]): Partial<Bounds> {
   return Object.fromEntries(given.map((bound) => {
     const [typed = '', value = ''] = bound.split('=');
     const word = typed === 'crashes' ? 'deaths' : typed;
-    if (!isIn(known as Record<string, unknown>, word)) throw new UsageError(`--bound: ${name} is bounded by ${Object.keys(known).map(boundWord).join(', ')}, not by "${typed}"`);
+    if (!isIn(known as Record<string, unknown>, word)) throw new UsageError(`--bound: ${name} is bounded by ${Object.keys(known).map(boundWord).join(', ')}, not by "${typed}"${didYouMean(typed, Object.keys(known).map(boundWord))}`);
     const kind = known[word as keyof Bounds];
     if (typeof kind === 'boolean' ? !/^(true|false)$/.test(value) : typeof kind === 'number' ? !/^\d{1,3}$/.test(value) : value === '') {
       throw new UsageError(`--bound: ${typed}: expected ${typeof kind === 'boolean' ? 'true or false' : typeof kind === 'number' ? 'a number' : 'words joined by +'}, not "${value}"`);

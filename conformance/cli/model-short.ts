@@ -10,6 +10,7 @@ import { toItf } from '../models/tlc/itf.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
 import { traceDiagram, traceLines, verdictLine } from '../models/tlc/told.js';
+import { didYouMean } from '../shared/nearest.js';
 import { printJson, printLines, printText } from '../shared/print.js';
 import { withSignals } from '../shared/processes.js';
 import { BROKEN, type AnswerFormat } from './model-answer.js';
@@ -35,7 +36,7 @@ function configOf({ name, model, file }: ShortConfiguration, property: string | 
   if (property === undefined) return config;
   const known = [...Object.keys(model.properties), 'TypeOK'];
   if (!known.includes(property)) {
-    throw new UsageError(`--property: ${name} has no "${property}"; it has: ${known.join(', ')}`);
+    throw new UsageError(`--property: ${name} has no "${property}"; it has: ${known.join(', ')}${didYouMean(property, known)}`);
   }
   const isTemporal = config.get('PROPERTY')?.includes(property) === true;
   return new Map([...config, ['INVARIANT', isTemporal ? [] : [property]], ['PROPERTY', isTemporal ? [property] : []]]);

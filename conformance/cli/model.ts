@@ -25,11 +25,12 @@ import { SetUpError } from '../models/tlc/errors.js';
 import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
 import { BROKEN, checkedLines, tellAnswer, type AnswerFormat } from './model-answer.js';
-import { questionOf, type Asked } from './model-question.js';
+import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
 import { columns, printJson, printLines, printText, tellText } from '../shared/print.js';
 import { milliseconds } from './time.js';
+import { nameIn } from '../shared/nearest.js';
 import { tell } from '../shared/exit.js';
 
 interface Options extends Asked, AnswerFormat {
@@ -54,7 +55,7 @@ export function register(program: Command): void {
     .option('--design <name>', `the design to check (${Object.keys(COMPOSITIONS).join(', ')}; default: repaired)`)
     .option('--drop <rule...>', 'drop these rules from the design, and check the property that each protects', several, [])
     .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 crashes=1 snapshots=true callers=write+admin', several, [])
-    .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that the module of --module defines`)
+    .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that your --module defines. "cutcheck explain I1" says what a property means`)
     .option('--module <file>', 'use your own module, which extends that of the model')
     .option('--workers <n>', 'TLC worker threads; with more than one, the depth is not exact')
     .option('--coverage', 'always list the actions and branches that never happened, which nearly doubles the time; '
@@ -78,7 +79,8 @@ Exit codes:
     .action(model);
 }
 
-async function model(name: string | undefined, options: Options): Promise<void> {
+async function model(given: string | undefined, options: Options): Promise<void> {
+  const name = nameIn(NAMES, given ?? '') ?? given;
   try {
     if (options.list === true) return list(options);
     const short = shortConfigurationNamed(name ?? '');

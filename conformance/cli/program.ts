@@ -1,13 +1,14 @@
 /** The commands of the suite: one file a subcommand; here they are put together. */
-import { Command, Help } from 'commander';
+import { Help, type Command } from 'commander';
 import { packageVersion } from '../../spec/common/package-root.js';
 import { COMMANDS } from './commands.js';
 import { DESCRIPTION, helpFooter, SUMMARIES } from './help.js';
+import { CommandLine } from '../shared/command-line.js';
 import { COMMANDER_OUTPUT } from '../shared/print.js';
 
 /** @param first the first argument. If it names a command, only that one is loaded */
 export async function suiteProgram(first = ''): Promise<Command> {
-  const program = new Command('cutcheck')
+  const program = new CommandLine('cutcheck', suiteProgram)
     .description(DESCRIPTION)
     .version(packageVersion())
     .showHelpAfterError('(--help lists the commands and options)')

@@ -47,8 +47,8 @@ function readWhole(): readonly WholeMinusOne[] {
 
 export function register(program: Command): void {
   program.command('selftest')
-    .description('test the suite itself: it must kill the mutants of the reference, and handle a misbehaving adapter (puppet)')
-    .addOption(new Option('--only <part>', 'run one part').choices(['mutants', 'rules', 'puppet']))
+    .description('test the suite itself: it must catch each mutant of the reference, and survive an adapter that breaks the protocol')
+    .addOption(new Option('--only <part>', 'run one part: the mutants, the reference without each rule, or the faulty adapter (puppet)').choices(['mutants', 'rules', 'puppet']))
     .option('--mutant <id...>', 'run only these mutants')
     .option('--full', 'run every mutant through all checks, not only those that must kill it; and the reference without each rule')
     .option('--record', 'write the results into conformance/selftest/mutants/kills.json and whole-minus-one.json instead of comparing them; checks that did not run keep their results')

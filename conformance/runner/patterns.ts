@@ -1,11 +1,13 @@
 /**
  * Patterns over check ids: parts between slashes, `*` within a part, `**` over parts. `@FILE` stands for the patterns
  * in a file, one a line, `#` before a comment. `clause:` before a pattern stands for the checks of the clauses that it matches.
- * A pattern that matches nothing is a mistake of the user, and throws. It is never an empty selection.
+ * A pattern that matches no check selects everything below it. If that is nothing too, it throws: a selection is never
+ * empty by mistake.
  */
 import { existsSync, statSync } from 'node:fs';
 import picomatch from 'picomatch';
 import { InputError, UsageError } from '../../spec/common/errors.js';
+import { didYouMean } from '../shared/nearest.js';
 import { readText } from '../shared/read-text.js';
 
 /** Before the ids of vectors and scenarios that were added. */
@@ -35,18 +37,37 @@ export function peekPatterns(flag: string, given: readonly string[]): string[] {
 function matching(ids: readonly string[], flag: string, given: readonly string[], clauses: Clauses): ReadonlySet<string> {
   const found = new Set<string>();
   for (const { text, from } of given.flatMap((each) => expand(flag, each))) {
-    const ofClause = text.startsWith(OF_CLAUSE) ? matcher(text.slice(OF_CLAUSE.length), from) : null;
-    const hits = ids.filter(ofClause === null ? matcher(text, from) : (id) => ofClause(clauses.get(id) ?? ''));
-    if (hits.length === 0) throw new UsageError(`${from}: the pattern "${text}" matches no check (${hintOf(ids, text, from)})`);
+    const hits = hitsOf(ids, { text, from }, clauses);
+    if (hits.length === 0) {
+      throw new UsageError(`${from}: the pattern "${text}" matches no check ${hintOf(ids, { text, from }, clauses)}`);
+    }
     for (const id of hits) found.add(id);
   }
   return found;
 }
 
-/** Where a pattern that matches nothing may lead. */
-function hintOf(ids: readonly string[], text: string, from: string): string {
-  const added = `${ADDED}${text}`;
-  return ids.some(matcher(added, from)) ? `the ids of what you added begin with "${ADDED}": "${added}" matches` : `\`cutcheck list${ids[0]?.startsWith('safety/') === true ? ' --profile safety' : ''}\` shows them all`;
+function hitsOf(ids: readonly string[], { text, from }: Pattern, clauses: Clauses): string[] {
+  const isOfClause = text.startsWith(OF_CLAUSE);
+  const glob = isOfClause ? text.slice(OF_CLAUSE.length) : text;
+  const select = (pattern: string): string[] => {
+    const matches = matcher(pattern, from);
+    return ids.filter((id) => matches(isOfClause ? clauses.get(id) ?? '' : id));
+  };
+  const hits = select(glob);
+  return hits.length > 0 ? hits : select(`${glob.replace(/\/$/, '')}/**`);
+}
+
+/** `a`, `a/b` and `a/b/c` for the id `a/b/c`. */
+const prefixesOf = (id: string): string[] => id.split('/').map((_, at, parts) => parts.slice(0, at + 1).join('/'));
+
+/** What the user may have meant by a pattern that matches nothing. */
+function hintOf(ids: readonly string[], { text, from }: Pattern, clauses: Clauses): string {
+  const matchesAfter = (prefix: string): boolean => hitsOf(ids, { text: prefix + text, from }, clauses).length > 0;
+  if (matchesAfter(ADDED)) return `(the ids of what you added begin with "${ADDED}": "${ADDED}${text}" matches)`;
+  if (matchesAfter(OF_CLAUSE)) return `(it names a clause: "${OF_CLAUSE}${text}" matches)`;
+  const names = text.startsWith(OF_CLAUSE) ? [...clauses.values()].map((clause) => OF_CLAUSE + clause) : ids;
+  const list = ids[0]?.startsWith('safety/') === true ? 'cutcheck list --profile safety' : 'cutcheck list';
+  return `(\`${list}\` shows them all)${didYouMean(text.replace(/[/*]+$/, ''), names.flatMap(prefixesOf))}`;
 }
 
 function matcher(text: string, from: string): (id: string) => boolean {

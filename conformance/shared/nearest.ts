@@ -4,10 +4,17 @@
 export function nearest(given: string, ids: Iterable<string>, count = 3): string[] {
   const wanted = given.toLowerCase();
   return [...new Set(ids)]
-    .map((id) => ({ id, distance: distance(wanted, id.toLowerCase()) - (wanted.length > 2 && id.toLowerCase().includes(wanted) ? id.length : 0) }))
+    .map((id) => ({ id, distance: distance(wanted, id.toLowerCase()) - (contains(id.toLowerCase(), wanted) ? id.length : 0) }))
     .sort((left, right) => left.distance - right.distance || (left.id < right.id ? -1 : 1))
     .slice(0, count).map(({ id }) => id);
 }
+
+/** One or two characters occur in many ids by chance, so they count only as a whole part, as in `holes/h1`. */
+const contains = (id: string, text: string): boolean => (text.length > 2 ? id : id.split('/')).includes(text);
+
+/** The name that equals `given` except for letter case. */
+export const nameIn = <Name extends string>(names: readonly Name[], given: string): Name | undefined =>
+  names.find((name) => name.toLowerCase() === given.toLowerCase());
 
 /** The sentence that ends an error about an unknown id. */
 export const didYouMean = (given: string, ids: Iterable<string>): string => {

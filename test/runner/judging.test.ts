@@ -90,6 +90,7 @@ test('patterns select by parts', (t) => {
     [[], [], [0, 1, 2, 3]], [['raft-envelope/**'], [], [0, 1]], [['raft-envelope/*/raft-aad'], [], [0, 1]], [['**/sidecar-u64'], [], [2, 3]],
     [['*/read/*'], [], [2]], [['*/un*/*'], [], [0]], [[], ['extra/**', 'raft-envelope/wrap/raft-aad'], [0, 2]], [['raft-envelope/**'], ['*/wrap/**'], [0]],
     [[`@${file}`], [], [1, 2]], [[`@${windows}`], [], [1, 2]], [['{raft-envelope,sidecar}/*/*'], [], [0, 1, 2]], [['sidecar/**'], ['sidecar/**'], []],
+    [['sidecar'], [], [2]], [['sidecar/'], [], [2]], [['sidecar/*'], [], [2]], [[], ['raft-envelope/wrap'], [0, 2, 3]],
   ];
   for (const [runs, skips, expected] of table) t.deepEqual([...selectIds(ids, runs, skips)], expected.map((at) => ids[at]), JSON.stringify([runs, skips]));
 });
@@ -108,9 +109,9 @@ test('a pattern that matches nothing is an error that names it', (t) => {
   const fails = (runs: string[], skips: string[], message: RegExp, type: typeof UsageError | typeof InputError = UsageError): void => {
     t.regex(t.throws(() => selectIds(ids, runs, skips), { instanceOf: type })?.message ?? '', message);
   };
-  fails(['sidecar'], [], /--run: the pattern "sidecar" matches no check \(`cutcheck list` shows them all\)/);
+  fails(['sidcar'], [], /--run: the pattern "sidcar" matches no check \(`cutcheck list` shows them all\); nearest: sidecar,/);
   t.throws(() => selectIds(['extra/mine/one/holds'], ['mine/**'], []), { instanceOf: UsageError, message: '--run: the pattern "mine/**" matches no check (the ids of what you added begin with "extra/": "extra/mine/**" matches)' });
-  fails(['sidecar/*'], [], /"sidecar\/\*"/);
+  fails(['sidecar/raed/*'], [], /"sidecar\/raed\/\*".*nearest: sidecar\/read,/);
   fails([], ['!sidecar/**'], /--skip: the pattern "!sidecar\/\*\*"/);
   fails([''], [], /--run: a pattern is empty/);
   fails([`@${file}`], [], /stale\.txt, line 2: the pattern "gone\/\*\*"/);

@@ -1,6 +1,7 @@
 /** `docs/cli.md`: every command with its options, made from what the commands say of themselves in their help. */
-import { Command, type Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { COMMANDS } from '../../conformance/cli/commands.js';
+import { CommandLine } from '../../conformance/shared/command-line.js';
 import { COMPOSITIONS } from '../../spec/rules.js';
 import { wrapped } from './publish/type-text.js';
 import { register as admin } from '../../conformance/cli/node/admin.js';
@@ -48,22 +49,24 @@ const sentence = (text: string): string => text.slice(0, 1).toUpperCase() + text
 function part(command: Command, path: string, depth: string, told: ReadonlySet<string>): string[] {
   const name = `${path} ${command.name()}`;
   const calls = command.commands.filter((each) => each.name() !== 'help');
-  const note = noteOf(command);
+  const note = noteOf(command).split('\n\n').filter((paragraph) => !told.has(paragraph)).join('\n\n');
   const shared = command.options.length > 0 || calls.length < 2 ? [] : (calls[0]?.options ?? []).filter(({ flags }) => calls.every(({ options }) => options.some((other) => other.flags === flags)));
   const known = new Set([...told, note, ...shared.map(({ flags }) => flags)]);
   return [
     `${depth} \`${name}\``, '', ...wrapped(`${sentence(command.description())}.`), '',
     ...calls.length > 0 ? [] : ['```text', `${name} ${command.usage()}`.trimEnd(), '```', ''],
-    ...groupedOptions(command, command.options.filter(({ flags }) => !told.has(flags))),
+    ...command.registeredArguments.filter(({ description }) => description !== '')
+      .flatMap((argument) => [...wrapped(`\`${argument.name()}\`: ${argument.description}.`), '']),
+    ...groupedOptions(command, command.options.filter(({ flags, hidden }) => !hidden && !told.has(flags))),
     ...shared.length === 0 ? [] : ['Options of each of its commands:', '', ...optionList(command, shared)],
-    ...note === '' || told.has(note) ? [] : ['```text', note, '```', ''],
+    ...note === '' ? [] : ['```text', note, '```', ''],
     ...calls.flatMap((call) => part(call, name, `${depth}#`, known)),
   ];
 }
 
 /** The whole page in Markdown. */
 export async function cliPage(): Promise<string> {
-  const program = new Command('cutcheck');
+  const program = new CommandLine('cutcheck');
   for (const load of Object.values(COMMANDS)) (await load()).register(program);
   for (const register of [node, admin, group, rehearse, audit, log]) register(program);
   return [
