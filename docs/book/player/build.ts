@@ -3,7 +3,7 @@
  *
  * What touches this computer is left out: the modules in `ABSENT`, and everything of Node that stands in no file of `platform/`.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
@@ -12,6 +12,7 @@ import { loadScenarios } from '../../../conformance/suite/scenarios/load.js';
 import { barHtml } from '../pages/page.js';
 import type { Content } from './content.js';
 import { decisionsOf } from './decisions.js';
+import { licenceNotices } from './notices.js';
 
 const root = packageRoot();
 const here = (path: string): string => join(root, 'dist/docs/book/player', path);
@@ -64,10 +65,12 @@ const platform: Plugin = {
 const content: Content = {
   scenarios: loadScenarios().map(({ scenario }) => scenario), decisions: decisionsOf(root), style: readFileSync(join(root, 'docs/book/player/style.css'), 'utf8'),
 };
-await build({
+const { metafile } = await build({
+  metafile: true,
   entryPoints: [here('main.js')], outfile: join(root, 'dist/book/player.js'), bundle: true, format: 'iife', platform: 'browser', target: 'es2022', minify: true, charset: 'utf8', legalComments: 'none',
   inject: [here('platform/globals.js')], define: { CUTCHECK_CONTENT: JSON.stringify(content) }, plugins: [platform], logLevel: 'warning',
 });
+appendFileSync(join(root, 'dist/book/player.js'), licenceNotices(Object.keys(metafile.inputs)));
 // The page of a report brings it along packed.
 writeFileSync(join(root, 'dist/book/player.js.gz'), gzipSync(readFileSync(join(root, 'dist/book/player.js')), { level: 9 }));
 // Its bar and its style are those of the book.
