@@ -11,6 +11,7 @@ import { cutcheck } from '../support/command.js';
 import { stepsOf } from '../support/replay-command.js';
 import { home, judged, replica, suiteOf, type Small } from '../support/puppet-run.js';
 import { boot, keys } from '../support/small-scenarios.js';
+import { shellWords } from '../../spec/common/text.js';
 
 test.serial('a failing case is kept, and its replay fails in the same way with the mutant, and not with the reference', async (t) => {
   // On a virtual disk, and on real files that the scenario edits.
@@ -26,7 +27,7 @@ test.serial('a failing case is kept, and its replay fails in the same way with t
     const [name = ''] = readdirSync(join(out, 'fail'));
     t.is(name, `${scenario.replace('/', '_')}.ndjson`);
     const file = join(out, 'fail', name);
-    const words = `cutcheck replay ${file} --step -- ${command.join(' ')}`;
+    const words = shellWords(['cutcheck', 'replay', file, '--step', '--', ...command]);
     t.true(ran.stdout.includes(`\n     replay: ${words}\n`), ran.stdout);
     t.true(readFileSync(join(out, 'junit.xml'), 'utf8').includes('replay: cutcheck replay '));
     const report = reportSchema.parse(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')));
