@@ -110,27 +110,30 @@ export function joined(record: KillRecord, { bases, kills }: KillRecord, { mutan
 
 interface Compared { readonly subject: string; readonly check: string; readonly answers: Failure['answers'] }
 
-/** Where two lists differ, in the words of each. */
-function differences(before: readonly Compared[], now: readonly Compared[], words: { readonly gone: string; readonly come: string }): Finding[] {
-  const keyed = (list: readonly Compared[]): Map<string, Compared> => new Map(list.map((each) => [`${each.subject} ${each.check}`, each]));
-  const [was, is] = [keyed(before), keyed(now)];
-  return [...new Set([...was.keys(), ...is.keys()])].flatMap((key): Finding[] => {
-    const [old, fresh] = [was.get(key), is.get(key)];
-    const { subject, check } = (old ?? fresh) as Compared;
-    const finding = (says: string): Finding[] => [{ part: 'mutants', subject, says: `${says} (kills.json; selftest --record writes it anew)` }];
-    if (fresh === undefined) return finding(`${check} ${words.gone}`);
-    if (old === undefined) return finding(`${check} ${words.come}, which is not in the record`);
-    return JSON.stringify(old.answers) === JSON.stringify(fresh.answers) ? [] : finding(`${check}: expected ${counts(old)} as in the record, got ${counts(fresh)}`);
+/**
+ * The recorded failures that no longer occur. Additional ones are no finding: every new scenario adds some, and
+ * recording all mutants again takes hours.
+ */
+function lostFailures(recorded: readonly Compared[], found: readonly Compared[], lossText: string): Finding[] {
+  const casesOf = (failure: Compared): string[] => Object.values(failure.answers).flat();
+  const failing = new Map(found.map((each) => [`${each.subject} ${each.check}`, new Set(casesOf(each))]));
+  return recorded.flatMap((failure): Finding[] => {
+    const { subject, check } = failure;
+    const lost = casesOf(failure).filter((id) => failing.get(`${subject} ${check}`)?.has(id) !== true);
+    if (lost.length === 0) return [];
+    const cases = lost.length === 1 ? lost[0] : `${lost[0]} and ${lost.length - 1} more`;
+    const says = `${check} ${lossText}, in the case ${cases} (kills.json; selftest --record writes it anew)`;
+    return [{ part: 'mutants', subject, says }];
   });
 }
 
-/** Where the kills differ from the record. Only mutants that ran are compared, and the record must know no others. */
+/** The recorded kills that are lost. Only mutants that ran are compared, and the record must know no others. */
 export function judgeRecord(recorded: readonly Kill[], kills: readonly Kill[], ran: ReadonlySet<string>, known: ReadonlySet<string>): Finding[] {
   const strangers = new Set(recorded.map(({ mutant }) => mutant).filter((id) => !known.has(id)));
   const compared = (list: readonly Kill[]): Compared[] => list.filter(({ mutant }) => ran.has(mutant)).map(({ mutant, ...rest }) => ({ subject: mutant, ...rest }));
   return [
     ...[...strangers].map((subject): Finding => ({ part: 'mutants', subject, says: 'is in the record, and is no mutant (kills.json; selftest --record writes it anew)' })),
-    ...differences(compared(recorded), compared(kills), { gone: 'caught it in the record, and does not catch it now', come: 'catches it' }),
+    ...lostFailures(compared(recorded), compared(kills), 'caught it in the record, and does not catch it now'),
   ];
 }
 
@@ -150,10 +153,8 @@ export function judgePart(recorded: readonly Kill[], found: readonly Kill[], { m
   ];
 }
 
-/** Where what the compositions fail by themselves differs from the record. All of them ran. */
+/** What the compositions fail by themselves in the record, and pass now. All of them ran. */
 export function judgeBases(recorded: readonly BaseFailure[], found: readonly BaseFailure[]): Finding[] {
   const compared = (list: readonly BaseFailure[]): Compared[] => list.map(({ base, ...rest }) => ({ subject: `the composition ${base}`, ...rest }));
-  return differences(compared(recorded), compared(found), { gone: 'fails on it in the record, and passes now', come: 'fails on it' });
+  return lostFailures(compared(recorded), compared(found), 'fails on it in the record, and passes now');
 }
-
-const counts = ({ answers: found }: Compared): string => Object.entries(found).map(([answer, cases]) => `"${answer}" in ${cases.length}`).join(', ');

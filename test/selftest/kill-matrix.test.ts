@@ -150,22 +150,23 @@ test('a scenario check that kills no mutant is a finding, unless one mutant ran 
 
 // ── The record ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-test('any difference from the record is a finding', async (t) => {
+test('a lost kill is a finding, and an additional one is not', async (t) => {
   const kill = (id: string, check: string, cases: string[]): Kill => ({ mutant: id, check, answers: { valid: cases } });
   const now = [kill('m', 'x', ['1', '2']), kill('n', 'x', ['1'])];
   const found = (recorded: readonly Kill[], ran = ['m', 'n']): string[] => says({ findings: judgeRecord(recorded, now, new Set(ran), new Set(['m', 'n', 'o'])) });
   t.deepEqual(found(now), []);
   t.deepEqual(found([now[0] as Kill, kill('o', 'x', ['1'])], ['m']), []);
-  t.regex(found([now[0] as Kill]).join(), /^n: x catches it, which is not in the record/);
+  t.deepEqual(found([now[0] as Kill]), []);
   t.regex(found([...now, kill('m', 'y', ['1'])]).join(), /^m: y caught it in the record, and does not catch it now/);
-  t.regex(found([kill('m', 'x', ['1']), now[1] as Kill]).join(), /^m: x: expected "valid" in 1 as in the record, got "valid" in 2/);
+  t.deepEqual(found([kill('m', 'x', ['1'])]), []);
+  t.regex(found([kill('m', 'x', ['1', '3'])]).join(), /does not catch it now, in the case 3 /);
   t.regex(found([...now, kill('gone', 'x', ['1'])], ['m', 'n']).join(), /^gone: is in the record, and is no mutant/);
-  const matrix = await matrixOf([mutant('m')], { m: dies }, { recorded: { bases: [], kills: [] } });
-  t.regex(says(matrix).join(), /which is not in the record/);
+  const matrix = await matrixOf([mutant('m')], { m: dies }, { recorded: { bases: [], kills: [kill('m', 'y', ['1'])] } });
+  t.regex(says(matrix).join(), /^m: y caught it in the record/);
 
   const base = (check: string): BaseFailure => ({ base: 'proposal', check, answers: { valid: ['1'] } });
   t.deepEqual(judgeBases([base('x')], [base('x')]), []);
-  t.regex(says({ findings: judgeBases([base('x')], [base('y')]) }).join(), /^the composition proposal: x fails on it in the record, and passes now.*,the composition proposal: y fails on it, which/);
+  t.regex(says({ findings: judgeBases([base('x')], [base('y')]) }).join(), /^the composition proposal: x fails on it in the record, and passes now/);
 });
 
 test('the record has one order, and one kill or one failure of a base a line', (t) => {
