@@ -24,9 +24,10 @@ export async function tellFirst(tell: (event: RunEvent) => void, { command, prof
   const onProgress = (done: { readonly histories: number }): void => {
     playing = Math.min(done.histories + 1, HISTORIES);
   };
-  // A death fails the run here too.
+  // A death or a panic fails the run here too.
   const onEvent = (event: RunEvent): void => {
-    if (event.type === 'breakdown' && event.case !== undefined) tell({ ...event, case: `${DRAWN}${playing}` });
+    const isDeath = event.type === 'breakdown' && event.case !== undefined;
+    if (isDeath || event.type === 'fault') tell({ ...event, case: `${DRAWN}${playing}` });
   };
   try {
     const glanced = await glance({ command, profile, slow, signal, from: 1, histories: HISTORIES, onEvent, onProgress });
