@@ -307,7 +307,8 @@ class Judging {
     const pieces: Piece[] = [...plan.batches.map((group) => ({ group })), ...scenarios.map((scenario) => ({ scenario }))];
     const of = shares([...plan.batches.map(weightOfGroup), ...scenarios.map(weightOfScenario)], this.#options.jobs ?? 1);
     const order = new InOrder(emit);
-    const work: Work = { pieces, hello, directories: this.#directories, kek: this.#kek(), brief: this.#options.brief === true, record: this.#record };
+    const syncs = this.#options.traced !== undefined;
+    const work: Work = { pieces, hello, syncs, directories: this.#directories, kek: this.#kek(), brief: this.#options.brief === true, record: this.#record };
     this.#workers = Array.from({ length: Math.max(0, ...of) + 1 }, (_, at) => new AdapterWorker(work, Math.max(0, of.indexOf(at)), at === 0 ? this.#givenFirst : (onEvent, signal) => this.#sessionsOf(at + 1, onEvent, signal, hello), order.tell));
     return await runSideBySide({
       shares: of, workers: this.#workers, order,

@@ -23,6 +23,7 @@ export interface Work {
   readonly directories: Directories;
   readonly kek: Uint8Array;
   readonly brief: boolean;
+  readonly syncs: boolean;
   readonly record: Recorder;
 }
 
@@ -60,8 +61,8 @@ export class AdapterWorker implements Worker {
     const { sessions } = this;
     const common = { sessions, emit: this.#emit, probation: this.#probation };
     if ('group' in piece) return runGroup(piece.group, { ...common, ledger: this.#ledger });
-    const { directories, kek, brief, record } = this.#work;
-    return runScenario(piece.scenario, { ...common, directories, kek, brief, record, ledger: this.#scenarios });
+    const { directories, kek, brief, syncs, record } = this.#work;
+    return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, ledger: this.#scenarios });
   }
 
   async leave(at: number): Promise<void> {

@@ -9,6 +9,10 @@ export interface TracedRequest {
   readonly directory: string;
   /** Those between the request and its reply. */
   readonly calls: readonly SystemCall[];
+  /** Whether the reply acknowledges an entry that the log cannot have had before. */
+  readonly addsEntries?: boolean;
+  /** All files that the process has written or replaced, at any time. */
+  readonly written?: ReadonlySet<string>;
 }
 
 export interface SyncRule {
@@ -30,13 +34,25 @@ const hasSync = (calls: readonly SystemCall[], file: string): boolean =>
   calls.some(({ does, path }) => does === 'sync' && (path === file || path === ''));
 
 /** base/log-append. A store may have files beside its log that need no fsync, so one synced file is enough. */
-function judgeLog({ op, directory, calls }: TracedRequest, files: string): string[] | null {
+function judgeLog(request: TracedRequest, files: string): string[] | null {
+  const { op, directory, calls } = request;
   const isLog = matcher(directory, files);
   const writes = calls.filter(({ does, path }) => does === 'write' && isLog(path));
   const [first] = writes;
-  if (first === undefined) return null;
+  if (first === undefined) return judgeMissingWrite(request, isLog);
   if (writes.some((write) => hasSync(calls.slice(calls.indexOf(write)), write.path))) return [];
   return [`${op} was answered before ${relative(directory, first.path)} was synced`];
+}
+
+/** A log that strace sees written at other times, but not for a new entry, has acknowledged the entry from memory. */
+function judgeMissingWrite(
+  { op, directory, calls, addsEntries = false, written = new Set() }: TracedRequest, isLog: (path: string) => boolean,
+): string[] | null {
+  const mayHaveWrittenUnseen = calls.some(({ does }) => does === 'sync' || does === 'ring');
+  if (!addsEntries || mayHaveWrittenUnseen) return null;
+  const file = [...written].find(isLog);
+  if (file === undefined) return null;
+  return [`${op} was answered before its entry was written to the log (${relative(directory, file)})`];
 }
 
 /** base/sidecar-durable-write: the file is synced before its rename, and the directory after it. */
@@ -68,6 +84,8 @@ function judgeSidecar({ op, directory, calls }: TracedRequest, files: string): s
 
 export const SYNC_RULES = {
   log: { operations: ['append', 'admit', 'role'], judge: judgeLog },
-  sidecar: { operations: ['open', 'apply', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar },
+  sidecar: {
+    operations: ['open', 'apply', 'role', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar,
+  },
 } satisfies Record<string, SyncRule>;
 export type SyncedRole = keyof typeof SYNC_RULES;

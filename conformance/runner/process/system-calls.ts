@@ -4,14 +4,15 @@ import { basename, dirname, isAbsolute, join } from 'node:path';
 
 /** A call with a question mark does not exist on every architecture. */
 const TRACED = '?open,openat,?openat2,write,writev,pwrite64,pwritev,pwritev2,sendmsg,sendto,'
-  + 'fsync,fdatasync,msync,sync,syncfs,?rename,?renameat,renameat2';
+  + 'fsync,fdatasync,msync,sync,syncfs,?rename,?renameat,renameat2,?io_uring_enter';
 /** Eight bytes of a write tell a reply from a line of the store's log. */
 export const STRACE_FLAGS = ['-ttt', '-s', '8', '-e', `trace=${TRACED}`];
 
 export interface SystemCall {
   /** By the clock of the system, in seconds. */
   readonly at: number;
-  readonly does: 'write' | 'sync' | 'rename' | 'reply';
+  /** `ring`: a submission to io_uring, whose writes and fsyncs strace cannot see. */
+  readonly does: 'write' | 'sync' | 'rename' | 'reply' | 'ring';
   /** For a rename, the new name. Empty for a sync that may cover any file. */
   readonly path: string;
   readonly oldPath?: string;
@@ -31,7 +32,15 @@ export function realPath(path: string): string {
 const LINE = /^(\d+) +(\d+\.\d+) (<\.\.\. \w+ resumed>)?(.*?)( <unfinished \.\.\.>)?$/;
 /** A kit may move the protocol to another descriptor than 1, so a reply is known by its first field. */
 const REPLY = /^\w+\(\d+<(?:pipe|socket):.*?"\{ ?\\"(?:id|ok)\\"/;
-const PATH_ARGUMENT = /(?:<([^>]*)>, )?"([^"]*)"/g;
+const PATH_ARGUMENT = /(?:<([^>]*)>, )?"((?:[^"\\]|\\.)*)"/g;
+const CONTROL_CHARACTERS: Readonly<Record<string, string>> = { t: '\t', n: '\n', v: '\v', f: '\f', r: '\r' };
+
+/** strace prints a path as a C string, with an octal escape for each byte that is not ASCII. */
+function decodePath(printed: string): string {
+  const bytes = printed.replace(/\\([0-7]{1,3}|.)/g, (_, escape: string) =>
+    /\d/.test(escape) ? String.fromCharCode(parseInt(escape, 8)) : CONTROL_CHARACTERS[escape] ?? escape);
+  return Buffer.from(bytes, 'latin1').toString('utf8');
+}
 
 /** The successful calls, in their order. One that another thread has interrupted counts when it ends. */
 export function systemCallsIn(trace: string): SystemCall[] {
@@ -51,10 +60,12 @@ export function systemCallsIn(trace: string): SystemCall[] {
 
 /** @param synchronous the files that were opened with O_SYNC or O_DSYNC; it is kept up to date */
 function effectsOf(call: string, at: number, synchronous: Set<string>): SystemCall[] {
-  const [, name = '', path = ''] = /^(\w+)\((?:\d+<([^>]*)>)?/.exec(call) ?? [];
+  const [, name = '', printed = ''] = /^(\w+)\((?:\d+<([^>]*)>)?/.exec(call) ?? [];
+  const path = decodePath(printed);
+  if (name === 'io_uring_enter') return [{ at, does: 'ring', path: '' }];
   if (name.startsWith('open')) {
     const opened = /= \d+<([^>]*)>/.exec(call)?.[1];
-    if (opened !== undefined && /\bO_D?SYNC\b/.test(call)) synchronous.add(opened);
+    if (opened !== undefined && /\bO_D?SYNC\b/.test(call)) synchronous.add(decodePath(opened));
     return [];
   }
   if (name.startsWith('rename')) {
@@ -71,6 +82,6 @@ function effectsOf(call: string, at: number, synchronous: Set<string>): SystemCa
 
 /** Undefined for a relative name whose directory strace does not show. */
 function absolutePath([, directory = '', name = '']: readonly string[]): string | undefined {
-  const path = isAbsolute(name) ? name : join(directory, name);
+  const path = decodePath(isAbsolute(name) ? name : join(directory, name));
   return isAbsolute(path) ? join(realPath(dirname(path)), basename(path)) : undefined;
 }

@@ -8,12 +8,11 @@ import { join } from 'node:path';
 import { AdapterProcess, type StartAdapter } from './process.js';
 import { requireStrace, underStrace } from './strace.js';
 import { SYNC_RULES, type SyncedRole } from './sync-rules.js';
-import { realPath, STRACE_FLAGS, systemCallsIn } from './system-calls.js';
-
-const WATCHED: ReadonlySet<string> = new Set(Object.values(SYNC_RULES).flatMap(({ operations }) => operations));
+import { realPath, STRACE_FLAGS, systemCallsIn, type SystemCall } from './system-calls.js';
+import { WatchedRequests, type WatchedRequest } from './watched-requests.js';
 
 /** From a request to its answer, by the clock of the system in seconds. */
-interface Window { readonly op: string; readonly directory: string; readonly from: number; to: number }
+interface Window extends WatchedRequest { readonly from: number; to: number }
 
 export interface SyncsSeen {
   /** Answers before which a write to the files was seen. */
@@ -33,6 +32,25 @@ function nextMillisecond(): number {
   return at / 1000;
 }
 
+/** The calls by the second in which they were made. A whole run has too many to search them all for each request. */
+function bySecond(calls: readonly SystemCall[]): Map<number, SystemCall[]> {
+  const seconds = new Map<number, SystemCall[]>();
+  for (const call of calls) {
+    const second = seconds.get(Math.floor(call.at)) ?? [];
+    second.push(call);
+    seconds.set(Math.floor(call.at), second);
+  }
+  return seconds;
+}
+
+/** The calls between a request and its reply. */
+function callsIn(seconds: ReadonlyMap<number, readonly SystemCall[]>, { from, to }: Window): SystemCall[] {
+  const within = [...seconds].filter(([second]) => second + 1 > from && second <= to)
+    .flatMap(([, calls]) => calls.filter(({ at }) => at >= from && at <= to));
+  const reply = within.findIndex(({ does }) => does === 'reply');
+  return reply === -1 ? within : within.slice(0, reply);
+}
+
 export class TracedSyncs {
   readonly #directory: string;
   readonly #processes: { readonly file: string; readonly windows: Window[] }[] = [];
@@ -47,7 +65,7 @@ export class TracedSyncs {
   readonly start: StartAdapter = async (command, listener, env) => {
     const traced = { file: join(this.#directory, `${this.#processes.length}`), windows: [] as Window[] };
     this.#processes.push(traced);
-    const directories = new Map<string, string>();
+    const requests = new WatchedRequests();
     let open: Window | null = null;
     const child = await AdapterProcess.start(underStrace(STRACE_FLAGS, traced.file, command), {
       ...listener,
@@ -63,12 +81,8 @@ export class TracedSyncs {
     return {
       pid: child.pid, exited: child.exited, stdoutRead: child.stdoutRead,
       write: (line) => {
-        const { op, node = '', args } = JSON.parse(line) as { readonly op: string; readonly node?: string; readonly args: { readonly disk?: string; readonly directory?: string; readonly sync?: boolean } };
-        if (op === 'open') directories.set(node, args.disk === 'dir' && args.sync === true ? args.directory ?? '' : '');
-        // A node whose writes fail on purpose may give up between a write and its fsync.
-        if (op === 'disk.fail') directories.delete(node);
-        const directory = directories.get(node) ?? '';
-        open = WATCHED.has(op) && directory !== '' ? { op, directory, from: nextMillisecond(), to: Infinity } : null;
+        const watched = requests.take(line);
+        open = watched && { ...watched, from: nextMillisecond(), to: Infinity };
         child.write(line);
       },
       closeInput: () => { child.closeInput(); },
@@ -85,11 +99,11 @@ export class TracedSyncs {
     const early: string[] = [];
     for (const { file, windows } of this.#processes) {
       const all = windows.length > 0 && existsSync(file) ? systemCallsIn(readFileSync(file, 'latin1')) : [];
-      for (const { op, directory, from, to } of windows.filter((window) => operations.includes(window.op))) {
-        const within = all.filter(({ at }) => at >= from && at <= to);
-        const reply = within.findIndex(({ does }) => does === 'reply');
-        const calls = reply === -1 ? within : within.slice(0, reply);
-        const missing = judge({ op, directory: realPath(directory), calls }, files);
+      const seconds = bySecond(all);
+      const written = new Set(all.filter(({ does }) => does === 'write' || does === 'rename').map(({ path }) => path));
+      for (const window of windows.filter(({ op }) => operations.includes(op))) {
+        const calls = callsIn(seconds, window);
+        const missing = judge({ ...window, directory: realPath(window.directory), calls, written }, files);
         if (missing === null) continue;
         answers += 1;
         early.push(...missing.slice(0, 1));

@@ -32,6 +32,8 @@ export interface ScenarioContext {
   readonly kek: Uint8Array;
   /** Nothing is done that no check needs. */
   readonly brief?: boolean;
+  /** Nodes fsync in every scenario, because `--strace` watches them. */
+  readonly syncs?: boolean;
   readonly ledger: ScenarioLedger;
   readonly emit: (event: RunEvent) => void;
   /** Keeps a failed case as it went. */
@@ -74,7 +76,8 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const disk = diskOf(scenario, hello);
   const asked = ledger.asked(scenario.id);
   const impatient = probation.on;
-  const once = { disk, sync: scenario.sync, asked, impatient, ...brief && { play: { unwatched: true } } };
+  const sync = scenario.sync || context.syncs === true;
+  const once = { disk, sync, asked, impatient, ...brief && { play: { unwatched: true } } };
   const { played } = await playOnce(ready, context, once);
 
   let orderDependent = false;
@@ -91,7 +94,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
   const notRun = checksNotRun(ready, played);
   emit({
-    type: 'scenario', scenario: scenario.id, disk, sync: scenario.sync, ms: Math.round(performance.now() - begun),
+    type: 'scenario', scenario: scenario.id, disk, sync, ms: Math.round(performance.now() - begun),
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }),
   });
   const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
