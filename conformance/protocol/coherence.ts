@@ -53,9 +53,10 @@ export class LeaderAnswers {
       case 'cutover.begin': return this.#begin(String(ok['call']), ok as unknown as CallAnswer);
       case 'cutover.step': return this.#step(String(args['call']), ok as unknown as CallAnswer);
       case 'cutover.poll': return this.#look(String(args['call']), ok as unknown as CallAnswer) ?? this.#forgot(String(args['call']), ok['answer']);
-      case 'cutover.expire': return this.#look(String(args['call']), ok as unknown as CallAnswer);
+      case 'cutover.expire': case 'cutover.drop': return this.#look(String(args['call']), ok as unknown as CallAnswer);
       case 'admin': case 'members.add': return this.#took(String(ok['call']), ok['next'] as AdminNextMessage);
       case 'capability': case 'admin.poll': case 'admin.expire': return this.#next(String(args['call']), ok['next'] as AdminNextMessage);
+      case 'race': return this.#raced(ok['entries'] as readonly LogEntryMessage[]);
       case 'state': return this.#stated(ok['tickets'] as readonly { readonly ticket: string }[] | undefined);
       default: return null;
     }
@@ -85,6 +86,11 @@ export class LeaderAnswers {
     this.#last = BigInt(index);
     if (due !== null && BigInt(index) !== due) return `${what} is at ${index}, and the log ended at ${due - 1n}`;
     return this.#term === null ? `${what} was appended, and the node does not lead` : term === this.#term ? null : `${what} has the term ${term}, and the node leads in ${this.#term}`;
+  }
+
+  #raced(entries: readonly LogEntryMessage[]): string | null {
+    const problems = entries.map((entry) => this.#appended('an entry of the race', entry));
+    return problems.find((problem) => problem !== null) ?? null;
   }
 
   #begin(call: string, { phase, waits, answer }: CallAnswer): string | null {

@@ -23,7 +23,7 @@ export const CALLERS = {
   'bootstrap': 'An operator installs the first keys.',
 } as const;
 export type Caller = keyof typeof CALLERS;
-const caller = z.enum(Object.keys(CALLERS) as [Caller, ...Caller[]])
+export const caller = z.enum(Object.keys(CALLERS) as [Caller, ...Caller[]])
   .meta({ id: 'Caller', description: Object.entries(CALLERS).map(([name, about]) => `\`${name}\`: ${about}`).join('\n') });
 
 /** The phases of the cutover, in their order; the last step leads back to the first. */
@@ -148,6 +148,16 @@ export const leaderOperations = {
   'cutover.expire': { args: callArgs, ok: expireReply, needs: 'L2', about: 'Cancel the call, as if its deadline had passed. If the cutover entry is already appended, the remaining steps still run.' },
   'transfer': { args: transferArgs, ok: done, needs: 'L2', about: 'Ask the leader to hand over its leadership. Answer `ok` if it agrees, but keep leading until the suite sends `role`.' },
   'tick': { args: tickArgs, ok: done, needs: 'L2', about: 'Advance the clock of the node. The timeouts of the gate, of calls and of proposals must use only this clock.' },
+  'drop': {
+    args: ticketArgs, ok: done, needs: 'drop',
+    about: 'Raft drops the proposal of a ticket: it appends nothing, and returns an error to the store, which still '
+      + 'leads. If the store proposes again, the ticket stays `accepted`. If no proposal waits, change nothing.',
+  },
+  'cutover.drop': {
+    args: callArgs, ok: pollReply, needs: 'drop',
+    about: 'Take the step from `drained`, but Raft drops the cutover entry. If the store proposes again, the call '
+      + 'stays at `drained`. In any other phase, change nothing.',
+  },
   'snapshot.take': { args: noArgs, ok: takeReply, needs: 'snapshot', about: 'Take a snapshot at the applied index. Nothing else changes.' },
   'snapshot.install': { args: snapshotMessage, ok: installReply, needs: 'snapshot', about: 'Install a snapshot of another node. It must be durable before you answer. A refusal must change nothing.' },
 } as const;

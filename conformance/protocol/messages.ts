@@ -112,7 +112,11 @@ export const outcomes = {
   }).describe('The replica halted before the entry at this index.'),
   unsupported: z.object({ what: z.string() }).describe('The adapter does not support this. If the handshake declared it, that is a failure.'),
   unknown: z.object({ detail: text }).describe('The node cannot tell whether the operation took effect, as after a failed log write. Use it only for proposals, the cutover and admin calls.'),
-  fault: z.object({ message: z.string(), trace: text }).describe('The adapter itself failed, which always fails the check. Put the stack trace into `trace`.'),
+  fault: z.object({
+    message: z.string(), trace: text,
+    panic: z.boolean().optional().describe(
+      'Set this for a panic or an unexpected exception in the store. It fails the run, whichever check meets it.'),
+  }).describe('The adapter itself failed, which always fails the check. Put the stack trace into `trace`.'),
 };
 export type OutcomeKind = keyof typeof outcomes;
 

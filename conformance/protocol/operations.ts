@@ -9,7 +9,8 @@ import { z } from 'zod';
 import { adminOperations } from './admin-operations.js';
 import { leaderOperations, leaderState } from './leader-operations.js';
 import { CRASH_STATUS } from './limits.js';
-import { crashed, logEntry, noArgs, nothing, type LogEntryMessage } from './shared.js';
+import { raceOperations } from './race-operations.js';
+import { applied, crashed, logEntry, noArgs, nothing, type LogEntryMessage } from './shared.js';
 import { hex, u16, u32, u64 } from './values.js';
 
 const reason = z.string().min(1);
@@ -28,6 +29,8 @@ export const CAPABILITIES = {
   'admin': 'Nodes serve all eight admin RPCs, `members.add` and `sidecar.resync`. It implies `admin.enable`.',
   'disk.failures': 'The adapter can make the disk writes of a running node fail: `disk.fail` and `disk.heal`.',
   'groups': 'A node runs several Raft groups in one process, each with its own log, keys and cutover: `open` with `group`.',
+  'race': 'The adapter can run writes and a cutover concurrently: `race`.',
+  'drop': 'The adapter can make Raft drop a proposal of a healthy leader: `drop` and `cutover.drop`.',
 } as const;
 export type Capability = keyof typeof CAPABILITIES;
 
@@ -57,7 +60,7 @@ export const FILE_ROLES = {
 } as const;
 export type FileRole = keyof typeof FILE_ROLES;
 
-export { logEntry, noArgs, nothing, type LogEntryMessage };
+export { applied, logEntry, noArgs, nothing, type LogEntryMessage };
 
 // ── Arguments ───────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -107,12 +110,6 @@ export const diskWriteArgs = diskPathArgs.extend({ data: hex }).meta({ id: 'Disk
 
 // ── Members of `ok` ─────────────────────────────────────────────────────────────────────────────────────────
 
-/** The result of applying one entry. */
-export const applied = z.object({
-  index: u64,
-  outcome: z.enum(['apply', 'skip', 'drop', 'reapply']).describe('`apply`: the state machine got the entry. `skip`: it did not, but the applied index advanced, as for a no-op. `drop`: the entry was applied before, and is ignored. `reapply`: it was applied before, and the state machine got it again.'),
-  refused: z.array(reason).optional().describe('The reasons, if the state machine refused it with an ordinary error.'),
-}).meta({ id: 'Applied' });
 export type AppliedMessage = z.infer<typeof applied>;
 
 export const openReply = z.object({
@@ -163,6 +160,7 @@ export const operations = {
   'compact': { args: noArgs, ok: compactReply, needs: 'compact', about: 'Remove the log up to the applied index, durably. The node keeps a snapshot instead. Later entries stay.' },
   'text.encode': { args: textArgs, ok: payload, needs: 'text.encode', about: 'Build the payload of a client request that contains this text. The node need not be open. Put the text into a value, not into a key: the suite searches the disk for it, and keys stay readable.' },
   ...leaderOperations,
+  ...raceOperations,
   ...adminOperations,
   'crash.arm': { args: crashArmArgs, ok: nothing, needs: 'crash.points', about: `Arm a crash point, so that the node crashes when it gets there. The node need not be open yet.` },
   'crash.disarm': { args: noArgs, ok: reached, needs: 'crash.points', about: 'Disarm the point, and say whether this process has reached it.' },

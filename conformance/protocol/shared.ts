@@ -1,6 +1,6 @@
 /** What the operations of several levels share: an entry of the log, arguments and answers without members, and the death of a node on a virtual disk. */
 import { z } from 'zod';
-import { hex, positiveU64 } from './values.js';
+import { hex, positiveU64, u64 } from './values.js';
 
 /** One entry of the log. */
 export const logEntry = z.object({
@@ -10,6 +10,13 @@ export const logEntry = z.object({
   data: hex.describe('The data of the entry, as in the log. It is empty for the no-op of a new leader.'),
 }).meta({ id: 'LogEntry' });
 export type LogEntryMessage = z.infer<typeof logEntry>;
+
+/** The result of applying one entry. */
+export const applied = z.object({
+  index: u64,
+  outcome: z.enum(['apply', 'skip', 'drop', 'reapply']).describe('`apply`: the state machine got the entry. `skip`: it did not, but the applied index advanced, as for a no-op. `drop`: the entry was applied before, and is ignored. `reapply`: it was applied before, and the state machine got it again.'),
+  refused: z.array(z.string().min(1)).optional().describe('The reasons, if the state machine refused it with an ordinary error.'),
+}).meta({ id: 'Applied' });
 
 export const noArgs = z.object({}).meta({ id: 'NoArgs' });
 export const nothing = z.object({}).meta({ id: 'Nothing' });

@@ -46,7 +46,7 @@ export function referenceAdapter(aead: Aead, designed: Design | ((profile: Profi
         level: 'L2',
         profile: options.profile ?? profile,
         formats: vec.formats,
-        caps: Object.keys(CAPABILITIES).filter((capability) => options.virtual !== true || capability !== 'disk.dir'),
+        caps: Object.keys(CAPABILITIES).filter((name) => name !== 'race' && name !== 'drop').filter((capability) => options.virtual !== true || capability !== 'disk.dir'),
         files,
         crashPoints: [...CRASH_POINTS],
         choices: {

@@ -131,6 +131,9 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
     case 'transfer': return ok === null
       ? other(`The operator asks ${on} to transfer the leadership to ${step.to}. It refuses: ${because(went)}.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}--xoperator: ${plain(because(went))}`)
       : other(`The operator asks ${on} to transfer the leadership to ${step.to}. It agrees.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}->>${step.to}: leadership`);
+    case 'drop': return other(`Raft drops ${code(step.ticket)}.`, note(on, `${step.ticket} is dropped`));
+    case 'cutover.drop': return other('Raft drops the cutover entry.', note(on, 'the cutover entry is dropped'));
+    case 'race': return other(`Writes race with the cutover on ${on}.`, note(on, 'writes race with the cutover'));
     case 'tick': return other(`${step.ms / 1000} seconds pass on ${on}.`, note(on, `${step.ms / 1000} s pass`));
     case 'snapshot.take':
       if (ok === null) return other(`${on} refuses to take a snapshot: ${because(went)}.`, note(on, 'takes no snapshot'));

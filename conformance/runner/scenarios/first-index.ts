@@ -21,6 +21,7 @@ const RECEIVED: { readonly [Name in OperationName]?: Places } = {
   'state': ['applied', 'cutover', 'sidecar.index', 'sidecar.cutover', 'sidecar.storage_cutover', 'log.first', 'log.last', 'log.commit', 'tickets.*.index'],
   'snapshot.header': ['header'], 'snapshot.take': ['index', 'data'], 'snapshot.install': ['applied'],
   'role': ['entry.index'], 'admit': ['index'], 'cutover.begin': CALL, 'cutover.step': CALL, 'cutover.poll': CALL, 'cutover.expire': CALL,
+  'cutover.drop': CALL, 'race': ['entries.*.index', 'results.*.index', 'halted.index'],
   'admin': NEXT, 'capability': NEXT, 'admin.poll': NEXT, 'admin.expire': NEXT, 'members.add': NEXT,
 };
 const HALTED: Places = ['index', 'results.*.index'];

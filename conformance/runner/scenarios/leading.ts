@@ -15,6 +15,7 @@ import { neverCame, unknownIndex, type Cluster } from './cluster.js';
 import { inHeader } from './first-index.js';
 import type { Stop, Told } from './nodes.js';
 import type { Done, Performed } from './played.js';
+import { playRace } from './race.js';
 
 type LeaderStep<Op extends LeaderOp = LeaderOp> = Extract<Step, { op: Op }>;
 
@@ -87,7 +88,7 @@ export class Leading implements Names {
         if ('kind' in ticket) return { stop: ticket };
         return this.#making(await ask({ ticket: ticket.id }), at.on, { name: at.entry, by: ticket.name, proposed: ticket.proposed }, one);
       }
-      case 'cancel': {
+      case 'cancel': case 'drop': {
         const ticket = this.#ticket(at.ticket, at.on);
         return 'kind' in ticket ? { stop: ticket } : one(await ask({ ticket: ticket.id }));
       }
@@ -101,7 +102,7 @@ export class Leading implements Names {
         return one(told);
       }
       case 'cutover.step': return this.#steps(at, one, ask);
-      case 'cutover.poll': case 'cutover.expire': {
+      case 'cutover.poll': case 'cutover.expire': case 'cutover.drop': {
         const call = this.#call(at.call, at.on);
         if ('kind' in call) return { stop: call };
         const told = await ask({ call: call.id });
@@ -110,6 +111,7 @@ export class Leading implements Names {
         return one(ok !== null && this.#ranOut.has(at.call) ? { outcome: { ok: { ...ok, phase: 'idle' } } } : told);
       }
       case 'transfer': return one(await ask({ to: at.to }));
+      case 'race': return playRace(cluster, at);
       case 'tick': return one(await ask({ ms: at.ms }));
       case 'snapshot.take': {
         const told = await ask({});

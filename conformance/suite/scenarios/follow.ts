@@ -160,6 +160,7 @@ export class Walk {
       case 'admit': return appended(before, { entry: step.entry, term: before.term }, sure);
       // Which of its steps appends is the node's affair.
       case 'cutover.step': return step.entry === undefined ? before : appended(before, { entry: step.entry, term: before.term }, false);
+      case 'race': return unknownWith(before, []);
       case 'snapshot.take': {
         this.#snapshots.set(step.snapshot, before.named);
         return before;

@@ -8,6 +8,7 @@
  */
 import { z } from 'zod';
 import { CALLERS, PHASES, type Caller } from '../../protocol/leader-operations.js';
+import { raceTiming } from '../../protocol/race-operations.js';
 import { positiveU64, u32, u64 } from '../../protocol/values.js';
 import { checks, may, save } from './expectations.js';
 import { name, named, node, nodes, payload, replica } from './payloads.js';
@@ -47,6 +48,12 @@ export const leaderStepShapes = {
   'cutover.expire': z.strictObject({ on: replica, op: z.literal('cutover.expire'), call, ...around }),
   'transfer': z.strictObject({ on: replica, op: z.literal('transfer'), to: node, ...around }),
   'tick': z.strictObject({ on: replica, op: z.literal('tick'), ms: u32, ...around }),
+  'drop': z.strictObject({ on: replica, op: z.literal('drop'), ticket, ...around }),
+  'cutover.drop': z.strictObject({ on: replica, op: z.literal('cutover.drop'), call, ...around }),
+  'race': z.strictObject({
+    on: replica, op: z.literal('race'), ...raceTiming, ...around,
+    writer: z.enum(['client-write', 'forwarded-write']).optional().describe('Who writes. Default: `client-write`.'),
+  }).describe('The suite chooses the writes, and judges the log. Answers ok `{problems}`, a list of sentences.'),
   'snapshot.take': z.strictObject({ on: replica, op: z.literal('snapshot.take'), snapshot: makes('the snapshot'), ...around }),
   'snapshot.install': z.strictObject({
     on: replica, op: z.literal('snapshot.install'), snapshot, shorten: z.int().min(1).optional().describe('The node gets it without so many bytes at its end.'),

@@ -16,6 +16,7 @@ import { CAPABILITIES, isOperation, operations, type Capability } from '../../pr
 import { FOLDERS, loadLibrary, vectorsDirectory, type Library } from '../vectors/library.js';
 import { randomTextsOf } from './expand.js';
 import { follow } from './follow.js';
+import { hasRace } from './made-names.js';
 import { checksOf } from './lint.js';
 import { loadScenarios, scenariosDirectory, type LoadedScenario } from './load.js';
 import { groupOf } from './payloads.js';
@@ -157,7 +158,7 @@ export const invariantChecks = (scenarios: readonly Scenario[]): InvariantCheck[
     const { clause, level, says } = INVARIANTS[invariant];
     return {
       id: `invariants/${invariant.toLowerCase()}-${clause.slice(clause.indexOf('/') + 1)}`, kind: 'invariant', clause, level, profile: 'repaired', says, invariant, crashes: false,
-      scenarios: scenarios.filter((one) => one.level >= level && !one.suspends.includes(invariant) && canBreak(one, invariant)).map(({ id }) => id), needs: [],
+      scenarios: scenarios.filter((one) => one.level >= level && !one.suspends.includes(invariant) && canBreak(one, invariant) && !hasRace(one)).map(({ id }) => id), needs: [],
     };
   }),
   {

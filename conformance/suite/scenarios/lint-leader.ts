@@ -1,12 +1,13 @@
 /** The lint of level L2: who leads, who follows, and what steps of a scenario may have beside what they do. */
 import { REMEMBERED } from '../../protocol/leader-operations.js';
 import type { Followed } from './follow.js';
-import { leads, subjectOf } from './made-names.js';
+import { hasRace, leads, subjectOf } from './made-names.js';
 import { groupOf, nodeOf } from './payloads.js';
 import { isAdminOp, isLeaderOp, type Scenario, type WrittenStep } from './schema.js';
 
 /** What cannot be said in the form of a step alone. */
-export function shapeProblems({ level, steps }: Scenario): string[] {
+export function shapeProblems({ level, steps, crashable }: Scenario): string[] {
+  if (crashable !== false && hasRace({ steps })) return ['crashable: expected false, since a race cannot be repeated'];
   if (level === 'L1' && leads(steps)) {
     const at = steps.findIndex((step) => leads([step]));
     return [`level: expected "L2", since step ${at + 1} is one of that level, got "${level}"`];
@@ -57,7 +58,7 @@ export function termProblems(steps: readonly Followed[]): string[] {
 }
 
 /** What only a leader does. */
-const LEADS: ReadonlySet<string> = new Set(['propose', 'cutover.begin', 'transfer', 'members.add']);
+const LEADS: ReadonlySet<string> = new Set(['propose', 'cutover.begin', 'transfer', 'members.add', 'race']);
 
 /** What a node that leads, or follows, cannot be asked where no refusal is expected. */
 export function leaderProblems({ step, before, kinds, term }: Followed): string[] {

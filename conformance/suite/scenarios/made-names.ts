@@ -31,7 +31,8 @@ export const namesMadeBy = (step: Step): readonly string[] => makes(step).map(({
 function uses(step: WrittenStep): Used[] {
   if (!('op' in step)) return [];
   switch (step.op) {
-    case 'admit': case 'cancel': return [{ what: 'ticket', name: step.ticket }];
+    case 'admit': case 'cancel': case 'drop': return [{ what: 'ticket', name: step.ticket }];
+    case 'cutover.drop':
     case 'cutover.step': case 'cutover.poll': case 'cutover.expire': case 'capability': case 'admin.poll': case 'admin.expire': return [{ what: 'call', name: step.call }];
     case 'sidecar.resync': return [{ what: 'call', name: step.from, anywhere: true }];
     case 'snapshot.install': return [{ what: 'snapshot', name: step.snapshot, anywhere: true }];
@@ -73,3 +74,7 @@ const namesOf = (made: MadeNames, wanted: MadeName['what']): string => [...made]
 
 /** Whether a scenario has a step of level L2. */
 export const leads = (steps: readonly WrittenStep[]): boolean => steps.some((step) => 'op' in step && isLeaderOp(step.op));
+
+/** A race takes another course in each run, so only its own checks judge it, and no invariant does. */
+export const hasRace = ({ steps }: { readonly steps: readonly WrittenStep[] }): boolean =>
+  steps.some((step) => 'op' in step && step.op === 'race');

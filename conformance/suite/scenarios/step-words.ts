@@ -31,6 +31,10 @@ function doing(step: Operation): string {
     case 'cutover.step': return `cutover.step of ${step.call}${given(' until', step.until)}${given(': entry', step.entry)}`;
     case 'cutover.poll': case 'cutover.expire': return `${step.op} of ${step.call}`;
     case 'transfer': return `transfer to ${step.to}`;
+    case 'drop': return `Raft drops ${step.ticket}`;
+    case 'cutover.drop': return `Raft drops the cutover entry of ${step.call}`;
+    case 'race': return `race writes with ${step.calls === 2 ? 'two cutover calls' : 'the cutover'}`
+      + `${given(', lead', step.lead?.toString())}${given(', hold_ms', step.hold_ms?.toString())}`;
     case 'tick': return `tick ${step.ms} ms`;
     case 'snapshot.take': return `snapshot.take: ${step.snapshot}`;
     case 'snapshot.install': return `snapshot.install ${step.snapshot}`;

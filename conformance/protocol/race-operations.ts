@@ -1,0 +1,50 @@
+/**
+ * The operation `race`. Every other request waits until the store is idle, so only here do its calls overlap.
+ * The adapter plays Raft for one node, and reports the log and the answers. The runner judges them.
+ */
+import { z } from 'zod';
+import { caller } from './leader-operations.js';
+import { applied, logEntry } from './shared.js';
+import { hex, positiveU64 } from './values.js';
+
+/** When the calls of a race start. A scenario's step has the same fields. */
+export const raceTiming = {
+  lead: z.int().min(-64).max(64).optional().describe(
+    'Start the first write this many turns before the cutover call, or after it if the number is negative. '
+    + 'A turn is the shortest delay that lets the store go on, such as one `await`. '
+    + 'Without it, start the call first, and try a write at every turn.'),
+  hold_ms: z.int().min(0).max(3000).optional().describe(
+    'Start the call only when the first write waits in Raft, and keep it waiting for this much real time, '
+    + 'or until the cutover entry is appended or the call has returned.'),
+  calls: z.int().min(1).max(2).optional().describe('The number of cutover calls that start together. Default: 1.'),
+};
+
+export const raceArgs = z.object({
+  source: caller,
+  writes: z.array(hex).min(1).describe(
+    'Plaintext payloads, all different. The first is aimed at the closing of the gate. The others are aimed at its '
+    + 'opening: from the proposal of the cutover entry until the call has returned, retry each one that is refused.'),
+  after: z.array(hex).describe(
+    'More payloads. If the cutover has succeeded, wait until the store is idle, and start these together, once each.'),
+  ...raceTiming,
+}).meta({ id: 'RaceArgs' });
+
+export const raceReply = z.object({
+  entries: z.array(logEntry).describe('The entries that were appended, in log order. All are committed.'),
+  results: z.array(applied).describe('The results of those that were applied.'),
+  halted: z.object({ reasons: z.array(z.string().min(1)).min(1), index: positiveU64 }).optional()
+    .describe('Set this if the replica halted before the entry at `index`. That ends the race.'),
+  acknowledged: z.array(hex).describe('The payloads of `writes` and `after` whose callers were told of success.'),
+  succeeded: z.boolean().describe('True if a cutover call has returned without an error.'),
+}).meta({ id: 'RaceReply' });
+export type RaceReply = z.infer<typeof raceReply>;
+
+export const raceOperations = {
+  'race': {
+    args: raceArgs, ok: raceReply, needs: 'race',
+    about: 'Run writes and a cutover call concurrently on an idle leader, and pause none of them. '
+      + 'Whenever the store is idle, append, commit and apply one waiting proposal: a cutover entry before any write. '
+      + 'Answer when all calls have returned, or the replica has halted. '
+      + 'If nothing moves for some seconds, cancel the remaining calls, and answer too.',
+  },
+} as const;
