@@ -15,7 +15,7 @@ import type { EventOf, PlannedCheck } from './report/events.js';
 import { isKitCheck, isKitClause } from './kit-checks.js';
 import { printable } from '../../spec/common/text.js';
 import type { LoadedScenario } from '../suite/scenarios/load.js';
-import { needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../suite/scenarios/library.js';
+import { isCell, needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../suite/scenarios/library.js';
 import { comparesWrapped } from '../suite/scenarios/match.js';
 import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../suite/scenarios/milestones.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
@@ -51,7 +51,7 @@ export interface Plan {
 }
 
 /** What is judged: vectors, and scenarios where the library has them. */
-export type Judged = Library & Partial<Pick<Suite, 'scenarios' | 'scenarioChecks' | 'invariantChecks'>> & {
+export type Judged = Library & Partial<Pick<Suite, 'scenarios' | 'scenarioChecks' | 'invariantChecks' | 'cells'>> & {
   /** The checks of vectors that belong to a later milestone. An adapter may declare their formats. */
   readonly laterChecks?: readonly Check[];
 };
@@ -173,6 +173,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
   const watchedIn = ({ scenario }: LoadedScenario, crashes: boolean): InvariantCheck[] =>
     [...watched].filter(([check, where]) => check.crashes === crashes && selected.has(check.id) && where.includes(scenario.id)).map(([check]) => check);
 
+  const playsCells = ofScenarios.some((check) => check.run === 'sent' && isCell(check.id));
   const batches = new Map<string, Item[]>();
   for (const { check, entry } of vectors) {
     if (entry.run !== 'sent') continue;
@@ -192,6 +193,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
       required_clauses: requiredClauses(profile, hello.level).filter((id) => id !== 'repair/groups' || hello.caps.includes('groups')),
       unjudged: library.unjudged.map(({ id, class: of, clauses: exercised, cases, why }) => ({ id, class: of, clauses: [...exercised], cases, why })),
       not_ours: library.notOurs,
+      ...(playsCells && library.cells !== undefined && { cells: library.cells }),
       notes: [...notes(library, hello).slice(0, MOST_NOTES), ...missed.length === 0 ? [] : [`left out, since the adapter declares "wire": "own": ${missed.join(', ')}`]],
     },
     batches: [...batches].map(([name, items]) => ({ name, items })),

@@ -49,6 +49,8 @@ export interface RunOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** Vectors, and scenarios where it has them. */
   readonly library: Judged;
+  /** Gives the part of the library that the run plans, once the patterns have been matched against all of it. */
+  readonly narrow?: (selected: ReadonlySet<string>) => Judged;
   /** The profile that is judged. */
   readonly profile: Profile;
   /** Only what a store must pass once it has shipped this milestone. */
@@ -94,9 +96,10 @@ export interface RunOptions {
  * be written or the nodes have no place; Interrupted
  */
 export async function run(options: RunOptions): Promise<Report> {
-  const { library, profile, seed, slow, out, crash = 'none' } = options;
-  const all = [...library.checks, ...library.scenarioChecks ?? [], ...library.invariantChecks ?? []];
-  const selected = selectIds(checkIds(library), options.run, options.skip, new Map(all.map(({ id, clause }) => [id, clause])));
+  const { library: whole, profile, seed, slow, out, crash = 'none' } = options;
+  const all = [...whole.checks, ...whole.scenarioChecks ?? [], ...whole.invariantChecks ?? []];
+  const selected = selectIds(checkIds(whole), options.run, options.skip, new Map(all.map(({ id, clause }) => [id, clause])));
+  const library = options.narrow?.(selected) ?? whole;
   if (crash !== 'all' && crash !== 'none') await throwUnlessDeclared(crash, options);
   const directories = Directories.below(options.data ?? null, out);
   try {
@@ -118,7 +121,7 @@ export async function run(options: RunOptions): Promise<Report> {
         ...(parts.startRefusals.size > 0 && { start_refusals: [...parts.startRefusals].sort() }),
         ...(parts.absent.length > 0 && { absent: parts.absent }),
       });
-    const judging = new Judging(options, session, selected, directories, log);
+    const judging = new Judging({ ...options, library }, session, selected, directories, log);
     const write = (): Report => {
       const tallied = tally(log.events);
       const report = reportOf(tallied);

@@ -88,10 +88,15 @@ const plannedCheck = z.object({
   implied: z.literal(true).optional()
     .describe('`--crash` has added it to the selection. It is judged only in the selected scenarios.'),
   kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
+  race: z.literal(true).optional().describe('Its scenario races, so it can pass although the store has the bug.'),
+  since: z.string().optional().describe('The version that added its scenario. Absent for the scenarios of a user.'),
 });
 export type PlannedCheck = z.infer<typeof plannedCheck>;
 
 export const unjudgedGroup = z.object({ id: z.string(), class: vectorClass, clauses: z.array(z.string()), cases: z.int().min(0), why: z.string() });
+
+export const cellCounts = z.object({ played: z.int().min(0), total: z.int().min(0) })
+  .describe('The run plays only a subset of the scenarios that the tables generate.');
 
 /** A line of the list of known failures (cli/baseline-file.ts). */
 const knownFailure = z.object({
@@ -112,6 +117,7 @@ export const events = z.discriminatedUnion('type', [
     crash: z.string().optional().describe('Crash points that were asked for: `all`, `none` or one by its name. Absent: none.'),
     baseline: z.object({
       file: z.string(), known: z.array(knownFailure),
+      version: z.string().optional().describe('The version of cutcheck that recorded the list, if the list says so.'),
       repairs: z.union([z.literal('all'), z.array(z.string())]).optional()
         .describe('The checks of repairs that the list covers under the profile proposal. Absent: none.'),
       not_run: z.array(z.string()).optional()
@@ -121,7 +127,7 @@ export const events = z.discriminatedUnion('type', [
   z.object({ type: z.literal('hello'), declared: helloReply }),
   z.object({
     type: z.literal('plan'), level: level.describe('The highest level up to the declared one of which the suite has a check.'), checks: z.array(plannedCheck), required_clauses: z.array(z.string()),
-    unjudged: z.array(unjudgedGroup), not_ours: z.int().min(0), notes: z.array(z.string()),
+    unjudged: z.array(unjudgedGroup), not_ours: z.int().min(0), notes: z.array(z.string()), cells: cellCounts.optional(),
   }),
   z.object({ type: z.literal('start'), process, pid: z.int() }),
   z.object({

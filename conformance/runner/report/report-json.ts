@@ -74,6 +74,7 @@ export function reportOf(tallied: Tally): Report {
       not_judged: (plan?.unjudged ?? []).reduce((sum, { cases }) => sum + cases, 0), not_ours: plan?.not_ours ?? 0,
     },
     scenarios: scenariosOf(required, scenarios),
+    ...(plan?.cells !== undefined && { cells: plan.cells }),
     crashes: { asked: run.crash ?? 'none', ...crashesOf(crashes) },
     clauses: { exercised: requiredClauses.length - missing.length, required: requiredClauses.length, missing },
     causes: causesOf(newsOf(tallied), tallied).map((cause) => causeReport(cause, tallied)),
@@ -203,7 +204,7 @@ export function replay({ again: { options, command } }: EventOf<'run'>, what: st
 /** Of more failures than transcripts are kept the scenario itself is played. A crash is not made again by that, and added scenarios go by their files. */
 function replayed(run: EventOf<'run'>, { kind, id: check }: PlannedCheck, id: string, file: string | undefined): { replay?: string } {
   if (file !== undefined) return { replay: replay(run, file) };
-  return kind === undefined || check === DEATHS_CHECK || id.includes('@') || id.startsWith('extra/') || id.startsWith(DRAWN) ? {} : { replay: replay(run, id, ['--profile']) };
+  return kind === undefined || check === DEATHS_CHECK || SYNCED_ROLES.has(check) || id.includes('@') || id.startsWith('extra/') || id.startsWith(DRAWN) ? {} : { replay: replay(run, id, ['--profile']) };
 }
 
 /** A case, and where in its scenario it failed. */

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { exception, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
+import { cellCounts, exception, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
 
 export { events } from './events.js';
 
@@ -97,6 +97,7 @@ export const report = z.object({
     .describe('`cases`: the cases of required checks that were sent and judged, the sum of `passed` and `failed`. The other two are not part of it.'),
   scenarios: z.object({ run: n, passed: n, synced: n })
     .describe('`passed`: no check of theirs that is required failed. `synced`: the node was asked to sync; in the others nothing is about the disk.'),
+  cells: cellCounts.optional(),
   crashes: z.object({
     asked: z.string().describe('`all`, `none`, or the name of a point.'),
     run: n, survived: n,

@@ -29,7 +29,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const baseline = records ? undefined : report.baseline;
   const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
   const sentences = tallied.plan === null ? [] : [
-    ...countSentences(tallied), crashSentence(tallied, report), ...gapSentences(tallied, figures),
+    ...countSentences(tallied), cellSentence(report), crashSentence(tallied, report), ...gapSentences(tallied, figures),
     flawSentence(report), nextStep(tallied, report, causes),
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
@@ -86,6 +86,12 @@ function countSentences(tallied: Tally): string[] {
     ...notRun === 0 ? [] : [`${notRun} not run`],
   ];
   return checks.length === 0 ? [] : [`${count(checks.length, 'check')} selected: ${parts.join(', ')}.`];
+}
+
+function cellSentence({ cells }: Report): string {
+  if (cells === undefined) return '';
+  return `Tables: a fixed subset of ${cells.played} of ${cells.total} cells, with every row and column; `
+    + '--cells all plays them all.';
 }
 
 function crashSentence({ hello }: Tally, { crashes }: Report): string {

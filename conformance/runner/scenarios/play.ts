@@ -21,7 +21,7 @@ import { Acting } from './acting.js';
 import { refusalOfCall } from './administering.js';
 import { Cluster, type ClusterOptions } from './cluster.js';
 import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from './nodes.js';
-import { opOf, type Done, type Moment, type Played } from './played.js';
+import { opOf, type Done, type Moment, type Played, type StepRemarks } from './played.js';
 import { Verdicts } from './verdicts.js';
 
 /** What is done about a node that dies within a step. */
@@ -159,6 +159,10 @@ export class Play {
       again = true;
       done = stop === 'done' ? acting.finished(followed) : await acting.perform(followed);
     }
+    if ('impossible' in done) {
+      this.#skipRest(followed, done.impossible);
+      return 'over';
+    }
     if ('stop' in done) return this.#whyItLacks(done.stop);
     if ('crashed' in done) return { kind: 'setup', got: `the node crashed (${printable(done.crashed)}), which nobody had requested` };
     const late = again ? await recovery?.redone(cluster, followed) ?? null : null;
@@ -169,7 +173,7 @@ export class Play {
     const ofCall = refusalOfCall(shown);
     if (ofCall !== null && 'call' in step) this.#refusals.set(step.call, ofCall);
     if ('op' in step && step.op === 'open' && step.save !== undefined) this.#verdicts.noteStart(step.save, shown);
-    this.#judge(shown, followed, recovery === undefined ? checks : checks.filter((check) => !recovery.asksTheDead(followed, check)));
+    this.#judge(shown, followed, checks.filter((check) => recovery?.asksTheDead(followed, check) !== true), done);
     if ('save' in step && step.save !== undefined && 'ok' in shown) this.#saved.set(step.save, shown['ok']);
     const stop = await this.#note(followed, done.parts);
     if (stop !== null) return stop;
@@ -192,6 +196,12 @@ export class Play {
     const refusal = subject === undefined || this.#exists(subject, step) ? undefined : this.#refusals.get(subject);
     if (refusal !== undefined) this.#judge(refusal, followed, checks);
     else for (const { check } of checks) this.#verdicts.skip(check, this.#whyNotRun(missing));
+  }
+
+  #skipRest(from: Followed, why: string): void {
+    const rest = this.#followed.filter(({ number }) => number >= from.number);
+    const checks = rest.flatMap(({ step }) => 'checks' in step ? step.checks ?? [] : []);
+    for (const { check } of checks) this.#verdicts.skip(check, why);
   }
 
   #whyNotRun(missing: string): string {
@@ -230,8 +240,10 @@ export class Play {
     return 'kind' in state ? { ...state, got: `${node}.state, asked for after ${op}: ${state.got}` } : [...had, state];
   }
 
-  #judge(outcome: Outcome, followed: Followed, checks: readonly ScenarioCheckSpec[]): void {
+  #judge(outcome: Outcome, followed: Followed, checks: readonly ScenarioCheckSpec[], remarks: StepRemarks = {}): void {
     const { step, number } = followed;
+    const { inconclusive } = remarks;
+    const explanation = remarks.explanation && printable(remarks.explanation, 800);
     if (checks.length === 0) return;
     const context: MatchContext = { expanded: this.#expanded, saved: this.#saved, reasons: this.#cluster.nodes.hello.reasons, ownWire: this.#cluster.nodes.hello.wire === 'own', names: this.#names(followed) };
     for (const check of checks) {
@@ -241,7 +253,8 @@ export class Play {
       }
       const mismatch = judgeExpected(check, outcome, context);
       if (mismatch === null) {
-        this.#verdicts.add(check, null, 'refused' in outcome);
+        if (inconclusive === undefined) this.#verdicts.add(check, null, 'refused' in outcome);
+        else this.#verdicts.skip(check.check, inconclusive);
         continue;
       }
       const { kind, member } = mismatch;
@@ -253,6 +266,7 @@ export class Play {
         expected: printable(mismatch.expected), got: undeclared ? 'an answer without it' : printable(mismatch.got),
         ...(member !== undefined && { member: printable(member) }), ...(kind === 'reasons' && { other_reasons: true }), step: { number, node: step.on, op: opOf(step) },
         answer: { result: kindOf(outcome), reasons: reasonsOf(outcome).slice(0, MOST_REASONS).map((name) => printable(name)) },
+        ...(explanation && { got: explanation, wording: { expected: printable(check.says, 400), got: explanation } }),
       }, 'refused' in outcome);
     }
   }

@@ -30,8 +30,19 @@ export interface Moment {
 /** A part of a step that was done, before it is known what the node says afterwards. */
 export type Done = Omit<Moment, 'step' | 'node' | 'states'> & { readonly states?: readonly StateMessage[] };
 
+/** What a step can say about the verdicts on its checks. */
+export interface StepRemarks {
+  /** Why a check that would pass is not run instead. Failures stand. */
+  readonly inconclusive?: string;
+  /** What went wrong, in place of the difference that a failing check would print. */
+  readonly explanation?: string;
+}
+
 /** The result of a step: the outcome that the checks see, and its parts. */
-export type Performed = Exclude<Told, { readonly outcome: Outcome }> | { readonly outcome: Outcome; readonly parts: readonly Done[] };
+export type Performed = Exclude<Told, { readonly outcome: Outcome }>
+  | StepRemarks & { readonly outcome: Outcome; readonly parts: readonly Done[] }
+  /** Why this store cannot be brought into the situation. The play ends, and its remaining checks are not run. */
+  | { readonly impossible: string };
 
 /** How a scenario went. */
 export interface Played {

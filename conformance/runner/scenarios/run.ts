@@ -235,8 +235,11 @@ export function verdictsOn(
     return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
   });
   const broken = brokenInvariants(followed, played);
-  const ofInvariants = batch.invariants.flatMap(({ id, invariant }): ScenarioVerdict[] => {
+  const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
     const found = broken.get(invariant);
+    const end = until?.[scenario.id];
+    const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
+    if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found?.about === 'chain') return [{ check: id, failure: explained(brokenFailure(found, scenario)) }];
     if (found !== undefined) return [{ check: id, failure: brokenFailure(found, scenario) }];
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.

@@ -1,0 +1,44 @@
+/** A list of known failures in a run of Stage 6E: what the run is compared with, and what `--record` writes. */
+import { existsSync } from 'node:fs';
+import { packageVersion } from '../../../spec/common/package-root.js';
+import type { Compared, KnownList } from './baseline.js';
+import {
+  knownIn, notRunIn, repairsIn, stamped, versionOf, withNotRun, withRepairs, writeBaseline, type BaselineFile,
+} from './baseline-file.js';
+import type { PlannedCheck } from './events.js';
+import type { Report } from './schema.js';
+
+/** A run that records judges everything that the recorded list will cover. */
+export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
+  const list = { file: file.path, known: knownIn(file) };
+  if (records) return { ...list, repairs: 'all', version: packageVersion() };
+  return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file) };
+}
+
+interface Coverage {
+  readonly sent: readonly PlannedCheck[];
+  /** No option has left a check out. */
+  readonly isWhole: boolean;
+  /** The run had `--run`. */
+  readonly isSelection: boolean;
+}
+
+/** Writes the failures of a run into the list. @throws InputError */
+export function recordRun(file: BaselineFile, report: Report & { baseline: Compared }, coverage: Coverage): void {
+  const { sent, isWhole, isSelection } = coverage;
+  // A part of the suite must not make an older list demand the repairs that it has left out.
+  const testedRepairs = sent.filter(({ row, implied }) => row === 'repairs' && implied !== true).map(({ id }) => id);
+  const repairs = isWhole || !existsSync(file.path) ? 'all' : testedRepairs;
+  let list = report.profile === 'proposal' ? withRepairs(file, repairs) : file;
+  // A selection cannot say which of the other checks would run.
+  const notRunBefore = notRunIn(file);
+  if (!isSelection || notRunBefore !== undefined) {
+    const unselected = (notRunBefore ?? []).filter((check) => !sent.some(({ id }) => id === check));
+    const notRun = (report.not_run ?? []).map(({ check }) => check);
+    const races = new Set(sent.filter(({ race }) => race === true).map(({ id }) => id));
+    list = withNotRun(list, [...unselected, ...notRun.filter((check) => !races.has(check))]);
+  }
+  // Nor does it bring the list of a whole run up to date: the newer scenarios outside it are still unknown to the list.
+  const staysOlder = isSelection && notRunBefore !== undefined;
+  writeBaseline(staysOlder ? list : stamped(list, packageVersion()), report.baseline, report.failures);
+}
