@@ -4,11 +4,13 @@
  */
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
+import { PURPOSES } from '../../suite/oracle/entries.js';
 import { outcomeText, reasonsOf } from '../scenarios/nodes.js';
+import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
 
 /** What was told, by the node that leads since. */
-interface Told { readonly call: string; readonly at: string; /** It was this call that did it. */ readonly own: boolean }
+interface Told { readonly call: string; readonly at: string; /** The reasons with which it may refuse no write. */ readonly ruledOut: Set<string> }
 
 /** A leader that can seal, and whose gate is open, refuses no write for these reasons. */
 const UNABLE: ReadonlySet<string> = new Set(['writer-not-registered', 'key-not-loaded', 'cutover-in-progress', 'leader-not-ready']);
@@ -29,12 +31,15 @@ export class LeaderWatch implements Watcher {
     if (['open', 'close', 'crash.now'].includes(op) || op.startsWith('edit ') || 'halted' in outcome) this.#gone(node);
     if (op.startsWith('cutover.') && 'ok' in outcome && 'call' in step) {
       const { answer } = outcome['ok'] as { readonly answer?: CutoverAnswerMessage };
-      if (answer?.is === 'applied' && this.#leads.has(node) && !this.#answered.has(step.call)) this.#told.set(node, { call: step.call, at: answer.index, own: !answer.already });
+      if (answer?.is === 'applied' && this.#leads.has(node) && !this.#answered.has(step.call)) this.#told.set(node, { call: step.call, at: answer.index, ruledOut: new Set(answer.already ? [] : UNABLE) });
       if (answer !== undefined) this.#answered.add(step.call);
     }
     const told = this.#told.get(node);
     if (told === undefined) return;
-    if (op === 'propose' && 'refused' in outcome && told.own && reasonsOf(outcome).some((reason) => UNABLE.has(reason))) {
+    // Under a new Raft key, the leader has to register again.
+    const change = moment.made && changeOf(moment.made);
+    if (change?.does === 'rotation' && change.purpose === PURPOSES.raft) told.ruledOut.delete('writer-not-registered');
+    if (op === 'propose' && 'refused' in outcome && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
       found('I11', `a leader that accepts writes, since the call "${told.call}" was answered with "applied at ${told.at}"`, outcomeText(outcome));
     }
     for (const state of moment.states) this.#state(state, told, found);

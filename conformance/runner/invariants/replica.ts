@@ -41,7 +41,9 @@ export class ReplicaWatch implements Watcher {
       if (this.#recorded !== null && said !== this.#recorded) found('I6', `cutover ${this.#recorded}, as first recorded`, `cutover ${said}`);
       this.#recorded ??= said;
     }
-    if (cutover !== null && inFile !== null && inFile !== 0n && cutover !== inFile) found('I6', `the cutover of the sidecar, ${inFile}, in the state of the node`, `${cutover}`);
+    // A replica can halt after it has written the sidecar, and before it has applied the cutover entry.
+    const haltedBetween = cutover === 0n && (state.halted ?? null) !== null;
+    if (!haltedBetween && cutover !== null && inFile !== null && inFile !== 0n && cutover !== inFile) found('I6', `the cutover of the sidecar, ${inFile}, in the state of the node`, `${cutover}`);
     if (cutover === 0n && before !== 0n) found('I6', `cutover ${before}, as it was recorded`, 'none');
 
     // I8
