@@ -21,15 +21,38 @@ function holesOf(rule: KeptTrace['dropped'][number] | undefined): readonly strin
   return rule === undefined || designs.proposal.on.includes(rule) ? [] : rules[rule].holes;
 }
 
+/** What it means that an invariant breaks. */
+const DAMAGE: Readonly<Record<string, string>> = {
+  I1: 'an entry is committed on the wrong side of the cutover',
+  I2: 'a healthy replica halts',
+  I3: 'replicas treat one entry differently',
+  I4: 'a second cutover entry is committed',
+  I5: 'an entry follows an unapplied cutover entry',
+  I6: 'the recorded cutover index is wrong',
+  I7: 'a snapshot has the wrong cutover index',
+  I8: 'the wrap switch disagrees with the log',
+  I9: 'a replica lacks a key that it needs',
+  I10: 'a replay reaches another state',
+  I11: 'the leader cannot write after a successful cutover',
+  I12: 'a cutover that was reported as failed takes effect',
+  I13: 'the state machine misses a committed entry',
+};
+
+/** The title is a condition: a store that fails the scenario may have another bug than the one that the model had. */
+function titleOf({ design, dropped, breaks }: KeptTrace): string {
+  const mistake = dropped.map((rule) => rules[rule].wrong).join(' and ') || `follows the design "${design}"`;
+  return `A model's counterexample: if a node ${mistake}, then ${DAMAGE[breaks] ?? `${breaks} is violated`}`;
+}
+
 /** @throws InputError for a run that no scenario can give */
 export function toScenario(trace: KeptTrace): ScenarioFile {
-  const { model, design, dropped, breaks } = trace;
+  const { model, design, dropped } = trace;
   const hole = holesOf(dropped[0]);
   const { level, ...made } = model === 'dispatch' ? dispatchSteps(trace) : cutoverSteps(trace);
   return {
     $schema: 'urn:cutcheck:schema:scenario:1',
     id: `${FROM_MODELS}/${dropped.length === 0 ? design : dropped.join('-and-')}`,
-    title: `The shortest run of the model ${model} in which \`${design}\`${dropped.length === 0 ? '' : ` without \`${dropped.join('` and `')}\``} breaks ${breaks}`,
+    title: titleOf(trace),
     level, since: '0.3.0',
     ...hole.length > 0 && { hole: [...hole] },
     ...made,
