@@ -5,9 +5,10 @@ import { count } from '../../spec/common/text.js';
 import { designArguments } from '../../spec/design-arguments.js';
 import { rules } from '../../spec/rules.js';
 import { pagePath } from '../shared/manual.js';
+import { INVARIANTS } from '../suite/scenarios/schema.js';
 import { exampleSymbolsOf } from './example-code.js';
 import { knownFaults } from './known-faults.js';
-import { plain } from './lookup.js';
+import { meaningOf, plain } from './lookup.js';
 import type { MilestoneSummary } from './milestone.js';
 import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
@@ -30,6 +31,12 @@ function commentaryOf(id: ClauseId): string | undefined {
 function reasonOf(id: ClauseId): string | undefined {
   const stated = designArguments.find(({ clause }) => clause === id)?.reason ?? commentaryOf(id);
   if (stated !== undefined) return plain(stated);
+  // Many different mistakes break an invariant, so a single one would mislead.
+  if (Object.values(INVARIANTS).some(({ clause }) => clause === id)) {
+    const findings = clauses[id].source.match(/\b[HN]\d+[a-z]?\b/g) ?? [];
+    const known = findings.map((finding) => `${meaningOf(finding)?.[0] ?? finding}.`).join(' ');
+    return `This is an invariant, so the mistake may lie in an earlier step.${known && ` Known causes are ${known}`}`;
+  }
   const mistake = [...Object.values(rules), ...knownFaults()].find(({ clause }) => clause === id);
   return mistake && `It rules out an implementation that ${plain(mistake.wrong)}.`;
 }

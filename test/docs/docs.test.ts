@@ -134,7 +134,7 @@ test('a finding begins with the damage, says why it happens, how it is fixed and
     }
     t.deepEqual(headings.slice(3), ['Step by step', 'What belongs to it'], page);
     t.regex(text, /^```mermaid\nsequenceDiagram\n/m, page);
-    t.regex(text, /^1\. .+ \*\(step/m, page);
+    t.regex(text, /^<!-- steps of .*\n\n.*\n\n1\. /m, page);
   }
 });
 

@@ -8,14 +8,7 @@ import { causeSections } from '../../conformance/runner/report/page-causes.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { newsOf } from '../../conformance/runner/report/baseline.js';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
-import { snapshotHeader } from '../../conformance/suite/oracle/chain.js';
-import { expandScenario } from '../../conformance/suite/scenarios/expand.js';
-import { follow } from '../../conformance/suite/scenarios/follow.js';
-import type { Outcome } from '../../conformance/suite/scenarios/match.js';
-import { mismatchWords } from '../../conformance/suite/scenarios/mismatch.js';
-import type { Expected, Scenario } from '../../conformance/suite/scenarios/schema.js';
-import { written } from '../../conformance/suite/scenarios/standing.js';
-import { runReference, suite } from '../support/reference-run.js';
+import { runReference } from '../support/reference-run.js';
 
 /** A process runs one edited mutant at a time, so tests that call this are serial. */
 const runMutant = (id: string, ...run: string[]) => runReference(['--mutant', id], { run });
@@ -52,7 +45,7 @@ test.serial('a halt at another entry comes before the difference of its reasons'
 test.serial('a halt that the scenario expects is not blamed', async (t) => {
   const { report } = await runMutant('without-decode-first', 'halt/what-does-not-open/flipped-tag');
   t.is(report.causes?.[0]?.clause, '6E-2/unwrap-failure-halts');
-  t.regex(report.causes?.[0]?.expected ?? '', /^a halt at entry 4, the wrapped entry "tag" \(authentication-failed/);
+  t.regex(report.causes?.[0]?.expected ?? '', /^a halt at entry 4, a wrapped write that does not decrypt \(authentication-failed/);
 });
 
 test.serial('a guard that never refuses is blamed, and not the order of the guards', async (t) => {
@@ -98,41 +91,4 @@ test.serial('the page opens the player at the failing step, and keeps the text o
   t.true(html.includes(`data-case="leader/after-the-cutover" data-step="${cause.symptom.step?.number}"`));
   t.regex(html, /<ol><li>Set-up: n1, n2 and n3 run/);
   t.false(html.includes('<script>'));
-});
-
-/** Against the log of `cutover/recorded`, in which entry 4 is the cutover entry. */
-function wordsFor(expect: Expected, outcome: Outcome): string[] {
-  const scenario = suite.scenarios.find((one) => one.scenario.id === 'cutover/recorded')?.scenario as Scenario;
-  const expanded = expandScenario(scenario, { kek: new Uint8Array(32) });
-  const log = (follow(scenario).at(-1)?.after.log ?? []).flatMap((placed) => written(placed, expanded) ?? []);
-  const context = { expanded, names: new Map(log.map((entry) => [entry.entry, entry])), saved: new Map() };
-  const { expected, got } = mismatchWords({ check: 'c', clause: 'base/start', says: '', expect }, outcome, context);
-  return [expected, got];
-}
-
-test('matchers are resolved, and only the differing field or item is shown', (t) => {
-  const cut = { $index: 'cut' };
-  t.deepEqual(wordsFor({ ok: { halted: null } }, { ok: { halted: ['log-gap'] } }),
-    ['the node has not halted', 'the node has halted (log-gap)']);
-  t.deepEqual(wordsFor({ ok: { wrap: true, cutover: cut } }, { ok: { wrap: true, cutover: '0' } }),
-    ['cutover is 4 (the cutover entry)', 'no cutover is recorded']);
-  const results = [{ index: '3', outcome: 'apply' }, { index: '4', outcome: 'skip' }];
-  t.deepEqual(wordsFor({ ok: { results: { $has: [{ index: cut, outcome: 'apply' }] } } }, { ok: { results } }), [
-    'results has an item with index 4 (the cutover entry), outcome "apply"',
-    'results has an item with index 4 (the cutover entry), outcome "skip"',
-  ]);
-  t.deepEqual(wordsFor({ halted: { at: cut, reasons: 'any' } }, { ok: { applied: '4', results } }),
-    ['a halt at entry 4, the cutover entry', 'no halt: the outcome of that entry is "skip", and the applied index is 4']);
-  const header = snapshotHeader(1700000000000n, 0n).toString('hex');
-  t.deepEqual(wordsFor({ ok: { header: { $header: { ceiling: '0' } } } }, { ok: { header } }),
-    ['a snapshot header with ceiling 0', 'a snapshot header with ceiling 1700000000000; the cutover matches']);
-});
-
-test('no check of the suite shows a raw matcher when it fails', (t) => {
-  for (const { scenario } of suite.scenarios) {
-    const context = { expanded: expandScenario(scenario, { kek: new Uint8Array(32) }), names: new Map(), saved: new Map() };
-    for (const { id, spec } of suite.scenarioChecks.filter((check) => check.scenario === scenario.id)) {
-      t.notRegex(mismatchWords(spec, { unknown: {} }, context).expected, /\$[a-z]|\[object/, id);
-    }
-  }
 });

@@ -2,40 +2,79 @@
  * The steps of a scenario that was played, as a person follows them: a sentence each, and the lines of a sequence diagram. What is
  * said of a step is what came of it.
  */
+import { count } from '../../../spec/common/text.js';
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operations.js';
-import type { AppliedMessage, FileRole, LogEntryMessage } from '../../protocol/operations.js';
+import type { AppliedMessage, LogEntryMessage } from '../../protocol/operations.js';
 import { reasonsOf } from '../scenarios/nodes.js';
 import type { Moment, Played } from '../scenarios/played.js';
-import { entryName } from '../../suite/scenarios/entry-names.js';
+import { entryName, entryNoun, kindIn } from '../../suite/scenarios/entry-names.js';
+import { PHASE_WORDS } from '../../suite/scenarios/field-words.js';
+import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
-import { groupOf } from '../../suite/scenarios/payloads.js';
-import type { AdminOp, Edit, Step } from '../../suite/scenarios/schema.js';
-import { compact } from '../../suite/scenarios/words.js';
+import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
+import type { AdminOp, Step } from '../../suite/scenarios/schema.js';
+import { editWords, FILES, payloadWords, reportWords, startWords } from '../../suite/scenarios/input-words.js';
 
 /** One step as it went on one node. */
 export interface Went {
   readonly followed: Followed;
   /** Its parts in their order; none where it was passed over, or not reached. */
   readonly moments: readonly Moment[];
-  /** The earlier entry that was wrapped under the same key with the same nonce, where it appended one; null: no other. */
+  /** The index of an earlier entry with the same key and nonce as the one that it appended; null if there is none. */
   readonly nonceOf: string | null;
+  readonly name: LabelWords;
+  /** The node was the leader before this step. */
+  readonly led: boolean;
+  readonly isRunning: (node: string) => boolean;
+  /** The members whose capabilities the step's call was waiting for. */
+  readonly asked: readonly string[];
+  /** The step that made the snapshot or the copy that this one uses. */
+  readonly origin: Moment | undefined;
 }
 
 /** The steps of a play. */
-interface Run { readonly steps: readonly Went[] }
+export interface Run { readonly steps: readonly Went[] }
 
 /** Each step with what was seen of it, on each of its nodes. */
 export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] {
   const wrapped = new Map<string, string>();
+  const name = labelWords(steps.map(({ step }) => step));
   return steps.map((followed) => {
     const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
     const [made] = own.flatMap((moment) => moment.made ?? []);
     const place = made === undefined || made.seal === null ? null : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
     const nonceOf = place === null ? null : wrapped.get(place) ?? null;
-    if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, made.entry);
-    return { followed, moments: own, nonceOf };
+    if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, `${made.index}`);
+    const source = steps.findLast(({ step, number }) => number < followed.number && provides(step, followed.step));
+    const earlier = moments.filter(({ step }) => step < followed.number);
+    const last = (node: string, ...ops: string[]): Moment | undefined =>
+      earlier.findLast((moment) => moment.node === node && ops.includes(moment.op));
+    const isRunning = (node: string): boolean => {
+      const change = last(node, 'open', 'close', 'crash.now');
+      return change?.op === 'open' && 'ok' in change.outcome;
+    };
+    return {
+      followed, moments: own, nonceOf, name, isRunning,
+      led: (last(followed.step.on, 'role', 'open')?.made ?? null) !== null,
+      origin: moments.find(({ step }) => step === source?.number),
+      asked: askedBefore(followed.step, steps, earlier),
+    };
   });
+}
+
+function askedBefore(step: Step, steps: readonly Followed[], earlier: readonly Moment[]): readonly string[] {
+  if (!('call' in step)) return [];
+  const ofCall = steps.filter((one) => 'call' in one.step && one.step.call === step.call).map(({ number }) => number);
+  const { ok = {} } = earlier.findLast((moment) => ofCall.includes(moment.step))?.outcome ?? {};
+  const { next } = ok as { readonly next?: AdminNextMessage };
+  return next?.is === 'probes' ? next.members : [];
+}
+
+function provides(earlier: Step, step: Step): boolean {
+  if ('snapshot' in step) return 'op' in earlier && earlier.op === 'snapshot.take' && earlier.snapshot === step.snapshot;
+  if (!('edit' in step) || !('edit' in earlier)) return false;
+  return 'restore' in step.edit && 'keep' in earlier.edit && earlier.edit.keep === step.edit.restore;
 }
 
 /** Something that happens. */
@@ -61,6 +100,7 @@ const okOf = (went: Went): Readonly<Record<string, unknown>> | null => {
 
 export const listed = (names: readonly string[]): string => names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
 const code = (text: string): string => `\`${text}\``;
+const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 const because = (went: Went): string => reasonsOf(outcomeOf(went) ?? { ok: {} }).map(code).join(' and ');
 
 /** Who asks, as the diagram calls them, and what for. */
@@ -75,11 +115,6 @@ export const CALLERS: Readonly<Record<Op<'propose'>['source'], readonly [who: st
   'bootstrap': ['operator', 'the first keys'],
 };
 
-const PHASES: Readonly<Record<Phase, string>> = {
-  idle: 'the gate is open', gated: 'the gate is closed', drained: 'the drain has ended', proposed: 'the cutover entry is proposed',
-  applied: 'this node has applied the cutover entry', switched: 'the wrap switch is on',
-};
-
 function answerWords(answer: CutoverAnswerMessage): string {
   switch (answer.is) {
     case 'applied': return `*applied at ${answer.index}${answer.already ? ', before this call' : ''}*`;
@@ -88,16 +123,21 @@ function answerWords(answer: CutoverAnswerMessage): string {
   }
 }
 
-/** The form of an entry, as a word before it. */
-const FORMS: Readonly<Record<string, string>> = { plain: 'plaintext', sealed: 'wrapped', cutover: 'plaintext', empty: 'empty', other: 'in a form that its index does not allow' };
+/** The form of an entry. */
+const FORMS: Readonly<Record<string, string>> = { plain: 'in plaintext', sealed: 'wrapped', cutover: 'in plaintext', empty: 'empty', other: 'with bytes that do not decode to the proposal' };
 
 /** One step on one node. */
 function tell(went: Went): Omit<Beat, 'from' | 'to'> {
   const { step } = went.followed;
   const { on } = step;
+  const { name } = went;
   const ok = okOf(went);
   const other = (says: string, ...draws: string[]): Omit<Beat, 'from' | 'to'> => ({ says, draws, kind: 'other' });
-  if (!('op' in step)) return 'find' in step ? { says: '', draws: [], kind: 'looks' } : edited(step);
+  if (!('op' in step)) return 'find' in step ? { says: '', draws: [], kind: 'looks' } : edited(went, step);
+  if ('unknown' in (outcomeOf(went) ?? {})) {
+    const what = 'ticket' in step ? name(step.ticket) : 'the call';
+    return other(`${on} reports an unknown outcome for ${what}.`, note(on, 'unknown outcome'));
+  }
   switch (step.op) {
     case 'state': case 'snapshot.header': return { says: '', draws: [], kind: 'looks' };
     case 'open': return ok === null
@@ -108,26 +148,27 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
       if (ok === null) return other(`${on} refuses to compact its log: ${because(went)}.`, note(on, 'does not compact'));
       return other(`${on} compacts its log: entries up to ${String(ok?.['through'])} are gone.`, note(on, `log compacted up to ${String(ok?.['through'])}`));
     case 'crash.now': return other(`${on} ${step.power === true ? 'loses power' : 'crashes'}.`, note(on, step.power === true ? 'loses power' : 'crashes'));
-    case 'disk.fail': return other(`From now on, writes of the ${step.what} fail on ${on}.`, note(on, `writes of the ${step.what} fail`));
+    case 'disk.fail': return other(`${(step.from ?? 1) === 1 ? 'From now on' : `After ${count((step.from ?? 1) - 1, 'more write')}`}, writes to the ${FILES[step.what]} fail on ${on}.`, note(on, `writes of the ${step.what} fail`));
     case 'disk.heal': return other(`All writes work again on ${on}.`, note(on, 'writes work again'));
     case 'role': return lead(went, step, ok);
-    case 'append': return carried(went, `${on} receives ${step.entries.map(code).join(', ')}`, []);
-    case 'replicate': return carried(went, `${on} receives the log of ${step.from}`, [`${step.from}->>${on}: its log${step.to === undefined || step.to === 'last' ? '' : ` up to ${step.to}`}`]);
+    case 'append': return carried(went, `${on} receives ${receivedWords(went, step)}`, []);
+    case 'replicate': return carried(went, `${on} receives the log of ${step.from}${upTo(went, step)}`, [`${step.from}->>${on}: its log${upTo(went, step)}`]);
     case 'commit': return carried(went, '', []);
     case 'apply': return carried(went, '', []);
     case 'propose': {
-      const [who, what] = CALLERS[step.source];
+      const [who] = CALLERS[step.source];
+      const what = name(step.ticket, 'a') + payloadWords(step.payload);
       const ask = who === 'self' ? `${on}->>${on}: ${what}` : `${who}->>${on}: ${what}`;
       if (ok === null) return other(`${on} refuses ${what}: ${because(went)}.`, ask, who === 'self' ? note(on, `refused: ${plain(because(went))}`) : `${on}--x${who}: ${plain(because(went))}`);
-      return other(`${on} accepts ${what} (${code(step.ticket)}). It is not appended yet.`, `${ask} (${step.ticket})`);
+      return other(`${on} accepts ${what}. It is not appended yet.`, ask);
     }
     case 'admit': {
-      if (ok === null) return other(`${on} does not append ${code(step.ticket)}: ${because(went)}.`, note(on, `${step.ticket} refused: ${plain(because(went))}`));
-      const form = `${FORMS[String(ok['form'])] ?? ''}${went.nonceOf === null ? '' : `, **with the nonce of ${code(went.nonceOf)}**`}`;
-      return other(`${on} appends ${code(step.ticket)} at ${String(ok['index'])}, ${form}${step.entry === step.ticket ? '' : ` (${code(step.entry)})`}.`,
-        note(on, `${String(ok['index'])}: ${step.entry}, ${plain(form)}`));
+      const what = name(step.ticket).replace(/.* call\b/, 'the entry of $&');
+      if (ok === null) return other(`${on} does not append ${what}: ${because(went)}.`, note(on, `refuses ${what}: ${plain(because(went))}`));
+      const form = `${FORMS[String(ok['form'])] ?? ''}${went.nonceOf === null ? '' : `, **with the key and nonce of the earlier entry ${went.nonceOf}**`}`;
+      return other(`${on} appends ${what} at ${String(ok['index'])}, ${form}.`, note(on, `${String(ok['index'])}: ${what}, ${plain(form)}`));
     }
-    case 'cancel': return other(`The caller cancels ${code(step.ticket)}.`, note(on, `${step.ticket} is cancelled`));
+    case 'cancel': return other(`The caller cancels ${name(step.ticket)}.`, note(on, `${name(step.ticket)} is cancelled`));
     case 'transfer': return ok === null
       ? other(`The operator asks ${on} to transfer the leadership to ${step.to}. It refuses: ${because(went)}.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}--xoperator: ${plain(because(went))}`)
       : other(`The operator asks ${on} to transfer the leadership to ${step.to}. It agrees.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}->>${step.to}: leadership`);
@@ -137,30 +178,55 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
     case 'tick': return other(`${step.ms / 1000} seconds pass on ${on}.`, note(on, `${step.ms / 1000} s pass`));
     case 'snapshot.take':
       if (ok === null) return other(`${on} refuses to take a snapshot: ${because(went)}.`, note(on, 'takes no snapshot'));
-      return other(`${on} takes a snapshot at ${String(ok?.['index'])} (${code(step.snapshot)}).`, note(on, `snapshot ${step.snapshot} at ${String(ok?.['index'])}`));
+      return other(`${on} takes a snapshot at ${String(ok?.['index'])}.`, note(on, `snapshot at ${String(ok?.['index'])}`));
     case 'snapshot.install': return ok === null
-      ? other(`${on} refuses to install ${code(step.snapshot)}: ${because(went)}.`, note(on, `refuses ${step.snapshot}: ${plain(because(went))}`))
-      : other(`${on} installs ${code(step.snapshot)}.`, note(on, `installs ${step.snapshot}`));
+      ? other(`${on} refuses to install ${snapshotWords(went, step)}: ${because(went)}.`, note(on, `refuses the snapshot: ${plain(because(went))}`))
+      : other(`${on} installs ${snapshotWords(went, step)}.`, note(on, `installs ${snapshotWords(went, step)}`));
     case 'members': case 'admin': case 'capability': case 'admin.poll': case 'admin.expire': case 'members.add': case 'sidecar.resync': return called(went, step);
     case 'cutover.begin': return begun(went, step, ok);
     case 'cutover.step': return stepped(went, step, ok);
     case 'cutover.poll': {
       const answer = ok?.['answer'] as CutoverAnswerMessage | undefined;
-      const stands = answer === undefined ? PHASES[String(ok?.['phase']) as Phase] : `the answer is ${answerWords(answer)}`;
-      return other(`The operator asks ${on} about ${code(step.call)}: ${stands}.`, ...answer === undefined ? [] : [`${on}-->>operator: ${plain(answerWords(answer))}`]);
+      const stands = answer === undefined ? because(went) || PHASE_WORDS[ok?.['phase'] as Phase] : `it has returned ${answerWords(answer)}`;
+      return other(`The operator asks ${on} about ${name(step.call)}: ${stands}.`, ...answer === undefined ? [] : [`${on}-->>operator: ${plain(answerWords(answer))}`]);
     }
     case 'cutover.expire': {
       const answer = ok?.['answer'] as CutoverAnswerMessage | undefined;
-      const told = answer === undefined ? '' : `: the answer is ${answerWords(answer)}`;
-      return other(`The operator cancels ${code(step.call)}${told}.`, `operator--x${on}: cancels${answer === undefined ? '' : ` (${plain(answerWords(answer))})`}`);
+      const told = answer === undefined ? '' : `, which returns ${answerWords(answer)}`;
+      return other(`The operator cancels ${name(step.call)}${told}.`, `operator--x${on}: cancels${answer === undefined ? '' : ` (${plain(answerWords(answer))})`}`);
     }
   }
 }
 
-/** How a start differs from the usual one. */
-function startWords({ as, fails }: Op<'open'>): string {
-  const options = as === undefined ? '' : ` with ${code(compact(as).slice(1, -1).replaceAll('"', ''))}`;
-  return fails === undefined ? options : `${options} on a disk where each ${code(fails)} fails`;
+/** The entries of an `append` by their kinds. Neighbours of one kind are told together. */
+function receivedWords(went: Went, { entries, at }: Op<'append'>): string {
+  const log = okOf(went) === null ? null : went.moments.at(-1)?.log;
+  const stored = log?.slice(-entries.length) ?? [];
+  if (stored.map(({ entry }) => entry).join() !== entries.join()) {
+    return `${count(entries.length, 'entry', 'entries')}${at === undefined ? '' : ` for index ${at}`}`;
+  }
+  const runs: { kind: string; from: bigint; to: bigint }[] = [];
+  for (const entry of stored) {
+    const last = runs.at(-1);
+    const kind = kindIn(log ?? [], entry);
+    if (last?.kind === kind) last.to = entry.index;
+    else runs.push({ kind, from: entry.index, to: entry.index });
+  }
+  return listed(runs.map(({ kind, from, to }) => `${kind} at ${from === to ? from : `each of ${from} to ${to}`}`));
+}
+
+function upTo({ moments }: Went, { to = 'last' }: Op<'replicate'>): string {
+  const index = /^\d+$/.test(to) ? to : moments.at(-1)?.log?.find(({ entry }) => entry === to)?.index;
+  return index === undefined ? '' : ` up to ${index}`;
+}
+
+function snapshotWords({ origin }: Went, { shorten, cutover }: Op<'snapshot.install'>): string {
+  const { index } = (origin?.outcome['ok'] ?? {}) as { readonly index?: string };
+  return [
+    origin === undefined || index === undefined ? 'a snapshot' : `${origin.node}'s snapshot at ${index}`,
+    ...shorten === undefined ? [] : [`truncated by ${count(shorten, 'byte')}`],
+    ...cutover === undefined ? [] : [`with its cutover index changed to ${cutover}`],
+  ].join(', ');
 }
 
 /** What a call of the operator comes to. */
@@ -168,90 +234,82 @@ function called(went: Went, step: Extract<Step, { op: AdminOp }>): Omit<Beat, 'f
   const { on } = step;
   const next = okOf(went)?.['next'] as AdminNextMessage | undefined;
   const other = (says: string, ...draws: string[]): Omit<Beat, 'from' | 'to'> => ({ says, draws, kind: 'other' });
-  const needs = next === undefined ? because(went) : nextWords(next);
-  const ofCall = needs.replace(/^its /, 'the call\'s ').replace(/^it /, 'the call ');
+  const needs = next === undefined ? `it is refused (${because(went)})` : nextWords(next);
+  const ofCall = needs.replace(/^it/, 'call' in step ? went.name(step.call) : 'it');
   const comes = `${on}-->>operator: ${plain(needs)}`;
   switch (step.op) {
     case 'members': {
       const members = listed([...step.voters, ...(step.learners ?? []).map((node) => `${node} (learner)`)]);
-      return other(`The members are ${members}${step.pending === true ? ', and a change is pending' : ''}.`, note(on, `members: ${members}`));
+      const groups = (step.groups ?? 1) === 1 ? '' : `; the node has ${step.groups} Raft groups`;
+      return other(`The members are ${members || 'unknown'}${step.pending === true ? ', and a change is pending' : ''}${groups}.`, note(on, `members: ${members}`));
     }
-    case 'admin': return other(`The operator calls \`${step.rpc}\` on ${on} (${code(step.call)}): ${needs}.`, `operator->>${on}: ${step.rpc}`, comes);
-    case 'members.add': return other(`The operator asks ${on} whether ${step.member} may join (${code(step.call)}): ${needs}.`, `operator->>${on}: may ${step.member} join?`, comes);
-    case 'capability': return other(`${step.of ?? 'Every member that was asked'} reports its capabilities: ${ofCall}.`, ...(step.of === undefined ? [] : [`${step.of}->>${on}: its capabilities`]), note(on, plain(needs)));
-    case 'admin.poll': return other(`${code(step.call)} continues: ${needs}.`, comes);
-    case 'admin.expire': return other(`The operator cancels ${code(step.call)}: ${needs}.`, `operator--x${on}: cancels`);
-    case 'sidecar.resync': return other(`${on} copies the keys of the leader.`, note(on, 'copies the keys of the leader'));
+    case 'admin': return other(`${step.forwarded === true ? 'Another node forwards' : 'The operator sends'} ${went.name(step.call)} to ${on}: ${needs}.`, `operator->>${on}: ${step.rpc}`, comes);
+    case 'members.add': return other(`The operator asks ${on} to admit ${step.member} (${went.name(step.call)}): ${needs}.`, `operator->>${on}: may ${step.member} join?`, comes);
+    case 'capability': {
+      const members = step.of === undefined ? went.asked : [step.of];
+      const reportOf = (member: string): string => reportWords(step, went.isRunning(besideOf(on, member)));
+      const reports = members.map((member) => `${member} ${reportOf(member)}`).join(', ');
+      const arrows = members.map((member) => `${member}->>${on}: ${reportOf(member)}`);
+      return other(`${reports || 'No member is asked for its capabilities'}: ${ofCall}.`, ...arrows, note(on, plain(ofCall)));
+    }
+    case 'admin.poll': return other(`${needs.replace(/^it/, capital(went.name(step.call)))}.`, comes);
+    case 'admin.expire': return other(`The operator cancels ${went.name(step.call)}: ${needs}.`, `operator--x${on}: cancels`);
+    case 'sidecar.resync':
+      if (okOf(went) === null) return other(`${on} refuses the keys of the leader: ${because(went)}.`, note(on, 'refuses the keys'));
+      return other(`${on} copies the keys of the leader.`, note(on, 'copies the keys of the leader'));
   }
 }
 
 function nextWords(next: AdminNextMessage): string {
   switch (next.is) {
-    case 'probes': return `it needs the capabilities of ${listed(next.members)}`;
-    case 'ticket': return 'its entry waits to be appended';
-    case 'waits': return next.cutover === undefined ? `it waits (${next.for})` : 'the barrier begins';
+    case 'probes': return `it asks for the capabilities of ${listed(next.members)}`;
+    case 'ticket': return 'it proposes its entry';
+    case 'waits': return next.cutover === undefined ? `it waits (${next.for})` : 'it is in the barrier';
     case 'forward': return `it is forwarded to ${next.to}`;
-    case 'answer': return `*${next.code}*${next.reasons === undefined ? '' : ` (${next.reasons.map(code).join(', ')})`}${next.response?.applied_index === undefined || next.outcome !== 'applied' ? '' : `, applied at ${next.response.applied_index}`}`;
+    case 'answer': return `it returns *${next.code}*${next.reasons === undefined ? '' : ` (${next.reasons.map(code).join(', ')})`}${next.response?.applied_index === undefined || next.outcome !== 'applied' ? '' : `, applied at ${next.response.applied_index}`}`;
   }
 }
 
-/** The files of a node by their roles. */
-const FILES: Readonly<Record<FileRole, string>> = { sidecar: 'sidecar', identity: 'file with the identity of the log', log: 'log', fsm: 'state machine store' };
-
-function edited(step: Extract<Step, { file: unknown }>): Omit<Beat, 'from' | 'to'> {
-  const { on, file, edit } = step;
-  const tells = (says: string, draws: string): Omit<Beat, 'from' | 'to'> => ({ says, draws: [note(on, draws)], kind: 'other' });
-  const what = FILES[file];
-  if ('remove' in edit) return tells(`${on} loses its ${what}.`, `loses its ${what}`);
-  if ('keep' in edit) return tells(`The operator copies the ${what} of ${on}.`, `its ${what} is copied`);
-  if ('restore' in edit) return tells(`The operator puts a copy in place of the ${what} of ${on}.`, `its ${what} is replaced by a copy`);
-  if ('replace' in edit) return tells(`In the ${what} of ${on}, ${code(edit.replace.this)} becomes ${code(edit.replace.by)}.`, `its ${what} is changed`);
-  return tells(`${editWords(edit, `the ${what} of ${on}`)}.`, `its ${what} is changed`);
+function edited({ origin }: Went, step: Extract<Step, { file: unknown }>): Omit<Beat, 'from' | 'to'> {
+  const [says, draws] = editWords(step, origin?.node);
+  return { says, draws: [note(step.on, draws)], kind: 'other' };
 }
 
-function editWords(edit: Edit, file: string): string {
-  if ('truncate' in edit) return `The suite truncates ${file} to ${edit.truncate} bytes`;
-  if ('shorten' in edit) return `The suite removes the last ${edit.shorten} bytes of ${file}`;
-  if ('flip' in edit) return `The suite flips a bit at offset ${edit.flip} of ${file}`;
-  if ('empty' in edit) return `The suite empties ${file}`;
-  if ('unreadable' in edit) return `The suite makes ${file} unreadable`;
-  if ('pad' in edit) return `The suite puts ${edit.pad} spaces at the start of ${file}`;
-  if ('rename' in edit) return `The suite renames ${file} to ${code(`NAME${edit.rename}`)}`;
-  if ('temporary' in edit) return `The suite leaves a stale file ${code(`NAME${edit.temporary}`)} beside ${file}`;
-  return `The suite overwrites ${file}`;
-}
-
-function lead({ followed }: Went, { on, is, entry }: Op<'role'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
+function lead({ followed, led }: Went, { on, is }: Op<'role'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
   const made = ok?.['entry'] as LogEntryMessage | undefined;
+  if (is === 'follower' && !led) return { says: `${on} is a follower.`, draws: [note(on, 'follows')], kind: 'other' };
   if (is === 'follower') return { says: `${on} loses the leadership.`, draws: [note(on, 'loses the leadership')], kind: 'other' };
   if (made === undefined) return { says: `${on} does not become leader in term ${followed.term ?? '?'}.`, draws: [note(on, 'does not become leader')], kind: 'other' };
-  return { says: `${on} becomes leader in term ${made.term}, and appends its no-op at ${made.index} (${code(entry ?? '')}).`, draws: [note(on, `leads in term ${made.term}<br/>${made.index}: empty`)], kind: 'other' };
+  return { says: `${on} becomes leader in term ${made.term}, and appends its no-op at ${made.index}.`, draws: [note(on, `leads in term ${made.term}<br/>${made.index}: no-op`)], kind: 'other' };
 }
 
 function begun(went: Went, { on, call }: Op<'cutover.begin'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
-  const ask = `operator->>${on}: start the cutover (${call})`;
-  if (ok === null) return { says: `The operator starts the cutover on ${on} (${code(call)}). It refuses: ${because(went)}.`, draws: [ask, `${on}--xoperator: ${plain(because(went))}`], kind: 'other' };
+  const ask = `operator->>${on}: ${went.name(call)}`;
+  const sent = `The operator sends ${went.name(call)} to ${on}`;
+  if (ok === null) return { says: `${sent}, which refuses: ${because(went)}.`, draws: [ask, `${on}--xoperator: ${plain(because(went))}`], kind: 'other' };
   const answer = ok['answer'] as CutoverAnswerMessage | undefined;
-  if (answer !== undefined) return { says: `The operator starts the cutover on ${on} (${code(call)}). The answer is ${answerWords(answer)}.`, draws: [ask, `${on}-->>operator: ${plain(answerWords(answer))}`], kind: 'other' };
-  return { says: `The operator starts the cutover on ${on} (${code(call)}): the barrier begins.`, draws: [ask, note(on, 'begins the barrier')], kind: 'other' };
+  if (answer !== undefined) return { says: `${sent}: it returns ${answerWords(answer)}.`, draws: [ask, `${on}-->>operator: ${plain(answerWords(answer))}`], kind: 'other' };
+  return { says: `${sent}: the barrier begins.`, draws: [ask, note(on, 'begins the barrier')], kind: 'other' };
 }
 
 function stepped(went: Went, { on, call }: Op<'cutover.step'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
-  if (ok === null) return { says: `${code(call)} is refused: ${because(went)}.`, draws: [note(on, `${call} refused`)], kind: 'other' };
-  const entry = ok['entry'] as LogEntryMessage & { readonly form?: string } | undefined;
+  // The barrier of an RPC ends before the RPC itself returns.
+  const subject = capital(went.name(call).replace(/.*Envelope.*/, 'the barrier of $&'));
+  if (ok === null) return { says: `${subject} is refused: ${because(went)}.`, draws: [note(on, `refuses ${went.name(call)}`)], kind: 'other' };
+  // A step that runs until a phase may append the entry in any of its requests.
+  const [entry] = went.moments.flatMap(({ made }) => made ?? []);
   const answer = ok['answer'] as CutoverAnswerMessage | undefined;
   const words = [
-    ...entry === undefined ? [] : [`${on} appends the cutover entry at ${entry.index}${entry.form === 'cutover' ? ', plaintext' : ', wrapped'}`],
-    ...entry === undefined && ok['waits'] === undefined && answer === undefined ? [PHASES[ok['phase'] as Phase]] : [],
-    ...ok['waits'] === undefined ? [] : [`it waits (${String(ok['waits'])})`],
-    ...answer === undefined ? [] : [`the answer is ${answerWords(answer)}`],
-  ];
+    ...entry === undefined ? [] : [`${on} appends the cutover entry at ${entry.index}, ${FORMS[entry.form] ?? ''}`],
+    ...ok['waits'] === undefined ? [] : [`${subject} waits (${String(ok['waits'])})`],
+    ...answer === undefined ? [] : [`${subject} returns ${answerWords(answer)}`],
+  ].join('. ') || `${subject} continues: ${PHASE_WORDS[ok['phase'] as Phase]}`;
   return {
-    says: `${code(call)} continues: ${words.join('; ')}.`, kind: 'other',
+    says: `${words}.`, kind: 'other',
     draws: [
       ...entry === undefined ? [] : [note(on, `${entry.index}: cutover entry`)],
       ...answer === undefined ? [] : [`${on}-->>operator: ${plain(answerWords(answer))}`],
-      ...entry === undefined && answer === undefined ? [note(on, `${call}: ${plain(words.join('; '))}`)] : [],
+      ...entry === undefined && answer === undefined ? [note(on, plain(words))] : [],
     ],
   };
 }
@@ -268,19 +326,29 @@ function carried(went: Went, words: string, draws: readonly string[]): Omit<Beat
       lines.push(note(on, `refuses to ${op}: ${reasonsOf(outcome).join(', ')}`));
     } else if ('halted' in outcome) {
       const { index } = outcome['halted'] as { readonly index: string };
-      const entry = /^\d+$/.test(index) ? entryName(BigInt(index), log).replaceAll('"', '`') : 'an entry';
+      const entry = /^\d+$/.test(index) ? entryName(BigInt(index), log) : 'an entry';
       sentences.push(`**${on} halts at ${entry}**: ${reasonsOf(outcome).map(code).join(' and ')}`);
-      lines.push(note(on, `HALTS before ${index}`));
+      lines.push(note(on, `HALTS at ${index}`));
     } else if (op === 'commit') sentences.push(`${on} learns that entries up to ${commit} are committed`);
     else if (op === 'apply') {
-      const rejected = (members?.['results'] as readonly AppliedMessage[] | undefined ?? [])
+      const results = members?.['results'] as readonly AppliedMessage[] | undefined ?? [];
+      const skipped = results.filter((result) => isSkippedPayload(result, log)).map(({ index }) => index);
+      const skips = skipped.length === 0 ? '' : `, but skipped ${listed(skipped)}`;
+      const rejected = results
         .flatMap(({ index, refused }) => refused === undefined ? [] : `${index} (${refused.map(code).join(', ')})`);
       const rejects = rejected.length === 0 ? '' : `, and rejected ${listed(rejected)}`;
-      sentences.push(`${on} has applied entries up to ${String(members?.['applied'])}${rejects}`);
+      sentences.push(`${on} has applied entries up to ${String(members?.['applied'])}${skips}${rejects}`);
       lines.push(note(on, `applies up to ${String(members?.['applied'])}`));
     }
   }
-  return { says: sentences.map((sentence) => `${sentence}.`).join(' '), draws: lines, kind: 'carries' };
+  const halts = went.moments.some(({ outcome }) => 'halted' in outcome);
+  return { says: sentences.map((sentence) => `${sentence}.`).join(' '), draws: lines, kind: halts ? 'other' : 'carries' };
+}
+
+/** Every store skips Raft's own entries. */
+function isSkippedPayload({ index, outcome }: AppliedMessage, log: Moment['log']): boolean {
+  const entry = outcome === 'skip' ? log?.find((one) => `${one.index}` === index) : undefined;
+  return entry !== undefined && !['no-op', 'membership'].includes(entryNoun(entry));
 }
 
 const note = (on: string, text: string): string => `Note over ${on}: ${text}`;
@@ -294,7 +362,7 @@ function together(number: number, told: readonly (Omit<Beat, 'from' | 'to'> & { 
     same.set(general, [...same.get(general) ?? [], on]);
   }
   const says = [...same].map(([general, on]) => on.length === 1 ? general.replaceAll('@', on[0] ?? '') : plural(general).replaceAll('@', listed(on))).join(' ');
-  return { from: number, to: number, says, draws: told.flatMap(({ draws }) => draws), kind: told[0]?.kind ?? 'other' };
+  return { from: number, to: number, says, draws: told.flatMap(({ draws }) => draws), kind: told.some(({ kind }) => kind === 'other') ? 'other' : told[0]?.kind ?? 'other' };
 }
 
 const plural = (text: string): string => [['@ receives', '@ receive'], ['@ is ', '@ are '], ['@ learns', '@ learn'], ['@ has ', '@ have '], ['@ halts', '@ halt'], ['@ starts', '@ start'], ['@ refuses', '@ refuse'], ['@ crashes', '@ crash'], ['@ loses its', '@ lose their'], ['@ loses', '@ lose'], ['@ compacts its', '@ compact their']]
@@ -341,7 +409,7 @@ export function broughtUp({ steps: all }: Run, to: number): string {
   const terms = part.flatMap(({ followed: { step, term } }) => 'op' in step && step.op === 'role' ? [{ on: step.on, term }] : []);
   const leaders = terms.filter(({ on }, at) => terms.findIndex((one) => one.on === on) === at);
   const group = part.flatMap(({ followed: { step } }) => 'op' in step && step.op === 'members' ? [listed([...step.voters, ...step.learners ?? []])] : []).at(-1);
-  const keys = part.some(({ followed: { step } }) => 'op' in step && step.op === 'propose');
+  const keys = part.some(({ followed: { step } }) => 'op' in step && step.op === 'admit');
   const state = part.flatMap(({ moments }) => moments).flatMap(({ states }) => states).at(-1);
   return [
     `${listed(opened)} ${opened.length === 1 ? 'runs' : 'run'}`, ...leaders.map(({ on, term }) => `${on} leads in term ${term ?? 1}`),

@@ -5,23 +5,44 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Failure } from '../report/events.js';
 import { lacksValidAnswer } from '../report/symptoms.js';
 import type { Played } from '../scenarios/played.js';
-import { beatsOf, broughtUp, setUp, wentBy, type Beat } from './narration.js';
+import { beatsOf, broughtUp, setUp, wentBy, type Beat, type Run } from './narration.js';
 
-/** The set-up is one sentence, and so is each run of replication steps. @param last the last step to tell */
-export function storyOf(followed: readonly Followed[], played: Played, last: number): string[] {
-  const run = { steps: wentBy(followed, played) };
-  // The failing step is told by itself, even if it belongs to the set-up.
-  const folded = Math.min(setUp(run), last - 1);
-  const beats = beatsOf(run).filter(({ from, says }) => from <= last && says !== '');
-  const isFolded = folded > 2;
-  const sentences = isFolded ? [`Set-up: ${broughtUp(run, folded)}.`] : [];
-  let previous: Beat | undefined;
-  for (const beat of beats.filter(({ from }) => !isFolded || from > folded)) {
-    const continues = beat.kind === 'carries' && previous?.kind === 'carries' && beat.from < last;
-    sentences.push(continues ? `${sentences.pop() ?? ''} ${beat.says}` : beat.says);
-    previous = beat;
+/** A numbered step of a story, in Markdown, and the steps of the scenario that it sums up. */
+export type StoryStep = Pick<Beat, 'from' | 'to' | 'says'>;
+
+/**
+ * The steps as the console, the report and the findings number them. The set-up is one, and so is each run of
+ * replication steps.
+ *
+ * @param failing a step of the scenario that is told by itself, even if it belongs to the set-up
+ */
+export function storySteps(run: Run, failing?: number): StoryStep[] {
+  const beats = beatsOf(run).filter(({ says }) => says.trim() !== '');
+  const alone = beats.findLast(({ from }) => from <= (failing ?? 0));
+  const setUpEnd = Math.min(setUp(run), (alone?.from ?? Infinity) - 1);
+  const folded = setUpEnd > 2 ? setUpEnd : 0;
+  const steps = folded === 0 ? [] : [{ from: 1, to: folded, says: `Set-up: ${broughtUp(run, folded)}.` }];
+  let isReplicating = false;
+  for (const beat of beats.filter(({ from }) => from > folded)) {
+    const replicates = beat.kind === 'carries' && beat !== alone;
+    const previous = isReplicating && replicates ? steps.pop() : undefined;
+    steps.push({ from: (previous ?? beat).from, to: beat.to, says: joinSentences(previous?.says ?? '', beat.says) });
+    isReplicating = replicates;
   }
-  return sentences.map((sentence) => printable(plainText(sentence), 600));
+  return steps;
+}
+
+/** A commit goes without saying if the same nodes then apply those entries. */
+const IMPLIED_COMMIT =
+  /(?<=^|\. )([^.]+) learns? that entries up to (\d+) are committed\. (?=\1 ha(?:s|ve) applied entries up to \2\b)/g;
+
+export const joinSentences = (first: string, second: string): string =>
+  `${first} ${second}`.trim().replace(IMPLIED_COMMIT, '');
+
+/** @param last the last step of the scenario to tell */
+export function storyOf(followed: readonly Followed[], played: Played, last: number): string[] {
+  return storySteps({ steps: wentBy(followed, played) }, last)
+    .filter(({ from }) => from <= last).map(({ says }) => printable(plainText(says), 600));
 }
 
 /** A step without a valid answer has no outcome to narrate. This is its sentence; other failures need none. */

@@ -55,19 +55,19 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
   });
 }
 
-/** The player puts itself at the end of an article that has `data-case`, at the step in `data-step`. */
+/** The player puts itself after the header of an article that has `data-case`, at the step in `data-step`. */
 function caseArticle(cause: Cause, tallied: Tally): string {
   const { case: id, title, story = [], step, says, expected, got, message, exception, again, replay }
     = causeReport(cause, tallied);
   const trace = [...exception?.stack.map((frame) => `at ${frame}`) ?? [], ...exception?.stderr ?? []];
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
-  const place = step === undefined ? id : `Step ${step.number} of the full scenario ${id}`;
   const failures = failuresOf(cause.shown, tallied, isVector);
   return [
     `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,
-    `<h3>${text(title ?? id)}</h3>`,
-    title === undefined ? '' : `<p class="facts">${text(place)}</p>`,
+    `<header><h3>${text(title ?? id)}</h3>`,
+    title === undefined ? '' : `<p class="facts">Scenario ${text(id)}</p>`,
+    '</header><div>',
     isVector && exception === undefined ? '' : differenceHtml(says ?? 'The first step that went wrong', expected, got),
     message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
@@ -77,7 +77,7 @@ function caseArticle(cause: Cause, tallied: Tally): string {
     ],
     `<p class="facts">Again: <code>${text(again)}</code></p>`,
     replay === undefined ? '' : `<p class="facts">Replay: <code>${text(replay)}</code></p>`,
-    '</article>',
+    '</div></article>',
   ].join('');
 }
 
@@ -110,4 +110,10 @@ export const CAUSES_STYLE = `
 .cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
 .cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
 .cause > details > article { margin: 1rem 0 } .cause pre { white-space: pre-wrap }
+.cause header p { margin: .2rem 0 0 } .cause cut-run { margin-top: .6rem } cut-run + div li { cursor: pointer }
+.cause li[aria-current=step] { background: light-dark(#fdf0d2, #443818) }
+@media (min-width: 75rem) {
+  .cause article:has(> cut-run) { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 0 2rem }
+  .cause header { grid-column: 1 / -1 }
+}
 .cause blockquote { margin: .8rem 0; padding-left: .8rem; border-left: 3px solid var(--line); color: var(--soft) }`;

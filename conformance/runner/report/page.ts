@@ -50,13 +50,19 @@ function player(): Player | null {
   return { packed: packed.toString('base64'), policy };
 }
 
+/** The variant of the bundled reference that was tested; null for any other store. */
+function compositionOf({ run: { again: { command, options }, profile } }: Tally): string | null {
+  if (command !== null) return null;
+  return options.find((_, at) => options[at - 1] === '--composition') ?? profile;
+}
+
 /** @param own scenarios that the player does not bring along, by their ids */
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
   const [news, known] = [false, true].map((is) => causeSections(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied), tallied));
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
-  const data = jsonText({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
+  const data = jsonText({ profile: report.profile, composition: compositionOf(tallied), recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
   return [
     ...pageHead(report.verdict, `${STYLE}\n${CAUSES_STYLE}`, plays?.policy), '<body>', '<main>',

@@ -4,6 +4,7 @@ import { keyChange, readData, type Form, type Seal } from '../oracle/read.js';
 import type { LogEntryMessage } from '../../protocol/operations.js';
 import type { ExpandedEntry, ExpandedScenario } from './expand.js';
 import type { Placed } from './follow.js';
+import type { ScenarioEntry } from './payloads.js';
 
 export type { Form, Seal } from '../oracle/read.js';
 
@@ -14,6 +15,8 @@ export interface Standing extends Placed, Omit<ExpandedEntry, 'name' | 'cutover'
   readonly seal: Seal | null;
   /** The ticket or the call from which it came; null of one that the suite wrote, and of the empty one of a new leader. */
   readonly by: string | null;
+  /** How the scenario describes it, if the suite wrote it. */
+  readonly source?: ScenarioEntry | undefined;
 }
 
 /** The keys with an id, of those of the scenario. */
@@ -28,7 +31,8 @@ export function written(placed: Placed, expanded: ExpandedScenario): Standing | 
   const { type, data, plain, standing, sealed, opens, encryptionEntry } = entry;
   const read = readData(bytesOf(data), keysWithId(expanded));
   const form = sealed ? 'sealed' : type === 'conf-change' ? 'other' : read.form;
-  return { ...placed, type, data, plain, standing, sealed, opens, encryptionEntry, form, seal: read.seal, by: null };
+  const source = expanded.scenario.entries[placed.entry];
+  return { ...placed, type, data, plain, standing, sealed, opens, encryptionEntry, form, seal: read.seal, by: null, source };
 }
 
 /** What is known of an entry that a node made, beside what it says. */

@@ -6,11 +6,12 @@
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId } from '../../../spec/rules.js';
+import { storySteps } from '../../../conformance/runner/diagnosis/story.js';
 import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { columnsOf } from './columns.js';
 import { content, type Source } from './content.js';
 import { play, type Told, type Variant } from './engine.js';
-import { framesOf, type Frame } from './frames.js';
+import { framesOf, storyFrames, type Frame } from './frames.js';
 import { BEFORE, ownRun } from './own.js';
 import type { Run } from './play.js';
 import { code, sentence, text } from './html.js';
@@ -31,7 +32,7 @@ const SKELETON = `
         <button class="back" aria-label="One step back">←</button><button class="next">Next <span aria-hidden="true">→</span></button>
         <div class="time"><div class="marks" aria-hidden="true"></div><input type="range" min="1" value="1" aria-label="Step"></div><span class="count"></span>
       </div>
-      <div class="told" aria-live="polite"><p class="says">The run is being played.</p><p class="instead"></p></div><button class="first" hidden>Go to the first step where the repaired design differs</button>
+      <div class="told" aria-live="polite"><p class="says">The run is being played.</p><p class="instead"></p></div><button class="first" hidden></button>
       <div class="barrier"></div><div class="stage"></div>${legend}<slot></slot>
       <ul class="verdicts"></ul>
       <details class="others" hidden><summary></summary><div class="barrier"></div><div class="there"></div></details>
@@ -52,6 +53,15 @@ const lengthOf = (frames: readonly Frame[]): number => Math.max(...frames.flatMa
 
 /** The reference as shipped. */
 const WHOLE: Variant = { as: 'repaired', without: null };
+
+interface RecordedContext {
+  readonly profile: Composition;
+  /** The variant of the reference that was recorded; null for any other store. */
+  readonly composition: Composition | null;
+  /** The step of the scenario that the report blames. */
+  readonly failing: number;
+  readonly failures: readonly string[];
+}
 
 export class CutRun extends HTMLElement {
   static readonly observedAttributes = ['scenario', 'own', 'as', 'without', 'step'];
@@ -111,7 +121,7 @@ export class CutRun extends HTMLElement {
     this.#at = Math.max(0, Math.min(this.#frames.length - 1, to));
     this.#decision = null;
     this.#draw();
-    this.dispatchEvent(new CustomEvent('cut-run-step', { bubbles: true }));
+    this.dispatchEvent(new CustomEvent('cut-run-step', { bubbles: true, detail: this.#at }));
   }
 
   /** So many steps forwards or, below 0, back. */
@@ -165,12 +175,18 @@ export class CutRun extends HTMLElement {
   }
 
   /** Shows a run that was recorded, of any implementation, beside what the reference does in it. */
-  async showRecorded(run: Run, as: Composition, failures: readonly string[] = []): Promise<void> {
-    const told = await play(run.scenario, { as, without: null });
+  async showRecorded(run: Run, { profile, composition, failing, failures }: RecordedContext): Promise<void> {
+    const reference = await play(run.scenario, { as: profile, without: null });
+    const design = { as: composition ?? profile, without: null };
+    const told = design.as === profile ? reference : await play(run.scenario, design);
     this.#recorded = true;
     this.#failures = failures;
-    (this.#find('.others') as HTMLDetailsElement).open = true;
-    this.#begin(told, { as, without: null }, framesOf(run), framesOf(told.run));
+    this.#find('.run').classList.add('recorded');
+    // The reference's code says nothing about the decisions of another store.
+    this.#find('.why').hidden = composition === null;
+    const starts = storySteps(run, failing).map(({ from }) => from);
+    if (run.stopped !== null && run.stopped.step > (starts.at(-1) ?? 0)) starts.push(run.stopped.step);
+    this.#begin(told, design, storyFrames(run, starts), storyFrames(reference.run, starts));
   }
 
   #begin(told: Told, design: Variant, frames: readonly Frame[], others: readonly Frame[]): void {
@@ -201,12 +217,11 @@ export class CutRun extends HTMLElement {
     barrier.innerHTML = barrierSteps(frame.barrier);
     this.#find('.stage').innerHTML = logs(frame, columnsOf(drawn, length, this.#failures), this.#frames.some(({ cutover }) => cutover !== null));
     const first = this.#firstDifference();
+    this.#find('.first').textContent = `Go to the first step where ${this.#recorded ? 'the reference' : 'the repaired design'} differs`;
     this.#find('.first').hidden = first < 0 || first === this.#at;
     this.#drawOthers(frame, length);
     this.#find('.verdicts').innerHTML = [...frame.verdicts].sort((one, other) => Number(one.held) - Number(other.held)).map((one) => verdict(one, clauseLink)).join('');
-    // A report names a failure by its step in the scenario, and a frame can have several.
-    const steps = frame.from === frame.to ? `step ${frame.from}` : `steps ${frame.from} to ${frame.to}`;
-    this.#find('.count').textContent = this.#recorded ? steps : `${this.#at + 1} of ${last + 1}`;
+    this.#find('.count').textContent = this.#recorded ? `step ${this.#at + 1}` : `${this.#at + 1} of ${last + 1}`;
     this.#find('.marks').innerHTML = this.#frames.map(({ verdicts }, at) => `<i class="${verdicts.some(({ held }) => !held) ? 'broken' : ''}${at <= this.#at ? ' past' : ''}"></i>`).join('');
     (this.#find('.back') as HTMLButtonElement).disabled = this.#at === 0;
     (this.#find('.next') as HTMLButtonElement).disabled = this.#at === last;
@@ -236,7 +251,7 @@ export class CutRun extends HTMLElement {
 
   #drawWhy(): void {
     const frame = this.#frames[this.#at];
-    if (frame === undefined || this.#told === null) return;
+    if (frame === undefined || this.#told === null || this.#find('.why').hidden) return;
     // The first frame brings the group up: what is looked up there is not about the run.
     const all = this.#at === 0 && frame.to > frame.from ? [] : whyOf(frame, this.#told, this.#design, content.decisions);
     const shown = all.find(({ decision }) => decision === this.#decision) ?? all[0];

@@ -6,6 +6,8 @@ import { PHASES, type Phase } from '../../../conformance/protocol/leader-operati
 import type { AppliedMessage, StateMessage } from '../../../conformance/protocol/operations.js';
 import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
 import type { Moment } from '../../../conformance/runner/scenarios/played.js';
+import { joinSentences } from '../../../conformance/runner/diagnosis/story.js';
+import { entryNoun } from '../../../conformance/suite/scenarios/entry-names.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
 import { INVARIANTS, type Invariant } from '../../../conformance/suite/scenarios/schema.js';
 import type { Standing } from '../../../conformance/suite/scenarios/standing.js';
@@ -16,7 +18,7 @@ import type { Run } from './play.js';
 /** How far an entry has come on a node. `lost`: the node passed over what others applied, or gave its state machine wrapped bytes. */
 export type Reached = 'appended' | 'committed' | 'applied' | 'halts' | 'lost';
 
-/** An entry in the log of a node. */
+/** An entry in the log of a node. `entry` is its kind, such as "write". */
 export interface Cell { readonly index: number; readonly term: number; readonly entry: string; readonly form: Standing['form']; readonly reached: Reached; readonly fresh: boolean }
 
 /** A node with its log. */
@@ -82,10 +84,28 @@ export function framesOf(run: Run, bringing = setUp(run)): Frame[] {
     const last = frames.at(-1);
     // What brings the group up is one frame. What says nothing belongs to the step before it, with what it checks.
     if (last === undefined || (number > bringing && frame.says !== '')) frames.push(number <= bringing ? { ...frame, says: `${broughtUp(run, bringing)}.` } : frame);
-    else frames[frames.length - 1] = { ...frame, from: last.from, says: last.says, verdicts: [...last.verdicts, ...frame.verdicts], reasons: [...last.reasons, ...frame.reasons], lanes: marked(frame.lanes, last) };
+    else frames[frames.length - 1] = merged(last, frame, last.says);
   }
   return frames;
 }
+
+/** One frame for each numbered step of a story. @param starts the steps of the scenario at which those begin */
+export function storyFrames(run: Run, starts: readonly number[]): Frame[] {
+  const setUpEnd = Math.min(setUp(run), (starts[1] ?? 1) - 1);
+  const storyStepOf = ({ from }: Frame): number => starts.findLastIndex((start) => start <= from);
+  const frames: Frame[] = [];
+  for (const frame of framesOf(run, setUpEnd > 2 ? setUpEnd : 0)) {
+    const last = frames.at(-1);
+    if (last === undefined || storyStepOf(last) !== storyStepOf(frame)) frames.push(frame);
+    else frames[frames.length - 1] = merged(last, frame, joinSentences(last.says, frame.says));
+  }
+  return frames;
+}
+
+const merged = (last: Frame, frame: Frame, says: string): Frame => ({
+  ...frame, from: last.from, says, lanes: marked(frame.lanes, last),
+  verdicts: [...last.verdicts, ...frame.verdicts], reasons: [...last.reasons, ...frame.reasons],
+});
 
 /** What was new in the frame before is new in the one that it has become. */
 const marked = (lanes: readonly Lane[], last: Frame): Lane[] => lanes.map((lane) => {
@@ -145,13 +165,13 @@ function laneOf(name: string, node: Known, all: readonly Known[], before: readon
   const term = Number(state.role?.term ?? 0);
   return {
     node: name, is, term, acts,
-    says: { refuses: `does not start: ${node.refused.join(', ')}`, off: 'is down', halted: `halted before ${halted?.index}`, leader: `leads in term ${term}`, follower: 'follows' }[is],
+    says: { refuses: `does not start: ${node.refused.join(', ')}`, off: 'is down', halted: `halted at ${halted?.index}`, leader: `leads in term ${term}`, follower: 'follows' }[is],
     more: !up || halted !== null ? [] : [
       ...leads && state.gate?.users === 'closed' ? ['gate closed'] : [], ...leads && (state.in_flight ?? 0) > 0 ? [`${state.in_flight} in flight`] : [],
       ...(state.cutover ?? '0') === '0' ? [] : [`knows N = ${state.cutover}`], ...state.wrap === true ? ['wraps'] : [],
     ],
     log: node.log.map((entry): Cell => ({
-      index: Number(entry.index), term: Number(entry.term), entry: entry.entry, form: entry.form, reached: reachedBy(entry, node, all),
+      index: Number(entry.index), term: Number(entry.term), entry: entryNoun(entry), form: entry.form, reached: reachedBy(entry, node, all),
       fresh: !before.some(({ index, entry: was }) => index === entry.index && was === entry.entry),
     })),
   };

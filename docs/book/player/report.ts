@@ -1,12 +1,13 @@
 /// <reference lib="dom" />
 /**
- * The page of a report (conformance/runner/report/page.ts): beneath each failed scenario a player with what the runner recorded, opened at the step
+ * The page of a report (conformance/runner/report/page.ts): beside each failed scenario a player with what the runner recorded, opened at the step
  * that came out otherwise, and what the reference does there. Links such as `#play=barrier/six-steps&step=4` open any scenario in a window.
  */
 import type { Recording } from '../../../conformance/runner/report/page.js';
 import type { Moment, Played } from '../../../conformance/runner/scenarios/played.js';
 import { follow } from '../../../conformance/suite/scenarios/follow.js';
 import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/suite/scenarios/schema.js';
+import type { Composition } from '../../../spec/rules.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
 import { wentBy } from '../../../conformance/runner/diagnosis/narration.js';
@@ -40,6 +41,8 @@ const messagesOf = ({ failed }: Recording): string[] =>
 /** What the page brings along. */
 interface Data {
   readonly profile: 'proposal' | 'repaired';
+  /** The variant of the reference that was tested; null for any other store. */
+  readonly composition: Composition | null;
   readonly recordings: Readonly<Record<string, Recording>>;
   /** Those of the user. */
   readonly scenarios: Readonly<Record<string, Scenario>>;
@@ -53,7 +56,7 @@ export function startReport(text: string): void {
       if (!isIntersecting) continue;
       seen.unobserve(target);
       const recording = data.recordings[(target as HTMLElement).dataset['case'] ?? ''];
-      if (recording !== undefined) void show(target, recording, data.profile);
+      if (recording !== undefined) void show(target, recording, data);
     }
   }, { rootMargin: '300px' });
   for (const place of document.querySelectorAll('[data-case]')) seen.observe(place);
@@ -70,7 +73,8 @@ export function startReport(text: string): void {
 }
 
 /** Shows what the address asks for, and closes the window when it asks for nothing. */
-function openAsked(dialog: HTMLDialogElement, { profile, recordings, scenarios }: Data): void {
+function openAsked(dialog: HTMLDialogElement, data: Data): void {
+  const { profile, recordings, scenarios } = data;
   const asked = new URLSearchParams(location.hash.slice(1));
   const id = asked.get('play');
   dialog.querySelector('cut-run')?.remove();
@@ -85,14 +89,29 @@ function openAsked(dialog: HTMLDialogElement, { profile, recordings, scenarios }
   const player = document.createElement('cut-run') as CutRun;
   player.setAttribute('step', asked.get('step') ?? '1');
   dialog.append(player);
-  void (recording === undefined ? player.showScenario(scenario, profile) : player.showRecorded(recordedRun(recording), profile, messagesOf(recording)));
+  void (recording === undefined ? player.showScenario(scenario, profile) : showRecorded(player, recording, data));
 }
 
-async function show(place: Element, recording: Recording, profile: 'proposal' | 'repaired'): Promise<void> {
+/** The step of the scenario that the page blames, or else the first that failed. */
+function failingStep({ scenario, failed }: Recording): number {
+  const blamed = document.querySelector(`[data-case="${(scenario as Scenario).id}"]`)?.getAttribute('data-step');
+  const steps = (failed as readonly Failed[]).flatMap(({ step }) => step?.number ?? []);
+  return Number(blamed ?? (steps.length === 0 ? 1 : Math.min(...steps)));
+}
+
+const showRecorded = (player: CutRun, recording: Recording, data: Data): Promise<void> =>
+  player.showRecorded(recordedRun(recording), { ...data, failing: failingStep(recording), failures: messagesOf(recording) });
+
+/** The player and the article's list have the same steps, and the list marks the one that is shown. */
+async function show(article: Element, recording: Recording, data: Data): Promise<void> {
   const player = document.createElement('cut-run') as CutRun;
-  const steps = (recording.failed as readonly Failed[]).flatMap(({ step }) => step?.number ?? []);
-  const first = steps.length === 0 ? 1 : Math.min(...steps);
-  player.setAttribute('step', place.getAttribute('data-step') ?? String(first));
-  place.append(player);
-  await player.showRecorded(recordedRun(recording), profile, messagesOf(recording));
+  player.setAttribute('step', article.getAttribute('data-step') ?? String(failingStep(recording)));
+  for (const [at, item] of article.querySelectorAll('ol > li').entries()) {
+    item.addEventListener('click', () => player.go(at));
+    player.addEventListener('cut-run-step', (event) => {
+      item.setAttribute('aria-current', (event as CustomEvent<number>).detail === at ? 'step' : 'false');
+    });
+  }
+  article.querySelector('header')?.after(player);
+  await showRecorded(player, recording, data);
 }

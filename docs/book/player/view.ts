@@ -5,7 +5,7 @@ import { sentence, text } from './html.js';
 
 const LOCK = '<svg viewBox="0 0 10 12" aria-hidden="true"><path d="M1 5h8v7H1zM3 5V3a2 2 0 0 1 4 0v2H6V3a1 1 0 0 0-2 0v2z"/></svg>';
 export const FORMS: Readonly<Record<Cell['form'], readonly [word: string, long: string]>> = {
-  plain: ['plaintext', 'plaintext'], sealed: ['wrapped', 'wrapped'], cutover: ['cutover', 'the cutover entry, plaintext'], empty: ['empty', 'the no-op of a new leader'], other: ['other', 'in another form'],
+  plain: ['plaintext', 'plaintext'], sealed: ['wrapped', 'wrapped'], cutover: ['plaintext', 'the cutover entry, plaintext'], empty: ['empty', 'the no-op of a new leader'], other: ['other', 'in another form'],
 };
 const REACHED: Readonly<Record<Cell['reached'], string>> = {
   appended: 'appended, not committed', committed: 'committed, not applied', applied: 'applied', halts: 'the node halts here', lost: 'lost on this node',

@@ -14,7 +14,7 @@ export const DAMAGES = [
 /** Where it was seen on elastickv: the words of the page, and those of the table. */
 const SEEN = {
   'seen on a running cluster': 'running cluster', 'seen on a simulated cluster': 'simulated cluster',
-  'seen in one function': 'one function', 'not seen on elastickv': null,
+  'only its cause seen on elastickv': 'cause only', 'not seen on elastickv': null,
 } as const;
 
 export interface Finding {
@@ -51,7 +51,7 @@ export function catalogue(pages: readonly (readonly [path: string, text: string]
   const findings = [...texts.keys()];
   const onCluster = findings.filter(({ seen }) => seen === 'running cluster').length;
   const simulated = findings.filter(({ seen }) => seen === 'simulated cluster').length;
-  const inFunction = findings.filter(({ seen }) => seen === 'one function');
+  const inPart = findings.filter(({ seen }) => seen === 'cause only').sort(seenFirst);
   const inSuite = (finding: Finding): boolean => scenarios.some(({ scenario }) => scenario.hole.includes(finding.id))
     || (texts.get(finding) ?? '').includes('safety-scenario');
   const places = (finding: Finding): string => [
@@ -61,9 +61,9 @@ export function catalogue(pages: readonly (readonly [path: string, text: string]
     inTestStore(finding.id) ? 'test store' : null,
   ].filter((place) => place !== null).join(', ');
   return [
-    `**${onCluster + simulated + inFunction.length} of the ${findings.length} findings were seen on elastickv**: `
-      + `${onCluster} on a running cluster, ${simulated} only on a simulated one, `
-      + `and ${inFunction.map(({ id }) => id).join(' and ')} in a test of one function.`, '',
+    `**${onCluster + simulated} of the ${findings.length} findings were seen on elastickv**: `
+      + `${onCluster} on a running cluster, and ${simulated} only on a simulated one. `
+      + `For ${inPart.length} more (${inPart.map(({ id }) => id).join(', ')}) we saw the cause, but not the damage.`, '',
     '| finding | what happens | seen in | fixed by |', '|---|---|---|---|',
     ...DAMAGES.flatMap((damage) => [
       `| | **${damage}** | | |`,

@@ -12,7 +12,8 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { beatsOf, broughtUp, cameTo, listed, setUp, type Beat } from '../../../conformance/runner/diagnosis/narration.js';
+import { beatsOf, broughtUp, cameTo, listed, setUp } from '../../../conformance/runner/diagnosis/narration.js';
+import { storySteps, type StoryStep } from '../../../conformance/runner/diagnosis/story.js';
 import { runsOf, type Run } from '../../../docs/book/player/play.js';
 import { wrapped } from '../publish/type-text.js';
 import type { KnownFault } from '../../../conformance/runner/report/likeness.js';
@@ -28,6 +29,7 @@ import { COMPOSITIONS, rules, type Composition, type RuleId, type RuleRow } from
 import { anchorOf } from '../../../docs/book/pages/anchors.js';
 import { catalogue, findingOf, isFinding } from './catalogue.js';
 import { counterexample } from './counterexample.js';
+import { checkSteps } from './evidence.js';
 import { symptomTable } from './symptom-table.js';
 
 const MARK = /^<!-- (steps|diagram) of ([a-z0-9-]+\/[a-z0-9-]+) as ([a-z0-9-]+) -->$|^<!-- what belongs to ([HN]\d+[a-z]?) -->$|^<!-- counterexample ([a-z0-9-]+\/[a-z0-9-]+) -->$|^<!-- all (findings|symptoms) -->$/;
@@ -54,7 +56,9 @@ export async function findingPages(root: string, sources: Sources): Promise<Read
   const runs = await runsFor(pages.map(([, text]) => text), sources);
   const findings = pages.filter(([path]) => isFinding(path)).map(([path, text]) => findingOf(path, text));
   const tables = { findings: catalogue(pages, sources.scenarios), symptoms: symptomTable(findings) };
-  return new Map(pages.map(([path, text]) => [path, madeAnew(path, text, sources, runs, tables)]));
+  const made = new Map(pages.map(([path, text]) => [path, madeAnew(path, text, sources, runs, tables)]));
+  for (const [path, text] of made) if (isFinding(path)) checkSteps(path, text);
+  return made;
 }
 
 async function runsFor(pages: readonly string[], { scenarios }: Sources): Promise<Runs> {
@@ -103,52 +107,37 @@ function ofRun(what: string, id: string, composition: Composition, runs: Runs): 
 
 // ── Steps ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** An item of the list: what belongs together, and the numbers of its steps in the scenario. */
-interface Item { readonly from: number; readonly to: number; readonly says: string }
-
-function itemsOf(run: Run): Item[] {
-  const bringing = setUp(run);
-  const items: (Item & { readonly kind: Beat['kind'] })[] = bringing === 0 ? [] : [{ from: 1, to: bringing, says: `${broughtUp(run, bringing)}.`, kind: 'other' }];
-  for (const beat of beatsOf(run).filter(({ from }) => from > bringing)) {
-    const last = items.at(-1);
-    if (last !== undefined && last.kind === 'carries' && beat.kind === 'carries') items[items.length - 1] = { ...last, to: beat.to, says: `${last.says} ${beat.says}`.trim() };
-    else items.push(beat);
-  }
-  return items.filter(({ says }) => says.trim() !== '');
-}
-
-const stepsOf = ({ from, to }: Item): string => from === to ? `step ${from}` : `steps ${from} to ${to}`;
+/** The number that the page gives to a step of the scenario. */
+const numberOf = (step: number, items: readonly StoryStep[]): number => items.filter(({ from }) => from <= step).length;
 
 function steps(run: Run, repaired: Run): string[] {
-  const items = itemsOf(run);
+  const items = storySteps(run);
   return [
     `The steps of the reference, built as \`${run.composition}\` (${COMPOSITIONS[run.composition]}):`, '',
-    ...items.map((item, at) => `${at + 1}. ${item.says} *(${stepsOf(item)})*`), '',
+    ...items.map((item, at) => `${at + 1}. ${item.says}`), '',
     ...brokenBy(run, items), '',
-    ...partedBy(run, repaired),
+    ...partedBy(run, repaired, items),
   ];
 }
 
 /** What the watched invariants and the checks say. */
-function brokenBy({ scenario, composition, broken, failed, stopped }: Run, items: readonly Item[]): string[] {
+function brokenBy({ scenario, composition, broken, failed, verdicts }: Run, items: readonly StoryStep[]): string[] {
   // The switch that apply does not set shows whenever this composition crosses the cutover.
   const always = composition === 'proposal' && !scenario.hole.includes('H1');
   const told = [...broken].filter(([name]) => !(always && name === 'I8')).map(([name, { step, node, expected, got }]) => {
-    const at = items.findIndex(({ from, to }) => step >= from && step <= to);
-    return `- ${name} (${linkTo(INVARIANTS[name].clause)}): ${INVARIANTS[name].says}. ${at < 0 ? `At step ${step} of the scenario` : `In item ${at + 1}`}, on ${node}: expected ${expected}, got ${got}.`;
+    return `- ${name} (${linkTo(INVARIANTS[name].clause)}): ${INVARIANTS[name].says}. In step ${numberOf(step, items)}, on ${node}: expected ${expected}, got ${got}.`;
   });
   const checks = scenario.steps.flatMap((step) => checksOf(step)).filter(({ check }) => failed.includes(check))
-    .map(({ check, says, clause }) => `- The check \`${scenario.id}/${check}\` (${linkTo(clause)}): ${says}`);
+    .map(({ check, says, clause }) => `- The check \`${scenario.id}/${check}\` (${linkTo(clause)}): ${says} Got: ${verdicts?.get(check)?.wording?.got ?? 'another answer'}.`);
   if (told.length + checks.length === 0) throw new Error(`${scenario.id} shows nothing on ${composition}`);
   return [
     'What this breaks:', '', ...told, ...checks,
     ...always && broken.has('I8') ? ['', 'It breaks I8 too, as every cutover of `proposal` does: see [H1](h1-switch-not-by-apply.md).'] : [],
-    ...stopped === null ? [] : ['', `The scenario ends at step ${stopped.step}: ${stopped.got}.`],
   ];
 }
 
 /** Where the repaired reference does something else for the first time. */
-function partedBy(run: Run, repaired: Run): string[] {
+function partedBy(run: Run, repaired: Run, items: readonly StoryStep[]): string[] {
   if (run.composition === 'repaired') return [];
   const other = new Map(repaired.steps.map((went) => [`${went.followed.number} ${went.followed.step.on}`, went]));
   const parts = run.steps.flatMap((went) => {
@@ -158,7 +147,7 @@ function partedBy(run: Run, repaired: Run): string[] {
   const [first] = parts;
   const ends = repaired.broken.size === 0 ? 'No invariant breaks.' : `${listed([...repaired.broken.keys()])} still breaks.`;
   if (first === undefined) return [`The repaired reference takes the same steps. ${ends}`];
-  return [`The repaired reference differs from step ${first.number} on: ${first.says === '' ? 'it has nothing to do there.' : first.says} ${ends}`];
+  return [`The repaired reference differs from step ${numberOf(first.number, items)} on: ${first.says === '' ? 'it has nothing to do there.' : first.says} ${ends}`];
 }
 
 // ── Diagram ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -207,8 +196,8 @@ function belongs(hole: string, { scenarios, mutants }: Sources): string[] {
     ],
     ...shown.length === 0 ? [] : ['**Scenarios**:', '', ...shown.map(({ id, title, steps: taken }) =>
       `- [\`${id}\`](../../conformance/scenarios/${id}.json): ${title}. ${checkCount(taken)}. \`cutcheck show ${id}\` prints it.`), ''],
-    ...shown.length === all.length ? [] : [all.length - shown.length === 1 ? '1 more scenario of one replica shows it.' : `${all.length - shown.length} more scenarios of one replica show it.`, ''],
-    ...others.length === 0 ? [] : [...wrapped(`**Other mutants** of these clauses that the scenarios of \`holes/\` catch: ${others.map(({ id }) => `\`${id}\``).join(', ')}`), ''],
+    ...shown.length === all.length ? [] : [all.length - shown.length === 1 ? 'One more scenario, without a leader, shows it too.' : `${all.length - shown.length} more scenarios, without a leader, show it too.`, ''],
+    ...others.length === 0 ? [] : ['**Other mutants** that these scenarios catch:', '', ...others.flatMap(({ id, wrong }) => wrapped(`\`${id}\` ${wrong}.`, '- ', '  ')), ''],
   ].slice(0, -1);
 }
 

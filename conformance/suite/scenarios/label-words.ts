@@ -1,0 +1,40 @@
+/** Names the proposals and calls of a scenario by their kind, since a reader does not know its labels. Pure. */
+import type { Caller } from '../../protocol/leader-operations.js';
+import type { Step, WrittenStep } from './schema.js';
+
+const PROPOSALS: Readonly<Record<Caller, string>> = {
+  'client-write': 'client write',
+  'forwarded-write': 'forwarded write',
+  'lease-renewal': 'lease renewal',
+  'registration': 'writer registration',
+  'pre-registration': 'new-member registration',
+  'rotation': 'key rotation',
+  'storage-cutover': 'storage cutover',
+  'bootstrap': 'key bootstrap',
+};
+
+const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
+
+function labelsOf(step: Step | WrittenStep): [label: string, noun: string][] {
+  if (!('op' in step)) return [];
+  switch (step.op) {
+    case 'propose': return [[step.ticket, PROPOSALS[step.source]]];
+    case 'cutover.begin': return [[step.call, 'cutover call']];
+    case 'admin': return [[step.call, `${step.rpc} call`]];
+    case 'members.add': return [[step.call, 'add-member call']];
+    default: return [];
+  }
+}
+
+/** "the client write" if the scenario has one, and "client write B" for the second of several. */
+export type LabelWords = (label: string, article?: 'a' | 'the') => string;
+
+export function labelWords(steps: readonly (Step | WrittenStep)[]): LabelWords {
+  const nouns = new Map(steps.flatMap(labelsOf));
+  return (label, article = 'the') => {
+    const noun = nouns.get(label) ?? 'proposal';
+    const alike = [...nouns.keys()].filter((other) => nouns.get(other) === noun);
+    const position = alike.indexOf(label);
+    return alike.length > 1 ? `${noun} ${LETTERS[position] ?? position + 1}` : `${article} ${noun}`;
+  };
+}
