@@ -1,26 +1,19 @@
 /** `cutcheck init LANGUAGE DIR`: writes a small adapter project, with the kit of its language in the folder `cutcheck`. Nothing is downloaded. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { Argument, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { PROFILES } from '../runner/options.js';
 import { pagePath } from '../shared/manual.js';
 import { printLines } from '../shared/print.js';
+import { updateKit } from './kit-update.js';
+import { adapters, filesIn, filesOfKit, KIT_FOLDER, KITS } from './kits.js';
 import { withGaps } from './tutorial-gaps.js';
-
-const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 
 /** npm packs no file of the second name. */
 const NAMES: ReadonlyMap<string, string> = new Map([['_gitignore', '.gitignore'], ['_npmrc', '.npmrc']]);
-
-const LEFT_BY_A_RUN = /\/(__pycache__|target|node_modules)(\/|$)/;
-
-/** The files below a folder, by their paths in it; none where there is no such folder. What a run of them left there is not among them. */
-const filesIn = (folder: string): string[] => !existsSync(folder) ? [] : readdirSync(folder, { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile() && !LEFT_BY_A_RUN.test(entry.parentPath.slice(folder.length)))
-  .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)).sort();
 
 /** @throws InputError where something is there already, or nothing can be written */
 function checkFree(folder: string): void {
@@ -37,25 +30,22 @@ function checkFree(folder: string): void {
   if (there.length > 0) throw fail(`which has ${there.slice(0, 3).join(', ')}${there.length > 3 ? ', …' : ''}`);
 }
 
-/** Files of a kit for Stage 6E that the kit for the profile `safety` uses too. */
-const SHARED: Readonly<Record<string, readonly string[]>> = {
-  go: ['goroutines.go', 'stdout.go', 'stdout_bsd.go', 'stdout_linux.go', 'stdout_other.go'],
-};
+/** The files of a store, with a copy of the kit if its language has one to copy. */
+function withKit(store: string, language: string, safety: boolean): ReadonlyMap<string, string> {
+  const kitFiles = KITS.filter((kit) => kit.language === language && kit.isForSafety === safety)
+    .flatMap((kit) => [...filesOfKit(kit)]);
+  return new Map([...filesIn(store), ...kitFiles.map(([file, source]) => [join(KIT_FOLDER, file), source] as const)]);
+}
 
 /** The files of a project, from their paths in it to those in the package. */
 function filesOf(language: string, safety: boolean): ReadonlyMap<string, string> {
   const template = join(adapters(), safety ? 'safety/templates' : 'templates', language);
-  const kit = join(adapters(), `${language}-kit`);
   if (!existsSync(template)) {
     throw new UsageError(safety
       ? `the profile safety has no kit for ${language}; ${pagePath('docs/safety-protocol.md')} has its protocol`
       : `${language} has a kit for the profile safety alone; add --profile safety`);
   }
-  return new Map([
-    ...filesIn(template).map((file) => [file, join(template, file)] as const),
-    ...(safety ? SHARED[language] ?? [] : filesIn(kit))
-      .map((file) => [join('cutcheck', file), join(kit, file)] as const),
-  ]);
+  return withKit(template, language, safety);
 }
 
 /** The example store of Stage 6E, with a copy of the TypeScript kit. */
@@ -64,12 +54,7 @@ function filesOfExample(flag: string, language: string, profile: string | undefi
   if (profile !== undefined && profile !== 'proposal') {
     throw new UsageError(`${flag} follows the profile proposal, got --profile ${profile}; leave one of them out`);
   }
-  const store = join(adapters(), 'typescript-store');
-  const kit = join(adapters(), 'templates/typescript/cutcheck');
-  return new Map([
-    ...filesIn(store).map((file) => [file, join(store, file)] as const),
-    ...filesIn(kit).map((file) => [join('cutcheck', file), join(kit, file)] as const),
-  ]);
+  return withKit(join(adapters(), 'typescript-store'), language, false);
 }
 
 const LEVELS = `
@@ -101,27 +86,57 @@ function writeProject(files: ReadonlyMap<string, string>, folder: string, hasGap
   }
 }
 
-interface Flags { readonly profile?: string; readonly example?: boolean; readonly tutorial?: boolean }
+interface Flags {
+  readonly profile?: string;
+  readonly example?: boolean;
+  readonly tutorial?: boolean;
+  readonly update?: string;
+}
+
+function createProject(language: string, folder: string, { profile, example = false, tutorial = false }: Flags): void {
+  const files = example || tutorial
+    ? filesOfExample(tutorial ? '--tutorial' : '--example', language, profile)
+    : filesOf(language, profile === 'safety');
+  writeProject(files, folder, tutorial);
+  const next = tutorial
+    ? '"cutcheck book tutorial" explains how to fill its gaps'
+    : `${join(folder, 'README.md')} has the command of the first check`;
+  printLines([`wrote ${folder}; ${next}`]);
+  if (example || tutorial || (language === 'typescript' && profile === 'safety')) printLines([LINKED]);
+}
+
+const LANGUAGES = ['go', 'python', 'rust', 'typescript'];
+
+function init(language: string | undefined, folder: string | undefined, flags: Flags): void {
+  if (flags.update !== undefined) {
+    if (language !== undefined) {
+      throw new UsageError('--update: expected only a directory, as in "cutcheck init --update DIR", got more');
+    }
+    printLines(updateKit(flags.update));
+    return;
+  }
+  if (language === undefined || !LANGUAGES.includes(language)) {
+    const got = language === undefined ? 'nothing' : `"${language}"`;
+    throw new UsageError(`language: expected one of ${LANGUAGES.join(', ')}, got ${got}`);
+  }
+  if (folder === undefined) {
+    throw new UsageError(`expected a directory, as in "cutcheck init ${language} DIR", got nothing`);
+  }
+  createProject(language, folder, flags);
+}
 
 export function register(program: Command): void {
   program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, --example, --tutorial and the profile safety link this installation')
-    .addArgument(new Argument('<language>', 'of your store').choices(['go', 'python', 'rust', 'typescript']))
-    .argument('<dir>', 'where to write it; the directory must be empty or not there yet')
+    .usage('[options] <language> <dir> | --update [dir]')
+    .argument('[language]', `of your store: ${LANGUAGES.join(', ')}`)
+    .argument('[dir]', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',
       'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))
     .option('--example', 'typescript only: a small store that implements Stage 6E as designed')
     .addOption(new Option('--tutorial', 'typescript only: the example with gaps, which you fill in the tutorial')
       .conflicts('example'))
+    .addOption(new Option('--update [dir]', 'replace the kit of an existing project, and keep the old one beside it')
+      .preset('.').conflicts(['profile', 'example', 'tutorial']))
     .addHelpText('after', LEVELS)
-    .action((language: string, folder: string, { profile, example = false, tutorial = false }: Flags) => {
-      const files = example || tutorial
-        ? filesOfExample(tutorial ? '--tutorial' : '--example', language, profile)
-        : filesOf(language, profile === 'safety');
-      writeProject(files, folder, tutorial);
-      const next = tutorial
-        ? '"cutcheck book tutorial" explains how to fill its gaps'
-        : `${join(folder, 'README.md')} has the command of the first check`;
-      printLines([`wrote ${folder}; ${next}`]);
-      if (example || tutorial || (language === 'typescript' && profile === 'safety')) printLines([LINKED]);
-    });
+    .action(init);
 }

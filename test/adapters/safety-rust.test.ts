@@ -163,3 +163,17 @@ withCargo('a project of 9314957 passes with its own copy of the kit', (t) => {
   t.is(old.having('held').length, 6);
   t.like(old.report().implementation?.safety, { snapshots: true, partitions: undefined });
 });
+
+withCargo('the project of 0c71452 passes with its own kit, and after an update of the kit', (t) => {
+  t.is(run('tar', ['-xzmf', join(root, 'test/released/safety-0c71452.tar.gz'), '-C', home]).status, 0);
+  const released = new Project('0c71452/safety/rust');
+  const passes = (): void => {
+    const built = released.cargo(['build']);
+    t.is(built.status, 0, built.stderr);
+    t.is(released.suite(['keys/*'], [binary('my-store')]).status, 0);
+  };
+  passes();
+  writeFileSync(join(released.folder, 'cutcheck/src/lib.rs'), 'only an update makes this compile');
+  t.is(run('cutcheck', ['init', '--update'], released.folder).status, 0);
+  passes();
+});

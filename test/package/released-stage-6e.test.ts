@@ -1,12 +1,11 @@
-/** The kits and files that 0ccedc5 and f4d7b6f wrote for Stage 6E keep working (test/released/README.md). */
+/** The kits and files of earlier releases keep working, also after an update of the kit (test/released/README.md). */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import test, { type ExecutionContext } from 'ava';
 import { buildSync } from 'esbuild';
 import { events, report } from '../../conformance/runner/report/schema.js';
-import { packageRoot } from '../../spec/common/package-root.js';
 import { linkPackages } from '../support/example-project.js';
 import { cutcheck, home, json, lines, node } from '../support/released-files.js';
 
@@ -34,57 +33,87 @@ async function meetsItsList(t: ExecutionContext, kit: string, ...command: string
   t.true(asReleased(today), JSON.stringify(asReleased.errors));
 }
 
-test.serial('the released kit in TypeScript meets its list of known failures', async (t) => {
-  const outfile = join(home, 'adapter.mjs');
-  const entryPoints = [join(home, FOLDER, 'typescript/adapter.ts')];
-  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
-  await meetsItsList(t, 'typescript', process.execPath, outfile);
-});
+const KITS = ['released', 'updated'] as const;
+
+/** A copy of a released project. @param kitFolder where its kit is, if not where `init` puts it */
+async function projectWith(t: ExecutionContext, kit: typeof KITS[number], source: string, kitFolder = '.') {
+  const project = mkdtempSync(join(home, 'project-'));
+  cpSync(join(home, source), project, { recursive: true });
+  if (kit === 'updated') t.like(await cutcheck('init', '--update', join(project, kitFolder)), { code: 0, stderr: '' });
+  return project;
+}
+
+function buildGo(cwd: string): string {
+  execFileSync('go', ['build', '-o', 'adapter', '.'], { cwd });
+  return join(cwd, 'adapter');
+}
+
+async function passes(t: ExecutionContext, selection: readonly string[], adapter: string): Promise<void> {
+  const { code, stdout, stderr } = await cutcheck('run', ...selection, '--jobs', '1', '--slow', '10', '--', adapter);
+  t.is(code, 0, stdout + stderr);
+}
 
 const withProgram = (name: string) => spawnSync(name, ['--help']).error === undefined ? test.serial : test.serial.skip;
+const SAFETY_CHECKS = ['--run', 'safety/keys/*'];
 
-withProgram('python3')('the released kit in Python meets its list of known failures', async (t) => {
-  await meetsItsList(t, 'python', 'python3', join(home, FOLDER, 'python/adapter.py'));
-});
+for (const kit of KITS) {
+  test.serial(`the TypeScript template meets its list of known failures with the ${kit} kit`, async (t) => {
+    const project = await projectWith(t, kit, `${FOLDER}/typescript`);
+    linkPackages(project);
+    t.like(await node(join(project, 'node_modules/.bin/tsc'), '--project', project), { code: 0, stdout: '' });
+    const outfile = join(project, 'adapter.mjs');
+    buildSync({ entryPoints: [join(project, 'adapter.ts')], outfile, bundle: true, platform: 'node', format: 'esm' });
+    await meetsItsList(t, 'typescript', process.execPath, outfile);
+  });
 
-withProgram('go')('the released kit in Go meets its list of known failures', async (t) => {
-  const adapter = join(home, 'go-adapter');
-  execFileSync('go', ['build', '-o', adapter, '.'], { cwd: join(home, FOLDER, 'go') });
-  await meetsItsList(t, 'go', adapter);
-});
+  withProgram('python3')(`the Python template meets its list of known failures with the ${kit} kit`, async (t) => {
+    await meetsItsList(t, 'python', 'python3', join(await projectWith(t, kit, `${FOLDER}/python`), 'adapter.py'));
+  });
 
-const EXAMPLE = 'f4d7b6f/stage-6e';
+  withProgram('go')(`the Go template meets its list of known failures with the ${kit} kit`, async (t) => {
+    await meetsItsList(t, 'go', buildGo(await projectWith(t, kit, `${FOLDER}/go`)));
+  });
+
+  withProgram('go')(`the Go store of 0c71452 passes with the ${kit} kit`, async (t) => {
+    const project = await projectWith(t, kit, '0c71452/stage-6e/go', 'go-kit');
+    await passes(t, ['--run', 'barrier/**', '--run', 'gate/**'], buildGo(join(project, 'go-store')));
+  });
+
+  withProgram('go')(`the Go template for safety passes with the ${kit} kit`, async (t) => {
+    await passes(t, SAFETY_CHECKS, buildGo(await projectWith(t, kit, '0c71452/safety/go')));
+  });
+}
+
+/** With the number of checks that passed in that release. */
+const EXAMPLES = [{ release: 'f4d7b6f', passed: 29 }, { release: '0c71452', passed: 31 }];
 const EXAMPLE_CHECKS = ['barrier/six-steps', 'admin/whole-cutover', 'holes/h1', 'guards/other-kek']
   .flatMap((scenario) => ['--run', `${scenario}/*`]);
 
-test('the report with milestones, and its events, are read', (t) => {
-  t.like(report.parse(json(`${EXAMPLE}/report/report.json`)).summary, { passed: 29, failed: 2 });
-  t.notThrows(() => lines(`${EXAMPLE}/report/events.ndjson`).map((event) => events.parse(event)));
+test('the reports with milestones, and their events, are read', (t) => {
+  for (const { release, passed } of EXAMPLES) {
+    t.like(report.parse(json(`${release}/stage-6e/report/report.json`)).summary, { passed, failed: 2 });
+    t.notThrows(() => lines(`${release}/stage-6e/report/events.ndjson`).map((event) => events.parse(event)));
+  }
 });
 
-for (const kit of ['released', 'current']) {
-  test.serial(`the example of f4d7b6f compiles with the ${kit} kit, and meets its list`, async (t) => {
-    const project = join(home, `example-${kit}`);
-    cpSync(join(home, EXAMPLE, 'typescript'), project, { recursive: true });
+for (const { release, passed, kit } of KITS.flatMap((one) => EXAMPLES.map((example) => ({ ...example, kit: one })))) {
+  test.serial(`the example of ${release} compiles with the ${kit} kit, and meets its list`, async (t) => {
+    const example = `${release}/stage-6e`;
+    const project = await projectWith(t, kit, `${example}/typescript`);
     linkPackages(project);
-    if (kit === 'current') {
-      const currentKit = join(packageRoot(), 'conformance/adapters/templates/typescript/cutcheck');
-      rmSync(join(project, 'cutcheck'), { recursive: true });
-      cpSync(currentKit, join(project, 'cutcheck'), { recursive: true });
-    }
     t.like(await node(join(project, 'node_modules/.bin/tsc'), '--project', project), { code: 0, stdout: '' });
 
     const { code, stdout, stderr } = await cutcheck(
-      'run', ...EXAMPLE_CHECKS, '--baseline', `${EXAMPLE}/known.txt`, '--jobs', '1', '--slow', '10', '--out', kit,
+      'run', ...EXAMPLE_CHECKS, '--baseline', `${example}/known.txt`, '--jobs', '1', '--slow', '10', '--out', kit,
       '--', process.execPath, join(project, 'dist/adapter.js'),
     );
     t.is(code, 0, stdout + stderr);
     const today = json(`${kit}/report.json`);
     const { summary } = report.parse(today);
     t.like(summary, { failed: 2, unsupported: 0 });
-    t.true(summary.passed >= 29, 'a scenario may gain checks, and loses none');
+    t.true(summary.passed >= passed, 'a scenario may gain checks, and loses none');
 
-    const schema = json(`${EXAMPLE}/report.schema.json`) as object;
+    const schema = json(`${example}/report.schema.json`) as object;
     const asReleased = new Ajv2020({ removeAdditional: true, strict: false }).compile(schema);
     t.true(asReleased(today), JSON.stringify(asReleased.errors));
   });
