@@ -126,9 +126,11 @@ function init(language: string | undefined, folder: string | undefined, flags: F
 }
 
 export function register(program: Command): void {
-  program.command('init').description('create an adapter project with a copy of its kit; in TypeScript, --example, --tutorial and the profile safety link this installation')
+  program.command('init')
+    .description('create an adapter project with a copy of its kit. A TypeScript project made with --example, '
+      + '--tutorial or --profile safety also depends on this installation of cutcheck')
     .usage('[options] <language> <dir> | --update [dir]')
-    .argument('[language]', `of your store: ${LANGUAGES.join(', ')}`)
+    .argument('[language]', `the language of your store: ${LANGUAGES.join(', ')}`)
     .argument('[dir]', 'where to write it; the directory must be empty or not there yet')
     .addOption(new Option('--profile <profile>',
       'safety: a kit for a store of any design, with an example that passes').choices(PROFILES))

@@ -42,6 +42,18 @@ type EnableResponse struct {
 // in a goroutine.
 type Ask func(ctx context.Context, member string) (CapabilityReport, error)
 
+type askKey struct{}
+
+// AskMember calls the Ask of the EnableRaftEnvelope from whose context ctx is derived, for code that gets only a
+// context.
+func AskMember(ctx context.Context, member string) (CapabilityReport, error) {
+	ask, is := ctx.Value(askKey{}).(Ask)
+	if !is {
+		return CapabilityReport{}, errors.New("AskMember: expected the context of EnableRaftEnvelope or a child of it")
+	}
+	return ask(ctx, member)
+}
+
 // ErrUnreachable is the error of Ask for a member that does not answer.
 var ErrUnreachable = Refuse("member-unreachable")
 
@@ -120,6 +132,7 @@ func (s *server) enable(n *node, store Admin, r *rpc, args AdminArgs) {
 	}
 	ask := func(ctx context.Context, member string) (CapabilityReport, error) { return s.ask(ctx, r, member) }
 	r.cutover = s.startCall(n, true, func(ctx context.Context, reached Barrier) (index uint64, err error) {
+		ctx = context.WithValue(ctx, askKey{}, Ask(ask))
 		r.response, err = store.EnableRaftEnvelope(ctx, request, ask, reached)
 		return r.response.AppliedIndex, err
 	})
@@ -159,7 +172,7 @@ func (s *server) next(n *node, store Admin, r *rpc) AdminNext {
 		r.answer = adminAnswer(store, r, answer)
 		return *r.answer
 	}
-	waitsForTurn := r.cutover.waitsForTurn(n)
+	waitsForTurn := s.waitsForTurn(n, r.cutover)
 	s.busy.Lock()
 	defer s.busy.Unlock()
 	if len(r.probes) > 0 {

@@ -37,7 +37,7 @@ func (s *server) inferTicketState(n *node, t *caller, applied uint64) (state str
 	case t.entry == nil && (t.ended != nil || errors.Is(t.err, context.DeadlineExceeded)):
 		return "cancelled", nil
 	case t.entry == nil:
-		return "refused", s.named(t.err)
+		return "refused", s.namedFor(t)
 	case !t.returned || t.ended == errExpired || uint64(t.entry.Index) > applied:
 		return "unknown", nil
 	case n.past.entry(uint64(t.entry.Index)) != asText(*t.entry):
@@ -69,12 +69,20 @@ var errExpired = &Refusal{Reasons: []string{"call-expired"}}
 // why returns the reasons of the store's error. The error of a context stands for whatever ended that context.
 func (s *server) why(c *caller) []string {
 	if !expired(c.err) || c.decides && len(s.reasons(c.err)) > 0 {
-		return s.named(c.err)
+		return s.namedFor(c)
 	}
 	if c.ended != nil {
 		return c.ended.Reasons
 	}
 	return errExpired.Reasons
+}
+
+// namedFor returns the reasons of a caller's error. A store need not keep ErrProposalDropped in the one that it returns.
+func (s *server) namedFor(c *caller) []string {
+	if c.dropped && len(s.reasons(c.err)) == 0 {
+		return s.reasons(ErrProposalDropped)
+	}
+	return s.named(c.err)
 }
 
 func expired(err error) bool {

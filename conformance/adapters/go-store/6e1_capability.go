@@ -54,11 +54,11 @@ func (n *node) capability() (report, error) {
 
 // askMembers has steps 1 and 2 of 6E-1/capability-check, and releases mu while the members answer.
 // It returns their reports in the order of the configuration, with nil for a member that did not answer.
-func (n *node) askMembers(ctx context.Context, c configuration, ask cutcheck.Ask) ([]*report, error) {
+func (n *node) askMembers(ctx context.Context, c configuration) ([]*report, error) {
 	if len(c.Members) == 0 {
 		return nil, errMembersUnknown
 	}
-	limited, stop := n.withTimeout(ctx, maxAsking, errMemberUnreachable)
+	limited, stop := n.clock.Timeout(ctx, maxAsking)
 	defer stop()
 	answers := make([]*report, len(c.Members))
 	var asking sync.WaitGroup
@@ -69,7 +69,7 @@ func (n *node) askMembers(ctx context.Context, c configuration, ask cutcheck.Ask
 		asking.Add(1)
 		go func(i int, member string) {
 			defer asking.Done()
-			answers[i] = answered(ask(limited, member))
+			answers[i] = answered(cutcheck.AskMember(limited, member))
 		}(i, member.Node)
 	}
 	n.unlocked(asking.Wait)

@@ -9,7 +9,7 @@ import (
 
 // EnableRaftEnvelope is the call of the operator. The numbers are those of its checks in the spec.
 func (n *node) EnableRaftEnvelope(
-	ctx context.Context, request cutcheck.EnableRequest, ask cutcheck.Ask, reached cutcheck.Barrier,
+	ctx context.Context, request cutcheck.EnableRequest, _ cutcheck.Ask, reached cutcheck.Barrier,
 ) (response cutcheck.EnableResponse, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -30,7 +30,7 @@ func (n *node) EnableRaftEnvelope(
 		return n.alreadyActive(), err
 	}
 	asked := n.configuration
-	answers, err := n.askMembers(ctx, asked, ask) // 9
+	answers, err := n.askMembers(ctx, asked) // 9
 	if err != nil {
 		return response, err
 	}

@@ -22,6 +22,7 @@ type config struct {
 	kek        []byte
 	disk       disk
 	raft       *cutcheck.Raft
+	clock      cutcheck.Start // for its Timeout and AfterFunc
 }
 
 // node is one replica without its Raft core. Exported methods take mu; the others expect it held.
@@ -44,7 +45,6 @@ type node struct {
 	halted        bool
 	commit        uint64
 	configuration configuration
-	timers        map[*timer]struct{}
 	proposalID    uint64
 	leader        *leadership // nil on a follower
 
@@ -55,7 +55,7 @@ type node struct {
 func startNode(c config) (*node, error) {
 	n := &node{
 		config: c, changed: make(chan struct{}),
-		keys: keyStore{}, epochs: map[purpose]uint16{}, timers: map[*timer]struct{}{},
+		keys: keyStore{}, epochs: map[purpose]uint16{},
 	}
 	n.state.Chain = make([]byte, sha256.Size)
 	for _, step := range n.startUpOrder() {

@@ -5,6 +5,8 @@
 import { z } from 'zod';
 import { formats } from '../../../conformance/protocol/formats/index.js';
 import { publishedSchemas } from '../../../conformance/cli/json-schema.js';
+import { vectorClass } from '../../../conformance/protocol/formats/format.js';
+import { sorting } from '../../../conformance/suite/vectors/sort/index.js';
 import { wrapped, type Node } from './type-text.js';
 
 /** Written by hand in the kit, or words of Go. */
@@ -14,7 +16,7 @@ const SCALARS = new Set(['U64', 'uint32', 'uint16', 'uint8', 'int64', 'bool']);
 const MESSAGES = /^(request|reply|hello\.args|hello\.ok|vec\.args|vec\.ok|operations\/.+)\.schema\.json$/;
 
 const nameOf = ($ref: string): string => $ref.slice($ref.lastIndexOf('/') + 1);
-const exported = (text: string): string => text.split(/[^A-Za-z0-9]+/)
+export const exported = (text: string): string => text.split(/[^A-Za-z0-9]+/)
   .map((word) => word.toLowerCase() === 'id' ? 'ID' : word.toLowerCase() === 'ids' ? 'IDs' : word.slice(0, 1).toUpperCase() + word.slice(1)).join('');
 const isNull = (node: Node): boolean => node.type === 'null';
 /** Where a node dies instead of answering: no variant that its other members follow. */
@@ -59,6 +61,10 @@ class GoTypes {
     this.#declared.set(name, []);
     const variants = node.anyOf ?? node.oneOf;
     const comment = node.description === undefined ? [] : wrapped(node.description, '// ');
+    if (node.type === 'string' && node.enum === undefined) {
+      this.#declared.set(name, [...comment, `type ${name} = string`]);
+      return;
+    }
     this.#declared.set(name, [...comment, ...node.enum === undefined ? this.#struct(name, variants === undefined ? node : union(variants)) : this.#words(name, node.enum)]);
   }
 
@@ -165,6 +171,20 @@ function outputsOf(observed: z.ZodType, schema: Node): Node {
   return { ...schema, required: Object.keys(schema.properties ?? {}).filter(isAlways) };
 }
 
+/** A function of Go from a group to its class, by which the kit declares what it answers. */
+function classFunction(): string {
+  const groups = Object.entries(sorting).flatMap(([format, rules]) =>
+    Object.entries(rules).map(([group, rule]) => ({ name: `"${format}/${group}"`, class: rule.class })));
+  const cases = vectorClass.options.map((one) => {
+    const names = groups.filter((group) => group.class === one).map(({ name }) => name);
+    return `\tcase ${names.join(',\n\t\t')}:\n\t\treturn "${one}"`;
+  });
+  return [
+    '// classOf returns the class of "format/group", or "" for an unknown group.',
+    'func classOf(group string) string {', '\tswitch group {', ...cases, '\t}', '\treturn ""', '}',
+  ].join('\n');
+}
+
 /** The file with the inputs and outputs of all vector groups: `RaftEnvelopeUnwrapInput`, `RaftEnvelopeUnwrapOutput`. */
 export function goFormats(): string {
   const types = messageTypes();
@@ -195,6 +215,8 @@ package cutcheck
 import "encoding/json"
 
 ${types.text(messages)}
+
+${classFunction()}
 `;
 }
 
