@@ -1,5 +1,9 @@
 /** An exception or an exit is a cause of its own, with the store's file and line. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test from 'ava';
+import { packageRoot } from '../../spec/common/package-root.js';
 import { exceptionAtExit, exceptionOf } from '../../conformance/runner/process/stack-trace.js';
 import { one, run, still } from '../support/small-scenarios.js';
 
@@ -34,6 +38,34 @@ test('a stack keeps the frames of the store, the innermost first', (t) => {
   t.deepEqual([NODE, GO, PYTHON.replaceAll('\n', '\r\n')].map((trace) => exceptionOf('', trace, '/my store').stack), [
     ['guards.ts:42', 'start.ts:3'], ['guards.go:42'], ['guards.py:42', 'start.py:3'],
   ]);
+});
+
+const stackOf = (trace: string, directory = '/') => exceptionOf('', trace, directory).stack;
+
+test('with -trimpath, the store comes before its dependencies, also in a folder called cutcheck', (t) => {
+  const frames = [
+    ['db/cutcheck/kit.panicFault({0x1})', 'db/cutcheck/kit/serve.go'],
+    ['encoding/binary.bigEndian.Uint64(...)', 'encoding/binary/binary.go'],
+    ['go.etcd.io/bbolt.(*Tx).Commit(0x0)', 'go.etcd.io/bbolt@v1.4.0/tx.go'],
+    ['db/runtime.Save()', 'db/runtime/save.go'],
+    ['db/cutcheck.(*Node).Apply(0x1)', 'db/cutcheck/replica.go'],
+    ['db/cutcheck/kit.(*server).one(0x1)', 'db/cutcheck/kit/replica.go'],
+    ['created by time.goFunc', 'time/sleep.go'],
+  ];
+  t.deepEqual(stackOf(frames.map(([name, file]) => `${name}\n\t${file}:1 +0x1d`).join('\n')),
+    ['db/runtime/save.go:1', 'db/cutcheck/replica.go:1', 'go.etcd.io/bbolt@v1.4.0/tx.go:1']);
+  t.deepEqual(stackOf('main.flush()\n\tdb/cutcheck/log.go:7 +0x1d'), ['db/cutcheck/log.go:7']);
+});
+
+test('a linked cutcheck and a renamed kit are not the store, but a project called cutcheck is', (t) => {
+  const home = mkdtempSync(join(tmpdir(), 'cutcheck-frames-'));
+  t.teardown(() => rmSync(home, { recursive: true }));
+  mkdirSync(join(home, 'cutcheck/kit'), { recursive: true });
+  const files = ['kit/past.ts', 'replica.ts', 'kit/serve.ts'].map((file) => join(home, 'cutcheck', file));
+  for (const file of files) writeFileSync(file, '');
+  const [linked = '', ...others] = [join(packageRoot(), 'src/base/ids.ts'), ...files].map((file) => `  at ${file}:1:1`);
+  t.deepEqual(stackOf([linked, ...others].join('\n'), home), ['cutcheck/replica.ts:1']);
+  t.deepEqual(stackOf(linked, packageRoot()), ['src/base/ids.ts:1'], 'the reference keeps its frames');
 });
 
 test('an exit shows its own stack and no earlier one, or else the end of stderr as text', (t) => {

@@ -5,6 +5,7 @@ A handler returns the members of `ok`. What it raises becomes another outcome: `
 """
 import json
 import os
+import struct
 import sys
 import threading
 import traceback
@@ -72,6 +73,14 @@ def written(value, name=None):
     return str(value) if name in WIDE and type(value) is int else value
 
 
+# What Python raises for a mistake in the code, where Go would panic. Any other error may be a refusal without a reason,
+# and so may a subclass that the store defines.
+_BUGS = (
+    AssertionError, AttributeError, IndexError, KeyError, NameError, OverflowError, RecursionError, StopIteration,
+    TypeError, UnboundLocalError, ZeroDivisionError, struct.error,
+)
+
+
 def _outcome(handler, op, args, node):
     try:
         if handler is None:
@@ -87,9 +96,9 @@ def _outcome(handler, op, args, node):
         return {"refused": {"reasons": error.reasons, **_detail(error)}}
     except Exception as error:
         traceback.print_exc()
-        is_bug = isinstance(error, (AssertionError, AttributeError, NameError, TypeError))
+        is_bug = type(error) in _BUGS
         advice = "" if is_bug else ' (if the store refuses with this error, add it to "reasons")'
-        return {"fault": {"message": f"{error!r}{advice}", "trace": traceback.format_exc()}}
+        return {"fault": {"message": f"{error!r}{advice}", "trace": traceback.format_exc(), "panic": is_bug}}
 
 
 def _detail(error):
