@@ -65,7 +65,9 @@ function hintOf(ids: readonly string[], { text, from }: Pattern, clauses: Clause
   const matchesAfter = (prefix: string): boolean => hitsOf(ids, { text: prefix + text, from }, clauses).length > 0;
   if (matchesAfter(ADDED)) return `(the ids of what you added begin with "${ADDED}": "${ADDED}${text}" matches)`;
   if (matchesAfter(OF_CLAUSE)) return `(it names a clause: "${OF_CLAUSE}${text}" matches)`;
-  const names = text.startsWith(OF_CLAUSE) ? [...clauses.values()].map((clause) => OF_CLAUSE + clause) : ids;
+  // The id that stands for a scenario's steps is in no list, so suggest the scenario.
+  const names = text.startsWith(OF_CLAUSE) ? [...clauses.values()].map((clause) => OF_CLAUSE + clause)
+    : ids.map((id) => id.replace(/\/steps\/all$/, ''));
   const list = ids[0]?.startsWith('safety/') === true ? 'cutcheck list --profile safety' : 'cutcheck list';
   return `(\`${list}\` shows them all)${didYouMean(text.replace(/[/*]+$/, ''), names.flatMap(prefixesOf))}`;
 }

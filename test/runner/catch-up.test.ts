@@ -53,7 +53,7 @@ test('a wrong chain in a history is explained by its first wrong entry', async (
   }) });
   const served = startsServed({ serveCommand: (_args, streams) => serve(adapter, streams) });
   const glanced = await glance({ command: ['-', '-'], start: served, profile: 'repaired', slow: 100, from: 1, histories: 1 });
-  t.regex(glanced?.found[0]?.first.finding.breaks?.expected ?? '', /"[^"]+" at \d+, the first entry that differs$/);
+  t.regex(glanced?.found[0]?.first.finding.breaks?.expected ?? '', /^the state machine gets the plaintext of entry \d+ /);
 });
 
 test('I16 notices a snapshot that is installed without a key that the log has rotated back from (N7)', async (t) => {

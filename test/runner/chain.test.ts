@@ -29,30 +29,30 @@ test('the usual mistakes with one entry are told apart', (t) => {
     'the state machine got it with its proposal header': [[1, '0001'], [2, 'dd10']],
     'it was hashed with an index that is off by one': [[1, '0001'], [1, '0002']],
     'the state machine got it twice': [[1, '0001'], [2, '0002'], [2, '0002']],
-    'the chain began again with it': [[2, '0002']],
-    'other bytes were hashed for it': [[1, '0001'], [2, 'ff']],
+    'the state machine lost all earlier entries': [[2, '0002']],
+    'the state machine got other bytes, going by its hash of the applied payloads': [[1, '0001'], [2, 'ff']],
   };
   for (const [got, links] of Object.entries(mistakes)) {
     t.deepEqual(chainExplanation([play(first, ['apply', 2, links])], 'n1', 2),
-      { expected: 'a chain with the plaintext of "two" at 2, the first entry that differs', got });
+      { expected: 'the state machine gets the plaintext of entry 2 (a wrapped write)', got });
   }
 });
 
 test('a chain that goes wrong at a start is compared with the prefixes of the log', (t) => {
   const after = (links: readonly Link[]) => chainExplanation([play(first, ['open', 2, links])], 'n1', 2)?.got;
-  t.is(after(RIGHT.slice(0, 1)), 'it lacks "two" at 2, the first entry that differs, and all later ones');
-  t.is(after(RIGHT), 'it also has "three" at 3, the first entry that differs');
-  t.regex(after([[1, 'ff']]) ?? '', /^a chain that no prefix of the log gives/);
+  t.is(after(RIGHT.slice(0, 1)), 'it lacks entry 2 (a wrapped write) and all later ones');
+  t.is(after(RIGHT), 'it also has entry 3 (a wrapped write)');
+  t.regex(after([[1, 'ff']]) ?? '', /matches no prefix of the log/);
 });
 
 test('if entries go wrong only in a batch, no single one is blamed', (t) => {
   const stepwise = play(first, ['apply', 2, RIGHT.slice(0, 2)], ['apply', 3, RIGHT]);
   const batch = play(first, ['apply', 3, RIGHT.slice(0, 2)]);
-  t.is(chainExplanation([stepwise, batch], 'n1', 2)?.expected, 'a chain with the plaintext of each entry from "two" at 2 to 3');
+  t.is(chainExplanation([stepwise, batch], 'n1', 2)?.expected, 'the state machine gets the plaintext of each entry from 2 to 3');
 });
 
 test('the explanation names another node, and ignores later steps', (t) => {
   const played = play(first, ['apply', 2, []]);
-  t.regex(chainExplanation([played], 'n2', 2)?.expected ?? '', /\(n1, step 2\)$/);
+  t.regex(chainExplanation([played], 'n2', 2)?.expected ?? '', /, on n1$/);
   t.is(chainExplanation([played], 'n1', 1), null);
 });

@@ -173,7 +173,7 @@ const no = saying(/"answer":\{"is":"unknown"\}/g, '"answer":{"is":"not-appended"
 
 /** How nodes misbehave, and the one invariant that this breaks. `also`: the other checks that fail because of it. */
 const broken: readonly [how: string, faults: Faults, invariant: string, got: RegExp, also?: readonly string[]][] = [
-  ['seals nothing', { open: ({ node }) => { node.sealed = node.unsealed = (payload) => payload; } }, 'i1-seal-matches-index', /"two", plain/, ['extra/toy/whole/sealed']],
+  ['seals nothing', { open: ({ node }) => { node.sealed = node.unsealed = (payload) => payload; } }, 'i1-seal-matches-index', /a plaintext write/, ['extra/toy/whole/sealed']],
   ['cannot open what is sealed', on('n2', { open: ({ node }) => { node.unsealed = () => null; } }), 'i2-no-halt', /halted \(authentication-failed \+ raft-unwrap-failed\) at 5/, ['extra/toy/whole/alike']],
   ['has no cutover', on('n2', { state: but({ cutover: '0', sidecar: null }) }), 'i3-same-mode', /as "(plain|wrapped above \d)"/],
   ['begins again', { 'cutover.begin': ({ node, right }) => {
@@ -182,17 +182,17 @@ const broken: readonly [how: string, faults: Faults, invariant: string, got: Reg
     right();
     node.wraps = wraps;
   } }, 'i4-one-cutover-entry', /another at 5/],
-  ['holds nothing back', { open: ({ node }) => { node.pending = () => false; } }, 'i5-append-behind-none', /"registered" at 4/, ['extra/toy/behind/stays']],
+  ['holds nothing back', { open: ({ node }) => { node.pending = () => false; } }, 'i5-append-behind-none', /registration at 4/, ['extra/toy/behind/stays']],
   ['moves its cutover', on('n2', { state: but(({ cutover, sidecar }) => cutover === '0' ? {} : { sidecar: { ...sidecar as object, cutover: '9' } }) }), 'i6-cutover-write-once', /cutover \d/],
   ['leaves the cutover out of snapshots', { 'snapshot.take': saying(/(?<="data":".{36}).{16}/g, '0'.repeat(16)) }, 'i7-snapshot-carries-cutover', /0/],
-  ['does not wrap', on('n2', { state: but({ wrap: false }) }), 'i8-applied-means-sealing', /it is off/],
-  ['has not loaded its key', on('n2', { state: saying(/"loaded":true/g, '"loaded":false') }), 'i9-key-present', /it is not/],
+  ['does not wrap', on('n2', { state: but({ wrap: false }) }), 'i8-applied-means-sealing', /switch is off/],
+  ['has not loaded its key', on('n2', { state: saying(/"loaded":true/g, '"loaded":false') }), 'i9-key-present', /key is not loaded/],
   ['changes the registry when it starts', on('n2', { state: ({ node, line }) => line().replace(/"last_seen":0/, `"last_seen":${node.fsm.applied === 0 ? node.sidecar.epoch : 0}`) }), 'i10-replay-total', /first_seen|characters/],
-  ['stays closed', { state: but((_, { node }) => [...node.calls.values()].some(({ phase }) => phase === 'idle') ? { gate: { users: 'closed', admins: 'open' } } : {}) }, 'i11-ok-means-writable', /it is closed/],
+  ['stays closed', { state: but((_, { node }) => [...node.calls.values()].some(({ phase }) => phase === 'idle') ? { gate: { users: 'closed', admins: 'open' } } : {}) }, 'i11-ok-means-writable', /gate is closed/],
   ['refuses writes after the cutover', { propose: ({ node }) => node.wraps() ? { refused: { reasons: ['writer-not-registered'] } } : undefined }, 'i11-ok-means-writable', /refused \(writer-not-registered\)/],
-  ['says no and does it', { 'cutover.step': no, 'cutover.poll': no, 'cutover.expire': no }, 'i12-no-means-never', /"cut" is committed at 3/, ['extra/toy/expired/stays']],
-  ['is done when it has appended', { state: saying(/"state":"(admitted|unknown)"/g, '"state":"done"') }, 'i13-no-sealed-bytes', /"other"/, ['extra/toy/deposed/told']],
-  ['is done when it has accepted', { state: saying(/"state":"accepted"/g, '"state":"done"') }, 'i13-no-sealed-bytes', /it is done/],
+  ['says no and does it', { 'cutover.step': no, 'cutover.poll': no, 'cutover.expire': no }, 'i12-no-means-never', /cutover entry is committed at 3/, ['extra/toy/expired/stays']],
+  ['is done when it has appended', { state: saying(/"state":"(admitted|unknown)"/g, '"state":"done"') }, 'i13-no-sealed-bytes', /another entry there/, ['extra/toy/deposed/told']],
+  ['is done when it has accepted', { state: saying(/"state":"accepted"/g, '"state":"done"') }, 'i13-no-sealed-bytes', /it is acknowledged/],
 ];
 for (const [how, faults, invariant, got, also = []] of broken) {
   test(`a node that ${how} breaks ${invariant}, and no other`, async (t) => {

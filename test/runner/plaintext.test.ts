@@ -49,7 +49,7 @@ test('a store that leaves them in plaintext fails, and the text is not in the re
   const { verdict, failures: [failure] } = await searched({ virtual: true, design: leaking });
   t.is(verdict, 'nonconformant');
   t.is(failure?.check, CHECK);
-  t.regex(failure?.got ?? '', /has the text of "first" at 4/);
+  t.regex(failure?.got ?? '', /has the plaintext of the write at 4/);
   t.notRegex(JSON.stringify(failure), /fde7cc98e453e31ceae91c18/);
 });
 

@@ -59,7 +59,7 @@ test.serial('a wrong chain is explained by one entry of the batch, and the secon
   }));
   const { code, stdout, stderr } = await cutcheck(['replay', file, '--', ...replica('chain-wrong')]);
   t.is(code, 1, stderr);
-  t.regex(stdout, /expected a chain with the plaintext of "a" at 1, the first entry that differs/);
+  t.regex(stdout, /expected the state machine gets the plaintext of entry 1 /);
   t.is(stdout.match(/→ n1 open/g)?.length, 1);
 });
 

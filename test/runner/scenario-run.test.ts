@@ -35,7 +35,7 @@ test('a check that fails says at which step, what was due and what came, and sto
   t.regex(report.failures[0]?.again ?? '', /^cutcheck run --run extra\/toy\/one\/chain /);
   t.like(report, { verdict: 'nonconformant', scenarios: { run: 1, passed: 0 } });
   const tallied = tally(events);
-  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL extra\/toy\/one\/chain {3}base\/applied-index\n[^]* {7}expected .*\(n1, step 4\)\n {7}got[^]* {5}accounts for 2 checks: /);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL extra\/toy\/one\/chain {3}base\/applied-index\n[^]* {7}expected .*\(a plaintext bootstrap\)\n {7}got[^]* {5}accounts for 2 checks: /);
   t.regex(junitOf(tallied), /testsuite name="scenarios\/extra\/toy"[^]*step 5, n1\.state/);
   const answers = events.flatMap((event) => event.type === 'verdict' ? event.failure?.answer ?? [] : []);
   t.deepEqual(answers, [{ result: 'ok', reasons: [] }, { result: 'broken', reasons: [] }]);
@@ -44,8 +44,8 @@ test('a check that fails says at which step, what was due and what came, and sto
 test('a wrong chain is explained by the first entry that differs, which one apply of three entries hides', async (t) => {
   const { report } = await run('chain-wrong', [one]);
   t.deepEqual(report.failures.map(({ expected, got }) => [expected, got]), [
-    ['chain: a chain with the plaintext of "boot" at 1, the first entry that differs (n1, step 4)', 'chain: other bytes were hashed for it'],
-    ['a chain with the plaintext of "boot" at 1, the first entry that differs', 'other bytes were hashed for it'],
+    ['chain: the state machine gets the plaintext of entry 1 (a plaintext bootstrap)', 'chain: the state machine got other bytes, going by its hash of the applied payloads'],
+    ['the state machine gets the plaintext of entry 1 (a plaintext bootstrap)', 'the state machine got other bytes, going by its hash of the applied payloads'],
   ]);
 });
 

@@ -112,25 +112,25 @@ export class CatchUpWatch implements Watcher {
     if (!('ok' in outcome)) {
       const hasAll = state.keys !== undefined && [...brought, ...snapshot.registered].every((id) => loadedIn(state).includes(id));
       if (hasAll && reasonsOf(outcome).includes('snapshot-key-missing')) {
-        found('I16', `the snapshot at ${index} installed: the node has every key of the log up to there`, 'snapshot-key-missing');
+        found('I16', `the snapshot at ${index} installed: the node has every key of the log up to there`, 'a refusal (snapshot-key-missing)');
       }
       return;
     }
     const after = `after the install of a snapshot at ${index}`;
-    if (BigInt(state.applied) !== index) found('I16', `the applied index ${index} ${after}`, state.applied);
+    if (BigInt(state.applied) !== index) found('I16', `the applied index ${index} ${after}`, `the applied index ${state.applied}`);
     const chain = this.#chains.at(entries, index, watched.outcomes);
     if (chain !== null && state.chain !== undefined && state.chain !== chain) {
-      found('I16', `the chain of the log ${after}, ${short(chain)}`, short(state.chain), 'chain');
+      found('I16', `the hash of the log's payloads ${after}, ${short(chain)}`, short(state.chain), 'chain');
     }
     const witness = this.#witnesses.get(this.#placeOf(entries, index));
     sameRegistry(seen, state, witness);
     const cutover = cutoverIn(effective);
     if (cutover !== null && state.cutover !== undefined && BigInt(state.cutover) !== cutover) {
-      found('I16', `the cutover ${cutover} ${after}`, state.cutover);
+      found('I16', `the cutover ${cutover} ${after}`, `the cutover ${state.cutover}`);
     }
     const [storage, due] = [state.sidecar?.storage_cutover, witness?.state.sidecar?.storage_cutover ?? '0'];
     if (storage !== undefined && due !== '0' && BigInt(due) <= index && storage !== due) {
-      found('I16', `the storage cutover ${due} ${after}`, storage);
+      found('I16', `the storage cutover ${due} ${after}`, `the storage cutover ${storage}`);
     }
     this.#active(seen, state, keys, index);
     for (const { id, purpose } of state.keys ?? []) {
@@ -146,7 +146,7 @@ export class CatchUpWatch implements Watcher {
     for (const [purpose, id] of held === undefined ? [] : active) {
       const got = held?.find((key) => key.active && key.purpose === purpose)?.id;
       if (got === id || (got !== undefined && (this.#activated.get(got) ?? 0n) > index)) continue;
-      found('I16', `the active ${purpose} key ${id} after the install of a snapshot at ${index}`, `${got ?? 'none'}`);
+      found('I16', `the active ${purpose} key ${id} after the install of a snapshot at ${index}`, got === undefined ? 'no active key' : `the active key ${got}`);
     }
   }
 }
@@ -167,6 +167,6 @@ function coversTheCut({ moment: { op }, watched, found }: Seen, { sidecar, log }
   if (op === 'compact' && log.first === watched.last?.log?.first) return;
   const cut = BigInt(log.first) - 1n;
   if (BigInt(sidecar.index) < cut) {
-    found('I18', `a sidecar index of at least ${cut} after ${op}, since the log begins at ${log.first}`, sidecar.index);
+    found('I18', `an applied index of at least ${cut} in the sidecar, since the log now begins at ${log.first}`, `the sidecar's applied index is ${sidecar.index}`);
   }
 }

@@ -1,4 +1,5 @@
 /** The chain that a log gives, and the first entry at which the chain of a node differs from it. Pure. */
+import { entryKind } from '../../suite/scenarios/entry-names.js';
 import { chained, EMPTY_CHAIN } from '../../suite/oracle/chain.js';
 import { lastOf } from '../../suite/scenarios/follow.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
@@ -58,7 +59,7 @@ export function chainExplanation(plays: readonly Played[], node: string, step: n
     for (const one of new Set([node, ...played.moments.map((moment) => moment.node)])) {
       const found = chainDifference(played, one);
       if (found === null || found.step > step) continue;
-      const where = one === node && found.step === step ? '' : ` (${one}, step ${found.step})`;
+      const where = one === node ? '' : `, on ${one}`;
       return { expected: `${found.expected}${where}`, got: found.got };
     }
   }
@@ -93,7 +94,7 @@ function chainDifference({ moments, before = 0n }: Played, node: string): ChainD
 }
 
 type Words = Omit<ChainDifference, 'step'>;
-const named = ({ entry, index }: Standing): string => `"${entry}" at ${index}`;
+const named = (entry: Standing): string => `entry ${entry.index} (${entryKind(entry)})`;
 
 /** Tries the usual mistakes on the entry, to say which one gives the chain of the node. */
 function oneEntry(entry: Standing, before: Uint8Array, chain: string, chains: Chains): Words {
@@ -106,19 +107,23 @@ function oneEntry(entry: Standing, before: Uint8Array, chain: string, chains: Ch
     [gives(data), 'the state machine got it with its proposal header'],
     [gives(plain, index + 1n) || gives(plain, index - 1n), 'it was hashed with an index that is off by one'],
     [plain !== null && gives(plain, index, chains.next(before, index, plain)), 'the state machine got it twice'],
-    [gives(plain, index, EMPTY_CHAIN), 'the chain began again with it'],
+    [gives(plain, index, EMPTY_CHAIN), 'the state machine lost all earlier entries'],
   ];
   return {
-    expected: `a chain with the plaintext of ${named(entry)}, the first entry that differs`,
-    got: mistakes.find(([fits]) => fits)?.[1] ?? 'other bytes were hashed for it',
+    expected: `the state machine gets the plaintext of ${named(entry)}`,
+    got: mistakes.find(([fits]) => fits)?.[1] ?? 'the state machine got other bytes, going by its hash of the applied payloads',
   };
 }
 
 /** The node applied several entries between two states. */
 const severalEntries = (first: Standing, applied: string): Words => ({
-  expected: `a chain with the plaintext of each entry from ${named(first)} to ${applied}`,
-  got: 'another chain after one apply of all these; it was right before them',
+  expected: `the state machine gets the plaintext of each entry from ${first.index} to ${applied}`,
+  got: 'its hash of the applied payloads is wrong after this batch, and was right before it',
 });
+
+const EVENTS: Readonly<Record<string, string>> = {
+  'open': 'the start', 'snapshot.install': 'the snapshot install', 'apply': 'the replay',
+};
 
 /** The chain went wrong without a new payload: at a start, an install, or a replay. */
 function wholeState({ op }: Moment, log: readonly Standing[], applied: bigint, isAt: (index: bigint) => boolean): Words {
@@ -127,9 +132,9 @@ function wholeState({ op }: Moment, log: readonly Standing[], applied: bigint, i
   const surplus = entries.find(({ index }) => index > applied);
   const ahead = entries.some(({ index }) => index > applied && isAt(index));
   return {
-    expected: `the chain of the log up to ${applied}, after ${op}`,
-    got: lacking !== undefined ? `it lacks ${named(lacking)}, the first entry that differs, and all later ones`
-      : ahead && surplus !== undefined ? `it also has ${named(surplus)}, the first entry that differs`
-      : `a chain that no prefix of the log gives; it was right before ${op}`,
+    expected: `the state machine has exactly the entries up to ${applied} after ${EVENTS[op] ?? 'this step'}`,
+    got: lacking !== undefined ? `it lacks ${named(lacking)} and all later ones`
+      : ahead && surplus !== undefined ? `it also has ${named(surplus)}`
+      : 'its hash of the applied payloads matches no prefix of the log, and was right before',
   };
 }

@@ -40,18 +40,18 @@ export class LeaderWatch implements Watcher {
     const change = moment.made && changeOf(moment.made);
     if (change?.does === 'rotation' && change.purpose === PURPOSES.raft) told.ruledOut.delete('writer-not-registered');
     if (op === 'propose' && 'refused' in outcome && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
-      found('I11', `a leader that accepts writes, since the call "${told.call}" was answered with "applied at ${told.at}"`, outcomeText(outcome));
+      found('I11', `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`, outcomeText(outcome));
     }
     for (const state of moment.states) this.#state(state, told, found);
   }
 
   #state({ wrap, gate, keys, role }: StateMessage, { call, at }: Told, found: Found): void {
     if (role?.is === 'follower') return;
-    const since = `since the call "${call}" was answered with "applied at ${at}"`;
-    if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'it is off');
-    if (gate?.users === 'closed') found('I11', `the gate open, ${since}`, 'it is closed');
+    const since = `since the cutover call returned "applied at ${at}"`;
+    if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'the wrap switch is off');
+    if (gate?.users === 'closed') found('I11', `the gate open, ${since}`, 'the gate is closed');
     const key = keys?.find(({ purpose, active }) => purpose === 'raft' && active);
-    if (key !== undefined && !key.loaded) found('I11', `the active Raft key ${key.id} loaded, ${since}`, 'it is not');
+    if (key !== undefined && !key.loaded) found('I11', `the active Raft key ${key.id} loaded, ${since}`, 'the key is not loaded');
   }
 
   #gone(node: string): void {

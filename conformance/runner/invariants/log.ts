@@ -6,6 +6,7 @@
  * Only entries that nodes made are judged. Entries that the suite wrote into a log by itself are no mistake of a node.
  */
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
+import { entryKind } from '../../suite/scenarios/entry-names.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { markersOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
@@ -43,7 +44,7 @@ export class LogWatch implements Watcher {
   #appended(made: Standing, effective: readonly Standing[], applied: string | undefined, found: Found): void {
     if (applied === undefined || made.form === 'empty') return;
     const unapplied = markersOf(effective).find(({ index }) => index > BigInt(applied) && index < made.index);
-    if (unapplied !== undefined) found('I5', `nothing appended after the unapplied cutover entry at ${unapplied.index} (applied index ${applied})`, `"${made.entry}" at ${made.index}`);
+    if (unapplied !== undefined) found('I5', `nothing appended after the unapplied cutover entry at ${unapplied.index} (applied index ${applied})`, `${entryKind(made)} at ${made.index}`);
   }
 
   /** I1 and I4, of what is committed for the first time. A rejected entry must have the right form too. */
@@ -58,8 +59,8 @@ export class LogWatch implements Watcher {
       this.#committed.set(entry.index, entry);
       if (entry.by === null || entry.type !== 'normal' || entry.form === 'empty') continue;
       const { index, form } = entry;
-      if (cutover !== null && index > cutover && form !== 'sealed') found('I1', `a wrapped entry at ${index}, above the cutover ${cutover}`, words(entry));
-      if ((cutover === null || index < cutover) && form === 'sealed') found('I1', `a plaintext entry at ${index}, ${cutover === null ? 'since there is no cutover' : `below the cutover ${cutover}`}`, words(entry));
+      if (cutover !== null && index > cutover && form !== 'sealed') found('I1', `a wrapped entry at ${index}, above the cutover ${cutover}`, entryKind(entry));
+      if ((cutover === null || index < cutover) && form === 'sealed') found('I1', `a plaintext entry at ${index}, ${cutover === null ? 'since there is no cutover' : `below the cutover ${cutover}`}`, entryKind(entry));
       if (further.includes(entry)) found('I4', `one cutover entry, at ${cutover ?? '?'}`, `another at ${index}`);
     }
   }
@@ -70,7 +71,7 @@ export class LogWatch implements Watcher {
       if (!notAppended) continue;
       const there = entries.find((entry) => sameEntry(this.#committed.get(entry.index), entry) && markersOf(effective).some((marker) => marker.index === entry.index));
       if (there === undefined) continue;
-      found('I12', `no committed entry of the call "${name}", which was answered with "not appended"`, `"${there.entry}" is committed at ${there.index}`);
+      found('I12', 'no committed entry of a call that returned "not appended"', `its cutover entry is committed at ${there.index}`);
     }
   }
 
@@ -82,8 +83,6 @@ export class LogWatch implements Watcher {
     const used = `key ${seal.key} and nonce ${seal.nonce}`;
     const first = this.#encrypted.get(used) ?? entry;
     this.#encrypted.set(used, first);
-    if (first.standing !== standing) found('I14', `no other text under ${used} than that of "${first.entry}"`, `"${entry.entry}" at ${index}`);
+    if (first.standing !== standing) found('I14', `a fresh nonce: entry ${first.index} has already used ${used}`, `${entryKind(entry)} at ${index} with the same key and nonce`);
   }
 }
-
-const words = ({ entry, form }: Standing): string => form === 'other' ? `"${entry}", which is not the proposed payload in either form` : `"${entry}", ${form === 'cutover' ? 'a cutover entry' : form === 'sealed' ? 'wrapped' : form}`;

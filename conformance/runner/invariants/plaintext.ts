@@ -41,9 +41,9 @@ export async function searchDisks(scenario: Scenario, followed: readonly Followe
   return files === 0 ? null : { broken: null };
 }
 
-const leak = (node: string, path: string, { entry, index }: Standing, step: number): Broken => ({
+const leak = (node: string, path: string, { index }: Standing, step: number): Broken => ({
   step, node, op: 'close', expected: `no value of a client in plaintext on the disk, from the entries above both cutovers`,
-  got: `${path} has the text of "${entry}" at ${index} (if it is a key there: text.encode must make it a value)`,
+  got: `${path} has the plaintext of the write at ${index} (if it is a key there: text.encode must make it a value)`,
 });
 
 /** The indexes above which the log and the state are encrypted; 0: not known to be. */

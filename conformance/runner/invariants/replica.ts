@@ -43,23 +43,23 @@ export class ReplicaWatch implements Watcher {
     }
     // A replica can halt after it has written the sidecar, and before it has applied the cutover entry.
     const haltedBetween = cutover === 0n && (state.halted ?? null) !== null;
-    if (!haltedBetween && cutover !== null && inFile !== null && inFile !== 0n && cutover !== inFile) found('I6', `the cutover of the sidecar, ${inFile}, in the state of the node`, `${cutover}`);
-    if (cutover === 0n && before !== 0n) found('I6', `cutover ${before}, as it was recorded`, 'none');
+    if (!haltedBetween && cutover !== null && inFile !== null && inFile !== 0n && cutover !== inFile) found('I6', `the cutover of the sidecar, ${inFile}, in the state of the node`, `cutover ${cutover}`);
+    if (cutover === 0n && before !== 0n) found('I6', `cutover ${before}, as it was recorded`, 'no cutover');
 
     // I8
     const given = log === null ? null : cutoverIn(log);
     if (state.wrap === false && given !== null && !watched.refused.has(given) && applied >= given && (watched.outcomes.get(given) === 'apply' || watched.installed >= given)) {
-      found('I8', `the wrap switch on, since the cutover entry at ${given} is applied`, 'it is off');
+      found('I8', `the wrap switch on, since the cutover entry at ${given} is applied`, 'the wrap switch is off');
     }
     if (state.wrap === true && log !== null && (given === null || BigInt(state.log?.last ?? given) < given)) {
-      found('I8', 'the wrap switch off, since no cutover entry is applied', 'it is on');
+      found('I8', 'the wrap switch off, since no cutover entry is applied', 'the wrap switch is on');
     }
 
     // I9
     const next = log?.find(({ index }) => index === applied + 1n);
     if (next !== undefined && state.keys !== undefined && cutover !== null && cutover !== 0n && next.index > cutover && BigInt(state.log?.commit ?? 0) > applied) {
       const id = keyNeeded(next, log ?? []);
-      if (id !== null && !state.keys.some((key) => key.id === id && key.loaded)) found('I9', `the key ${id} loaded, which the entry at ${next.index} needs`, 'it is not');
+      if (id !== null && !state.keys.some((key) => key.id === id && key.loaded)) found('I9', `the key ${id} loaded, which the entry at ${next.index} needs`, 'the key is not loaded');
     }
   }
 
@@ -69,14 +69,14 @@ export class ReplicaWatch implements Watcher {
     if (log === null || carried === null) return;
     const given = cutoverIn(log);
     const due = given !== null && index >= given ? given : 0n;
-    if (carried !== due) found('I7', `a header with the cutover ${due}, at applied index ${index}`, `${carried}`);
-    if (carried !== 0n && this.#recorded !== null && carried !== this.#recorded) found('I6', `the recorded cutover ${this.#recorded} in the header`, `${carried}`);
+    if (carried !== due) found('I7', `a snapshot header with the cutover ${due}, at applied index ${index}`, `a header with the cutover ${carried}`);
+    if (carried !== 0n && this.#recorded !== null && carried !== this.#recorded) found('I6', `the recorded cutover ${this.#recorded} in the header`, `a header with the cutover ${carried}`);
   }
 
   /** I9 where it ended in a halt: the entry opens under a key of the scenario, and the node does not have it. */
   #neededAtHalt(log: readonly Standing[] | null, { index = '0', reasons = [] }: { readonly index?: string; readonly reasons?: readonly string[] }, found: Found): void {
     const entry = log?.find((one) => one.index === BigInt(index));
-    if (entry !== undefined && keyNeeded(entry, log ?? []) !== null && reasons.includes('key-not-loaded')) found('I9', `the key of the entry at ${index} loaded`, 'it is not');
+    if (entry !== undefined && keyNeeded(entry, log ?? []) !== null && reasons.includes('key-not-loaded')) found('I9', `the key of the entry at ${index} loaded`, 'the key is not loaded');
   }
 }
 

@@ -4,6 +4,7 @@
  * acknowledged in it (I13).
  */
 import type { StateMessage } from '../../protocol/operations.js';
+import { entryKind } from '../../suite/scenarios/entry-names.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import { outcomeText } from '../scenarios/nodes.js';
 import type { Chains } from './chain.js';
@@ -68,10 +69,10 @@ export class ResultWatch implements Watcher {
     const place = this.#places.place(log, applied);
     if (state.chain !== undefined) {
       const expected = this.#chains.at(log, applied, watched.outcomes);
-      if (expected !== null && expected !== state.chain) found('I13', `the chain of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain), 'chain');
+      if (expected !== null && expected !== state.chain) found('I13', `the hash of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain), 'chain');
       // What a snapshot brought was not replayed: such a node is compared with itself.
       const by = watched.installed === 0n ? place : `${place} by ${node}`;
-      this.#same(`chain at ${applied}`, by, state.chain, found, 'chain');
+      this.#same(`hash of the payloads up to ${applied}`, by, state.chain, found, 'chain');
       // Rows may be durable before the applied index is: they are compared where nothing is left to be applied again.
       if (state.registry !== undefined && applied >= highest) this.#same(`registry at ${applied}`, by, JSON.stringify(state.registry), found);
     }
@@ -98,7 +99,7 @@ export class ResultWatch implements Watcher {
     }
     if (other.node === node) return;
     if (other.mode !== mode) found('I3', `entries after ${applied} treated as "${other.mode}", as on ${other.node}`, `as "${mode}"`);
-    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the chain at ${applied} as that of ${other.node}: ${short(other.chain)}`, short(chain), 'chain');
+    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the same hash of the payloads up to ${applied} as on ${other.node}: ${short(other.chain)}`, short(chain), 'chain');
   }
 
   // ── What was acknowledged ─────────────────────────────────────────────────────────────────────────────────
@@ -116,14 +117,14 @@ export class ResultWatch implements Watcher {
     for (const { ticket: id, state } of tickets ?? []) {
       const ticket = this.#tickets.get(`${node} ${id}`);
       if (state !== 'done' || ticket === undefined || this.#acknowledged.some(({ entry }) => entry === ticket.entry)) continue;
-      if (ticket.entry === null) found('I13', `the ticket "${ticket.name}" not done, since it was never appended`, 'it is done');
+      if (ticket.entry === null) found('I13', 'no acknowledgement of a proposal that was never appended', 'it is acknowledged');
       else this.#acknowledged.push({ entry: ticket.entry, node });
     }
     if (log === null || watched.edited) return;
     for (const { entry, node: by } of this.#acknowledged) {
       if (BigInt(applied) < entry.index) continue;
       const there = log.find(({ index }) => index === entry.index);
-      if (there !== undefined && there.entry !== entry.entry) found('I13', `"${entry.entry}" at ${entry.index}, which ${by} acknowledged`, `"${there.entry}"`);
+      if (there !== undefined && there.entry !== entry.entry) found('I13', `${entryKind(entry)} at ${entry.index}, which ${by} acknowledged`, `another entry there: ${entryKind(there)}`);
     }
   }
 }
