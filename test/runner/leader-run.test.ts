@@ -182,7 +182,7 @@ const broken: readonly [how: string, faults: Faults, invariant: string, got: Reg
     right();
     node.wraps = wraps;
   } }, 'i4-one-cutover-entry', /another at 5/],
-  ['holds nothing back', { open: ({ node }) => { node.pending = () => false; } }, 'i5-append-behind-none', /registration at 4/, ['extra/toy/behind/stays']],
+  ['holds nothing back', { open: ({ node }) => { node.pending = () => false; } }, 'i5-append-behind-none', /a plaintext entry at 4/, ['extra/toy/behind/stays']],
   ['moves its cutover', on('n2', { state: but(({ cutover, sidecar }) => cutover === '0' ? {} : { sidecar: { ...sidecar as object, cutover: '9' } }) }), 'i6-cutover-write-once', /cutover \d/],
   ['leaves the cutover out of snapshots', { 'snapshot.take': saying(/(?<="data":".{36}).{16}/g, '0'.repeat(16)) }, 'i7-snapshot-carries-cutover', /0/],
   ['does not wrap', on('n2', { state: but({ wrap: false }) }), 'i8-applied-means-sealing', /switch is off/],

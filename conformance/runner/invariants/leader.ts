@@ -45,7 +45,7 @@ export class LeaderWatch implements Watcher {
     for (const state of moment.states) this.#state(state, told, found);
   }
 
-  #state({ wrap, gate, keys, role }: StateMessage, { call, at }: Told, found: Found): void {
+  #state({ wrap, gate, keys, role }: StateMessage, { at }: Told, found: Found): void {
     if (role?.is === 'follower') return;
     const since = `since the cutover call returned "applied at ${at}"`;
     if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'the wrap switch is off');

@@ -67,7 +67,7 @@ export class LogWatch implements Watcher {
 
   /** I12 */
   #never(effective: readonly Standing[], found: Found): void {
-    for (const [name, { entries, notAppended }] of this.#calls) {
+    for (const { entries, notAppended } of this.#calls.values()) {
       if (!notAppended) continue;
       const there = entries.find((entry) => sameEntry(this.#committed.get(entry.index), entry) && markersOf(effective).some((marker) => marker.index === entry.index));
       if (there === undefined) continue;

@@ -184,9 +184,8 @@ export class CutRun extends HTMLElement {
     this.#find('.run').classList.add('recorded');
     // The reference's code says nothing about the decisions of another store.
     this.#find('.why').hidden = composition === null;
-    const starts = storySteps(run, failing).map(({ from }) => from);
-    if (run.stopped !== null && run.stopped.step > (starts.at(-1) ?? 0)) starts.push(run.stopped.step);
-    this.#begin(told, design, storyFrames(run, starts), storyFrames(reference.run, starts));
+    const story = storySteps(run, failing);
+    this.#begin(told, design, storyFrames(run, story), storyFrames(reference.run, story));
   }
 
   #begin(told: Told, design: Variant, frames: readonly Frame[], others: readonly Frame[]): void {
@@ -210,13 +209,15 @@ export class CutRun extends HTMLElement {
     const drawn = [frame, frameAt(this.#repaired, frame.from) ?? frame];
     const last = this.#frames.length - 1;
     this.#find('.says').innerHTML = sentence(frame.says);
-    this.#find('.instead').innerHTML = instead(frame, this.#repaired, this.#recorded ? 'The reference:' : 'The repaired design:');
+    const first = this.#firstDifference();
+    // After the first difference the two have other logs, so what one does is no example for the other.
+    const since = first < this.#at ? `, which differs since step ${first + 1}` : '';
+    this.#find('.instead').innerHTML = instead(frame, this.#repaired, `${this.#recorded ? 'The reference' : 'The repaired design'}${since}:`);
     const barrier = this.#find('.barrier');
     barrier.hidden = this.#frames.every((one) => one.barrier === null);
     barrier.style.visibility = frame.barrier === null ? 'hidden' : 'visible';
     barrier.innerHTML = barrierSteps(frame.barrier);
     this.#find('.stage').innerHTML = logs(frame, columnsOf(drawn, length, this.#failures), this.#frames.some(({ cutover }) => cutover !== null));
-    const first = this.#firstDifference();
     this.#find('.first').textContent = `Go to the first step where ${this.#recorded ? 'the reference' : 'the repaired design'} differs`;
     this.#find('.first').hidden = first < 0 || first === this.#at;
     this.#drawOthers(frame, length);

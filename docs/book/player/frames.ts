@@ -6,7 +6,7 @@ import { PHASES, type Phase } from '../../../conformance/protocol/leader-operati
 import type { AppliedMessage, StateMessage } from '../../../conformance/protocol/operations.js';
 import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
 import type { Moment } from '../../../conformance/runner/scenarios/played.js';
-import { joinSentences } from '../../../conformance/runner/diagnosis/story.js';
+import { joinSentences, type StoryStep } from '../../../conformance/runner/diagnosis/story.js';
 import { entryNoun } from '../../../conformance/suite/scenarios/entry-names.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
 import { INVARIANTS, type Invariant } from '../../../conformance/suite/scenarios/schema.js';
@@ -89,14 +89,13 @@ export function framesOf(run: Run, bringing = setUp(run)): Frame[] {
   return frames;
 }
 
-/** One frame for each numbered step of a story. @param starts the steps of the scenario at which those begin */
-export function storyFrames(run: Run, starts: readonly number[]): Frame[] {
-  const setUpEnd = Math.min(setUp(run), (starts[1] ?? 1) - 1);
-  const storyStepOf = ({ from }: Frame): number => starts.findLastIndex((start) => start <= from);
+/** One frame for each numbered step of a story, which may be that of another run of the scenario. */
+export function storyFrames(run: Run, story: readonly StoryStep[]): Frame[] {
+  const setUpEnd = Math.min(setUp(run), story[0]?.to ?? 0);
   const frames: Frame[] = [];
   for (const frame of framesOf(run, setUpEnd > 2 ? setUpEnd : 0)) {
     const last = frames.at(-1);
-    if (last === undefined || storyStepOf(last) !== storyStepOf(frame)) frames.push(frame);
+    if (last === undefined || !story.some(({ from, to }) => from <= last.from && frame.from <= to)) frames.push(frame);
     else frames[frames.length - 1] = merged(last, frame, joinSentences(last.says, frame.says));
   }
   return frames;

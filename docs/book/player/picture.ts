@@ -37,7 +37,7 @@ export function picture({ lanes, cutover }: Frame, style: string, scheme: Scheme
     const ink = bad ? colour('bad') : form === 'sealed' ? '#fff' : form === 'cutover' ? '#201600' : colour('ink');
     const border = bad ? colour('bad') : form === 'empty' ? colour('line') : fill;
     return `<rect x="${left(index) + 1}" y="${top + 4}" width="${COLUMN - 2}" height="${ROW - 8}" rx="7" fill="${fill}" stroke="${border}" stroke-width="2"/>`
-      + centred(index, top + 25, entry, ink, ' font-weight="600"') + centred(index, top + 43, bad ? reached : FORMS[form][0], ink, ' font-size="15"');
+      + centred(index, top + 25, entry, ink, ' font-weight="600"') + centred(index, top + 43, reached === 'lost' ? reached : FORMS[form][0], ink, ' font-size="15"');
   };
   const lane = ({ node, is, says, log }: Lane, at: number): string => {
     const top = HEAD + at * ROW;

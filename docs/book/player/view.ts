@@ -22,7 +22,7 @@ function cell(node: string, one: Cell, column: number, cutover: Frame['cutover']
   const wrong = isWrong(one, cutover);
   const label = `${node}, index ${index}: ${entry}, ${long}${wrong ? ', which is the wrong form at this index' : ''}; ${REACHED[reached]}`;
   return `<li class="cell ${form} ${reached}${fresh ? ' fresh' : ''}${wrong ? ' wrong' : ''}" style="--i:${column}" title="${text(label)}"><span class="hidden">${text(label)}</span>`
-    + `<b aria-hidden="true">${text(entry)}</b><i aria-hidden="true">${form === 'sealed' ? LOCK : ''}${reached === 'halts' ? 'halts' : reached === 'lost' ? 'lost' : word}</i></li>`;
+    + `<b aria-hidden="true">${text(entry)}</b><i aria-hidden="true">${form === 'sealed' ? LOCK : ''}${reached === 'lost' ? 'lost' : word}</i></li>`;
 }
 
 /** Several entries as one cell. It is marked if any of them is lost or has the wrong form. */
