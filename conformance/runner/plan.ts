@@ -68,6 +68,15 @@ const rank = (level: Level): number => levels.options.indexOf(level);
 export const checkIds = ({ checks, scenarioChecks = [], invariantChecks = [] }: Judged): string[] =>
   [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id);
 
+/** Stands for a whole scenario in a selection. `SCENARIO/**` matches it, and a pattern for the checks does not. */
+export const wholeScenario = (id: string): string => `${id}/steps/all`;
+
+function byScenario(checks: readonly ScenarioCheck[]): Map<string, ScenarioCheck[]> {
+  const grouped = new Map<string, ScenarioCheck[]>();
+  for (const check of checks) grouped.set(check.scenario, [...grouped.get(check.scenario) ?? [], check]);
+  return grouped;
+}
+
 /**
  * The part of the library that a store must pass at a milestone. A scenario ends before its first step that needs a
  * later one. Invariants are watched only in the scenarios that stay whole.
@@ -77,12 +86,13 @@ export function libraryUpTo(library: Judged, milestone: Milestone, profile: Prof
   const fits = (stage: Stage | undefined): boolean => stage !== undefined && !isLater(stage, milestone);
   const stages = new Map(scenarios.map(({ scenario }) => [scenario.id, stagesOf(scenario, profile)]));
   const checks = scenarioChecks.filter(({ scenario, spec }) => fits(stages.get(scenario)?.checks.get(spec.check)));
+  const checksIn = byScenario(checks);
   const isDue = ({ format, clause }: Check): boolean => fits(stageOfVectors(format, clause));
   const isWhole = (id: string): boolean => fits(stages.get(id)?.steps.at(-1));
   const shortened = (loaded: LoadedScenario): LoadedScenario => {
     const { id, steps } = loaded.scenario;
     if (isWhole(id)) return loaded;
-    const own = checks.filter(({ scenario }) => scenario === id);
+    const own = checksIn.get(id) ?? [];
     const last = Math.max(0, ...own.map(({ spec }) => lastStepFor(loaded.scenario, spec)));
     return { ...loaded, scenario: { ...loaded.scenario, steps: steps.slice(0, last) } };
   };
@@ -97,8 +107,14 @@ export function libraryUpTo(library: Judged, milestone: Milestone, profile: Prof
   };
 }
 
-/** `crash`: the points that are asked for; `none`: no crash runs, and nothing that is judged of them. */
-export function planFor(library: Judged, hello: HelloReply, profile: Profile, selected: ReadonlySet<string>, crash = 'none'): Plan {
+/**
+ * @param crash the points that are asked for; `none`: no crash runs, and nothing that is judged of them
+ * @param implied unselected invariants to judge in the scenarios that the selection plays
+ */
+export function planFor(
+  library: Judged, hello: HelloReply, profile: Profile, selected: ReadonlySet<string>, crash = 'none',
+  implied: ReadonlySet<string> = new Set(),
+): Plan {
   const { scenarios = [], scenarioChecks = [] } = library;
   const invariantChecks = (library.invariantChecks ?? []).filter(({ crashes }) => !crashes || crash !== 'none');
   const rowOf = (of: 'both' | Profile, stage: Stage, missing: readonly string[] = []): Pick<PlannedCheck, 'row'> => {
@@ -125,7 +141,7 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
   });
 
   // Of a scenario without checks only the invariants and the crashes are judged.
-  const checked = new Set(scenarioChecks.map(({ scenario }) => scenario));
+  const checked = byScenario(scenarioChecks);
   const lackingOf = new Map(scenarios.map(({ scenario }) => [scenario.id, new Set<string>(checked.has(scenario.id) ? [] : lacks(hello, scenario.level, needsOf(scenario)))]));
   for (const { scenario, level, needs } of scenarioChecks) for (const each of lacks(hello, level, needs)) lackingOf.get(scenario)?.add(each);
   for (const { scenario } of scenarios) {
@@ -157,21 +173,31 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
       required: missing.length === 0 && demanded(check.profile), run: run(check.id, missing.length === 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
       ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1], scenario?.steps) && { kit: true }),
+      ...(check.needs.includes('race') && { race: true }), since: scenario?.since,
     };
   });
   const cannot = (check: InvariantCheck): string[] => [...lacks(hello, check.level, []), ...check.crashes ? unableToCrash(hello) : []];
   const watched = new Map(invariantChecks.map((check) => [check, cannot(check).length > 0 ? [] : check.scenarios.filter((id) => lackingOf.has(id) && lacking(id).length === 0)]));
+  const selectedIn = (scenario: string): ScenarioCheck[] =>
+    (checked.get(scenario) ?? []).filter((check) => selected.has(check.id) && !leftOut.has(check));
+  const forInvariants = new Set([...watched].flatMap(([{ id }, where]) => selected.has(id) ? where : []));
+  const isPlayed = (id: string): boolean =>
+    forInvariants.has(id) || (checked.has(id) ? selectedIn(id).length > 0 : selected.has(wholeScenario(id)));
+  const judgedIn = new Map([...watched].map(([check, where]) =>
+    [check, new Set(selected.has(check.id) || implied.has(check.id) ? where.filter(isPlayed) : [])]));
   const ofInvariants = [...watched].map(([check, where]): PlannedCheck => {
     const missing = where.length > 0 ? [] : cannot(check);
+    const cases = judgedIn.get(check)?.size ?? 0;
     return {
       id: check.id, clause: check.clause, kind: 'invariant', cases: where.length,
       required: where.length > 0 && demanded(check.profile), run: run(check.id, where.length > 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stageOfClause(check.clause)), ...(isKitClause(hello.kit, check.clause) && { kit: true }),
+      ...(implied.has(check.id) && cases > 0 && { run: 'sent', implied: true, cases }),
     };
   });
 
   const watchedIn = ({ scenario }: LoadedScenario, crashes: boolean): InvariantCheck[] =>
-    [...watched].filter(([check, where]) => check.crashes === crashes && selected.has(check.id) && where.includes(scenario.id)).map(([check]) => check);
+    invariantChecks.filter((check) => check.crashes === crashes && judgedIn.get(check)?.has(scenario.id));
 
   const playsCells = ofScenarios.some((check) => check.run === 'sent' && isCell(check.id));
   const batches = new Map<string, Item[]>();
@@ -199,25 +225,10 @@ export function planFor(library: Judged, hello: HelloReply, profile: Profile, se
     batches: [...batches].map(([name, items]) => ({ name, items })),
     scenarios: scenarios.filter(({ scenario }) => lacking(scenario.id).length === 0).map((loaded): ScenarioBatch => ({
       loaded,
-      checks: scenarioChecks.filter((check) => check.scenario === loaded.scenario.id && selected.has(check.id) && !leftOut.has(check)),
+      checks: selectedIn(loaded.scenario.id),
       invariants: watchedIn(loaded, false),
       ofCrashes: watchedIn(loaded, true),
     })).filter((batch) => batch.checks.length + batch.invariants.length + batch.ofCrashes.length > 0),
-  };
-}
-
-/** Adds the check of crashes to the scenarios that a selection crashes, so that a crash can still fail the run. */
-export function withCrashCheck(plan: Plan, { invariantChecks = [] }: Judged): Plan {
-  const check = invariantChecks.find(({ crashes }) => crashes);
-  const planned = plan.event.checks.find(({ id }) => id === check?.id);
-  if (check === undefined || planned?.run !== 'deselected' || !planned.required) return plan;
-  const crashed = plan.scenarios.filter(({ loaded }) => check.scenarios.includes(loaded.scenario.id));
-  if (crashed.length === 0) return plan;
-  const implied: PlannedCheck = { ...planned, run: 'sent', implied: true, cases: crashed.length };
-  return {
-    ...plan,
-    event: { ...plan.event, checks: plan.event.checks.map((one) => one === planned ? implied : one) },
-    scenarios: plan.scenarios.map((batch) => crashed.includes(batch) ? { ...batch, ofCrashes: [check] } : batch),
   };
 }
 

@@ -11,7 +11,7 @@ import { packageVersion } from '../../spec/common/package-root.js';
 import type { Milestone } from '../../spec/milestones.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
 import { isGuarded } from './report/baseline.js';
-import { REPORT_SCHEMA, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
+import { ADAPTER_CHECKS, REPORT_SCHEMA, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
 import { junitOf } from './report/junit.js';
 import { RunLog } from './report/log.js';
 import { reportPage, type Recording } from './report/page.js';
@@ -29,8 +29,7 @@ import { diagnose } from './diagnosis/diagnosis.js';
 import { PartWatch } from './design-parts.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
-import { selectIds } from './patterns.js';
-import { checkIds, libraryUpTo, planFor, withCrashCheck, type Judged, type Plan } from './plan.js';
+import { libraryUpTo, planFor, type Judged, type Plan } from './plan.js';
 import { SpawnError, type StartAdapter } from './process/process.js';
 import { recordingOf } from './scenarios/recording.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
@@ -40,6 +39,8 @@ import { Interrupted } from '../shared/processes.js';
 import { InOrder, runSideBySide, shares, weightOfGroup, weightOfScenario } from './side-by-side.js';
 import { planSyncChecks, syncVerdicts } from './process/sync-checks.js';
 import type { TracedSyncs } from './process/traced-syncs.js';
+import { impliedChecks, selectionOf, type Selection } from './selection.js';
+import { VerdictRule } from './verdict-rule.js';
 import { AdapterWorker, type Piece, type SessionsOf, type Work } from './worker.js';
 
 export interface RunOptions {
@@ -96,10 +97,9 @@ export interface RunOptions {
  * be written or the nodes have no place; Interrupted
  */
 export async function run(options: RunOptions): Promise<Report> {
-  const { library: whole, profile, seed, slow, out, crash = 'none' } = options;
-  const all = [...whole.checks, ...whole.scenarioChecks ?? [], ...whole.invariantChecks ?? []];
-  const selected = selectIds(checkIds(whole), options.run, options.skip, new Map(all.map(({ id, clause }) => [id, clause])));
-  const library = options.narrow?.(selected) ?? whole;
+  const { profile, seed, slow, out, crash = 'none' } = options;
+  const selection = selectionOf(options.library, options.run, options.skip);
+  const library = options.narrow?.(selection.selected) ?? options.library;
   if (crash !== 'all' && crash !== 'none') await throwUnlessDeclared(crash, options);
   const directories = Directories.below(options.data ?? null, out);
   try {
@@ -121,7 +121,7 @@ export async function run(options: RunOptions): Promise<Report> {
         ...(parts.startRefusals.size > 0 && { start_refusals: [...parts.startRefusals].sort() }),
         ...(parts.absent.length > 0 && { absent: parts.absent }),
       });
-    const judging = new Judging({ ...options, library }, session, selected, directories, log);
+    const judging = new Judging({ ...options, library }, session, selection, directories, log);
     const write = (): Report => {
       const tallied = tally(log.events);
       const report = reportOf(tallied);
@@ -216,7 +216,7 @@ const MOST_RECORDED = 100;
 
 class Judging {
   readonly #options: RunOptions;
-  readonly #selected: ReadonlySet<string>;
+  readonly #selection: Selection;
   readonly #directories: Directories;
   readonly #log: RunLog;
   readonly #session: Omit<SessionsOptions, 'onEvent'>;
@@ -236,9 +236,9 @@ class Judging {
   /** So many scenarios the crashes did not get to, or not through. */
   crashesLeft = 0;
 
-  constructor(options: RunOptions, session: Omit<SessionsOptions, 'onEvent'>, selected: ReadonlySet<string>, directories: Directories, log: RunLog) {
+  constructor(options: RunOptions, session: Omit<SessionsOptions, 'onEvent'>, selection: Selection, directories: Directories, log: RunLog) {
     this.#options = options;
-    this.#selected = selected;
+    this.#selection = selection;
     this.#directories = directories;
     this.#log = log;
     this.#session = session;
@@ -261,16 +261,19 @@ class Judging {
   async all(): Promise<boolean> {
     const { hello } = await this.#sessions.current();
     this.#log.add({ type: 'hello', declared: hello });
-    const { library, milestone, profile, crash } = this.#options;
+    const { library, milestone, profile, crash, baseline, brief } = this.#options;
     const judged = milestone === undefined ? library : libraryUpTo(library, milestone, profile);
-    const selection = planFor(judged, hello, profile, this.#selected, crash);
-    const plan = this.#options.run.length > 0 ? withCrashCheck(selection, judged) : selection;
+    // A list without a version was recorded when `--run` left the invariants out, so it may lack their failures.
+    const withInvariants = brief !== true && (baseline === undefined || baseline.version !== undefined);
+    const implied = impliedChecks(judged, this.#selection, withInvariants);
+    const plan = planFor(judged, hello, profile, this.#selection.selected, crash, implied);
     const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
     this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...syncs.checks], notes: [...syncs.notes, ...plan.event.notes] });
     this.#hello = hello;
 
-    const required = new Set(plan.event.checks.filter((check) => check.required).map(({ id }) => id));
-    const guarded = plan.event.checks.filter((check) => isGuarded(check, this.#options.baseline));
+    const checks = [...plan.event.checks, ...ADAPTER_CHECKS];
+    const required = new Set(checks.filter((check) => check.required).map(({ id }) => id));
+    const guarded = checks.filter((check) => isGuarded(check, baseline));
     this.#guarded = new Map(guarded.map((check) => [check.id, check]));
     this.#reasons = hello.reasons;
     const emit = (event: RunEvent): void => {
@@ -311,7 +314,14 @@ class Judging {
     const of = shares([...plan.batches.map(weightOfGroup), ...scenarios.map(weightOfScenario)], this.#options.jobs ?? 1);
     const order = new InOrder(emit);
     const syncs = this.#options.traced !== undefined;
-    const work: Work = { pieces, hello, syncs, directories: this.#directories, kek: this.#kek(), brief: this.#options.brief === true, record: this.#record };
+    const { library: { invariantChecks: invariants = [] }, profile, milestone, brief = false } = this.#options;
+    const rule = new VerdictRule({
+      profile, milestone, invariants, planned: plan.event.checks, selection: this.#selection,
+    });
+    const work: Work = {
+      pieces, hello, directories: this.#directories, kek: this.#kek(), brief, record: this.#record, syncs,
+      account: brief ? undefined : rule.account.bind(rule),
+    };
     this.#workers = Array.from({ length: Math.max(0, ...of) + 1 }, (_, at) => new AdapterWorker(work, Math.max(0, of.indexOf(at)), at === 0 ? this.#givenFirst : (onEvent, signal) => this.#sessionsOf(at + 1, onEvent, signal, hello), order.tell));
     return await runSideBySide({
       shares: of, workers: this.#workers, order,

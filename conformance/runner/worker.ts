@@ -9,7 +9,7 @@ import { runGroup } from './vectors/group.js';
 import { Ledger } from './vectors/ledger.js';
 import type { Asked, Batch, Item, ScenarioBatch } from './plan.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
-import { runScenario, type Recorder } from './scenarios/run.js';
+import { runScenario, type Recorder, type ScenarioContext } from './scenarios/run.js';
 import { Sessions, type SessionsOptions } from './process/sessions.js';
 import type { Telling, Worker } from './side-by-side.js';
 
@@ -25,6 +25,7 @@ export interface Work {
   readonly brief: boolean;
   readonly syncs: boolean;
   readonly record: Recorder;
+  readonly account: ScenarioContext['account'];
 }
 
 export class AdapterWorker implements Worker {
@@ -61,8 +62,9 @@ export class AdapterWorker implements Worker {
     const { sessions } = this;
     const common = { sessions, emit: this.#emit, probation: this.#probation };
     if ('group' in piece) return runGroup(piece.group, { ...common, ledger: this.#ledger });
-    const { directories, kek, brief, syncs, record } = this.#work;
-    return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, ledger: this.#scenarios });
+    const { directories, kek, brief, syncs, record, account } = this.#work;
+    const ledger = this.#scenarios;
+    return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, account, ledger });
   }
 
   async leave(at: number): Promise<void> {

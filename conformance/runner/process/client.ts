@@ -246,7 +246,9 @@ export class Client {
     this.#emit({ type: 'reply', process: this.number, id, ms, ...('malformed' in line ? { malformed: line.detail } : { reply: line.reply }) });
     if ('reply' in line && 'fault' in line.reply && pending.item !== undefined) {
       const { message, trace = this.#stderr.recent(this.#stderrOfRequest) } = line.reply.fault;
-      this.#emit({ type: 'fault', case: pending.item.case.id, exception: exceptionOf(message, trace, process.cwd()) });
+      const exception = exceptionOf(message, trace, process.cwd());
+      const { panic } = line.reply.fault;
+      this.#emit({ type: 'fault', case: pending.item.case.id, exception, ...(panic === true && { panic }) });
     }
     if (ms > this.limits.softMs) this.#emit({ type: 'slow', process: this.number, id, ms });
     this.#settle('malformed' in line ? { kind: 'malformed', detail: line.detail } : { kind: 'reply', reply: line.reply, outcome: line.outcome });

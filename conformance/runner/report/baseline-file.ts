@@ -15,7 +15,7 @@ import { InputError } from '../../../spec/common/errors.js';
 import { didYouMean } from '../../shared/nearest.js';
 import { readText } from '../../shared/read-text.js';
 import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './baseline.js';
-import { DEATHS_CHECK, failureKind, type KnownFailure } from './events.js';
+import { ADAPTER_CHECKS, failureKind, type KnownFailure } from './events.js';
 import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { printable } from '../../../spec/common/text.js';
 
@@ -35,7 +35,7 @@ export interface BaselineFile { readonly path: string; readonly lines: readonly 
 
 /** @throws InputError naming the line, what was expected and what came */
 export function parseBaseline(path: string, text: string, checks: readonly string[]): BaselineFile {
-  const ids = new Set([...checks, ...SYNCED_ROLES.keys(), DEATHS_CHECK]);
+  const ids = new Set([...checks, ...SYNCED_ROLES.keys(), ...ADAPTER_CHECKS.map(({ id }) => id)]);
   const at = new Map<string, { readonly fails: string; readonly number: number }>();
   const lines = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/).map((line, index): Line => {
     const [first, second = ''] = line.trim().toLowerCase().split(/\s+/);

@@ -5,7 +5,7 @@
  * An invariant is known case by case, so that a few harmless cases do not hide hundreds of others.
  */
 import { isReason } from '../../../spec/reasons.js';
-import { DEATHS_CHECK, DRAWN, type KnownFailure, type PlannedCheck } from './events.js';
+import { DRAWN, isAdapterCheck, type KnownFailure, type PlannedCheck } from './events.js';
 import type { Report } from './schema.js';
 import { isFailing, type Tally, type TalliedCase, type TalliedCheck } from './tally.js';
 import { count, printable } from '../../../spec/common/text.js';
@@ -30,7 +30,7 @@ export function howItFails({ cases }: TalliedCheck, declared: Readonly<Record<st
 export const wordsOf = (kinds: readonly string[], reasons: readonly string[]): string => [kinds, reasons].flatMap((words) => [...new Set(words)].sort()).join(' ');
 
 /** The checks that a list records by their failing cases. */
-export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.test(check) || check === DEATHS_CHECK;
+export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.test(check) || isAdapterCheck(check);
 
 /**
  * A case as a list names it: one word in lower case. A crash run goes by its scenario and first crash point, since the
@@ -79,14 +79,29 @@ export function isGuarded({ id, required, row }: PlannedCheck, list: KnownList):
   return required || (row === 'repairs' && (list?.repairs === 'all' || list?.repairs?.includes(id) === true));
 }
 
-/** The checks that passed when the list was recorded, and whose situation no longer arises. */
+/** Is a version before another? */
+export const isOlder = (version: string, other: string): boolean =>
+  version.localeCompare(other, 'en', { numeric: true }) < 0;
+
+/** The last version that recorded lists without naming itself. */
+const UNSTAMPED = '0.8.0';
+
+/** The version that added the scenario of a check, if the list is older. */
+const newSince = ({ since }: Partial<PlannedCheck>, list: KnownList): string | undefined =>
+  since !== undefined && isOlder(list?.version ?? UNSTAMPED, since) ? since : undefined;
+
+/** The checks that passed when the list was recorded, and whose situation no longer arises. A race need not occur. */
 export function noLongerRun({ run: { baseline, profile }, checks }: Tally): TalliedCheck[] {
   if (baseline?.not_run === undefined) return [];
   const listed = new Set([...baseline.not_run, ...baseline.known.map(({ check }) => check)]);
   const isCovered = (check: PlannedCheck): boolean =>
     check.row === 'repairs' && profile === 'proposal' ? isGuarded(check, baseline) : check.row !== undefined;
-  return checks.filter(({ check, verdict }) => verdict === 'not-run' && isCovered(check) && !listed.has(check.id));
+  return checks.filter(({ check, verdict }) => verdict === 'not-run' && isCovered(check) && !listed.has(check.id))
+    .filter(({ check }) => check.race !== true && newSince(check, baseline) === undefined);
 }
+
+const held = ({ cases }: TalliedCheck): boolean =>
+  cases.length > 0 && cases.every(({ verdict }) => verdict === 'passed');
 
 export const hasNews = (compared: Compared | undefined): boolean =>
   compared?.differing.some(({ is }) => is === 'new' || is === 'changed') === true;
@@ -103,14 +118,25 @@ export function comparedWith(tallied: Tally): Compared | undefined {
 
   const isWhole = end.stopped === null && checks.every(({ check }) => check.run !== 'deselected');
 
+  const byScenario = new Map(checks.map(({ check }) => [check.scenario, check]));
+  const sinceOf = (id: string): string | undefined => newSince(byScenario.get(id.replace(/@.*/, '')) ?? {}, baseline);
+  /** Marks a new failure if all its scenarios are newer than the list. */
+  const marked = (cases: readonly string[]): Pick<Differing, 'since'> => {
+    const versions = cases.map(sinceOf);
+    return versions.length === 0 || versions.includes(undefined) ? {} : { since: versions[0] };
+  };
   const differences = (check: string, each: TalliedCheck): Differing[] => {
     if (isKnown(each)) return [];
     const [before, now] = [known.get(check), howItFails(each, hello?.reasons ?? {})];
-    if (before === undefined) return [{ check, is: 'new', now }];
+    if (before === undefined) return [{ check, is: 'new', now, ...marked([...failingOf(each).keys()]) }];
     const unknown = unknownCases(each, before);
     if (unknown === null) return [{ check, is: 'changed', known: before.fails, now }];
-    const kinds = (['new', 'changed'] as const).filter((is) => unknown[is].length > 0);
-    return kinds.map((is) => ({ check, is, known: before.fails, now, cases: unknown[is] }));
+    const added = [...new Set(unknown.new.map(sinceOf))].map((since): Differing => {
+      const cases = unknown.new.filter((id) => sinceOf(id) === since);
+      return { check, is: 'new', known: before.fails, now, cases, ...marked(cases) };
+    });
+    if (unknown.changed.length === 0) return added;
+    return [...added, { check, is: 'changed', known: before.fails, now, cases: unknown.changed }];
   };
   const failing = [...guarded].filter(([, each]) => isFailing(each));
   const differing = new Map(failing.map(([check, each]) => [check, differences(check, each)]));
@@ -119,9 +145,13 @@ export function comparedWith(tallied: Tally): Compared | undefined {
   }
   return compareWith(baseline, differing, (one) => {
     const each = guarded.get(one.check);
-    const cases = each === undefined || each.verdict === 'deselected' ? [] : passingCases(each, one, tallied);
-    // A run has the check of deaths only if it fails. Only a whole run shows that none is left.
-    const passed = each?.verdict === 'passed' || (one.check === DEATHS_CHECK && each === undefined && isWhole);
+    // A race that did not occur this time is not repaired.
+    if (each?.check.race === true) return [];
+    const isJudged = each !== undefined && (each.verdict !== 'deselected' || each.cases.length > 0);
+    const cases = isJudged ? passingCases(each, one, tallied) : [];
+    // A run has a check of the adapter only if it fails. Only a whole run shows that no case is left.
+    const hasRace = one.cases?.some((listed) => byScenario.get(listed.case)?.race === true) === true;
+    const passed = each === undefined ? isAdapterCheck(one.check) && isWhole && !hasRace : isJudged && held(each);
     const tested = one.cases === undefined || each === undefined ? looked(one) && each?.check.implied !== true
       : cases.length === one.cases.length;
     return (passed && tested) || cases;
@@ -154,12 +184,26 @@ export function compareWith(
 }
 
 /** Does a check fail as the list says? Such a failure is no news. */
-export const knownBy = ({ run, hello }: Tally) => listedIn(run.baseline, hello?.reasons ?? {});
+export const knownBy = ({ run, hello, plan }: Tally) => listedIn(run.baseline, hello?.reasons ?? {}, plan?.checks);
 
-/** The same before the run has ended. @param reasons the store's own names of reasons, with the published ones */
-export function listedIn(list: KnownList, reasons: Readonly<Record<string, string>>): (check: TalliedCheck) => boolean {
+/**
+ * The same before the run has ended.
+ *
+ * One bug loses another round of the races in each run. So a listed race covers the same kind of failure in all races
+ * of its clause.
+ *
+ * @param reasons the store's own names of reasons, with the published ones
+ */
+export function listedIn(
+  list: KnownList, reasons: Readonly<Record<string, string>>, planned: readonly PlannedCheck[] = [],
+): (check: TalliedCheck) => boolean {
   const known = new Map((list?.known ?? []).map((one) => [one.check, one]));
+  const isKnownRace = ({ check, cases }: TalliedCheck): boolean => planned.some(({ id, race, clause }) => {
+    const fails = race === true && clause === check.clause ? known.get(id)?.fails : undefined;
+    return fails === '' || cases.some(({ failure }) => failure && fails?.split(' ').includes(failure.kind));
+  });
   return (each) => {
+    if (each.check.race === true && isKnownRace(each)) return true;
     const listed = known.get(each.check.id);
     if (listed === undefined) return false;
     const unknown = unknownCases(each, listed);
@@ -179,12 +223,20 @@ export function newsOf(tallied: Tally): TalliedCheck[] {
   });
 }
 
+/** For a run with new failures: they need not be regressions if the list is older than the suite. */
+export function ageSentence({ run: { baseline, suite } }: Tally): string {
+  const version = baseline?.version;
+  if (baseline === undefined || (version !== undefined && !isOlder(version, suite))) return '';
+  const age = version === undefined ? 'names no version of cutcheck' : `was recorded with cutcheck ${version}`;
+  return `Checks have changed in ${suite}, and the list ${age}. So a new failure need not be a regression.`;
+}
+
 /** What an older list does not guard. */
 export const listNotes = (tallied: Tally): string[] => [...caseNotes(tallied), ...repairNotes(tallied)];
 
 function repairNotes({ run: { baseline }, checks }: Tally): string[] {
   const unguarded = checks.filter(({ check, cases }) =>
-    check.row === 'repairs' && cases.length > 0 && !isGuarded(check, baseline));
+    check.row === 'repairs' && check.implied !== true && cases.length > 0 && !isGuarded(check, baseline));
   if (baseline === undefined || unguarded.length === 0) return [];
   return [`${baseline.file} does not cover the repairs, so the store can lose one unnoticed; `
     + 'the same command with --record adds them'];
@@ -210,7 +262,7 @@ function linesOf({ check, is, known, now, cases, since, message }: Differing): s
   if (message !== undefined) return [`${start}: ${printable(message, 200)}`];
   const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
   const how = is === 'new' ? ` (${now}${isNewCase})` : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
-  return cases?.map((id) => `${start} in ${printable(id, 200)}`) ?? [`${start}${how}`];
+  return cases?.map((id) => `${start} in ${printable(id, 200)}${isNewCase}`) ?? [`${start}${how}`];
 }
 
 const REMEDY: Readonly<Record<Differing['is'], string>> = {

@@ -71,6 +71,20 @@ const symptom = z.object({
 });
 export type Symptom = z.infer<typeof symptom>;
 
+export const excuse = z.enum(['profile', 'known', 'skip', 'run', 'milestone'])
+  .describe('The profile does not require it, it is a known failure, or this option leaves it out.');
+export type Excuse = z.infer<typeof excuse>;
+
+export const excused = z.object({
+  case: z.string(),
+  what: z.enum(['check', 'invariant', 'step']).describe('`step`: it ended the scenario early.'),
+  check: z.string().optional(),
+  excuse,
+  kind: failureKind,
+  got: z.string(),
+}).describe('It went wrong, and does not fail the run.');
+export type Excused = z.infer<typeof excused>;
+
 /** The rows of the verdict. */
 export const ROWS = ['base', ...MILESTONES, 'repairs'] as const;
 
@@ -86,10 +100,10 @@ const plannedCheck = z.object({
   row: z.enum(ROWS).optional()
     .describe('Where the verdict counts it. Absent: it is for another profile, a later milestone or several groups.'),
   implied: z.literal(true).optional()
-    .describe('`--crash` has added it to the selection. It is judged only in the selected scenarios.'),
+    .describe('`--run` does not name it. It is judged only in the scenarios that the selection plays.'),
   kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
   race: z.literal(true).optional().describe('Its scenario races, so it can pass although the store has the bug.'),
-  since: z.string().optional().describe('The version that added its scenario. Absent for the scenarios of a user.'),
+  since: z.string().optional().describe('The version that added its scenario.'),
 });
 export type PlannedCheck = z.infer<typeof plannedCheck>;
 
@@ -151,7 +165,8 @@ export const events = z.discriminatedUnion('type', [
     case: z.string().optional().describe('The process crashed, and this case ran last. That fails the run.'),
     exception: exception.optional().describe('With `case`: why it crashed.'),
   }),
-  z.object({ type: z.literal('fault'), case: z.string(), exception }).describe('The adapter answered `fault`.'),
+  z.object({ type: z.literal('fault'), case: z.string(), exception, panic: z.literal(true).optional() })
+    .describe('The adapter answered `fault`.'),
   z.object({ type: z.literal('failed-start'), process, detail: z.string() }),
   z.object({ type: z.literal('group-lost'), group: z.string(), detail: z.string() }),
   z.object({
@@ -159,6 +174,7 @@ export const events = z.discriminatedUnion('type', [
     stopped: z.string().optional().describe('The step that ended it early, and why.'),
     not_run: z.array(z.object({ check: z.string(), why: z.string() })).optional()
       .describe('The checks that it could not judge.'),
+    excused: z.array(excused).optional().describe('What went wrong in it, and has no verdict.'),
   }).describe('A scenario was run.'),
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),
@@ -192,8 +208,17 @@ export const DRAWN = 'explored/seed-';
 /** Stands in place of a clause where the suite can blame none, as for an exception. */
 export const NO_CLAUSE = 'protocol';
 
-/** Fails for each death of the adapter that no other required check reports. A run without one does not have it. */
+/** Fails for each death or panic of the adapter that no other required check reports. */
 export const DEATHS_CHECK = 'adapter/keeps-running';
+
+/** Fails for any other step that stops its scenario, has no excuse, and fails no required check. */
+export const STEPS_CHECK = 'adapter/finishes-scenarios';
+
+/** These checks cannot be selected, and a run has them only if they fail. */
+export const ADAPTER_CHECKS: readonly PlannedCheck[] = [DEATHS_CHECK, STEPS_CHECK]
+  .map((id) => ({ id, clause: NO_CLAUSE, kind: 'invariant', cases: 0, required: true, run: 'sent', row: 'base' }));
+
+export const isAdapterCheck = (check: string): boolean => ADAPTER_CHECKS.some(({ id }) => id === check);
 
 /** The check of what is on the disks. It has no verdict where no text could be searched for. */
 export const DISKS_CHECK = 'invariants/i15-nothing-readable';

@@ -5,14 +5,15 @@ import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, hasNews, listNotes, newsOf } from './baseline.js';
 import { causesOf, type Cause } from './causes.js';
-import { DEATHS_CHECK, DRAWN, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { excusedIn } from './excused.js';
 import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
 import { isMilestoneUntested, milestoneRows } from './milestones.js';
 import type { CauseReport, Report, Verdict } from './schema.js';
 import { surplusNote } from './symptoms.js';
-import { type Tally, type TalliedCheck } from './tally.js';
+import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
 export function reportOf(tallied: Tally): Report {
@@ -36,11 +37,13 @@ export function reportOf(tallied: Tally): Report {
   const isRepair = ({ check }: TalliedCheck): boolean => check.clause.startsWith('repair/');
   const chapter = (of: readonly TalliedCheck[]) => ({ passed: counted(of, 'passed'), run: counted(of, 'passed', 'failed', 'unsupported') });
   const partial = summary.deselected > 0 || (run.milestone ?? '6E-3') !== '6E-3' ? run.selection : null;
-  const byKit = checks.filter(({ check, cases }) => check.kit === true && cases.length > 0).map(({ check }) => check.id);
+  const byKit = checks.filter(({ check, cases }) => check.kit === true && check.run === 'sent' && cases.length > 0)
+    .map(({ check }) => check.id);
   const isUntested = isMilestoneUntested(tallied);
   const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary, isUntested);
   const notRun = checks.flatMap(({ check, why }) => why === undefined ? [] : [{ check: check.id, why }]);
   const baseline = comparedWith(tallied);
+  const excused = excusedIn(tallied);
 
   return {
     schema: run.schema,
@@ -85,6 +88,7 @@ export function reportOf(tallied: Tally): Report {
       ...(failure.step !== undefined && { step: failure.step }),
       again: again(run, check.id, id), ...replayed(run, check, id, kept.get(id)),
     }])),
+    ...(excused.length > 0 && { excused }),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
     notes: [...listNotes(tallied), ...searchNotes(tallied), ...syncNotes(tallied), ...end.crashes_left === undefined ? [] : [`the time for crashes was over before ${count(end.crashes_left, 'scenario')} had all crashes (--crash-time)`], ...plan?.notes ?? [], ...end.crashes_left === undefined && end.stopped === null ? neverReached(tallied) : [], ...(slowAnswers === 0 ? [] : [`${count(slowAnswers, 'answer')} took longer than ${2 * run.slow} s`]), ...explored],
@@ -138,11 +142,16 @@ function exceptionFields({ isExit, ...exception }: NonNullable<Cause['shown']['e
   return { name: isExit ? 'exit of the adapter' : 'error in the adapter', exception };
 }
 
-/** Some checks span the whole suite. An exception, or a crash that is not survived, also shows in its scenario alone. */
-function narrowestPattern(check: PlannedCheck, { id, exception }: Cause['shown'], { checks }: Tally): string {
-  if (check.kind !== 'invariant' || (exception === undefined && !check.id.startsWith('crashes/'))) return check.id;
+/** Some checks span the whole suite. Their failure also shows in its scenario alone. */
+function narrowestPattern(check: PlannedCheck, { id }: Cause['shown'], { checks, scenarios }: Tally): string {
+  if (check.kind !== 'invariant') return check.id;
   const [scenario = ''] = id.split('@');
-  if (checks.some((each) => each.check.scenario === scenario)) return `${scenario}/*`;
+  const own = checks.filter((each) => each.check.scenario === scenario);
+  if (own.length > 0 && (check.id === DEATHS_CHECK || isOfCrashes(check))) return `${scenario}/*`;
+  if (isOfCrashes(check) && id.includes('@')) return `${scenario}/**`;
+  // Without a required check, the scenario alone would end in `nothing-ran` once the store is repaired.
+  const isEnough = own.some((each) => each.check.required) || isAdapterCheck(check.id) || !check.required;
+  if (isEnough && scenarios.some((one) => one.scenario === scenario)) return `${scenario}/**`;
   const vectors = checks.find((each) => each.check.kind === undefined && each.cases.some((one) => one.id === id));
   return vectors?.check.id ?? check.id;
 }
@@ -187,8 +196,8 @@ const named = (member: string | undefined, value: string): string => member === 
 /** The command that runs one check again, or the history that failed it. */
 export function again({ again: { options, command }, selection }: EventOf<'run'>, check: string, id = ''): string {
   if (id.startsWith(DRAWN)) return shellWords(['cutcheck', 'explore', '--seed', id.slice(DRAWN.length), '--histories', '1', ...taken(options, ['--profile', '--slow']), ...(command === null ? [] : ['--', ...command])]);
-  // These two cannot be selected. A death may depend on all that ran before it.
-  const selected = SYNCED_ROLES.has(check) ? [] : check !== DEATHS_CHECK ? ['--run', check]
+  // These checks cannot be selected. A death may depend on all that ran before it.
+  const selected = SYNCED_ROLES.has(check) ? [] : !isAdapterCheck(check) ? ['--run', check]
     : [...selection.run.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
   return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
 }
@@ -248,7 +257,7 @@ function scenariosOf(required: readonly TalliedCheck[], run: Tally['scenarios'])
 /** Crash points at which no node died, although the run asked for all points. */
 function neverReached({ run: { crash }, hello, crashes, checks }: Tally): string[] {
   // A few selected scenarios need not reach every point.
-  if (checks.some(({ check }) => check.implied === true)) return [];
+  if (checks.some(({ check }) => check.implied === true && isOfCrashes(check))) return [];
   const reached = new Set(crashes.map(({ point }) => point));
   const never = crash === 'all' && crashes.length > 0 ? (hello?.crashPoints ?? []).map((point) => printable(point)).filter((point) => !reached.has(point)) : [];
   return never.length === 0 ? [] : [`never reached in a scenario that is crashable: ${never.join(', ')}`];

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { cellCounts, exception, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
+import { cellCounts, exception, excused, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
 
 export { events } from './events.js';
 
@@ -108,6 +108,7 @@ export const report = z.object({
   causes: z.array(cause).optional()
     .describe('The failures by cause, the most basic first. With a list of known failures, only new and changed ones.'),
   failures: z.array(reportFailure),
+  excused: z.array(excused).optional(),
   baseline: z.object({
     file: z.string(),
     differing: z.array(z.object({

@@ -1,7 +1,8 @@
 /** The summary of a run on the console: verdict, counts, gaps and warnings, in about ten lines. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import type { Palette } from '../../shared/print.js';
-import { comparedLines, hasNews, listNotes } from './baseline.js';
+import { ageSentence, comparedLines, hasNews, listNotes } from './baseline.js';
+import { excusedLines } from './excused.js';
 import { figureLines } from './figures.js';
 import { gapsOf } from './gaps.js';
 import { levelLimit } from './headline.js';
@@ -30,13 +31,17 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
   const sentences = tallied.plan === null ? [] : [
     ...countSentences(tallied), cellSentence(report), crashSentence(tallied, report), ...gapSentences(tallied, figures),
-    flawSentence(report), nextStep(tallied, report, causes),
+  ];
+  const advice = tallied.plan === null ? [] : [
+    flawSentence(report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
   return [
     (isGreen ? colors.green : colors.red)(verdictLine(tallied, { ...report, baseline })),
     ...tallied.run.selection.run.length > 0 ? [] : milestoneTable(report.milestones ?? []),
     ...sentences.flatMap((sentence) => wrap(sentence, COLUMNS)),
+    ...excusedLines(report.excused ?? [], tallied),
+    ...advice.flatMap((sentence) => wrap(sentence, COLUMNS)),
     ...baseline === undefined ? [] : comparedLines(baseline),
     ...figures && tallied.plan !== null ? ['', ...figureLines(tallied, report)] : [],
     ...warnings(tallied, report, options).map((note) => `note: ${note}`),

@@ -7,7 +7,7 @@
 import { withAbsentEpochs } from '../design-parts.js';
 import { isDeath } from '../process/deaths.js';
 import {
-  DEATHS_CHECK, DISKS_CHECK, NO_CLAUSE,
+  ADAPTER_CHECKS, DEATHS_CHECK, DISKS_CHECK,
   type EventOf, type Exception, type Failure, type PlannedCheck, type RunEvent,
 } from './events.js';
 import { SYNCED_ROLES } from '../process/sync-checks.js';
@@ -80,6 +80,10 @@ export function tally(events: readonly RunEvent[]): Tally {
   const planned = (plan?.checks ?? []).map((check): TalliedCheck => {
     const of = [...cases.get(check.id)?.values() ?? []]
       .map((one) => ({ ...one, failure: one.failure && withAbsentEpochs(one.failure, absent) }));
+    // An invariant that held in a few selected scenarios has not passed.
+    if (check.implied === true && !isOfCrashes(check) && of.every(({ verdict }) => verdict === 'passed')) {
+      return { check: { ...check, run: 'deselected' }, cases: of, verdict: 'deselected', exercised: false };
+    }
     if (check.id === DISKS_CHECK && check.run === 'sent' && of.length === 0) return { check: { ...check, required: false, lacks: [NOT_SEARCHED] }, cases: of, verdict: 'not-declared', exercised: false };
     const why = unjudged.get(check.id);
     if (why !== undefined && check.run === 'sent' && of.every(({ verdict }) => verdict === 'passed')) {
@@ -92,7 +96,13 @@ export function tally(events: readonly RunEvent[]): Tally {
     };
   });
   const all = <T extends RunEvent['type']>(type: T): EventOf<T>[] => events.filter((event): event is EventOf<T> => event.type === type);
-  const checks = [...planned, ...unreportedDeaths(all('breakdown'), planned)];
+  const ofAdapter = ADAPTER_CHECKS.flatMap((check): TalliedCheck[] => {
+    const unreported = check.id === DEATHS_CHECK ? unreportedDeaths(events, planned) : [];
+    const of = [...new Map([...unreported, ...cases.get(check.id) ?? []]).values()];
+    if (of.length === 0) return [];
+    return [{ check: { ...check, cases: of.length }, verdict: 'failed', cases: of, exercised: false }];
+  });
+  const checks = [...planned, ...ofAdapter];
   const diagnoses = new Map(all('diagnosis').map((diagnosis) => [diagnosis.case, diagnosis]));
   const [faults, exits] = [firstExceptions(all('fault')), firstExceptions(all('breakdown'))];
   return { faults, exits, run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
@@ -102,26 +112,34 @@ const firstExceptions = (events: readonly EventOf<'fault' | 'breakdown'>[]): Map
   new Map(events.toReversed().flatMap(({ case: id, exception }) =>
     id === undefined || exception === undefined ? [] : [[id.replace(ONCE_MORE, ''), exception]]));
 
-/** A death must fail the run even if the checks around it are not selected, not required, or have failed before. */
-function unreportedDeaths(breakdowns: readonly EventOf<'breakdown'>[], checks: readonly TalliedCheck[]): TalliedCheck[] {
-  const reported = new Set(checks.filter(({ check }) => check.required)
-    .flatMap(({ cases }) => cases.flatMap(({ id, failure }) => isDeath(failure?.kind ?? '') ? id : [])));
+/**
+ * By case, the deaths and panics that no required check reports. They fail the run wherever they happen: also in a
+ * vector, a crash run, a random history, or between two cases.
+ */
+function unreportedDeaths(events: readonly RunEvent[], checks: readonly TalliedCheck[]): Map<string, TalliedCase> {
+  const keyOf = (id: string, kind: string): string => `${id} ${isDeath(kind) ? 'death' : kind}`;
+  const reported = checks.filter(({ check }) => check.required).flatMap(({ cases }) => cases)
+    .flatMap(({ id, failure }) => failure === undefined ? [] : keyOf(id, failure.kind));
+  const skippedPanics = events.flatMap((event) => event.type === 'scenario' ? event.excused ?? [] : [])
+    .filter(({ what, kind, excuse }) => what === 'step' && kind === 'fault' && excuse === 'skip');
+  const accounted = new Set([...reported, ...skippedPanics.map((one) => keyOf(one.case, one.kind))]);
   const deaths = new Map<string, TalliedCase>();
-  for (const { case: blamed, kind, detail } of breakdowns) {
-    const id = blamed?.replace(ONCE_MORE, '');
-    if (id === undefined || reported.has(id)) continue;
-    const got = `the adapter ${detail}, during or after this case`;
-    deaths.set(id, { id, verdict: 'failed', failure: { kind, expected: 'an adapter that still works', got } });
-  }
-  const check: PlannedCheck = {
-    id: DEATHS_CHECK, clause: NO_CLAUSE, kind: 'invariant', cases: deaths.size, required: true, run: 'sent',
-    row: 'base',
+  const add = (blamed: string, kind: Failure['kind'], got: string): void => {
+    const id = blamed.replace(ONCE_MORE, '');
+    const failure = { kind, expected: 'an adapter that still works', got };
+    if (!accounted.has(keyOf(id, kind))) deaths.set(id, { id, verdict: 'failed', failure });
   };
-  return deaths.size === 0 ? [] : [{ check, verdict: 'failed', cases: [...deaths.values()], exercised: false }];
+  for (const event of events) {
+    if (event.type === 'fault' && event.panic === true) add(event.case, 'fault', event.exception.message);
+    if (event.type === 'breakdown' && event.case !== undefined) {
+      add(event.case, event.kind, `the adapter ${event.detail}, during or after this case`);
+    }
+  }
+  return deaths;
 }
 
 /** A check of crash runs. If a run asks for one crash point and no node passes it, the check has no case, and that is no failure. */
-const isOfCrashes = ({ kind, id }: PlannedCheck): boolean => kind === 'invariant' && id.startsWith('crashes/');
+export const isOfCrashes = ({ kind, id }: PlannedCheck): boolean => kind === 'invariant' && id.startsWith('crashes/');
 
 /** `maybe`: it is no failure that there is no case. */
 function verdictOf(check: PlannedCheck, cases: readonly TalliedCase[], maybe: boolean): CheckVerdict {

@@ -36,6 +36,8 @@ export interface Stop {
   readonly got: string;
   /** The name of what the step needs, and nothing has brought. */
   readonly lacks?: string;
+  /** The adapter has marked its fault as one that would end a real process. */
+  readonly panic?: true;
 }
 
 /** The result of a request. */
@@ -62,6 +64,9 @@ export interface NodesOptions {
   /** The moment, as of performance.now(), at which the scenario has had its time. */
   readonly until?: number;
 }
+
+export const panicOf = (reply: Reply): Pick<Stop, 'panic'> =>
+  'fault' in reply && reply.fault.panic === true ? { panic: true } : {};
 
 /** An outcome by its kind. */
 export const kindOf = (outcome: Outcome): OutcomeKind => Object.keys(outcome)[0] as OutcomeKind;
@@ -186,7 +191,8 @@ export class Nodes {
       if (kind === 'refused' || kind === 'halted' || (kind === 'unknown' && MAY_BE_UNKNOWN.has(op))) return { outcome: { [kind]: (reply as Readonly<Record<string, unknown>>)[kind] } as Outcome };
       const words = 'unsupported' in reply ? `"unsupported" (${reply.unsupported.what}), although the handshake declared it`
         : 'fault' in reply ? `"fault": ${reply.fault.message}` : `"${kind}", which ${op} cannot have`;
-      return { stop: { kind: kind === 'ok' ? 'malformed' : kind, got: printable(`the outcome ${words}`) } };
+      const got = printable(`the outcome ${words}`);
+      return { stop: { kind: kind === 'ok' ? 'malformed' : kind, got, ...panicOf(reply) } };
     }
     const read = operations[op].ok.safeParse(reply.ok);
     if (!read.success) return { stop: { kind: 'malformed', got: printable(`an answer that does not match the protocol: ok.${shapeProblem(read.error, reply.ok)}`) } };

@@ -76,6 +76,9 @@ export class Play {
   readonly #refusals = new Map<string, Outcome>();
   /** By the name of what a skipped step would have made, the first missing name that led to the skip. */
   readonly #skipped = new Map<string, string>();
+  /** By the name of a follower's append, its refusal, if that has no excuse. */
+  readonly #wrongRefusals = new Map<string, NonNullable<Played['stopped']>>();
+  #lastJudged: Followed | null = null;
 
   constructor(nodes: Nodes, expanded: ExpandedScenario, followed: readonly Followed[], options: PlayOptions = {}) {
     this.#cluster = new Cluster(nodes, expanded, options);
@@ -117,18 +120,20 @@ export class Play {
         const stop = await this.#take(followed, checks);
         this.nodes.at(null);
         if (stop === 'over') return this.#played(null, number);
-        if (stop !== null) stopped = { ...stop, step: number };
-        if (stopped !== null) this.#reachNone(checks, stopped);
+        if (stop !== null) stopped = { ...stop, step: number, node: step.on };
+        if (stopped !== null) this.#reachNone(followed, checks, stopped);
         onlooker?.behind(followed, this.#verdicts.judged, stop);
         if (stopped !== null && steps !== this.#followed) break;
-      } else this.#reachNone(checks, stopped);
+      } else this.#reachNone(followed, checks, stopped);
     }
     return this.#played(stopped, null);
   }
 
-  #reachNone(checks: readonly ScenarioCheckSpec[], stopped: NonNullable<Played['stopped']>): void {
+  #reachNone(at: Followed, checks: readonly ScenarioCheckSpec[], stopped: NonNullable<Played['stopped']>): void {
     for (const check of checks) {
-      if (!this.#verdicts.has(check.check)) this.#verdicts.add(check, this.#unreached(check, stopped));
+      // A check of several nodes has not passed until the last of them has answered.
+      const isIncomplete = at !== this.#lastJudged && this.#verdicts.judged.get(check.check) === null;
+      if (isIncomplete || !this.#verdicts.has(check.check)) this.#verdicts.add(check, this.#unreached(check, stopped));
     }
   }
 
@@ -170,6 +175,7 @@ export class Play {
     const { outcome } = done;
     const shown = recovery?.shown(outcome, followed, again) ?? outcome;
     if ('refused' in shown) for (const name of namesGivenBy(step)) this.#refusals.set(name, shown);
+    if ('refused' in shown && checks.length === 0) this.#noteRefusedEntry(followed, shown);
     const ofCall = refusalOfCall(shown);
     if (ofCall !== null && 'call' in step) this.#refusals.set(step.call, ofCall);
     if ('op' in step && step.op === 'open' && step.save !== undefined) this.#verdicts.noteStart(step.save, shown);
@@ -195,7 +201,7 @@ export class Play {
     const subject = refusedToStart ? missing : subjectOf(step);
     const refusal = subject === undefined || this.#exists(subject, step) ? undefined : this.#refusals.get(subject);
     if (refusal !== undefined) this.#judge(refusal, followed, checks);
-    else for (const { check } of checks) this.#verdicts.skip(check, this.#whyNotRun(missing));
+    else for (const check of checks) this.#miss(check, missing);
   }
 
   #skipRest(from: Followed, why: string): void {
@@ -204,10 +210,30 @@ export class Play {
     for (const { check } of checks) this.#verdicts.skip(check, why);
   }
 
-  #whyNotRun(missing: string): string {
+  /**
+   * A follower must store its leader's entries, unless it is halted or its disk fails. It also cannot replace an entry
+   * that it has wrongly applied, but then a check has already failed.
+   */
+  #noteRefusedEntry({ step, number }: Followed, outcome: Outcome): void {
+    if (!('op' in step) || (step.op !== 'append' && step.op !== 'replicate')) return;
+    const node = step.on;
+    const start = this.#followed
+      .findLast((one) => one.number < number && one.step.on === node && opOf(one.step) === 'open');
+    if (start === undefined || 'fails' in start.step) return;
+    if (this.#moments.some((one) => one.node === node && one.step >= start.number && 'halted' in one.outcome)) return;
+    const failures = [...this.#verdicts.judged.values()];
+    if (failures.some((failure) => failure?.step?.node === node && failure.answer?.result === 'ok')) return;
+    const got = `${node}.${step.op} returned ${outcomeText(outcome)} instead of ok`;
+    for (const name of namesGivenBy(step)) this.#wrongRefusals.set(name, { kind: 'setup', got, step: number, node });
+  }
+
+  /** A check whose situation did not arise is not run, unless a wrong refusal has prevented the situation. */
+  #miss(check: ScenarioCheckSpec, missing: string): void {
     const lacks = this.#skipped.get(missing) ?? missing;
+    const refusal = this.#wrongRefusals.get(lacks);
+    if (refusal !== undefined) return this.#verdicts.add(check, this.#unreached(check, refusal));
     const { got } = this.#whyItLacks({ kind: 'setup', got: `there is no "${lacks}"`, lacks });
-    return `its situation did not arise: ${got}`;
+    this.#verdicts.skip(check.check, `its situation did not arise: ${got}`);
   }
 
   /** What a step needs may be missing because the step that gives it was refused. */
@@ -245,10 +271,11 @@ export class Play {
     const { inconclusive } = remarks;
     const explanation = remarks.explanation && printable(remarks.explanation, 800);
     if (checks.length === 0) return;
+    this.#lastJudged = followed;
     const context: MatchContext = { expanded: this.#expanded, saved: this.#saved, reasons: this.#cluster.nodes.hello.reasons, ownWire: this.#cluster.nodes.hello.wire === 'own', names: this.#names(followed) };
     for (const check of checks) {
       if (check.if !== undefined && !this.#exists(check.if, step)) {
-        this.#verdicts.skip(check.check, this.#whyNotRun(check.if));
+        this.#miss(check, check.if);
         continue;
       }
       const mismatch = judgeExpected(check, outcome, context);
@@ -283,7 +310,7 @@ export class Play {
     const at = this.#followed.find(({ number }) => number === stopped.step)?.step;
     return {
       kind: stopped.kind, expected: printable(check.says), got: printable(stopped.got),
-      ...(at !== undefined && { step: { number: stopped.step, node: at.on, op: opOf(at) } }),
+      ...(at !== undefined && { step: { number: stopped.step, node: stopped.node ?? at.on, op: opOf(at) } }),
     };
   }
 }

@@ -52,7 +52,9 @@ export interface Played {
   /** The checks without a verdict, each with the cause: its situation did not arise, or its twin did not start. */
   readonly notRun?: ReadonlyMap<string, string>;
   /** What ended it early, and at which step. */
-  readonly stopped: (Stop & { readonly step: number }) | null;
+  readonly stopped: (Stop & { readonly step: number; readonly node?: string }) | null;
+  /** What went wrong at the `reset` after it. */
+  readonly failedReset?: Stop;
   /** The step behind which there is nothing more to see, since what it needs died with a node; null: it went to its end. */
   readonly over: number | null;
   /** So many indexes the logs of the nodes leave out before the first entry. */

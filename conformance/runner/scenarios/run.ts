@@ -7,7 +7,7 @@
  */
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
-import type { Failure, RunEvent } from '../report/events.js';
+import type { Excused, Failure, RunEvent } from '../report/events.js';
 import { ONCE_MORE } from '../report/transcripts.js';
 import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scenarios/expand.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
@@ -16,9 +16,9 @@ import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Directories } from './directories.js';
 import { chainExplanation } from '../invariants/chain.js';
-import { brokenInvariants } from '../invariants/index.js';
+import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../invariants/violation.js';
-import { Nodes, stopUnlessOk, type Disk, type Stop } from './nodes.js';
+import { Nodes, panicOf, stopUnlessOk, type Disk, type Stop } from './nodes.js';
 import type { Asked, ScenarioBatch } from '../plan.js';
 import type { Played } from './played.js';
 import { searchDisks } from '../invariants/plaintext.js';
@@ -38,9 +38,14 @@ export interface ScenarioContext {
   readonly emit: (event: RunEvent) => void;
   /** Keeps a failed case as it went. */
   readonly record?: Recorder;
+  /** Applies the rule of the verdict to a play. Absent: only the selected checks count. */
+  readonly account?: ((ready: Prepared, played: Played, verdicts: readonly ScenarioVerdict[]) => Account) | undefined;
   /** Carried from one to the next. */
   readonly probation: { on: boolean };
 }
+
+/** The verdicts of a play, and all else that went wrong in it. */
+export interface Account { readonly verdicts: readonly ScenarioVerdict[]; readonly excused: Excused[] }
 
 /** Told of each case in which something failed. It returns the events to add to the run. */
 export type Recorder = (id: string, scenario: Scenario, played: Played, verdicts: readonly ScenarioVerdict[]) => readonly RunEvent[];
@@ -93,11 +98,12 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
   const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
   const notRun = checksNotRun(ready, played);
+  const selected = verdictsOn(ready, played, orderDependent, stepwise);
+  const { verdicts, excused } = context.account?.(ready, played, selected) ?? { verdicts: selected, excused: [] };
   emit({
     type: 'scenario', scenario: scenario.id, disk, sync, ms: Math.round(performance.now() - begun),
-    ...stopped, ...(notRun.length > 0 && { not_run: notRun }),
+    ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
   });
-  const verdicts = verdictsOn(ready, played, orderDependent, stepwise);
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);
   }
@@ -111,13 +117,22 @@ export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: 
     return why === undefined ? [] : [{ check: id, why }];
   });
 
+const brokenByPlay = new WeakMap<Played, BrokenInvariants>();
+
+/** The broken invariants of a finished play, computed once. */
+export function brokenIn({ followed }: Pick<Prepared, 'followed'>, played: Played): BrokenInvariants {
+  const broken = brokenByPlay.get(played) ?? brokenInvariants(followed, played);
+  brokenByPlay.set(played, broken);
+  return broken;
+}
+
 const isAboutChain = (failure: Failure | null): boolean =>
   failure?.kind === 'answer' && failure.member === 'chain';
 
 /** Did a node report a wrong chain, in a process that still works? */
-export const hasWrongChain = ({ followed }: Prepared, played: Played): boolean => !brokeDown(played) && (
+export const hasWrongChain = (ready: Prepared, played: Played): boolean => !brokeDown(played) && (
   [...played.verdicts.values()].some(isAboutChain)
-  || [...brokenInvariants(followed, played).values()].some(({ about }) => about === 'chain'));
+  || [...brokenIn(ready, played).values()].some(({ about }) => about === 'chain'));
 
 /** The protocol returns one hash. To find the entry that makes it wrong, this applies the entries one at a time. */
 export async function playStepwise(
@@ -199,7 +214,8 @@ async function forget(sessions: Sessions, asked: Once['asked']): Promise<Stop | 
   if (answer.kind === 'breakdown') return { kind: answer.breakdown.kind, got: `the adapter ${answer.breakdown.detail}, at the reset after this scenario` };
   await sessions.close();
   if (answer.kind === 'reply' && answer.outcome === 'unsupported') return null;
-  return { kind: answer.kind === 'reply' ? 'fault' : 'malformed', got: `the reset after this scenario returned ${answer.kind === 'reply' ? `"${answer.outcome}"` : answer.kind}` };
+  if (answer.kind !== 'reply') return { kind: 'malformed', got: `the reset after this scenario returned ${answer.kind}` };
+  return { kind: 'fault', got: `the reset after this scenario returned "${answer.outcome}"`, ...panicOf(answer.reply) };
 }
 
 /** What broke behind a scenario is laid to the last of its selected checks that passed. */
@@ -208,7 +224,7 @@ function blamed(played: Played, stop: Stop, { batch, scenario }: Prepared): Play
   const verdicts = new Map(played.verdicts);
   const last = [...verdicts].findLast(([slug, failure]) => failure === null && selected.has(`${scenario.id}/${slug}`));
   if (last !== undefined) verdicts.set(last[0], { kind: stop.kind, expected: 'an adapter that still works', got: stop.got });
-  return { ...played, verdicts };
+  return { ...played, verdicts, failedReset: stop };
 }
 
 /**
@@ -234,7 +250,7 @@ export function verdictsOn(
     const told = isAboutChain(found) ? explained(found) : found;
     return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
   });
-  const broken = brokenInvariants(followed, played);
+  const broken = brokenIn({ followed }, played);
   const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
     const found = broken.get(invariant);
     const end = until?.[scenario.id];

@@ -1,0 +1,87 @@
+/** What went wrong in a run and does not fail it, each with its excuse. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { fitLine } from '../../shared/fit-line.js';
+import { isGuarded, newsOf } from './baseline.js';
+import { excuse as excuses, type Excuse, type Excused } from './events.js';
+import { shapeOf } from './symptoms.js';
+import { isFailing, type Tally } from './tally.js';
+import { wrap } from './wrap.js';
+
+const COLUMNS = 100;
+const SHOWN_ERRORS = 3;
+
+/** The failed verdicts that do not count, and what the rule of the verdict has excused. */
+export function excusedIn(tallied: Tally): Excused[] {
+  const news = new Set(newsOf(tallied).flatMap(({ cases }) => cases));
+  // A check without a row is for the other profile, and is expected to fail.
+  const failing = tallied.checks.filter((each) => isFailing(each) && each.check.row !== undefined);
+  const ofVerdicts = failing.flatMap(({ check, cases }) => cases.flatMap((one): Excused[] => {
+    if (one.failure === undefined || news.has(one)) return [];
+    const what = check.id.startsWith('invariants/') ? 'invariant' : 'check';
+    const excuse = isGuarded(check, tallied.run.baseline) ? 'known' : 'profile';
+    return [{ case: one.id, what, check: check.id, excuse, kind: one.failure.kind, got: one.failure.got }];
+  }));
+  // A list can cover a check that the profile does not require. A stop that fails it anew has no excuse.
+  const isNews = ({ what, case: id, kind }: Excused): boolean =>
+    what === 'step' && [...news].some((one) => one.id === id && one.failure?.kind === kind);
+  return [...ofVerdicts, ...tallied.scenarios.flatMap(({ excused = [] }) => excused.filter((one) => !isNews(one)))];
+}
+
+const WORDS: Readonly<Record<Excuse, string>> = {
+  profile: 'the profile', known: 'the list', skip: '--skip', run: '--run', milestone: '--milestone',
+};
+
+/** One line for all invariants, one sentence for checks and steps, and a line for each error of the adapter. */
+export function excusedLines(excused: readonly Excused[], tallied: Tally): string[] {
+  const invariants = byExcuse(excused.filter(({ what }) => what === 'invariant'), invariantNames);
+  // The comparison with the list counts the known failures.
+  const others = byExcuse(withoutRepeatedStops(excused).filter(({ excuse }) => excuse !== 'known'), counts);
+  return [
+    ...others === '' ? [] : wrap(`Excused ${others}.`, COLUMNS),
+    ...invariants === '' ? [] : [`Broken invariants, excused ${invariants}.`],
+    ...errorLines(excused, tallied),
+  ];
+}
+
+/** A stop that has failed a check is counted as that check. */
+function withoutRepeatedStops(excused: readonly Excused[]): Excused[] {
+  const cases = new Set(excused.filter(({ what }) => what === 'check').map((one) => one.case));
+  return excused.filter((one) => one.what !== 'step' || !cases.has(one.case));
+}
+
+function byExcuse(excused: readonly Excused[], describe: (some: readonly Excused[]) => string): string {
+  return excuses.options.flatMap((excuse) => {
+    const text = describe(excused.filter((one) => one.excuse === excuse));
+    return text === '' ? [] : `by ${WORDS[excuse]}: ${text}`;
+  }).join('; ');
+}
+
+function invariantNames(excused: readonly Excused[]): string {
+  const numbers = new Set(excused.flatMap(({ check = '' }) => /^invariants\/i(\d+)-/.exec(check)?.[1] ?? []));
+  return [...numbers].map(Number).sort((left, right) => left - right).map((number) => `I${number}`).join(' ');
+}
+
+function counts(excused: readonly Excused[]): string {
+  const checks = new Set(excused.filter(({ what }) => what === 'check').map(({ check }) => check)).size;
+  const stops = excused.filter(({ what }) => what === 'step').length;
+  return [
+    ...checks === 0 ? [] : [count(checks, 'failed check')],
+    ...stops === 0 ? [] : [`${count(stops, 'scenario')} that stopped early`],
+  ].join(', ');
+}
+
+/** An exception or a hang is a bug under any profile, so each is printed with its place. */
+function errorLines(excused: readonly Excused[], { faults }: Tally): string[] {
+  const errors = new Map<string, string[]>();
+  for (const { case: id, what, kind, got, excuse } of excused) {
+    const isError = what === 'step' ? kind !== 'setup' : kind === 'fault';
+    if (!isError || excuse === 'known') continue;
+    const { message = got, stack: [place] = [] } = (kind === 'fault' ? faults.get(id) : undefined) ?? {};
+    const heading = `Error in ${id}${place === undefined ? '' : ` at ${place}`}, excused by ${WORDS[excuse]}:`;
+    const signature = `${place ?? ''} ${shapeOf(message)}`;
+    if (!errors.has(signature)) errors.set(signature, [heading, fitLine('  ', message, '')]);
+  }
+  const hidden = errors.size - SHOWN_ERRORS;
+  const rest = hidden > 0 ? [`"excused" in report.json has ${count(hidden, 'more error')}.`] : [];
+  return [...[...errors.values()].slice(0, SHOWN_ERRORS).flat(), ...rest];
+}
