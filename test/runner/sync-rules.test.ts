@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
 import { systemCallsIn } from '../../conformance/runner/process/system-calls.js';
+import { WatchedRequests } from '../../conformance/runner/process/watched-requests.js';
 
 const callsIn = (lines: readonly string[]) => systemCallsIn(lines.map((line) => `7 1.5 ${line}`).join('\n'));
 const judged = (lines: readonly string[], files = 'keys/ring') =>
@@ -65,4 +66,28 @@ test('a rename is read although its directory is removed while the path is resol
     Object.assign(fs, { realpathSync });
     syncBuiltinESMExports();
   }
+});
+
+test('a path may have accents, quotes and angle brackets', (t) => {
+  t.like(callsIn([String.raw`fsync(3</donn\303\251es/\76>) = 0`]), [{ path: '/données/>' }]);
+  t.like(callsIn([String.raw`rename("/\303\251/\"a", "/\303\251/\\b") = 0`]), [{ oldPath: '/é/"a', path: '/é/\\b' }]);
+});
+
+test('an entry that is acknowledged before any write fails, unless strace may have missed the write', (t) => {
+  const request = { op: 'append', directory: '/n1', calls: [], addsEntries: true, written: new Set(['/n1/log/1']) };
+  const judge = (changes = {}) => SYNC_RULES.log.judge({ ...request, ...changes }, 'log/*');
+  t.deepEqual(judge(), ['append was answered before its entry was written to the log (log/1)']);
+  t.is(judge({ addsEntries: false }), null);
+  t.is(judge({ written: new Set(['/n1/state']) }), null);
+  t.is(judge({ calls: callsIn(['msync(0x7f00, 4096, MS_SYNC) = 0']) }), null);
+  t.is(judge({ calls: callsIn(['io_uring_enter(5<anon_inode:[io_uring]>, 2, 2, 1, NULL, 0) = 2']) }), null);
+});
+
+test('an append must write only if the log cannot have had its entries', (t) => {
+  const requests = new WatchedRequests();
+  const send = (op: string, args = {}) => requests.take(JSON.stringify({ op, node: 'n1', args }))?.addsEntries;
+  const append = (index: string) => send('append', { entries: [{ index }] });
+  send('open', { disk: 'dir', directory: '/no-such-directory', sync: true });
+  t.deepEqual(['1', '1', '2'].map(append), [true, false, true]);
+  t.deepEqual([send('role', { is: 'leader' }), send('admit'), append('3')], [true, true, false]);
 });

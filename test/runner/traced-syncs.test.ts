@@ -8,6 +8,7 @@ import { run } from '../../conformance/runner/run.js';
 import { TracedSyncs } from '../../conformance/runner/process/traced-syncs.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { withStrace } from '../support/strace.js';
+import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
 
 const adapter = join(packageRoot(), 'dist/test/support/unsynced-adapter.js');
 const canTrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
@@ -48,7 +49,7 @@ for (const [what, path, message] of [
   });
 }
 
-(canTrace ? test.serial : test.serial.skip)('the clock of this process may have left that of the system, which was set: nobody is accused for it', async (t) => {
+withStrace('the clock of this process may have left that of the system, which was set: nobody is accused for it', async (t) => {
   const { now } = performance;
   try {
     for (const drift of [-20, 20]) {
@@ -60,4 +61,20 @@ for (const [what, path, message] of [
   } finally {
     performance.now = now;
   }
+});
+
+withStrace('every operation with a rule fails without its fsyncs, and passes with them', async (t) => {
+  async function accusedOperations(...flags: string[]) {
+    const traced = new TracedSyncs();
+    t.teardown(() => traced.end());
+    await run({
+      command: [process.execPath, adapter, ...flags], library: loadSuite(), profile: 'repaired', skip: [], out: null,
+      run: ['snapshot/learner-with-keys/**', 'compaction/**', 'snapshot/keys-from-the-leader/**'],
+      seed: '5eed', slow: 10, traced,
+    });
+    return [traced.seen('log/**', 'log'), traced.seen('encryption/keys.json', 'sidecar')]
+      .map(({ early }) => [...new Set(early.map((words) => words.split(' ')[0]))].sort());
+  }
+  t.deepEqual(await accusedOperations(), Object.values(SYNC_RULES).map(({ operations }) => operations.toSorted()));
+  t.deepEqual(await accusedOperations('--sync'), [[], []]);
 });

@@ -84,8 +84,6 @@ function judgeSidecar({ op, directory, calls }: TracedRequest, files: string): s
 
 export const SYNC_RULES = {
   log: { operations: ['append', 'admit', 'role'], judge: judgeLog },
-  sidecar: {
-    operations: ['open', 'apply', 'role', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar,
-  },
+  sidecar: { operations: ['open', 'apply', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar },
 } satisfies Record<string, SyncRule>;
 export type SyncedRole = keyof typeof SYNC_RULES;
