@@ -6,7 +6,7 @@ import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { explore, type Explored, type Kind } from '../runner/explore/explore.js';
 import { FOLDER } from '../runner/explore/drawn.js';
-import { counts, kindText, placeOf, reachedText } from '../runner/explore/told.js';
+import { kindText, placeOf, reachedText } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
@@ -40,7 +40,7 @@ Under the profile safety, a history is a random schedule, and nothing is compare
 of "cutcheck run". Counterexamples are stored in DIR/safety.
 
 Exit codes:
-  0    nothing was found, or only what another design explains
+  0    no failure; under the profile proposal, a store may also give the repaired answer
   1    the adapter differs from the reference, or violates an invariant
   2    usage or input error
   4    the adapter could not be driven
@@ -123,7 +123,7 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   }
   const { kinds, hello: { implementation: { name, version } } } = explored;
   print(kinds);
-  const failures = kinds.filter(counts).length;
+  const failures = kinds.filter(({ isExcused }) => !isExcused).length;
   printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'no failure found' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;
 }

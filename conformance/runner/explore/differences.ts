@@ -10,6 +10,7 @@ import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './m
 import { NodePast } from './node-past.js';
 import type { Told } from './player.js';
 import { KEYS } from './story.js';
+import { isRepairedAnswer } from './repaired-answers.js';
 
 /** Where one differs from the other. */
 export interface Difference {
@@ -39,6 +40,10 @@ export interface Difference {
   readonly epoch?: number;
   /** Under `repaired`, the reference's gate is closed for users. */
   readonly inRepairedBarrier?: boolean;
+  /** Under `proposal`, the store answers as the repaired design does in this situation. */
+  readonly repaired?: boolean;
+  /** The node's own rotation has written its registry row under the active raft key, with its epoch. */
+  readonly hasRotationRow?: boolean;
   /** Of a call of the service. */
   readonly rpc?: string;
   /** The members that lead to it; none: the outcome is another one. */
@@ -109,12 +114,24 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         ...isBootstrap && repeatedBootstrap(one.latest),
         epoch: there.latest?.epochs?.raft ?? one.latest?.epochs?.raft ?? 0,
         inRepairedBarrier: due.hello.profile === 'repaired' && one.latest?.gate?.users === 'closed',
+        hasRotationRow: past.hasRotationRow,
       };
+      // For an admin call, the reference first registers again. The store may append the call's own entry at once.
+      if (past.hasRotationRow && appendsRegistration(one) && 'ok' in there.answer && !appendsRegistration(there)) {
+        yield { ...place, ...context, of: 'answer', path: ['registration'], expected: true, got: false };
+      }
+      const isRepaired = (found: Found): boolean => due.hello.profile === 'proposal' && isRepairedAnswer({
+        field: found.path.join('.'), got: found.got, refusal: refusalIn(there), state: there.latest,
+        cutoverEntry: past.cutoverEntry,
+        beginsCutover: (op === 'cutover.begin' && 'ok' in one.answer) || found.expected === 'cuts-over',
+      });
       for (const found of outcomes(one.answer, there.answer, ownWire)) {
-        yield { ...place, ...afterCutover, ...sidecarAhead, ...context, of: 'answer', ...found };
+        yield { ...place, ...afterCutover, ...sidecarAhead, ...context, of: 'answer', ...found, repaired: isRepaired(found) };
       }
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
-      for (const found of differing(one.state, there.state)) yield { ...place, of: 'state', kind: 'ok', ...found };
+      for (const found of differing(one.state, there.state)) {
+        yield { ...place, of: 'state', kind: 'ok', ...found, repaired: isRepaired(found) };
+      }
     }
     const [more] = mine.length === 0 ? other : [];
     if (more !== undefined && 'ok' in more.moment.outcome) yield { step: number, on, op: more.moment.op, of: 'answer', kind: 'refused', pending: false, path: [], expected: LEFT_OUT, got: more.answer };
@@ -173,6 +190,12 @@ const raftEpochOf = ({ moment }: Heard): number => moment.states.at(-1)?.epochs?
 const okIn = ({ answer }: Heard): Members => (answer['ok'] ?? {}) as Members;
 const findsIncapable = (one: Heard): boolean => isDeepStrictEqual(okIn(one)['reasons'], ['member-not-capable']);
 const isAnswered = (one: Heard): boolean => okIn(one)['answer'] !== undefined || ['answer', 'forward'].includes(String(okIn(one)['is']));
+const refusalIn = (one: Heard): readonly string[] =>
+  (((one.answer['refused'] ?? okIn(one)) as Members)['reasons'] ?? []) as readonly string[];
+
+const REGISTRATION_TAG = '03';
+const appendsRegistration = ({ moment: { op, outcome, log } }: Heard): boolean =>
+  op === 'admit' && 'ok' in outcome && log?.at(-1)?.plain?.startsWith(REGISTRATION_TAG) === true;
 
 const CHANGES_KEYS: ReadonlySet<string> = new Set(['bootstrap', 'rotation', 'storage-cutover']);
 

@@ -12,7 +12,7 @@ import { baseCommand, servedInProcess } from '../process/bundled.js';
 import type { RunEvent } from '../report/events.js';
 import { Able } from './able.js';
 import { wordsOf } from './differences.js';
-import { findingOf, type Finding } from './findings.js';
+import { findingOf, sharesAnswer, type Finding } from './findings.js';
 import { Player } from './player.js';
 import { addReached, nothingReached, type Reached } from './reached.js';
 import { shorten, type Shown } from './shorten.js';
@@ -50,6 +50,8 @@ export interface Kind {
   readonly steps: number;
   /** A composition of the reference that answers as the adapter does; null: none does, or an invariant breaks. */
   readonly as: Composition | null;
+  /** Under `proposal`, a store may answer as another composition does. `repaired` exists to rule those out. */
+  readonly isExcused: boolean;
   /** The name and the text of the scenario. */
   readonly name: string;
   readonly scenario: string;
@@ -79,7 +81,8 @@ function kindOf({ due, finding }: Shown, seeds: readonly number[], as: Compositi
   const [seed = 0] = seeds;
   const name = `seed-${seed}`;
   const scenario = written(name, titleOf(finding, seed), due, finding);
-  return { finding, seeds, steps: due.history.steps.length, as, name, scenario };
+  const isExcused = as !== null && due.hello.profile === 'proposal';
+  return { finding, seeds, steps: due.history.steps.length, as, isExcused, name, scenario };
 }
 
 const explained = async ({ due, finding }: Shown, tested: Player): Promise<Shown> =>
@@ -108,13 +111,15 @@ async function withPlayers<Of>({ command, start, profile, slow, signal, onEvent 
   const tested = new Player({ command, profile, seed: SEED, slow, ...start !== undefined && { start }, ...signal !== undefined && { signal }, ...onEvent && { onEvent } });
   const compositions = new Map<Composition, Player>([[own, composed(own)]]);
   const reference = compositions.get(own) as Player;
-  const sameAs = async ({ due }: Shown): Promise<Composition | null> => {
+  const sameAs = async ({ due, finding }: Shown): Promise<Composition | null> => {
     const came = await tested.play(due.history);
     for (const name of (Object.keys(COMPOSITIONS) as Composition[]).filter((one) => one !== own)) {
       const other = compositions.get(name) ?? composed(name);
       compositions.set(name, other);
       const told = await other.play(due.history);
       if (told.played.stopped === null && findingOf(told, came) === null) return name;
+      // A store with only some of the repairs differs from `repaired` elsewhere, so the one answer decides.
+      if (name === 'repaired' && sharesAnswer(due, told, came, finding.difference)) return name;
     }
     return null;
   };

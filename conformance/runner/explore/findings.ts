@@ -1,4 +1,5 @@
 /** What was found in a history: where a store breaks an invariant that the reference keeps, or else where it first differs from the reference. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Broken } from '../invariants/violation.js';
 import { brokeDown } from '../scenarios/run.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
@@ -19,6 +20,17 @@ export function findingOf(due: Told, came: Told): Finding | null {
   const [broken] = [...came.broken].filter(([invariant, { op, step }]) => !due.broken.has(invariant) && !(op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true))).sort(([, one], [, other]) => one.step - other.step);
   if (broken !== undefined) return { kind: `breaks ${broken[0]}`, breaks: { invariant: broken[0], ...broken[1] }, difference };
   return difference === null ? null : { kind: kindOf(difference), breaks: null, difference };
+}
+
+/** Whether `other` departs from `due` in the same way as the store, and has answered like the store up to there. */
+export function sharesAnswer(due: Told, other: Told, came: Told, difference: Difference | null): boolean {
+  if (difference === null) return false;
+  const placeOf = ({ step, on, op, of, path, got }: Difference): unknown => ({ step, on, op, of, path, got });
+  const departsAlike = [...differences(due, other)].some((one) => isDeepStrictEqual(placeOf(one), placeOf(difference)));
+  // After another answer to an earlier step, it is in another state, and would agree only by chance.
+  const answersAlike = [...differences(other, came)]
+    .every((one) => one.step > difference.step || one.of === 'state' || isFree(one));
+  return departsAlike && answersAlike;
 }
 
 function firstDifference(due: Told, came: Told): Difference | null {

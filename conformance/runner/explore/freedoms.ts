@@ -86,6 +86,13 @@ export const FREEDOMS: readonly Freedom[] = [
   },
   // Later registrations name another epoch.
   { clause: 'repair/fresh-epoch', parts: true, holds: ({ raised }) => raised === true },
+  {
+    clause: 'repair/fresh-epoch', parts: true,
+    holds: ({ hasRotationRow, path, expected, got }) => hasRotationRow === true
+      && (path.join() === 'registration' || (names(expected, 'writer-not-registered') && okOf(got) !== undefined)),
+  },
+  // repaired-answers.ts has the cases.
+  { clause: 'repair/gate', parts: true, holds: ({ repaired }) => repaired === true },
   { clause: 'base/halted-replica', holds: eitherOf('replica-halted', 'not-leader') },
 ];
 

@@ -1,18 +1,59 @@
 /** What a node of the reference has gone through in a history, where that decides whether a difference is allowed. */
 import type { Moment } from '../scenarios/played.js';
+import { fullNodeId } from '../../suite/oracle/keys.js';
+import { keyChange } from '../../suite/oracle/read.js';
+
+/** `pending`: the log has an unapplied cutover entry. `just-applied`: the last operation has applied one. */
+export type CutoverEntry = 'pending' | 'just-applied' | 'none';
 
 export class NodePast {
   #termsLed = 0;
   #sidecarIndex: string | undefined;
   #isSidecarAhead = false;
+  /** The keys of the rotations that it has appended since its start. */
+  readonly #ownRotations = new Set<number>();
+  #hasRotationRow = false;
+  #applied = 0n;
+  #cutoverEntry: CutoverEntry = 'none';
 
-  take({ op, outcome, states }: Moment): void {
+  take(moment: Moment): void {
+    this.#followRotations(moment);
+    this.#followCutoverEntry(moment);
+    const { op, outcome, states } = moment;
     const state = states.at(-1);
     if (op === 'open') this.#termsLed = 0;
     if (op === 'role' && 'ok' in outcome && state?.role?.is === 'leader') this.#termsLed += 1;
     if (state === undefined || state.sidecar?.index === this.#sidecarIndex) return;
     this.#sidecarIndex = state.sidecar?.index;
     this.#isSidecarAhead = op !== 'apply';
+  }
+
+  #followRotations({ node, op, outcome, log, states }: Moment): void {
+    if (op === 'open') this.#ownRotations.clear();
+    const change = op === 'admit' && 'ok' in outcome ? keyChange(Buffer.from(log?.at(-1)?.plain ?? '', 'hex')) : null;
+    if (change?.does === 'rotation') this.#ownRotations.add(change.key);
+    const state = states.at(-1);
+    if (state === undefined) return;
+    const key = state.keys?.find(({ purpose, active }) => purpose === 'raft' && active)?.id ?? 0;
+    this.#hasRotationRow = this.#ownRotations.has(key) && (state.registry ?? []).some((row) =>
+      row.dek_id === key && row.last_seen === state.epochs?.raft && row.full_node_id === `${fullNodeId(node)}`);
+  }
+
+  #followCutoverEntry({ op, log, states }: Moment): void {
+    const before = this.#applied;
+    this.#applied = BigInt(states.at(-1)?.applied ?? before);
+    const index = log?.findLast(({ form }) => form === 'cutover')?.index ?? 0n;
+    if (index > this.#applied) this.#cutoverEntry = 'pending';
+    else this.#cutoverEntry = op === 'apply' && index > before ? 'just-applied' : 'none';
+  }
+
+  /** This run has rotated to the active raft key, and its registry row under that key has its epoch. */
+  get hasRotationRow(): boolean {
+    return this.#hasRotationRow;
+  }
+
+  get cutoverEntry(): CutoverEntry {
+    return this.#cutoverEntry;
   }
 
   /** It has led more than one term since its start. */

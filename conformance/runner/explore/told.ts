@@ -7,9 +7,6 @@ import { clauseOf } from './clauses.js';
 import { wordsOf, type Difference } from './differences.js';
 import type { Explored, Kind } from './explore.js';
 
-/** It speaks against the store: nothing explains it. */
-export const counts = ({ as }: Pick<Kind, 'as'>): boolean => as === null;
-
 export const reachedText = ({ histories, reached }: Pick<Explored, 'histories' | 'reached'>): string => {
   const { steps, cutovers, rotations, installs, starts, leaders } = reached;
   return `${count(histories, 'history', 'histories')} with ${count(steps, 'step')}: ${cutovers} with a cutover, ${count(rotations, 'rotation')}, ${count(installs, 'installed snapshot')}, ${count(starts, 'start')}`
@@ -20,7 +17,7 @@ export const reachedText = ({ histories, reached }: Pick<Explored, 'histories' |
 export const placeOf = (difference: Difference): string => `${wordsOf(difference)}   ${clauseOf(difference)}`;
 
 /** One kind of finding; `file`: where its scenario is. */
-export function kindText({ finding: { breaks, difference }, seeds, steps, as }: Kind, histories: number, file: string, replay: string): string {
+export function kindText({ finding: { breaks, difference }, seeds, steps, as, isExcused }: Kind, histories: number, file: string, replay: string): string {
   const lines: string[] = [];
   if (breaks !== null) {
     const { invariant, node, op, expected, got } = breaks;
@@ -28,7 +25,7 @@ export function kindText({ finding: { breaks, difference }, seeds, steps, as }: 
   } else if (difference !== null) {
     const { expected, got } = difference;
     lines.push(
-      `${as === null ? 'DIFFERS' : 'OTHER DESIGN'} ${placeOf(difference)}`,
+      `${isExcused ? 'OTHER DESIGN' : 'DIFFERS'} ${placeOf(difference)}`,
       as === null ? '     differs from the reference' : `     answers as the reference does in the composition "${as}": ${COMPOSITIONS[as]}`,
       `       expected ${printable(show(expected))}`, `       got      ${printable(show(got))}`,
     );
