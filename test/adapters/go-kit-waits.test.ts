@@ -1,11 +1,13 @@
 /** The Go kit waits for a store, reports its panics, and marks what it decides itself. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
-import { buildGoStore, withGo, type Edit } from '../support/go-store.js';
+import { buildGoStore, GO_STORE, withGo, type Edit } from '../support/go-store.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-waits-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -59,4 +61,21 @@ withGo('a panic in the cutover is a fault with its location', async (t) => {
   const { failures } = await judge(store, ['barrier/six-steps/*'], '--out', 'panic');
   t.regex(failures[0]?.got ?? '', /panic: boom/);
   t.regex(readFileSync(join(home, 'panic/events.ndjson'), 'utf8'), /6e2_barrier\.go:\d+/);
+  t.regex(readFileSync(join(home, 'panic/events.ndjson'), 'utf8'), /"panic":true/);
+});
+
+withGo('the barrier pauses through its context alone', async (t) => {
+  const store = buildGoStore(home, [
+    before(BLOCK, 'reached = func(c context.Context, phase string) {'
+      + ' if c == l.ctx { c = ctx }; n.unlocked(func() { cutcheck.Reached(c, phase) }) }'),
+  ]);
+  t.is((await judge(store, ['barrier/six-steps/*'])).verdict, 'conformant');
+});
+
+withGo('the unit tests of the kit pass', (t) => {
+  const cwd = join(home, 'unit');
+  cpSync(join(GO_STORE, '../go-kit'), cwd, { recursive: true });
+  cpSync(join(packageRoot(), 'test/adapters/go-kit/unit'), cwd, { recursive: true });
+  const { status, stdout, stderr } = spawnSync('go', ['test', '.'], { cwd, encoding: 'utf8' });
+  t.is(status, 0, stdout + stderr);
 });

@@ -85,7 +85,7 @@ export const MISTAKES = {
 } as const satisfies Readonly<Record<number, Mistake>>;
 
 /** Builds the store with these edits into a new folder below `home`, and returns the path of the program. */
-export function buildGoStore(home: string, edits: readonly Edit[] = []): string {
+export function buildGoStore(home: string, edits: readonly Edit[] = [], flags: readonly string[] = []): string {
   const folder = mkdtempSync(join(home, 'go-store-'));
   const replaced: Record<string, string> = {};
   for (const [file, right, wrong] of edits) {
@@ -98,6 +98,6 @@ export function buildGoStore(home: string, edits: readonly Edit[] = []): string 
   const overlay = join(folder, 'overlay.json');
   writeFileSync(overlay, JSON.stringify({ Replace: replaced }));
   const program = join(folder, 'adapter');
-  execFileSync('go', ['build', '-overlay', overlay, '-o', program, '.'], { cwd: GO_STORE, env: GO_ENV });
+  execFileSync('go', ['build', ...flags, '-overlay', overlay, '-o', program, '.'], { cwd: GO_STORE, env: GO_ENV });
   return program;
 }

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { formats } from '../../../conformance/protocol/formats/index.js';
 import { publishedSchemas } from '../../../conformance/cli/json-schema.js';
-import { vectorClass } from '../../../conformance/protocol/formats/format.js';
+import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { sorting } from '../../../conformance/suite/vectors/sort/index.js';
 import { wrapped, type Node } from './type-text.js';
 
@@ -112,9 +112,9 @@ class GoTypes {
   #type(owner: string, name: string, node: Node): string {
     if (node.$ref !== undefined) return KNOWN[nameOf(node.$ref)] ?? nameOf(node.$ref);
     if (node.type === 'array') return `[]${this.#type(owner, name.replace(/s$/, ''), node.items ?? {})}`;
+    if (node.type === 'boolean') return 'bool';
     if (node.type === 'string' || node.enum !== undefined || node.const !== undefined) return 'string';
     if (node.type === 'integer') return 'int64';
-    if (node.type === 'boolean') return 'bool';
     const variants = node.anyOf ?? node.oneOf ?? [];
     if (node.properties !== undefined || (variants.length > 0 && variants.every(({ properties }) => properties !== undefined))) {
       const inner = owner.replace(/(Args|Reply)$/, '') + exported(name);
@@ -167,22 +167,19 @@ ${messageTypes().text()}
 /** The outputs of a group: those that a valid answer has may not be left out, so that they need no pointer. A word that is not there has no zero. */
 function outputsOf(observed: z.ZodType, schema: Node): Node {
   const shape = observed instanceof z.ZodObject ? observed.shape as Readonly<Record<string, z.ZodOptional>> : {};
-  const isAlways = (name: string): boolean => !(shape[name]?.unwrap() instanceof z.ZodOptional) && schema.properties?.[name]?.enum === undefined;
+  const isWord = ({ enum: words, const: word }: Node = {}): boolean => words !== undefined || word !== undefined;
+  const isAlways = (name: string): boolean => !(shape[name]?.unwrap() instanceof z.ZodOptional) && !isWord(schema.properties?.[name]);
   return { ...schema, required: Object.keys(schema.properties ?? {}).filter(isAlways) };
 }
 
-/** A function of Go from a group to its class, by which the kit declares what it answers. */
-function classFunction(): string {
-  const groups = Object.entries(sorting).flatMap(([format, rules]) =>
-    Object.entries(rules).map(([group, rule]) => ({ name: `"${format}/${group}"`, class: rule.class })));
-  const cases = vectorClass.options.map((one) => {
-    const names = groups.filter((group) => group.class === one).map(({ name }) => name);
-    return `\tcase ${names.join(',\n\t\t')}:\n\t\treturn "${one}"`;
-  });
-  return [
-    '// classOf returns the class of "format/group", or "" for an unknown group.',
-    'func classOf(group string) string {', '\tswitch group {', ...cases, '\t}', '\treturn ""', '}',
-  ].join('\n');
+/** What the kit must know of each group, as a table of Go. */
+function groupTable(): string {
+  const withOutputs = new Set(loadSuite({}).checks
+    .filter(({ cases }) => cases.some(({ expect }) => expect?.observed !== undefined && expect.result !== 'valid'))
+    .map(({ format, group }) => `${format}/${group}`));
+  const rows = Object.entries(sorting).flatMap(([format, groups]) => Object.entries(groups).map(([group, rules]) =>
+    `\t{"${format}", "${group}", "${rules.class}", ${withOutputs.has(`${format}/${group}`)}},`));
+  return ['var vectorGroups = []vectorGroup{', ...rows, '}'].join('\n');
 }
 
 /** The file with the inputs and outputs of all vector groups: `RaftEnvelopeUnwrapInput`, `RaftEnvelopeUnwrapOutput`. */
@@ -216,7 +213,7 @@ import "encoding/json"
 
 ${types.text(messages)}
 
-${classFunction()}
+${groupTable()}
 `;
 }
 

@@ -53,6 +53,7 @@ func main() {
 }
 
 type answer struct {
+	Result   string
 	Reasons  []string
 	Observed json.RawMessage
 }
@@ -69,8 +70,14 @@ func relay[In, Out any](format, group string) {
 			args := cutcheck.VecArgs{Format: format, Group: group, Input: input}
 			reply := ask[answer](map[string]any{"id": 1, "op": "vec", "args": args})
 			fill(reflect.ValueOf(&out).Elem(), reply.Observed)
-			if reply.Reasons != nil {
+			if len(reply.Reasons) > 0 {
 				err = &cutcheck.Refusal{Reasons: reply.Reasons}
+			}
+			switch reply.Result {
+			case "halt":
+				err = cutcheck.Halt(err)
+			case "skip":
+				err = cutcheck.ErrSkipped
 			}
 			return out, err
 		})(input)

@@ -1,0 +1,3 @@
+module cutcheck
+
+go 1.21
