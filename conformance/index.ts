@@ -5,6 +5,7 @@
  * @primaryExport
  */
 export { runSuite } from './runner/run-suite.js';
+export { testStage6E } from './runner/stage-6e-tests.js';
 export type { SuiteOptions } from './runner/options.js';
 export type { Progress } from './runner/progress.js';
 export type { Report } from './runner/report/schema.js';
