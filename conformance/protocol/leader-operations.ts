@@ -6,7 +6,7 @@
  * each step of the cutover, so that the suite can put any other request between them. Snapshots are a capability of their own.
  */
 import { z } from 'zod';
-import { crashed, logEntry, noArgs, unlessCrashed } from './shared.js';
+import { byKit, crashed, logEntry, noArgs, unlessCrashed } from './shared.js';
 import { hex, positiveU64, u32, u64 } from './values.js';
 
 const reasonsOfNo = z.array(z.string().min(1)).min(1).describe('List the root cause first, then the errors that wrap it. The suite compares them as a set.');
@@ -45,6 +45,9 @@ export type TicketState = keyof typeof TICKET_STATES;
 
 /** So many tickets and calls that have ended are asked for again, the last of each: a node may forget what ended before them. */
 export const REMEMBERED = 100;
+
+/** As `waits` or as the reason of a refusal: the store proposes in order, and another proposal comes first. */
+export const QUEUED = 'behind-earlier-proposal';
 
 /** What the caller of the cutover is told. Once it was told, it stays. */
 export const cutoverAnswer = z.discriminatedUnion('is', [
@@ -146,7 +149,7 @@ export const leaderOperations = {
   'cutover.step': { args: callArgs, ok: stepReply, needs: 'L2', about: 'Take exactly one further step of the call, or say what it waits for. The step from `drained` appends the cutover entry.' },
   'cutover.poll': { args: callArgs, ok: pollReply, needs: 'L2', about: 'Report the phase of the call, and its answer if it has one. Change nothing.' },
   'cutover.expire': { args: callArgs, ok: expireReply, needs: 'L2', about: 'Cancel the call, as if its deadline had passed. If the cutover entry is already appended, the remaining steps still run.' },
-  'transfer': { args: transferArgs, ok: done, needs: 'L2', about: 'Ask the leader to hand over its leadership. Answer `ok` if it agrees, but keep leading until the suite sends `role`.' },
+  'transfer': { args: transferArgs, ok: done.extend({ by_kit: byKit }), needs: 'L2', about: 'Ask the leader to hand over its leadership. Answer `ok` if it agrees, but keep leading until the suite sends `role`.' },
   'tick': { args: tickArgs, ok: done, needs: 'L2', about: 'Advance the clock of the node. The timeouts of the gate, of calls and of proposals must use only this clock.' },
   'drop': {
     args: ticketArgs, ok: done, needs: 'drop',

@@ -10,6 +10,7 @@ import { hex, positiveU64, u64 } from './values.js';
 import { vectorClass } from './formats/format.js';
 import { MAX_DEPTH, MAX_LINE, MIN_LINE } from './limits.js';
 import { applied, CAPABILITIES, FILE_ROLES, WAYS } from './operations.js';
+import { byKit } from './shared.js';
 
 /** The protocol numbers that this suite speaks. */
 export const PROTOCOL = { min: 1, max: 1 } as const;
@@ -105,7 +106,7 @@ const text = z.string().optional();
 /** The six outcomes. */
 export const outcomes = {
   ok: z.record(z.string(), z.unknown()).describe('The operation succeeded. The fields depend on the operation.'),
-  refused: z.object({ reasons: reasonsOfNo, detail: text }).describe('The node refused the operation, and changed nothing. Many checks expect this outcome.'),
+  refused: z.object({ reasons: reasonsOfNo, detail: text, by_kit: byKit }).describe('The node refused the operation, and changed nothing. Many checks expect this outcome.'),
   halted: z.object({
     reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('In a reply to `apply`, the results of the entries before the halt.'), detail: text,
     trace: text,

@@ -12,10 +12,10 @@ export const raceTiming = {
   lead: z.int().min(-64).max(64).optional().describe(
     'Start the first write this many turns before the cutover call, or after it if the number is negative. '
     + 'A turn is the shortest delay that lets the store go on, such as one `await`. '
-    + 'Without it, start the call first, and try a write at every turn.'),
+    + 'Without it, start several writes together with the call.'),
   hold_ms: z.int().min(0).max(3000).optional().describe(
     'Start the call only when the first write waits in Raft, and keep it waiting for this much real time, '
-    + 'or until the cutover entry is appended or the call has returned.'),
+    + 'or until the cutover entry is proposed or the call has returned.'),
   calls: z.int().min(1).max(2).optional().describe('The number of cutover calls that start together. Default: 1.'),
 };
 
@@ -23,7 +23,7 @@ export const raceArgs = z.object({
   source: caller,
   writes: z.array(hex).min(1).describe(
     'Plaintext payloads, all different. The first is aimed at the closing of the gate. The others are aimed at its '
-    + 'opening: from the proposal of the cutover entry until the call has returned, retry each one that is refused.'),
+    + 'opening: from the append of the cutover entry until the call has returned, retry each one that is refused.'),
   after: z.array(hex).describe(
     'More payloads. If the cutover has succeeded, wait until the store is idle, and start these together, once each.'),
   ...raceTiming,
@@ -43,7 +43,7 @@ export const raceOperations = {
   'race': {
     args: raceArgs, ok: raceReply, needs: 'race',
     about: 'Run writes and a cutover call concurrently on an idle leader, and pause none of them. '
-      + 'Whenever the store is idle, append, commit and apply one waiting proposal: a cutover entry before any write. '
+      + 'Whenever the store is idle, append, commit and apply what waits: a cutover entry before any write. '
       + 'Answer when all calls have returned, or the replica has halted. '
       + 'If nothing moves for some seconds, cancel the remaining calls, and answer too.',
   },

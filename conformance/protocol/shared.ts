@@ -23,6 +23,9 @@ export const nothing = z.object({}).meta({ id: 'Nothing' });
 
 export const crashed = z.string().optional().describe('On a virtual disk, name the crash point that ended the operation. For `crash.now`, answer "now".');
 
+export const byKit = z.boolean().optional()
+  .describe('A kit sets this if it has answered because the store lacks an optional method. The report marks the check.');
+
 /** Members of `ok` of which some may not be missing, unless the node crashed instead. */
 export const unlessCrashed = <Members extends z.ZodObject>(members: Members) =>
   z.union([z.object({ crashed: z.string().describe('On a virtual disk, name the crash point that ended the operation.') }), members]);

@@ -1,9 +1,14 @@
 /** Finds the checks that a kit answers in place of the store, from what the adapter declares about its kit. */
 import { isReason } from '../../spec/reasons.js';
 import type { HelloReply } from '../protocol/messages.js';
+import { outcomesOf } from '../suite/scenarios/follow.js';
+import { checksOf } from '../suite/scenarios/lint.js';
 import type { ScenarioCheckSpec, WrittenStep } from '../suite/scenarios/schema.js';
 
 type Kit = HelloReply['kit'];
+
+/** Of these clauses a kit implements only the refusals. The store still writes its log, reads it, and halts. */
+const SHARED_CLAUSES: readonly string[] = ['base/log-append', 'base/halted-replica'];
 
 export const isKitClause = (kit: Kit, clause: string): boolean => kit?.clauses?.includes(clause) === true;
 
@@ -12,11 +17,30 @@ export function isKitCheck(
   kit: Kit, check: ScenarioCheckSpec, step: WrittenStep | undefined, steps: readonly WrittenStep[] = [],
 ): boolean {
   if (kit === undefined) return false;
-  if (isKitClause(kit, check.clause)) return true;
+  if (isKitClause(kit, check.clause)) {
+    if (step === undefined || !SHARED_CLAUSES.includes(check.clause)) return true;
+    if (isKeptFromStore(kit, steps.slice(0, steps.indexOf(step) + 1))) return true;
+  }
   if (step !== undefined && 'op' in step && kit.operations?.includes(step.op) === true) return true;
   if (step !== undefined && handlesTerms(kit) && dependsOnStaleProposal(step, steps)) return true;
+  return expectsKitReasons(kit, check);
+}
+
+function expectsKitReasons(kit: Kit, check: ScenarioCheckSpec): boolean {
   const expected = reasonsIn([check.expect, check.any_of]);
-  return expected.length > 0 && expected.every((reason) => kit.reasons?.includes(reason) === true);
+  return expected.length > 0 && expected.every((reason) => kit?.reasons?.includes(reason) === true);
+}
+
+/** Does the kit answer the last of these steps alone? A `state` shows the effect of the step before it. */
+function isKeptFromStore(kit: Kit, steps: readonly WrittenStep[]): boolean {
+  const step = steps.at(-1);
+  const earlier = steps.slice(0, -1);
+  if (step === undefined || !('op' in step)) return false;
+  if (step.op === 'state') return isKeptFromStore(kit, earlier);
+  if (step.op === 'commit' || checksOf(step).some((check) => expectsKitReasons(kit, check))) return true;
+  const sent = earlier.filter((one) => !outcomesOf(one).has('refused'))
+    .flatMap((one) => 'entries' in one ? one.entries : []);
+  return step.op === 'append' && step.entries.every((entry) => sent.includes(entry));
 }
 
 /** A kit that handles terms stands in for the Raft core, and drops the waiting proposals when a term ends. */

@@ -1,37 +1,8 @@
 /** The TypeScript kit waits for a store that awaits real work, and hides none of its mistakes. */
-import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
-import { cutcheck } from '../support/command.js';
-import { editFile, linkPackages } from '../support/example-project.js';
-import { home, root, run } from './kits/tools.js';
+import { atStart, buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
 
-const project = join(home, 'example');
-
-test.before(async (t) => {
-  t.is((await cutcheck(['init', 'typescript', project, '--example'], { cwd: home })).code, 0);
-  linkPackages(project);
-  const { status, stdout } = run('tsc', ['--noCheck'], project);
-  t.is(status, 0, stdout);
-});
-
-type Edit = readonly [compiledFile: string, before: string, after: string];
-
-async function judge(edits: readonly Edit[], checks: readonly string[]): Promise<Report> {
-  const copy = mkdtempSync(join(home, 'edited-'));
-  for (const part of ['dist', 'package.json']) cpSync(join(project, part), join(copy, part), { recursive: true });
-  linkPackages(copy);
-  symlinkSync(join(root, 'node_modules/level'), join(copy, 'node_modules/level'));
-  for (const [file, before, after] of edits) editFile(join(copy, 'dist', file), before, after);
-  const options = ['--json', '--slow', '10', '--jobs', '1', '--profile', 'proposal'];
-  const selection = checks.flatMap((check) => ['--run', check]);
-  const { stdout } = await cutcheck(['run', ...options, ...selection, '--', 'node', 'dist/adapter.js'], { cwd: copy });
-  return reportSchema.parse(JSON.parse(stdout));
-}
-
-const failuresOf = ({ failures }: Report): string[] =>
-  failures.filter(({ required }) => required).map(({ check, clause, got }) => `${check} ${clause}: ${got}`);
+test.before(buildExample);
 
 /** Each defines the global function `work`. */
 const WORK = {
@@ -42,10 +13,23 @@ const WORK = {
     const database = new (await import('level')).Level('level-' + process.pid);
     await database.open();
     globalThis.work = () => database.put('key', 'value', { sync: true });`,
+  'zlib': `
+    const { gzip } = await import('node:zlib');
+    globalThis.work = () => new Promise((resolve) => gzip('text', resolve));`,
+  'a socket': `
+    const net = await import('node:net');
+    const server = net.createServer((peer) => peer.unref().on('data', (data) => setTimeout(() => peer.write(data), 3)));
+    await new Promise((resolve) => server.unref().listen(0, '127.0.0.1', resolve));
+    const socket = net.connect(server.address().port, '127.0.0.1').unref();
+    const callers = [];
+    socket.on('data', (data) => callers.splice(0, data.length).forEach((resolve) => resolve()));
+    globalThis.work = () => new Promise((resolve) => {
+      callers.push(resolve);
+      socket.write('x');
+    });`,
   'a timer': 'globalThis.work = () => new Promise((resolve) => setTimeout(resolve, 8));',
 };
 
-const atStart = (code: string): Edit => ['adapter.js', 'await serve(', `${code}\nawait serve(`];
 const PROPOSE = 'const proposal = await engine.propose(body, signal);';
 const beforePropose = (code: string): Edit => ['6E-2/wrap-on-propose.js', PROPOSE, `${code}\n${PROPOSE}`];
 

@@ -4,6 +4,7 @@
  */
 import type { Composition } from '../../../spec/rules.js';
 import { compositions } from './designs/compositions.js';
+import { noFault } from './designs/departures.js';
 import type { Design } from '../../../src/node/design.js';
 import { Replica } from '../../../src/node/replica.js';
 import type { Aead } from '../../../src/ports/aead.js';
@@ -31,6 +32,18 @@ export interface ReferenceOptions {
   readonly open?: OpenReplica;
 }
 
+/** The server's concurrent code runs only on its own Raft core, which the suite cannot steer. So it is not raced. */
+const CAPS = Object.keys(CAPABILITIES).filter((capability) => capability !== 'race');
+
+/** A mutant has edited functions and unchanged rules, so it still declares the halts that it breaks. */
+function optionalHalts({ strayEnvelope }: Design): Record<string, string> {
+  const halts = strayEnvelope !== undefined && strayEnvelope !== noFault;
+  return {
+    'repair/damaged-header-halts': halts ? 'halts' : 'skips',
+    'repair/stray-envelope-halts': halts ? 'halts' : 'applies',
+  };
+}
+
 /** The handlers of the adapter. The design may follow from the profile that the run judges. */
 export function referenceAdapter(aead: Aead, designed: Design | ((profile: Profile) => Design), options: ReferenceOptions = {}): AdapterHandlers {
   const designFor = typeof designed === 'function' ? designed : () => designed;
@@ -46,12 +59,12 @@ export function referenceAdapter(aead: Aead, designed: Design | ((profile: Profi
         level: 'L2',
         profile: options.profile ?? profile,
         formats: vec.formats,
-        caps: Object.keys(CAPABILITIES).filter((name) => name !== 'race' && name !== 'drop').filter((capability) => options.virtual !== true || capability !== 'disk.dir'),
+        caps: CAPS.filter((capability) => options.virtual !== true || capability !== 'disk.dir'),
         files,
         crashPoints: [...CRASH_POINTS],
         choices: {
           'base/sidecar-json': 'strict', '6E-1/follower-call': design.followerCall(false),
-          'repair/damaged-header-halts': 'halts', 'repair/stray-envelope-halts': 'halts',
+          ...optionalHalts(design),
         },
       };
     },

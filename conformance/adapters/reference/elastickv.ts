@@ -134,7 +134,7 @@ function oneCallAtATime(handlers: OperationHandlers): OperationHandlers {
       return answer;
     },
   };
-  for (const op of ['cutover.step', 'cutover.poll', 'cutover.expire'] as const) {
+  for (const op of ['cutover.step', 'cutover.poll', 'cutover.expire', 'cutover.drop'] as const) {
     Object.assign(wrapped, { [op]: async (args: { readonly call: string }, node: string): Promise<OperationAnswer<typeof op>> => {
       if (waiting.has(args.call)) return { phase: 'idle', answer: { is: 'not-appended', reasons: ['call-expired'] } };
       const answer = await asked(handlers, op)(args, node);
@@ -160,6 +160,10 @@ function gateLeftClosed(handlers: OperationHandlers): OperationHandlers {
       if ('phase' in answer && answer.phase === 'drained') drained.add(args.call);
       else drained.delete(args.call);
       return answer;
+    },
+    'cutover.drop': (args, node) => {
+      drained.delete(args.call);
+      return asked(handlers, 'cutover.drop')(args, node);
     },
     'cutover.expire': (args, node) => {
       if (drained.delete(args.call)) closed.add(node);

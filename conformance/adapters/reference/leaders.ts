@@ -1,13 +1,13 @@
 /** Answers the operations of level L2 with the leader side of a node. */
 import type { CallReport } from '../../../src/node/cutover-calls.js';
 import type { Leader } from '../../../src/node/leader.js';
-import { Refusal } from '../../../src/base/errors.js';
+import { Refusal, refusalIn } from '../../../src/base/errors.js';
 import { Unknown, type OperationHandlers } from '../serve.js';
 import { bytes } from './handlers.js';
 import { answered, lived, type OpenNode } from './node.js';
 import { answerMessage, entryMessage } from './node-messages.js';
 
-type Handlers = Required<Pick<OperationHandlers, 'role' | 'propose' | 'admit' | 'cancel' | 'cutover.begin' | 'cutover.step' | 'cutover.poll' | 'cutover.expire' | 'transfer' | 'tick'>>;
+type Handlers = Required<Pick<OperationHandlers, 'role' | 'propose' | 'admit' | 'cancel' | 'cutover.begin' | 'cutover.step' | 'cutover.poll' | 'cutover.expire' | 'transfer' | 'tick' | 'drop' | 'cutover.drop'>>;
 
 /** A proposal whose store failed: it may be in the log or not, and the replica has halted. */
 async function appending<T>(append: () => Promise<T>): Promise<T> {
@@ -59,6 +59,17 @@ export function leaderHandlers(open: (op: string, id: string) => OpenNode): Hand
       const { phase, answer } = await leader.expire(call);
       if (answer === null) throw new Error(`cutover.expire: the caller of ${call} went without an answer`);
       return { phase, answer: answerMessage(answer) };
+    }),
+    'drop': async ({ ticket }, id) => {
+      const { leader, logEnd } = open('drop', id);
+      // The refusal goes to the ticket's caller.
+      await logEnd.dropDuring(() => leader.admit(ticket)).catch(refusalIn);
+      return {};
+    },
+    'cutover.drop': ({ call }, id) => answered(async () => {
+      const { leader, logEnd } = open('cutover.drop', id);
+      if (leader.report(call).phase === 'drained') await logEnd.dropDuring(() => leader.step(call));
+      return told(leader.report(call));
     }),
     'transfer': leading('transfer', async (leader) => {
       await leader.transfer();

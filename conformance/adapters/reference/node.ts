@@ -8,6 +8,7 @@ import type { Leader } from '../../../src/node/leader.js';
 import type { Replica } from '../../../src/node/replica.js';
 import { Refused, type Reasons } from '../serve.js';
 import type { Passages } from './crash-points.js';
+import type { DroppingLogEnd } from './dropping-log-end.js';
 import type { FailingWrites } from './failing-writes.js';
 import type { Disk, VirtualDisk } from './machine.js';
 
@@ -34,6 +35,7 @@ export interface Running {
   readonly replica: Replica;
   readonly leader: Leader;
   readonly admin: Admin;
+  readonly logEnd: DroppingLogEnd;
 }
 
 /** A node that an operation needs to be open. */

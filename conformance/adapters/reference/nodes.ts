@@ -17,6 +17,7 @@ import type { LogEntryMessage, StartOptions } from '../../protocol/operations.js
 import { Halted, type OperationHandlers } from '../serve.js';
 import { adminHandlers } from './admins.js';
 import { CRASH_POINTS, isCrashPoint, Passages } from './crash-points.js';
+import { DroppingLogEnd } from './dropping-log-end.js';
 import { failingFiles } from './failing-files.js';
 import { FailingWrites, failingDisk } from './failing-writes.js';
 import { bytes } from './handlers.js';
@@ -89,8 +90,9 @@ export class Nodes {
         node.starts += 1;
         try {
           const prefix = `${node.starts}-`;
-          const leader = await openLeader(design, replica, prefix);
-          node.running = { replica, leader, admin: openAdmin(design, replica, leader, { raftId, buildSha: packageVersion(), prefix }) };
+          const logEnd = new DroppingLogEnd(replica);
+          const leader = await openLeader(design, replica, prefix, logEnd);
+          node.running = { replica, leader, logEnd, admin: openAdmin(design, replica, leader, { raftId, buildSha: packageVersion(), prefix }) };
         } catch (error) {
           await replica.close();
           throw error;

@@ -21,6 +21,8 @@ const SUBJECTS: Readonly<Record<string, string>> = {
   'snapshot.header': 'snapshot headers',
   'snapshot': 'snapshots',
   'compact': 'compaction',
+  'race': 'races between writes and the cutover',
+  'drop': 'dropped proposals',
   'admin.enable': 'the cutover call',
   'admin': 'other admin calls',
   'the entry layout of the suite': 'the entry layout',
@@ -29,7 +31,9 @@ const SUBJECTS: Readonly<Record<string, string>> = {
 /** Checks that the user has deselected are no gap. */
 export function gapsOf(tallied: Tally): Gap[] {
   const remedies = new Map<string, Set<string>>();
-  for (const { what, remedy } of [...formatGaps(tallied), ...capabilityGaps(tallied), ...runGaps(tallied)]) {
+  const gaps = [...formatGaps(tallied), ...capabilityGaps(tallied), ...runGaps(tallied)];
+  // The kit's gap comes first, where no line break splits its command.
+  for (const { what, remedy } of gaps.includes(KIT_GAP) ? [KIT_GAP, ...gaps] : gaps) {
     remedies.set(what, new Set(remedies.get(what)).add(remedy));
   }
   return [...remedies].map(([what, all]) => ({ what, remedy: [...all].join('; ') }));
@@ -48,11 +52,22 @@ function formatGaps(tallied: Tally): Gap[] {
   }];
 }
 
+/** The kits that drive a leader declare these themselves, from 0.9.0 on. */
+const KIT_CAPABILITIES: readonly string[] = ['race', 'drop'];
+const KIT_GAP: Gap = {
+  what: 'races and dropped proposals (run cutcheck init --update)',
+  remedy: 'that command replaces the kit in your project by one that tests them',
+};
+
+const hasOldKit = ({ hello }: Tally): boolean =>
+  hello?.level === 'L2' && ['TypeScript kit', 'Go kit'].includes(hello.kit?.name ?? '');
+
 function capabilityGaps(tallied: Tally): Gap[] {
   return [...new Set(undeclaredChecks(tallied).flatMap(({ lacks }) => lacks ?? []))].map((need) => {
     const role = /^the role (.*)/.exec(need)?.[1];
     if (role !== undefined) return { what: `damaged ${role} files`, remedy: `declare ${need} in "files"` };
     if (need.startsWith('the choice ')) return { what: 'optional rules', remedy: `declare ${need} in "choices"` };
+    if (KIT_CAPABILITIES.includes(need) && hasOldKit(tallied)) return KIT_GAP;
     return { what: SUBJECTS[need] ?? need, remedy: `declare ${need.includes(' ') ? need : `"${need}" in "caps"`}` };
   });
 }

@@ -13,9 +13,10 @@ import type { LeaderOp, Step } from '../../suite/scenarios/schema.js';
 import { readings, type Maker, type Standing } from '../../suite/scenarios/standing.js';
 import { neverCame, unknownIndex, type Cluster } from './cluster.js';
 import { inHeader } from './first-index.js';
-import type { Stop, Told } from './nodes.js';
+import { outcomeText, type Stop, type Told } from './nodes.js';
 import type { Done, Performed } from './played.js';
 import { playRace } from './race.js';
+import { allowsRefusal, IN_ORDER, isQueued, waitOutcome } from './waits.js';
 
 type LeaderStep<Op extends LeaderOp = LeaderOp> = Extract<Step, { op: Op }>;
 
@@ -60,6 +61,14 @@ export class Leading implements Names {
 
   /** @throws NotDriven, Interrupted */
   async perform(followed: Followed, step: Step): Promise<Performed> {
+    const performed = await this.#perform(followed, step);
+    if (!('outcome' in performed) || !isQueued(performed.outcome)) return performed;
+    // A queued proposal has its ticket, so the scenario goes on. Whether the store has accepted it shows only later.
+    const hasTicket = okOf(performed)?.['ticket'] !== undefined;
+    return hasTicket ? { ...performed, inconclusive: IN_ORDER } : { impossible: IN_ORDER };
+  }
+
+  async #perform(followed: Followed, step: Step): Promise<Performed> {
     const cluster = this.#cluster;
     const before = cluster.book.log(step.on).entries;
     const one = (told: Told, more: Partial<Done> = {}): Performed =>
@@ -76,7 +85,9 @@ export class Leading implements Names {
       }
       case 'propose': {
         const proposed = cluster.expanded.proposed.get(at.ticket) ?? null;
-        const told = await this.#unlessWaiting(await ask({ source: at.source, ...(proposed !== null && { data: proposed }) }), at.on);
+        const answer = await ask({ source: at.source, ...(proposed !== null && { data: proposed }) });
+        const staysQueued = 'outcome' in answer && isQueued(answer.outcome) && !allowsRefusal(followed);
+        const told = staysQueued ? answer : await this.#unlessWaiting(answer, at.on);
         const ok = okOf(told);
         if (ok !== null) {
           this.ticket({ name: at.ticket, node: at.on, id: String(ok['ticket']), proposed });
@@ -148,7 +159,13 @@ export class Leading implements Names {
     const ok = okOf(told);
     if (ok?.['waits'] === undefined) return told;
     const left = ok['ticket'] === undefined ? await this.#cluster.answered(node, 'cutover.expire', { call: ok['call'] }) : await this.#cluster.answered(node, 'cancel', { ticket: ok['ticket'] });
-    return 'outcome' in left ? { outcome: { refused: { reasons: [ok['waits']] } } } : left;
+    if (!('outcome' in left)) return left;
+    const answer = (okOf(left) as StepMembers | null)?.answer?.is ?? outcomeText(left.outcome);
+    if (ok['ticket'] === undefined && answer !== 'not-appended') {
+      const got = `a waiting cutover call was cancelled, and answered ${answer} instead of not-appended`;
+      return { stop: { kind: 'setup', got } };
+    }
+    return { outcome: waitOutcome(String(ok['waits']), this.#cluster.nodes.hello) };
   }
 
   /** The calls of a node that lost its term, where they continue: to their end, or until they wait, and then their callers leave. */

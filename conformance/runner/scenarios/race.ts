@@ -8,7 +8,7 @@ import type { Performed } from './played.js';
 import { problemsOf, whyInconclusive } from './race-problems.js';
 
 /** The numbers of writes that overlap the cutover, and that overlap each other after it. */
-const WRITES_DURING = 8;
+const WRITES_DURING = 12;
 const WRITES_AFTER = 4;
 
 const okOf = (told: Told): unknown => 'outcome' in told ? told.outcome['ok'] : undefined;

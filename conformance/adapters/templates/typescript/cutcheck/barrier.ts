@@ -4,7 +4,7 @@ import type { CutoverCall, CutoverResult, Phase } from './leader.ts';
 import type { RaftCore } from './raft-core.ts';
 import type { Entry } from './replica.ts';
 import { Refused } from './serve.ts';
-import { delaysAdmin, type Obstacles } from './waits.ts';
+import { delaysAdmin, QUEUED, type Obstacles } from './waits.ts';
 
 const PHASES = ['idle', 'gated', 'drained', 'proposed', 'applied', 'switched'] as const;
 type KnownPhase = (typeof PHASES)[number];
@@ -45,12 +45,15 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
 
   /** Waits until the store has paused, proposed or returned, or has a reason to wait. */
   async waitForStep(isAskingMembers = (): boolean => false): Promise<void> {
+    if (isAskingMembers()) return;
     const expected = `the cutover to ${this.hasBegun ? `go on from the phase "${this.#phase}"` : 'begin or to throw'}`;
     await this.#core.waitFor(this.invocation, expected, (obstacles) => isAskingMembers() || this.#mayWait(obstacles));
   }
 
   #mayWait(obstacles: Obstacles): boolean {
-    if (this.#pause !== null || this.#runsFreely) return true;
+    if (this.#runsFreely) return true;
+    // A store may back off on the suite's clock before it proposes again.
+    if (this.invocation.wasDropped && this.invocation.entry === null) return true;
     if (!this.hasBegun) return delaysAdmin(obstacles);
     // The call has closed the gate for users itself, so that explains nothing.
     if (this.invocation.entry === null) return delaysAdmin({ ...obstacles, isGated: false });
@@ -75,13 +78,33 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   }
 
   async step(): Promise<object> {
+    await this.#runToNextStep();
+    const progress = this.invocation.result === null ? await this.#advance() : {};
+    return { ...this.poll(), ...progress };
+  }
+
+  /** The reply to `cutover.drop`. */
+  async drop(): Promise<object> {
+    if (this.#phase !== 'drained') return this.poll();
+    await this.#runToNextStep();
+    if (await this.#isQueued()) throw new Refused([QUEUED]);
+    await this.#core.drop(this.invocation);
+    return this.poll();
+  }
+
+  async #runToNextStep(): Promise<void> {
     if (this.#pause?.phase === this.#phase) {
       this.#resume();
       await this.#core.settle();
     }
     await this.waitForStep();
-    const progress = this.invocation.result === null ? await this.#advance() : {};
-    return { ...this.poll(), ...progress };
+  }
+
+  /** Does the cutover entry wait behind an admin's proposal? Behind a user's, the drain has ended too early. */
+  async #isQueued(): Promise<boolean> {
+    if (this.#phase !== 'drained' || !this.invocation.isWaiting) return false;
+    const { isBehindProposal, isBehindUser, isNoOpUnapplied } = await this.#core.obstaclesOf(this.invocation);
+    return isBehindProposal && !isBehindUser && !isNoOpUnapplied;
   }
 
   /** Moves to the next phase if the store has reached it, or says what the store waits for. */
@@ -95,6 +118,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
       this.#phase = 'proposed';
       return { entry };
     }
+    if (await this.#isQueued()) return { waits: QUEUED };
     const next = this.invocation.proposal === null ? this.#pause?.phase : 'drained';
     if (next === undefined) return { waits: WAITS_FOR[this.#phase] ?? 'store' };
     this.#phase = next;
@@ -105,7 +129,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   async cancel(): Promise<void> {
     this.invocation.cancel();
     if (this.invocation.entry === null) this.release();
-    await this.#core.settle();
+    await this.#core.react([this.invocation]);
     if (this.invocation.result === null) this.#isAbandoned = true;
   }
 
@@ -120,6 +144,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
     if (this.#runsFreely || PHASES.indexOf(phase) < PHASES.indexOf(this.#phase)) return;
     await new Promise<void>((resume) => {
       this.#pause = { phase, resume };
+      this.invocation.isPaused = true;
     });
   }
 
@@ -127,6 +152,7 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
     this.invocation.delays = 0;
     this.#pause?.resume();
     this.#pause = null;
+    this.invocation.isPaused = false;
   }
 
   #answer(): Answer | undefined {

@@ -3,9 +3,10 @@ import { adminOf, EnableRpc, getCapability } from './admin.ts';
 import { Barrier } from './barrier.ts';
 import type { Caller, Configuration, Leader, LeaderAdapter } from './leader.ts';
 import { openTracked } from './pending-work.ts';
-import { RaftCore } from './raft-core.ts';
+import { Race } from './race.ts';
+import { RaftCore, type Settings } from './raft-core.ts';
 import { host, kitOf, type Replica } from './replica.ts';
-import { Refused, refusing, Unsupported, type Handler, type Members } from './serve.ts';
+import { Refused, RefusedByKit, refusing, Unsupported, type Handler, type Members } from './serve.ts';
 import { Ticket } from './ticket.ts';
 
 /** Tickets and calls need names that are unique in the process. */
@@ -32,15 +33,15 @@ class Node {
   /** The answers to `GetCapability`, by the name of the call. */
   readonly reports = new Map<string, object>();
 
-  constructor(replica: () => Replica<Leader>, { reasons, quietMs = 0 }: Pick<LeaderAdapter, 'reasons' | 'quietMs'>) {
+  constructor(replica: () => Replica<Leader>, settings: Settings) {
     this.replica = replica;
-    this.core = new RaftCore(replica, reasons, quietMs);
+    this.core = new RaftCore(replica, settings);
   }
 
   async follow(term = 0n, leader: string | null = null): Promise<void> {
     await this.core.follow(term, leader);
     for (const barrier of this.barriers.values()) barrier.release();
-    await this.core.settle();
+    await this.core.react();
   }
 
   async stepDown(): Promise<void> {
@@ -74,38 +75,33 @@ const COMMANDS: Readonly<Record<string, Operation>> = {
     return reply;
   },
   'admit': (node, { ticket }) => find(node.tickets, ticket).admit(),
+  'race': ({ core, replica }, args) => new Race(core, replica(), args).run(),
   'cutover.begin': (node) => {
     const barrier = new Barrier(newName('c'), node.core);
     node.barriers.set(barrier.name, barrier);
     return barrier.begin((call) => node.core.store.cutover(call));
   },
   'transfer': async ({ core }, { to }) => {
-    if (core.store.transfer === undefined) throw new Unsupported('transfer: the store has no such method');
+    if (core.store.transfer === undefined) {
+      if (core.leads) return { by_kit: true };
+      throw new RefusedByKit([core.isHalted ? 'replica-halted' : 'not-leader']);
+    }
     await refusing(core.reasons, () => core.store.transfer?.(String(to)));
     return {};
-  },
-  'admin': async (node, { rpc, request, forwarded }) => {
-    const call = newName('a');
-    if (rpc === 'GetCapability') {
-      node.reports.set(call, await getCapability(node.core));
-    } else if (rpc === 'EnableRaftEnvelope') {
-      const enable = new EnableRpc(call, node.core);
-      node.rpcs.set(call, enable);
-      node.barriers.set(call, enable.barrier);
-      await enable.start(request as Members, forwarded === true);
-    } else {
-      throw new Unsupported(String(rpc));
-    }
-    return { call, ...await node.nextOf(call) };
   },
 };
 
 /** The operations that a halted replica still answers. */
 const EVENTS: Readonly<Record<string, Operation>> = {
-  'cancel': (node, { ticket }) => {
-    find(node.tickets, ticket).cancel();
+  'cancel': async (node, { ticket }) => {
+    await find(node.tickets, ticket).cancel();
     return {};
   },
+  'drop': async (node, { ticket }) => {
+    await find(node.tickets, ticket).drop();
+    return {};
+  },
+  'cutover.drop': (node, { call }) => find(node.barriers, call).drop(),
   'cutover.step': (node, { call }) => find(node.barriers, call).step(),
   'cutover.poll': (node, { call }) => find(node.barriers, call).poll(),
   'cutover.expire': async (node, { call }) => {
@@ -121,6 +117,21 @@ const EVENTS: Readonly<Record<string, Operation>> = {
     const configuration = args as Omit<Configuration, 'index'>;
     adminOf(core).setMembers({ ...configuration, index: BigInt(String(args['index'])) });
     return {};
+  },
+  'admin': async (node, { rpc, request, forwarded }) => {
+    const call = newName('a');
+    if (rpc === 'GetCapability') {
+      node.reports.set(call, await getCapability(node.core));
+    } else if (rpc === 'EnableRaftEnvelope') {
+      node.replica().refuseIfHalted();
+      const enable = new EnableRpc(call, node.core);
+      node.rpcs.set(call, enable);
+      node.barriers.set(call, enable.barrier);
+      await enable.start(request as Members, forwarded === true);
+    } else {
+      throw new Unsupported(String(rpc));
+    }
+    return { call, ...await node.nextOf(call) };
   },
   'capability': (node, { call, member, report }) => {
     node.rpcs.get(String(call))?.answerProbe(String(member), report as Members | null);
@@ -140,6 +151,7 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
     ...adapter,
     declare: {
       level: 'L2', kit: { ...kit, reasons: [...kit.reasons, 'term-old'], operations: ['role'] }, ...adapter.declare,
+      caps: [...new Set([...adapter.declare?.['caps'] as readonly string[] | undefined ?? [], 'race', 'drop'])],
     },
     open: async (place) => {
       const node: Node = new Node(() => replica(place.node), adapter);
@@ -161,6 +173,7 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
       } finally {
         await node.core.settle();
         if (node.replica().isHalted) await node.stepDown();
+        node.core.calls.throwPanic(adapter.reasons);
       }
     };
   };

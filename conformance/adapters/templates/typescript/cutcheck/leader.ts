@@ -14,8 +14,8 @@ export type Caller =
 export interface Raft {
   /**
    * Resolves when the suite has admitted the entry. It is then durable in your log, and not committed yet.
-   * Rejects, with nothing appended, if the signal aborts, the node does not lead, or `mayAppend` throws.
-   * If a worker of yours proposes for other callers, pass each caller's own signal: it identifies the call.
+   * Rejects, with nothing appended, if the signal aborts, the node does not lead, Raft drops the proposal, or
+   * `mayAppend` throws. A queue or a batcher may call it, with one entry for each write, and with that write's signal.
    */
   propose(data: Uint8Array, signal?: AbortSignal): Promise<Entry>;
 }
@@ -56,7 +56,7 @@ export interface Leader extends Store {
   cutover(call: CutoverCall): Promise<CutoverResult>;
   /** Your check at the append itself. Throw to keep the entry out of the log. */
   mayAppend?(entry: Entry): void;
-  /** Throw if the node does not lead, or would not hand over its leadership now. */
+  /** Throw if the node does not lead, or would not hand over its leadership now. Without it, any leader agrees. */
   transfer?(to: string): void | Promise<void>;
   /** Time has passed. You need this only if you do not use `timeout`. */
   tick?(ms: number): void | Promise<void>;
@@ -131,8 +131,10 @@ export class Forward extends Error {
 export interface LeaderAdapter<Of extends Leader = Leader> extends Omit<Adapter<Of>, 'open'> {
   readonly open: (place: LeaderPlace) => Of | Promise<Of>;
   /**
-   * Milliseconds that the kit waits after the store's last visible work. Most stores need none. Set it if a call
-   * waits for a socket, a worker or a timer of more than 250 ms while the gate is closed or an entry is unapplied.
+   * Lengthens the grace period: the milliseconds that a call gets before the kit reports that it waits. Set it if a
+   * call awaits a slow socket, a worker or a timer of more than 250 ms.
    */
+  readonly graceMs?: number;
+  /** Milliseconds that the kit waits after every request. Set it only for such work outside of any call. */
   readonly quietMs?: number;
 }

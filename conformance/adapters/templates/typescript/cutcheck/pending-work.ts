@@ -2,7 +2,7 @@
  * Waits for the work of a store that finishes by itself: promise callbacks, file operations, crypto jobs, the jobs of
  * native addons, and short timers. Node reports their start and end through `async_hooks`.
  *
- * A reply from a socket, a worker or a child process cannot be foreseen. For those, see `waits.ts`.
+ * A reply from a socket, a worker or a child process cannot be foreseen. For those, see `grace.ts`.
  */
 import { AsyncResource, asyncWrapProviders, createHook } from 'node:async_hooks';
 import { Invocation } from './invocation.ts';
@@ -40,16 +40,34 @@ const pending = new Map<number, Work>();
 /** Types of addon resources that have turned out to be long-lived handles, and not jobs. */
 const handleTypes = new Set<string>();
 const sleepers = new Set<() => void>();
+const callbackWaiters = new Set<() => void>();
 let isKitScheduling = false;
 let immediates = 0;
+let callbacks = 0;
+let webCryptoJobs = 0;
+let isTracking = false;
+let isWorkHidden = false;
+
+/** Counts every callback that Node has run, those of promises too. */
+export const callbacksRun = (): number => callbacks;
+
+/** Has the store ever done work whose end the kit cannot see? */
+export const hasHiddenWork = (): boolean => isWorkHidden;
+
+export function noteHiddenWork(): void {
+  isWorkHidden = true;
+}
 
 const hook = createHook({
   init(id: number, type: string, _trigger: number, resource: Resource) {
     if (type === 'PROMISE' || isKitScheduling) return;
     const kind = kindOf(type, resource);
     if (kind !== null) pending.set(id, { kind, type, resource, startMs: performance.now() });
+    else if (isHiddenWork(type)) noteHiddenWork();
   },
   before(id: number) {
+    callbacks += 1;
+    for (const wake of callbackWaiters) wake();
     if (!pending.delete(id)) return;
     for (const wake of sleepers) wake();
   },
@@ -62,6 +80,28 @@ function kindOf(type: string, resource: Resource): Work['kind'] | null {
   if (type in asyncWrapProviders) return type.endsWith('REQUEST') ? 'crypto' : null;
   const isJavaScript = type === 'TickObject' || resource instanceof AsyncResource;
   return isJavaScript || handleTypes.has(type) ? null : 'addon';
+}
+
+/** A call has started something else in Node, such as a socket or a zlib stream. */
+function isHiddenWork(type: string): boolean {
+  return type in asyncWrapProviders && type !== 'FILEHANDLE' && Invocation.of(undefined) !== undefined;
+}
+
+/** Node 26 does not show whether a WebCrypto job still runs, so the kit counts the promises of its methods. */
+function trackWebCrypto(): void {
+  const methods = Object.getPrototypeOf(crypto.subtle) as Record<string, unknown>;
+  for (const [name, method] of Object.entries(methods)) {
+    if (typeof method !== 'function') continue;
+    methods[name] = async function tracked(this: unknown, ...args: unknown[]): Promise<unknown> {
+      webCryptoJobs += 1;
+      try {
+        return await method.apply(this, args);
+      } finally {
+        webCryptoJobs -= 1;
+        for (const wake of sleepers) wake();
+      }
+    };
+  }
 }
 
 function countImmediate(): boolean {
@@ -94,11 +134,13 @@ function isBusy(): boolean {
     if (work.kind === 'addon') handleTypes.add(work.type);
     pending.delete(id);
   }
-  return false;
+  return webCryptoJobs > 0;
 }
 
 /** Opens a store. What an addon has started by then and left open, such as a log callback, is no job. */
 export async function openTracked<Store>(open: () => Store | Promise<Store>): Promise<Store> {
+  if (!isTracking) trackWebCrypto();
+  isTracking = true;
   hook.enable();
   const startMs = performance.now();
   const store = await open();
@@ -116,15 +158,22 @@ function untracked<Handle>(schedule: () => Handle): Handle {
 }
 
 /** Sleeps until a piece of work ends, or for at most `ms`. */
-export function sleep(ms = RECHECK_MS): Promise<void> {
+export const sleep = (ms = RECHECK_MS): Promise<void> => sleepAmong(sleepers, ms);
+
+/** Sleeps until Node runs any callback, or for at most `ms`. */
+export const nextCallback = (ms: number): Promise<void> => sleepAmong(callbackWaiters, ms);
+
+export const pause = (ms: number): Promise<void> => sleepAmong(new Set(), ms);
+
+function sleepAmong(waiters: Set<() => void>, ms: number): Promise<void> {
   return new Promise((resolve) => {
     const wake = (): void => {
       clearTimeout(timer);
-      sleepers.delete(wake);
+      waiters.delete(wake);
       resolve();
     };
     const timer = untracked(() => setTimeout(wake, ms));
-    sleepers.add(wake);
+    waiters.add(wake);
   });
 }
 

@@ -1,21 +1,25 @@
 /** Stands in for the Raft core of one node: its role and term, the append of its proposals, and its clock. */
-import { Invocation } from './invocation.ts';
-import type { Leader, Raft } from './leader.ts';
-import { PATIENCE_MS, settle, sleep } from './pending-work.ts';
-import type { Entry, Replica, State } from './replica.ts';
+import { Calls } from './calls.ts';
+import { grace } from './grace.ts';
+import type { Invocation } from './invocation.ts';
+import type { Leader, LeaderAdapter, Raft } from './leader.ts';
+import { PATIENCE_MS, settle } from './pending-work.ts';
+import type { Entry, Replica } from './replica.ts';
 import { Refused, type Reasons } from './serve.ts';
-import { unexplainedWait, type Obstacles } from './waits.ts';
+import { isUser, unexplainedWait, type Obstacles } from './waits.ts';
 
-const gateOf = (state: State) => state['gate'] as { readonly users?: string; readonly admins?: string } | undefined;
+export type Settings = Pick<LeaderAdapter, 'reasons' | 'quietMs' | 'graceMs'>;
 
 export class RaftCore implements Raft {
   readonly reasons: Reasons;
+  readonly calls = new Calls();
+  /** Set during a race: returns the call that holds a new proposal, in place of its proposer. */
+  standIn: ((signal: AbortSignal | undefined) => Invocation<unknown>) | null = null;
   readonly #replica: () => Replica<Leader>;
   readonly #quietMs: number;
+  readonly #graceMs: number;
   /** The calls that have proposed in this term. */
   readonly #proposers = new Set<Invocation<unknown>>();
-  /** The calls that may not have returned yet. */
-  #calls: Invocation<unknown>[] = [];
   #noOpIndex = 0n;
   #leads = false;
   /** The highest term that the node has led or followed in since its start. */
@@ -24,10 +28,11 @@ export class RaftCore implements Raft {
   #timers: { readonly dueMs: number; readonly controller: AbortController }[] = [];
 
   /** @param replica returns the replica once the store is open */
-  constructor(replica: () => Replica<Leader>, reasons: Reasons, quietMs: number) {
+  constructor(replica: () => Replica<Leader>, { reasons, quietMs = 0, graceMs = 0 }: Settings) {
     this.#replica = replica;
     this.reasons = reasons;
     this.#quietMs = quietMs;
+    this.#graceMs = graceMs;
   }
 
   get store(): Leader {
@@ -50,46 +55,63 @@ export class RaftCore implements Raft {
     return settle(this.#quietMs);
   }
 
+  /** Gives the store its grace period, if it seems to wait. */
+  async grace(isWaiting: () => boolean): Promise<void> {
+    if (!isWaiting()) return;
+    await grace(isWaiting, this.#graceMs);
+    await this.settle();
+  }
+
+  /** Lets calls react to an event that may end them, such as a cancellation. */
+  async react(calls = this.calls.running): Promise<void> {
+    await this.settle();
+    await this.grace(() => calls.some(({ isWaiting }) => isWaiting));
+  }
+
   /** Calls a method of the store, and lets it run as far as it can. */
   async start<Value>(invocation: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Promise<void> {
-    this.#calls = [...this.#calls.filter(({ result }) => result === null), invocation];
+    this.calls.add(invocation);
     invocation.start(method);
     await this.settle();
   }
 
   /**
-   * Waits until a call has returned or proposed, or until `isExplained` accepts its wait.
+   * Waits until a call has returned, proposed or paused, or until `isExplained` accepts its wait after a grace period.
    * @throws AdapterFault if none of these happens in time. It says what was `expected`
    */
   async waitFor(
     invocation: Invocation<unknown>, expected: string, isExplained: (obstacles: Obstacles) => boolean,
   ): Promise<void> {
     const deadline = performance.now() + PATIENCE_MS;
-    while (invocation.result === null && invocation.proposal === null) {
-      if (isExplained(await this.#obstaclesOf(invocation))) return;
+    while (invocation.isWaiting) {
+      await this.grace(() => invocation.isWaiting);
+      if (!invocation.isWaiting || isExplained(await this.obstaclesOf(invocation))) return;
       if (performance.now() > deadline) throw unexplainedWait(expected);
-      await sleep();
-      await this.settle();
     }
   }
 
   /** The gate for users: `open`, `closed`, or undefined if the store does not report it. */
   async gate(): Promise<string | undefined> {
-    return gateOf(await this.store.state())?.users;
+    const { gate } = await this.store.state();
+    return gate?.users;
   }
 
-  async #obstaclesOf(invocation: Invocation<unknown>): Promise<Obstacles> {
+  async obstaclesOf(invocation: Invocation<unknown>): Promise<Obstacles> {
     const state = await this.store.state();
-    const gate = gateOf(state);
-    const hasOtherCall = this.#calls.some((call) => call !== invocation && call.result === null);
+    const { gate } = state;
+    const others = this.calls.running.filter((call) => call !== invocation);
+    const hasOtherCall = others.length > 0;
+    const ahead = others.filter(({ proposal, entry, write }) => proposal !== null || (write !== null && entry !== null));
     const hasUnapplied = state.applied < state.last;
     return {
       applied: state.applied,
       isGated: gate === undefined ? hasOtherCall || hasUnapplied : gate.users === 'closed',
       isGatedForAdmins: gate?.admins === 'closed',
-      hasInFlight: hasOtherCall || Number(state['in_flight'] ?? 0) > 0,
+      hasInFlight: hasOtherCall || (state.in_flight ?? 0) > 0,
       hasUnapplied,
       isNoOpUnapplied: state.applied < this.#noOpIndex,
+      isBehindProposal: ahead.length > 0,
+      isBehindUser: ahead.some(({ proposal, write }) => proposal !== null && isUser(write?.caller)),
     };
   }
 
@@ -99,11 +121,12 @@ export class RaftCore implements Raft {
   }
 
   async propose(data: Uint8Array, signal?: AbortSignal): Promise<Entry> {
-    const invocation = Invocation.of(signal);
-    if (invocation === undefined) throw new Error('Raft.propose: expected the signal of a call, got another or none');
-    if (invocation.proposal !== null) throw new Error('Raft.propose: expected one proposal at a time for each call');
     signal?.throwIfAborted();
     if (!this.#leads) throw new Refused(['not-leader']);
+    const invocation = this.standIn?.(signal) ?? this.calls.proposerOf(data, signal);
+    if (invocation === undefined) throw new Error('Raft.propose: expected the signal of a call, got another or none');
+    if (invocation.proposal !== null) throw new Error('Raft.propose: expected one proposal at a time for each call');
+    invocation.hasProposed = true;
     this.#proposers.add(invocation);
     return new Promise((resolve, reject) => {
       const proposal = { data, resolve, reject };
@@ -116,8 +139,16 @@ export class RaftCore implements Raft {
 
   /** Appends the entry for which a call waits. Returns null if the store refuses it; the call then gets that error. */
   async admit(invocation: Invocation<unknown>): Promise<Entry | null> {
+    if (invocation.proposal === null) return null;
+    await this.append(invocation);
+    await this.settle();
+    return invocation.entry;
+  }
+
+  /** Like `admit`, but does not wait for the store's reaction. */
+  async append(invocation: Invocation<unknown>): Promise<void> {
     const { proposal } = invocation;
-    if (proposal === null) return null;
+    if (proposal === null) return;
     invocation.proposal = null;
     invocation.delays = 0;
     try {
@@ -128,8 +159,14 @@ export class RaftCore implements Raft {
     } catch (error) {
       proposal.reject(error);
     }
-    await this.settle();
-    return invocation.entry;
+  }
+
+  /** Fails the proposal for which a call waits, although the node still leads. */
+  async drop(invocation: Invocation<unknown>): Promise<void> {
+    if (invocation.proposal === null) return;
+    invocation.wasDropped = true;
+    invocation.reject(new Refused(['proposal-dropped']));
+    await this.react([invocation]);
   }
 
   async checkTerm(term: bigint): Promise<void> {
@@ -165,16 +202,19 @@ export class RaftCore implements Raft {
   /** Fires the timeouts that fall due, in their order, each at its own time. */
   async tick(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
+    let hasFired = false;
     for (;;) {
       const [first, ...later] = this.#timers.toSorted((one, other) => one.dueMs - other.dueMs);
       if (first === undefined || first.dueMs > endMs) break;
       this.#timers = later;
       this.#nowMs = first.dueMs;
       first.controller.abort(new DOMException('the operation timed out', 'TimeoutError'));
+      hasFired = true;
       await this.settle();
     }
     this.#nowMs = endMs;
     await this.store.tick?.(ms);
+    if (hasFired || this.store.tick !== undefined) await this.react();
   }
 
   async #nextEntry(term: bigint, data: Uint8Array): Promise<Entry> {

@@ -6,6 +6,9 @@ import { CrashPoints } from './crash-points.ts';
 import { Translator, type OwnFormat } from './entries.ts';
 import { Past } from './past.ts';
 import { Halted, reasonsOf, Refused, refusing, type Handler, type Members, type Reasons } from './serve.ts';
+import type { State } from './state.ts';
+
+export type { State };
 
 /** An entry of the log. */
 export interface Entry {
@@ -31,22 +34,6 @@ export interface Place {
   readonly as: Members;
   /** Call it behind each durable effect, if you declare `crash.points`. The process may end there. */
   readonly passed: (point: string) => void;
-}
-
-/** What the store says of itself. Leave out what it does not have. docs/protocol.md has more members, under `state`. */
-export interface State {
-  /** The index of the last applied entry; 0: none. */
-  readonly applied: bigint;
-  /** The index of the last entry of the log; 0: none. */
-  readonly last: bigint;
-  /** The index of the first entry of the log; 1 if left out. */
-  readonly first?: bigint;
-  /** The cutover index; 0: none. */
-  readonly cutover?: bigint;
-  /** Whether the node encrypts what it proposes. */
-  readonly wrap?: boolean;
-  /** A store that installs snapshots returns its own `chain` too: docs/operations.md. */
-  readonly [more: string]: unknown;
 }
 
 /** Takes the payload that your state machine is about to get. */
@@ -286,7 +273,7 @@ export class Replica<Of extends Store> {
   }
 
   /** Up to an index, or to the commit index; with `step` until there is a result. */
-  async apply(to: bigint | null, step: boolean): Promise<object> {
+  async apply(to: bigint | null, step: boolean): Promise<{ applied: bigint; results: readonly Result[] }> {
     this.refuseIfHalted();
     if (this.#halted !== null && this.#next > this.#commit) throw new Refused(['replica-halted']);
     const until = to === null || to > this.#commit ? this.#commit : to;

@@ -4,6 +4,7 @@
  * A handler returns the members of `ok`. What it throws becomes another outcome: `Refused`, `Halted` and `Unsupported` those of their
  * names, and everything else a `fault`, which always fails the check.
  */
+import { AssertionError } from 'node:assert';
 import { createInterface } from 'node:readline';
 import { traceOf } from './stack.ts';
 
@@ -21,6 +22,9 @@ export class Refused extends Error {
   }
 }
 
+/** The kit refuses, because the store lacks the optional method that would decide. */
+export class RefusedByKit extends Refused {}
+
 /** The node stopped before the entry at this index. `results` are those of the entries before it. */
 export class Halted extends Refused {
   readonly index: bigint;
@@ -35,8 +39,12 @@ export class Halted extends Refused {
 /** The store does not do this. */
 export class Unsupported extends Error {}
 
-/** The outcome `unknown`: the node cannot say whether it has appended an entry. */
-export class UnknownOutcome extends Error {}
+/**
+ * Throw it when you cannot know whether an entry will take effect, as after losing the term with the entry appended.
+ * Mapping an error of your own to the reason `unknown` does the same. Every other error tells the caller "never".
+ */
+export class Unknown extends Error {}
+export { Unknown as UnknownOutcome };
 
 /** The kit cannot drive the store. The message says what to do. */
 export class AdapterFault extends Error {}
@@ -88,17 +96,22 @@ async function outcomeOf(handler: Handler | undefined, op: string, args: Members
 
 function outcomeOfError(error: unknown): object {
   if (error instanceof Unsupported) return { unsupported: { what: error.message } };
-  if (error instanceof UnknownOutcome) return { unknown: { detail: error.message } };
+  if (error instanceof Unknown) return { unknown: { detail: error.message } };
   if (error instanceof AdapterFault) return { fault: { message: error.message } };
   if (error instanceof Halted) {
     return { halted: { reasons: error.reasons, index: error.index, results: error.results, detail: detailOf(error) } };
   }
+  if (error instanceof RefusedByKit) return { refused: { reasons: error.reasons, by_kit: true } };
   if (error instanceof Refused) return { refused: { reasons: error.reasons, detail: detailOf(error) } };
   const trace = traceOf(error);
   console.error(trace);
-  const isBug = [TypeError, ReferenceError, RangeError].some((kind) => error instanceof kind);
-  const advice = isBug ? '' : ' (if the store refuses with this error, add it to "reasons")';
-  return { fault: { message: `${String(error)}${advice}`, trace } };
+  if (isPanic(error)) return { fault: { message: String(error), trace, panic: true } };
+  return { fault: { message: `${String(error)} (if the store refuses with this error, add it to "reasons")`, trace } };
+}
+
+/** Is this a bug in the store? Any other error may be a refusal that `reasons` lacks. */
+export function isPanic(error: unknown): boolean {
+  return [TypeError, ReferenceError, RangeError, AssertionError].some((kind) => error instanceof kind);
 }
 
 /** The message of the store's own error behind a refusal. */
@@ -115,9 +128,15 @@ function exitWithTrace(error: unknown, origin: string): void {
   process.exit(1);
 }
 
+/** The runner kills an adapter that still runs 2 s after `bye`. */
+const EXIT_MS = 1800;
+
 /**
- * Serves until cutcheck says `bye`. What your store prints goes to stderr, since stdout belongs to the protocol. Child processes that inherit
- * stdout still write there: start them with `stdio: ['ignore', 2, 2]`.
+ * Serves until cutcheck says `bye`. The code after it then has `EXIT_MS` to finish, and the process exits even if an
+ * interval or a socket is left.
+ *
+ * Stdout belongs to the protocol, so `console.log` and `process.stdout` are redirected to stderr. File descriptor 1 is
+ * not: give pino `pino.destination(2)`, and start child processes with `stdio: ['ignore', 2, 2]`.
  */
 export async function serve(handlers: Readonly<Record<string, Handler>>): Promise<void> {
   const reply = process.stdout.write.bind(process.stdout);
@@ -128,6 +147,7 @@ export async function serve(handlers: Readonly<Record<string, Handler>>): Promis
     const { id, op, node = '', args } = JSON.parse(line) as { readonly id: number; readonly op: string; readonly node?: string; readonly args: Members };
     const outcome = await outcomeOf(Object.hasOwn(all, op) ? all[op] : undefined, op, args, node);
     reply(`${JSON.stringify({ id, ...outcome }, written)}\n`);
-    if (op === 'bye') return;
+    if (op === 'bye') break;
   }
+  setTimeout(() => process.exit(), EXIT_MS).unref();
 }

@@ -2,8 +2,8 @@
 import { Invocation } from './invocation.ts';
 import type { Caller } from './leader.ts';
 import type { RaftCore } from './raft-core.ts';
-import { reasonsOf, Refused, UnknownOutcome } from './serve.ts';
-import { delaysProposal } from './waits.ts';
+import { reasonsOf, Refused, Unknown } from './serve.ts';
+import { delaysProposal, isUser, QUEUED } from './waits.ts';
 
 interface Status {
   readonly state: 'accepted' | 'admitted' | 'done' | 'refused' | 'cancelled' | 'lost' | 'unknown';
@@ -14,6 +14,8 @@ export class Ticket {
   readonly name: string;
   readonly #core: RaftCore;
   readonly #invocation = new Invocation<Error | void>();
+  /** The call was waiting behind another proposal when the suite got its ticket. */
+  #wasQueued = false;
 
   constructor(name: string, core: RaftCore) {
     this.name = name;
@@ -21,21 +23,56 @@ export class Ticket {
   }
 
   async propose(caller: Caller, payload: Uint8Array | null): Promise<object> {
+    const { in_flight: inFlightBefore } = await this.#core.store.state();
+    this.#invocation.write = { caller, payload };
     await this.#core.start(this.#invocation, (signal) => this.#core.store.propose(caller, payload, signal));
     const expected = 'propose to call Raft.propose or to throw';
     await this.#core.waitFor(this.#invocation, expected, (obstacles) => delaysProposal(caller, obstacles));
     const { result, proposal } = this.#invocation;
     if (result !== null) throw this.#refusal();
-    return proposal === null ? { ticket: this.name, waits: 'cutover-in-progress' } : { ticket: this.name };
+    if (proposal !== null) return { ticket: this.name };
+    const waits = await this.#waitOf(caller, inFlightBefore);
+    this.#wasQueued = waits !== 'cutover-in-progress';
+    return { ticket: this.name, waits };
+  }
+
+  /** What a call that has not proposed waits for. Undefined if the store has accepted it, and put it into a queue. */
+  async #waitOf(caller: Caller, inFlightBefore = Infinity): Promise<string | undefined> {
+    const { isBehindProposal, isGatedForAdmins } = await this.#core.obstaclesOf(this.#invocation);
+    if (!isBehindProposal) return 'cutover-in-progress';
+    // The kit cannot tell a queue from a lock that admin calls share.
+    if (!isUser(caller)) return isGatedForAdmins ? 'cutover-in-progress' : QUEUED;
+    const { gate, in_flight: inFlight } = await this.#core.store.state();
+    if (inFlight !== undefined && inFlight > inFlightBefore) return undefined;
+    if (gate?.users === 'closed') return 'cutover-in-progress';
+    if (inFlight === undefined) return QUEUED;
+    // The queue is in front of the gate, so the store never has two accepted writes.
+    throw new Refused([QUEUED]);
+  }
+
+  /** Waits until a queued or retried proposal reaches Raft. @throws Refused if it would have to overtake another */
+  async #waitForTurn(): Promise<void> {
+    const invocation = this.#invocation;
+    const { entry, write, wasDropped } = invocation;
+    if (entry !== null || write === null || !(this.#wasQueued || wasDropped)) return;
+    const expected = 'a queued propose to call Raft.propose or to throw';
+    await this.#core.waitFor(invocation, expected, (obstacles) => wasDropped || delaysProposal(write.caller, obstacles));
+    if (invocation.isWaiting) throw new Refused([QUEUED]);
+  }
+
+  async drop(): Promise<void> {
+    await this.#waitForTurn();
+    await this.#core.drop(this.#invocation);
   }
 
   async admit(): Promise<object> {
+    await this.#waitForTurn();
     const wasProposed = this.#invocation.proposal !== null;
     const entry = await this.#core.admit(this.#invocation);
     if (entry !== null) return { index: entry.index, term: entry.term, data: entry.data };
     if (!wasProposed) throw this.#refusal();
     await this.#core.waitFor(this.#invocation, 'propose to throw after a failed append', () => false);
-    if (this.#core.isHalted && this.#status().state === 'unknown') throw new UnknownOutcome('the log write failed');
+    if (this.#core.isHalted && this.#status().state === 'unknown') throw new Unknown('the log write failed');
     throw this.#refusal();
   }
 
@@ -43,12 +80,18 @@ export class Ticket {
   async waitForAnswer(): Promise<void> {
     const { entry, isCancelled } = this.#invocation;
     if (entry === null || isCancelled || !this.#core.isOfThisTerm(entry)) return;
+    if (!this.#invocation.isWaiting) return;
+    const { applied } = await this.#core.store.state();
+    if (applied < entry.index) return;
     const expected = 'propose to return once its entry is applied';
-    await this.#core.waitFor(this.#invocation, expected, ({ applied }) => applied < entry.index);
+    await this.#core.waitFor(this.#invocation, expected, () => false);
   }
 
-  cancel(): void {
+  async cancel(): Promise<void> {
     this.#invocation.cancel();
+    await this.#core.react([this.#invocation]);
+    // A queue may notice the cancellation only when the call's turn has come.
+    if (this.#wasQueued) await this.#waitForTurn();
   }
 
   /** The item of `state.tickets`. */

@@ -16,20 +16,30 @@ export interface Obstacles {
   readonly hasInFlight: boolean;
   readonly hasUnapplied: boolean;
   readonly isNoOpUnapplied: boolean;
+  /** Another call's proposal waits for its append, or another write for its apply. A queue waits for those. */
+  readonly isBehindProposal: boolean;
+  /** A user's proposal waits for its append. */
+  readonly isBehindUser: boolean;
 }
 
+/** Tells the suite that the store proposes in order, so that one call cannot overtake another. */
+export const QUEUED = 'behind-earlier-proposal';
+
 const USERS: readonly Caller[] = ['client-write', 'forwarded-write', 'lease-renewal'];
+
+export const isUser = (caller: Caller | undefined): boolean => USERS.some((user) => user === caller);
 
 /** A leader may run cutovers and key changes one at a time. */
 export const delaysAdmin = ({ isGated, isGatedForAdmins, hasInFlight, hasUnapplied }: Obstacles): boolean =>
   isGated || isGatedForAdmins || hasInFlight || hasUnapplied;
 
 export function delaysProposal(caller: Caller, obstacles: Obstacles): boolean {
-  return USERS.includes(caller) ? obstacles.isGated || obstacles.isNoOpUnapplied : delaysAdmin(obstacles);
+  if (!isUser(caller)) return delaysAdmin(obstacles);
+  return obstacles.isGated || obstacles.isNoOpUnapplied || obstacles.isBehindProposal;
 }
 
 export function unexplainedWait(expected: string): AdapterFault {
   return new AdapterFault(`expected ${expected}, but it still waits after ${PATIENCE_MS / 1000} s, and no closed gate, `
     + 'proposal in flight or unapplied entry explains that. Look for a promise that never resolves, and check "gate" '
-    + 'and "in_flight" in state(). If the store is only slow, set "quietMs" and run with --slow');
+    + 'and "in_flight" in state(). If the store is only slow, set "graceMs" and run with --slow');
 }

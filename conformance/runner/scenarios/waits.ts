@@ -1,0 +1,34 @@
+/** What a scenario makes of a call that waits in the store: at a gate, for a lock, or in a queue. */
+import { QUEUED } from '../../protocol/leader-operations.js';
+import type { HelloReply } from '../../protocol/messages.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Outcome } from '../../suite/scenarios/match.js';
+import { reasonsOf } from './nodes.js';
+
+export const IN_ORDER = 'its situation did not arise: the store proposes in order, so no call overtakes another';
+
+/** By kit, how to give a slow call more time. */
+const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
+  ['TypeScript kit', 'raise "graceMs" or "quietMs"'],
+  ['Go kit', 'raise "Polls"'],
+]);
+
+export function isQueued(outcome: Outcome): boolean {
+  const ok = outcome['ok'] as { readonly waits?: string } | undefined;
+  return ok?.waits === QUEUED || reasonsOf(outcome).includes(QUEUED);
+}
+
+/** May the store turn the caller of this step away, whatever the profile? */
+export function allowsRefusal({ step, kinds }: Followed): boolean {
+  const checks = 'checks' in step ? step.checks ?? [] : [];
+  const alternatives = checks.map(({ expect = {}, any_of: anyOf = [] }) => [expect, ...anyOf]);
+  return kinds.has('refused') && alternatives.every((allowed) => allowed.some((one) => 'refused' in one));
+}
+
+/** Checks accept a wait wherever they accept the refusal that it stands for. Messages print `wait` instead. */
+export function waitOutcome(waits: string, { kit }: HelloReply): Outcome {
+  const advice = ADVICE.get(kit?.name);
+  const hint = advice === undefined ? '' : ` (if it is only slow, ${advice})`;
+  const reason = waits === QUEUED ? 'cutover-in-progress' : waits;
+  return { refused: { reasons: [reason], wait: `a call that still waits${hint}` } };
+}
