@@ -6,7 +6,7 @@
  */
 import type { HelloReply, Profile } from '../../protocol/messages.js';
 import type { StateMessage } from '../../protocol/operations.js';
-import type { EventOf, Failure, RunEvent } from '../report/events.js';
+import { ADAPTER_CHECKS, type EventOf, type Failure, type RunEvent } from '../report/events.js';
 import type { TranscriptHead } from '../report/transcripts.js';
 import { invariantChecks, needsOf, scenarioChecks } from '../../suite/scenarios/library.js';
 import type { LoadedScenario } from '../../suite/scenarios/load.js';
@@ -22,6 +22,8 @@ import {
 } from '../scenarios/run.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../process/sessions.js';
+import { isDeath } from '../process/deaths.js';
+import { VerdictRule } from '../verdict-rule.js';
 
 export interface ReplayOptions {
   readonly command: readonly string[];
@@ -79,7 +81,7 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     if (batch === undefined) return { failed: false, quit: false, unable: [...new Set([...lacks(hello, scenario.level, needsOf(scenario)), ...plan.event.checks.flatMap(({ kind, lacks: more }) => kind === 'scenario' ? more ?? [] : [])])] };
 
     const ready = prepared(batch, Buffer.from(kekOf(options.seed), 'hex'));
-    const planned = new Map(plan.event.checks.map((check) => [check.id, check]));
+    const planned = new Map([...plan.event.checks, ...ADAPTER_CHECKS].map((check) => [check.id, check]));
     const says = new Map([...suite.scenarioChecks ?? [], ...suite.invariantChecks ?? []].map((check) => [check.id, check.says]));
     const judged = (id: string, failure: Failure | null): void => {
       const { clause = '', required = false } = planned.get(id) ?? {};
@@ -116,11 +118,13 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     silent = !quit && hasWrongChain(ready, played);
     const stepwise = silent ? await playStepwise(ready, { sessions, directories }, once) : undefined;
     silent = false;
-    const verdicts = verdictsOn(ready, played, false, stepwise);
+    const rule = new VerdictRule({ profile: options.profile, planned: plan.event.checks, invariants: [] });
+    const { verdicts } = rule.account(ready, played, verdictsOn(ready, played, false, stepwise));
     // What was told at its step is not told again, unless something behind the scenario turned it.
     for (const { check, failure } of verdicts) if (!told.has(check) || (failure !== null && failure.step === undefined)) judged(check, failure);
     for (const one of checksNotRun(ready, played)) tell({ type: 'not-run', ...one });
-    return { failed: verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true), quit, unable: [] };
+    const hasFailed = verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true);
+    return { failed: hasFailed || isDeath(played.stopped?.kind ?? ''), quit, unable: [] };
   });
 }
 

@@ -30,6 +30,10 @@ const SHUT = 'raft-unwrap-failed';
 /** A reply without its id: exactly one of the members of the protocol's six outcomes. */
 export type Outcome = Readonly<Record<string, unknown>>;
 
+/** If a refusal stands for a call that waits in the store: that wait, in words. */
+export const waitOf = (outcome: Outcome | null | undefined): string | undefined =>
+  (outcome?.['refused'] as { readonly wait?: string } | undefined)?.wait;
+
 /** How an outcome differs from what a check allows. */
 export interface ExpectMismatch {
   /** `outcome`: another one; `reasons`; `member`: a member of the answer; `absent`: one that the answer does not have; `never`: a forbidden answer came; `lookup`: the pattern has nothing to be compared with. */
