@@ -174,6 +174,7 @@ export function planFor(
       ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
       ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1], scenario?.steps) && { kit: true }),
       ...(check.needs.includes('race') && { race: true }), since: scenario?.since,
+      ...(check.profile === 'proposal' && { proposal_only: true }),
     };
   });
   const cannot = (check: InvariantCheck): string[] => [...lacks(hello, check.level, []), ...check.crashes ? unableToCrash(hello) : []];

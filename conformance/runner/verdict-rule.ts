@@ -92,11 +92,12 @@ export class VerdictRule {
   }
 
   #checksLeftOut(play: Play): Excused[] {
-    return failedChecks(play).flatMap(({ check, failure: { kind, got } }): Excused[] => {
+    return failedChecks(play).flatMap(({ check, failure: { kind, got, step } }): Excused[] => {
       const planned = this.#planned.get(check);
       // A check for the other profile or for another entry layout is expected to fail.
       if (planned !== undefined && (planned.row === undefined || planned.run !== 'deselected')) return [];
-      return [{ case: play.scenario.id, what: 'check', check, excuse: this.#excuseOf(check) ?? 'run', kind, got }];
+      const excuse = this.#excuseOf(check) ?? 'run';
+      return [{ case: play.scenario.id, what: 'check', check, excuse, kind, got, ...(step && { step }) }];
     });
   }
 

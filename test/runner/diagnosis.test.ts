@@ -69,7 +69,7 @@ test.serial('a guard that fails its own check is blamed, although the store give
 test.serial('with a list, an unchanged known failure is not the cause of a changed one', async (t) => {
   const [flags, run] = [['--mutant', 'without-decode-first'], ['halt/what-does-not-open/*']];
   const { failures } = (await runReference(flags, { run })).report;
-  const changed = failures.at(-1)?.check;
+  const changed = failures.findLast(({ check }) => check.startsWith('halt/'))?.check;
   const known = failures.map(({ check }) => ({ check, fails: check === changed ? 'exited' : '', remark: '' }));
   t.true(known.length > 1);
   const { causes = [] } = (await runReference(flags, { run, baseline: { file: 'known.txt', known } })).report;

@@ -6,16 +6,17 @@
  */
 import { printable } from '../../../spec/common/text.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
+import { isCell } from '../../suite/scenarios/library.js';
 import { checksOf } from '../../suite/scenarios/lint.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import type { Scenario, Step } from '../../suite/scenarios/schema.js';
-import type { EventOf, Failure, PlannedCheck, Symptom } from '../report/events.js';
+import { NO_CLAUSE, type EventOf, type Failure, type PlannedCheck, type Symptom } from '../report/events.js';
 import { isUnexpected, shapeOf, symptomOf } from '../report/symptoms.js';
 import type { ScenarioVerdict } from '../scenarios/ledger.js';
 import { kindOf, reasonsOf } from '../scenarios/nodes.js';
 import type { Moment, Played } from '../scenarios/played.js';
 import {
-  haltIndex, missingCutoverEntry, rejectionNote, wrongHalt, wrongRefusal, type StepFault,
+  haltIndex, missingCutoverEntry, rejectionNote, wrongAppend, wrongHalt, wrongRefusal, type StepFault,
 } from './step-faults.js';
 import { storyOf, unansweredStep } from './story.js';
 
@@ -46,7 +47,11 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
   // A check that was not selected counts only if it shows an earlier wrong answer.
   const failed = all.filter(({ check, failure, step }) =>
     check.run === 'sent' || (failure.kind === 'answer' && origin(step) < origin(selected.step)));
-  const [first = selected] = failed;
+  // An invariant that breaks early, as in every scenario, must not hide what this scenario was written to show.
+  // A generated cell has no such subject.
+  const ofScenario = failed.find(({ check }) => check.kind === 'scenario');
+  const hasSubject = ofScenario?.failure.kind === 'answer' && !isCell(scenario.id);
+  const first = hasSubject ? ofScenario : failed[0] ?? selected;
   const together = failed.filter(({ step }) => origin(step) === origin(first.step));
   const answered = together.filter(({ failure }) => failure.answer !== undefined && failure.kind !== 'setup');
   const blamed = answered.length > 0 ? answered : [first];
@@ -57,15 +62,14 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
     const symptom = withDemands(symptomOf(check, failure), scenario);
     return isUnexpected('refused', failure) ? asWrongRefusal(symptom, play, followed) : symptom;
   });
-  const symptoms = found === null ? withNextCheck(ofChecks, failed)
-    : symptomsOfFault(found, ofChecks, origin(first.step));
+  const symptoms = found === null ? ofChecks : symptomsOfFault(found, ofChecks, blamed, origin(first.step));
   const noted = symptoms.map((symptom) => withMessage(symptom, played)).map((symptom) => {
     const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
     if (note === '') return symptom;
     const got = note.endsWith(symptom.got) ? note : `${symptom.got}; ${note}`;
     return { ...symptom, got: printable(got, 400) };
   });
-  const story = storyOf(followed, played, found?.moment.step ?? origin(first.step));
+  const story = storyOf(followed, played, (found?.halt ?? found?.moment)?.step ?? origin(first.step));
   if (found === null && answered.length === 0) story.push(...unansweredStep(first.failure));
   return { type: 'diagnosis', case: id, title: printable(scenario.title), story, symptoms: noted };
 }
@@ -123,17 +127,12 @@ function withMessage(symptom: Symptom, played: Played): Symptom {
   return { ...symptom, message, signature: `${symptom.signature} ${shapeOf(message)}` };
 }
 
-/** If only invariants show the first wrong step, the next check that fails may name the rule that it breaks. */
-function withNextCheck(symptoms: readonly Symptom[], failed: readonly FailedCheck[]): readonly Symptom[] {
-  const [first] = symptoms;
-  const next = failed.find(({ check, failure }) => check.kind === 'scenario' && failure.kind === 'answer')?.check;
-  if (first === undefined || next === undefined) return symptoms;
-  if (symptoms.some(({ source }) => source !== 'invariant')) return symptoms;
-  const signature = `${first.signature} ${next.clause}`;
-  return [...symptoms, { ...first, check: next.id, clause: next.clause, source: 'check', signature }];
+interface Found {
+  readonly moment: Moment;
+  readonly fault: StepFault;
+  /** The correct halt that a wrong append has led to. */
+  readonly halt?: Moment;
 }
-
-interface Found { readonly moment: Moment; readonly fault: StepFault }
 
 function earlierFault(
   play: FailedPlay, followed: readonly Followed[], moments: readonly Moment[], blamed: readonly FailedCheck[],
@@ -152,11 +151,17 @@ function earlierFault(
     if (fault !== null) return { moment, fault };
   }
 
-  // 2. A halt at an entry at which no check expects one.
+  // 2. A halt at an entry at which no check expects one, or the append that made it necessary.
   const [{ failure }] = blamed as [FailedCheck];
   const halt = moments.findLast(({ node, outcome }) => node === failure.step?.node && 'halted' in outcome);
-  if (halt !== undefined && showsHalt(failure, halt) && !isExpectedHalt(halt, at(halt)?.step)) {
-    return { moment: halt, fault: wrongHalt(halt, why(halt)) };
+  if (halt !== undefined && !isExpectedHalt(halt, at(halt)?.step)) {
+    const append = wrongAppend(halt, moments);
+    if (append !== null && showsHalt(failure, halt)) return { ...append, halt };
+    const fault = wrongHalt(halt, why(halt));
+    // A halt that certainly violates a clause also explains a wrong state of the node, until that restarts.
+    const hasRestarted = moments.some(({ node, op, step }) => node === halt.node && op === 'open' && step > halt.step);
+    const isCertain = append === null && fault.clause !== undefined && fault.isOfReason !== true && !hasRestarted;
+    if (isCertain || showsHalt(failure, halt)) return { moment: halt, fault };
   }
 
   // 3. A refusal of the step that ended the scenario, or of the step that was to make what it needs.
@@ -189,18 +194,26 @@ function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
 
 /**
  * The fault under its own clause, and under that of each check that judged the same step: such a check may name the
- * rule more precisely.
+ * rule more precisely. A check that failed only as a consequence never lends its heading.
  */
-function symptomsOfFault({ moment, fault }: Found, ofChecks: readonly Symptom[], origin: number): Symptom[] {
+function symptomsOfFault(
+  { moment, fault, halt }: Found, ofChecks: readonly Symptom[], blamed: readonly FailedCheck[], origin: number,
+): Symptom[] {
   const { step: number, node, op } = moment;
   const { clause } = fault;
   const words = {
     expected: printable(fault.expected, 400), got: printable(fault.got, 400), step: { number, node, op },
     ...identityOf(fault),
   };
-  const reached = ofChecks.filter(({ source }) => source !== 'unreached');
-  const checks = clause === undefined ? ofChecks : reached.filter(() => number === origin);
-  const source = fault.isOfReason === true ? 'reason' : 'step';
-  const own: Symptom[] = clause === undefined ? [] : [{ ...words, clause, source }];
-  return [...own, ...checks.map((symptom) => ({ ...symptom, ...words }))];
+  const judgedBy = (judges: (failed: FailedCheck) => boolean): Symptom[] => ofChecks
+    .filter(({ source, check }) => source !== 'unreached' && blamed.some((one) => one.check.id === check && judges(one)))
+    .map((symptom) => ({ ...symptom, ...words }));
+  if (halt === undefined && clause !== undefined) {
+    const source = fault.isOfReason === true ? 'reason' : 'step';
+    return [{ ...words, clause, source }, ...judgedBy(() => number === origin)];
+  }
+  // The checks that forbid this halt keep their own ids and clauses.
+  const ofHalt = judgedBy(({ step, failure }) => step === (halt ?? moment).step || failure.member === 'halted');
+  if (ofHalt.length > 0) return ofHalt;
+  return [{ ...words, clause: clause ?? NO_CLAUSE, source: halt === undefined ? 'reason' : 'invariant' }];
 }

@@ -11,6 +11,7 @@ import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
+import { effectiveLogOf } from '../invariants/effective-log.js';
 import { kindOf, reasonsOf } from '../scenarios/nodes.js';
 import type { Moment } from '../scenarios/played.js';
 import { CALLERS, listed } from './narration.js';
@@ -54,6 +55,34 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
   };
 }
 
+/** The replica had to halt, since the store's own leader appended the entry in the wrong form. Null otherwise. */
+export function wrongAppend(halt: Moment, moments: readonly Moment[]): { moment: Moment; fault: StepFault } | null {
+  const entry = halt.log?.find(({ index }) => index === haltIndex(halt));
+  if (entry === undefined || entry.by === null || entry.type !== 'normal' || entry.form === 'empty') return null;
+  const moment = moments.find(({ made }) => made?.index === entry.index && made.data === entry.data);
+  const cutover = cutoverIn(effectiveLogOf(moments)(halt.node, halt.log));
+  const mustBeWrapped = cutover !== null && entry.index > cutover;
+  if (moment === undefined || entry.sealed === mustBeWrapped) return null;
+  const leader = moment.node;
+  const isApplied = BigInt(moment.states.at(-1)?.applied ?? 0) >= (cutover ?? 0n);
+  const rule = mustBeWrapped ? ruleAfter(cutover, entry, isApplied)
+    : 'wraps nothing up to and including the cutover entry';
+  const fault = {
+    clause: 'repair/seal-matches-index',
+    expected: `${leader} ${rule}`,
+    got: `${leader} appends ${entryName(entry.index, halt.log)}, so ${halt.node} rightly halts there`,
+    signature: `append ${entry.form} ${isApplied ? 'after' : 'before'} the apply`,
+  };
+  return { moment, fault };
+}
+
+/** What a leader must do in place of appending this entry. @param isApplied it has applied the cutover entry */
+function ruleAfter(cutover: bigint, { form }: Standing, isApplied: boolean): string {
+  if (form === 'cutover') return `appends no second cutover entry after the one at ${cutover}`;
+  return isApplied ? `wraps every proposal after the cutover entry at ${cutover}`
+    : `appends no plaintext after the cutover entry at ${cutover}, even before it has applied that entry`;
+}
+
 /** The reasons with which the first bytes of an envelope are refused. */
 const NO_ENVELOPE: ReadonlySet<string> = new Set(['envelope-too-short', 'envelope-version-unknown', 'key-id-reserved']);
 
@@ -64,7 +93,7 @@ function unwrapClause(entry: Standing, cutover: bigint | null, why: readonly str
   if (entry.index <= cutover) return '6E-2/dispatch-is-strict';
   // The envelope is sound, so the replica has read other bytes as the envelope.
   if (entry.opens && why.some((reason) => NO_ENVELOPE.has(reason))) return '6E-2/decode-first';
-  // Here the fault is the leader's, or a key is missing.
+  // A key is missing, or the entry is damaged.
   return undefined;
 }
 
@@ -132,7 +161,7 @@ function actionOf(step: Step, steps: readonly Followed[]): string {
     case 'admit': {
       const proposal = steps.find((one) => namesMadeBy(one.step).includes(step.ticket))?.step;
       const payload = proposal !== undefined && 'payload' in proposal ? proposal.payload : undefined;
-      return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : `append "${step.entry}"`;
+      return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : 'append the proposal';
     }
     case 'append': case 'replicate': return 'store the entries';
     case 'cutover.begin': return 'begin the cutover';

@@ -11,7 +11,7 @@ import type { Report } from './schema.js';
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
   const list = { file: file.path, known: knownIn(file) };
-  if (records) return { ...list, repairs: 'all', version: packageVersion() };
+  if (records) return { ...list, records, repairs: 'all', version: packageVersion() };
   return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file) };
 }
 

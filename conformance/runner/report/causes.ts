@@ -8,9 +8,10 @@
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isAboutAbsent } from '../design-parts.js';
+import { newsOf } from './baseline.js';
 import { NO_CLAUSE, type Symptom } from './events.js';
 import { failedCases, type FailedCase, type Run } from './failed-cases.js';
-import type { TalliedCheck } from './tally.js';
+import type { TalliedCheck, Tally } from './tally.js';
 
 export interface Cause {
   /** The shortest case that shows it. */
@@ -22,20 +23,31 @@ export interface Cause {
   readonly checks: readonly TalliedCheck[];
   /** It is about a part of the design that the store lacks. */
   readonly isOfAbsent: boolean;
+  /** It departs from the design document in a way that the profile `repaired` accepts. */
+  readonly isDeviation: boolean;
 }
 
-/** Exceptions come first. Last come the causes about absent parts of the design, and what was not run. */
+/** The failures that a run prints. Recording the repairs that a store lacks is no reason to print them. */
+export const printedFailures = (tallied: Tally): TalliedCheck[] =>
+  newsOf(tallied).filter(({ check }) => check.required || tallied.run.baseline?.records !== true);
+
+/** The causes on the console, in report.json and in report.html. */
+export const newCauses = (tallied: Tally): Cause[] => causesOf(printedFailures(tallied), tallied);
+
+/** Exceptions come first. Last come absent parts of the design, what was not run, and accepted deviations. */
 export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   const all = failedCases(failing, run);
   const { absent = [] } = run.end;
   const isOfAbsent = (one: FailedCase): boolean => isAboutAbsentPart(one, absent);
-  const ran = all.filter(({ symptoms, exception }) => symptoms.length > 0 && exception === undefined);
+  const deviations = all.filter((one) => !isOfAbsent(one) && isAcceptedAsRepaired(one, run));
+  const ran = all.filter((one) => one.symptoms.length > 0 && one.exception === undefined && !deviations.includes(one));
   const unrun = all.filter(({ symptoms }) => symptoms.length === 0);
   const groups = [
     ...grouped(all.filter(({ exception }) => exception !== undefined), []),
     ...grouped(ran.filter((one) => !isOfAbsent(one)), run.checks),
     ...grouped(ran.filter(isOfAbsent), run.checks),
     ...unrun.slice(0, 1).map((shown) => ({ shown, symptom: undefined, cases: unrun })),
+    ...grouped(deviations, run.checks),
   ];
   const counted = new Set<TalliedCheck>();
   return groups.map((group) => {
@@ -43,8 +55,25 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
     // An invariant fails in many cases, and counts for the first cause.
     const own = checks.filter((check) => !counted.has(check));
     for (const check of own) counted.add(check);
-    return { ...group, checks: own.length > 0 ? own : checks, isOfAbsent: isOfAbsent(group.shown) };
+    const isDeviation = deviations.includes(group.shown);
+    return { ...group, checks: own.length > 0 ? own : checks, isOfAbsent: isOfAbsent(group.shown), isDeviation };
   });
+}
+
+/** Only checks of `proposal` fail, by their answers, and no other check objects to one of the same answers. */
+function isAcceptedAsRepaired({ id, checks, symptoms }: FailedCase, run: Run): boolean {
+  const isOfProposal = ({ check }: TalliedCheck): boolean => check.proposal_only === true;
+  if (!checks.every(isOfProposal) || !symptoms.some(({ source }) => source === 'check')) return false;
+  const failuresOf = (some: readonly TalliedCheck[]) =>
+    some.flatMap(({ cases }) => cases.find((one) => one.id === id)?.failure ?? []);
+  const own = failuresOf(checks);
+  if (own.some(({ kind, answer }) => kind !== 'answer' || answer?.result === 'halted')) return false;
+  const others = failuresOf(run.checks.filter((each) => !isOfProposal(each)));
+  // A check that the selection leaves out may object too.
+  const leftOut = run.scenarios?.find(({ scenario }) => scenario === id)?.excused ?? [];
+  const objections = [...others, ...leftOut.filter(({ check }) =>
+    !run.checks.some((each) => each.check.id === check && isOfProposal(each)))];
+  return !objections.some(({ step }) => own.some((failure) => failure.step?.number === step?.number));
 }
 
 function isAboutAbsentPart({ id, checks, symptoms }: FailedCase, absent: readonly string[]): boolean {

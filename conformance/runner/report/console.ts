@@ -1,7 +1,6 @@
 /** The text on the console, made from the events of a run: a block for each cause of failures, then the summary. Pure. */
 import type { Palette } from '../../shared/print.js';
-import { newsOf } from './baseline.js';
-import { causesOf, type Cause } from './causes.js';
+import { causesOf, printedFailures, type Cause } from './causes.js';
 import { causeBlocks } from './failure-text.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import type { Report } from './schema.js';
@@ -21,8 +20,7 @@ export interface ConsoleOptions {
 
 /** The text for stdout. `out`: where the reports lie; null when none were written. */
 export function consoleOf(tallied: Tally, report: Report, out: string | null, colors: Palette, { known = () => [], records = false, figures = false }: ConsoleOptions = {}): string {
-  // Recording the repairs that a store lacks is no reason to print them as failures.
-  const failing = newsOf(tallied).filter(({ check }) => check.required || !records);
+  const failing = printedFailures(tallied);
   const { absent = [] } = tallied.end;
   const causes = causesOf(failing, tallied);
   const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());

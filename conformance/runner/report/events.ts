@@ -82,8 +82,13 @@ export const excused = z.object({
   excuse,
   kind: failureKind,
   got: z.string(),
+  step: failure.shape.step,
 }).describe('It went wrong, and does not fail the run.');
 export type Excused = z.infer<typeof excused>;
+
+/** The worst first. */
+export const harm = z.enum(['halt', 'lost-write', 'repeated-nonce']);
+export type Harm = z.infer<typeof harm>;
 
 /** The rows of the verdict. */
 export const ROWS = ['base', ...MILESTONES, 'repairs'] as const;
@@ -102,6 +107,7 @@ const plannedCheck = z.object({
   implied: z.literal(true).optional()
     .describe('`--run` does not name it. It is judged only in the scenarios that the selection plays.'),
   kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
+  proposal_only: z.literal(true).optional().describe('The profile `repaired` does not require it.'),
   race: z.literal(true).optional().describe('Its scenario races, so it can pass although the store has the bug.'),
   since: z.string().optional().describe('The version that added its scenario.'),
 });
@@ -132,6 +138,7 @@ export const events = z.discriminatedUnion('type', [
     baseline: z.object({
       file: z.string(), known: z.array(knownFailure),
       version: z.string().optional().describe('The version of cutcheck that recorded the list, if the list says so.'),
+      records: z.literal(true).optional().describe('This run writes the list.'),
       repairs: z.union([z.literal('all'), z.array(z.string())]).optional()
         .describe('The checks of repairs that the list covers under the profile proposal. Absent: none.'),
       not_run: z.array(z.string()).optional()
@@ -175,6 +182,8 @@ export const events = z.discriminatedUnion('type', [
     not_run: z.array(z.object({ check: z.string(), why: z.string() })).optional()
       .describe('The checks that it could not judge.'),
     excused: z.array(excused).optional().describe('What went wrong in it, and has no verdict.'),
+    flaw: z.object({ findings: z.array(z.string()), harms: z.array(harm) }).optional()
+      .describe('The findings that it was written for, and what happened to the store in it.'),
   }).describe('A scenario was run.'),
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),

@@ -16,7 +16,7 @@ export interface FailedCase {
   readonly exception?: Exception & { readonly isExit: boolean };
 }
 
-export type Run = Pick<Tally, 'checks' | 'diagnoses'> & Partial<Pick<Tally, 'faults' | 'exits'>>
+export type Run = Pick<Tally, 'checks' | 'diagnoses'> & Partial<Pick<Tally, 'faults' | 'exits' | 'scenarios'>>
   & { readonly end: Pick<Tally['end'], 'absent' | 'start_refusals'> };
 
 /** @property from the case in which it failed; for a check of vectors, that is one vector */

@@ -22,26 +22,32 @@ export function causeBlocks(
     .map((cause, at) => [...causeLines(cause, tallied, colors), ...at === 0 ? hint : []].join('\n'));
   const others = causes.slice(IN_FULL);
   if (others.length === 0) return full;
-  const lines = others.slice(0, IN_BRIEF).map((cause) => {
-    const { clause, name = clause, got, message, checks } = causeReport(cause, tallied);
-    const heading = `  ${name} (${count(checks.length, 'check')}) in ${cause.shown.id}`;
-    return `${heading}\n${fitLine('     ', message === undefined ? got : `${got}: ${message}`, '')}`;
-  });
+  const lines = others.slice(0, IN_BRIEF).flatMap((cause) => briefLines(cause, tallied));
   const hidden = others.length > IN_BRIEF ? [`  and ${others.length - IN_BRIEF} more`] : [];
   const heading = `${count(others.length, 'more cause')}; report.html shows each in full:`;
   return [...full, [heading, ...lines, ...hidden].join('\n')];
 }
 
+/** What the check demands. Where no check has a sentence for it, the difference itself. */
+function briefLines(cause: Cause, tallied: Tally): string[] {
+  const { clause, name, says, expected, got, message, checks } = causeReport(cause, tallied);
+  const accepted = cause.isDeviation ? '; the profile repaired accepts this' : '';
+  const heading = `  ${name ?? clause} (${count(checks.length, 'check')}) in ${cause.shown.id}${accepted}`;
+  if (name === undefined && says !== undefined) return [heading, ...labelled('     violated: ', says)];
+  const answer = fitLine('     got      ', message === undefined ? got : `${got}: ${message}`, '');
+  return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer];
+}
+
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   const {
     check, case: id, clause, name = clause, rule, guard, title, story = [], step, says, expected, got, message,
-    exception, checks, again, replay,
+    exception, checks, finding, repair, note, again, replay,
   } = causeReport(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
   const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${name}`;
   // The story sums up steps, so the scenario's own number would contradict its numbers.
   const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
-  const place = step === undefined ? `fails in ${scenario}` : `fails at ${step.node}.${step.op} in ${scenario}`;
+  const place = step === undefined ? `fails in ${scenario}` : `fails on ${step.node} in ${scenario}`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
   const difference = [
@@ -61,6 +67,8 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
     ...guard === undefined ? []
       : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
     ...cause.symptom === undefined ? ['     not run'] : body,
+    ...Object.entries({ finding, repair, note })
+      .flatMap(([label, text]) => text === undefined ? [] : labelled(`     ${label}: `, text)),
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],
     ...checks.length > 1 ? [fitLine(`     accounts for ${checks.length} checks: `, checks.join(', '), '')] : [],

@@ -57,8 +57,10 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
 
 /** The player puts itself after the header of an article that has `data-case`, at the step in `data-step`. */
 function caseArticle(cause: Cause, tallied: Tally): string {
-  const { case: id, title, story = [], step, says, expected, got, message, exception, again, replay }
-    = causeReport(cause, tallied);
+  const {
+    case: id, title, story = [], step, says, expected, got, message, exception, finding, repair, note, again, replay,
+  } = causeReport(cause, tallied);
+  const remarks = [finding, repair && `Repair: ${repair}`, note].filter((remark) => remark !== undefined);
   const trace = [...exception?.stack.map((frame) => `at ${frame}`) ?? [], ...exception?.stderr ?? []];
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
@@ -71,6 +73,7 @@ function caseArticle(cause: Cause, tallied: Tally): string {
     isVector && exception === undefined ? '' : differenceHtml(says ?? 'The first step that went wrong', expected, got),
     message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
+    ...remarks.map((remark) => `<p>${text(remark)}</p>`),
     story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
     ...isVector ? failures : [
       `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',

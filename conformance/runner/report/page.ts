@@ -11,8 +11,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { knownBy, newsOf } from './baseline.js';
-import { causesOf } from './causes.js';
+import { knownBy } from './baseline.js';
+import { causesOf, newCauses } from './causes.js';
+import { excusedLines } from './excused.js';
+import { flawSentence } from './findings.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Report } from './schema.js';
@@ -60,7 +62,9 @@ function compositionOf({ run: { again: { command, options }, profile } }: Tally)
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
-  const [news, known] = [false, true].map((is) => causeSections(causesOf(is ? failing.filter(isKnown) : newsOf(tallied), tallied), tallied));
+  const news = causeSections(newCauses(tallied), tallied);
+  const known = causeSections(causesOf(failing.filter(isKnown), tallied), tallied);
+  const remarks = [excusedLines(report.excused ?? [], tallied).join(' '), flawSentence(tallied, report)];
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, composition: compositionOf(tallied), recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
@@ -70,13 +74,14 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     `<p class="facts">${summary.passed} of ${count(summary.total - summary.deselected, 'required check')} passed ${text(scopeOf(tallied, report))}</p>`,
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
     ...report.milestone_untested === true ? [`<p class="problem">${text(nextStep(tallied, report, 0))}</p>`] : [],
-    ...news ?? [],
+    ...news,
     ...milestoneHtml(report.milestones ?? [], tallied.run),
     ...gapsHtml(tallied),
+    ...remarks.filter((remark) => remark !== '').map((remark) => `<p>${text(remark)}</p>`),
     ...report.holesExposed.length === 0 ? [] : [`<p>Known flaws of the published design in this store: ${text(report.holesExposed.join(', '))}</p>`],
     ...report.notes.map((note) => `<p class="facts">Note: ${text(note)}</p>`),
     `<p class="facts">${text(report.headline)} · seed ${text(report.seed)} · ${text(report.started)}</p>`,
-    ...known === undefined || known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
+    ...known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
     ...tallied.plan === null ? [] : testedPart(tallied, report, scenarios, plays !== null), '</main>',
     ...plays === null ? [] : [
       '<dialog aria-labelledby="played"><form method="dialog"><h2 id="played"></h2><button>Close</button></form><p class="facts"></p></dialog>',

@@ -3,10 +3,11 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { rules } from '../../../spec/rules.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
-import { comparedWith, hasNews, listNotes, newsOf } from './baseline.js';
-import { causesOf, type Cause } from './causes.js';
+import { comparedWith, hasNews, listNotes } from './baseline.js';
+import { newCauses, type Cause } from './causes.js';
 import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from './events.js';
 import { excusedIn } from './excused.js';
+import { findingFields } from './findings.js';
 import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
@@ -80,7 +81,7 @@ export function reportOf(tallied: Tally): Report {
     ...(plan?.cells !== undefined && { cells: plan.cells }),
     crashes: { asked: run.crash ?? 'none', ...crashesOf(crashes) },
     clauses: { exercised: requiredClauses.length - missing.length, required: requiredClauses.length, missing },
-    causes: causesOf(newsOf(tallied), tallied).map((cause) => causeReport(cause, tallied)),
+    causes: newCauses(tallied).map((cause) => causeReport(cause, tallied)),
     failures: checks.flatMap(({ check, cases }) => cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{
       check: check.id, clause: check.clause, case: id, kind: failure.kind, required: check.required,
       expected: named(failure.member, failure.expected), got: named(failure.member, failure.got) + surplusNote(failure),
@@ -108,8 +109,12 @@ function lateGuard(symptom: Cause['symptom']): Pick<CauseReport, 'guard'> {
   return { guard: { clause, rule: plainSentence(clauses[clause].text) } };
 }
 
+const DEVIATION = 'Only the profile proposal requires this, and the profile repaired accepts it. '
+  + 'If it is deliberate, keep it as a known failure.';
+
 /** A cause as report.json, the console and the page show it. */
-export function causeReport({ shown, symptom, checks }: Cause, tallied: Tally): CauseReport {
+export function causeReport(cause: Cause, tallied: Tally): CauseReport {
+  const { shown, symptom, checks } = cause;
   const { run, kept } = tallied;
   const { id, diagnosis } = shown;
   // The command runs a check that has failed in this run: the blamed one may not have been selected.
@@ -131,6 +136,8 @@ export function causeReport({ shown, symptom, checks }: Cause, tallied: Tally): 
     ...(symptom?.says !== undefined && symptom.source !== 'unreached' && { says: symptom.says }),
     expected: symptom?.expected ?? 'a result',
     got: symptom?.got ?? 'not run',
+    ...findingFields(cause),
+    ...(cause.isDeviation && { note: DEVIATION }),
     again: again(run, narrowestPattern(check, shown, tallied), id),
     ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
   };

@@ -56,6 +56,9 @@ const cause = z.object({
   says: z.string().optional().describe('What that check demands.'),
   expected: z.string(),
   got: z.string(),
+  finding: z.string().optional().describe('The finding that the scenario was written for, as a sentence.'),
+  repair: z.string().optional().describe('The repair of that finding, in one sentence.'),
+  note: z.string().optional().describe('Present if the profile `repaired` accepts what `proposal` rejects here.'),
   again: reportFailure.shape.again,
   replay: reportFailure.shape.replay,
 });

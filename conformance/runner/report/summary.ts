@@ -4,6 +4,7 @@ import type { Palette } from '../../shared/print.js';
 import { ageSentence, comparedLines, hasNews, listNotes } from './baseline.js';
 import { excusedLines } from './excused.js';
 import { figureLines } from './figures.js';
+import { flawSentence } from './findings.js';
 import { gapsOf } from './gaps.js';
 import { levelLimit } from './headline.js';
 import { milestoneTable, selectedChecks } from './milestones.js';
@@ -33,7 +34,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     ...countSentences(tallied), cellSentence(report), crashSentence(tallied, report), ...gapSentences(tallied, figures),
   ];
   const advice = tallied.plan === null ? [] : [
-    flawSentence(report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
+    flawSentence(tallied, report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
   return [
@@ -114,13 +115,6 @@ function gapSentences(tallied: Tally, figures: boolean): string[] {
   const advice = '--figures says how to add them.';
   const last = `${list.at(-1) ?? ''} ${advice}`;
   return last.length <= COLUMNS ? list.with(-1, last) : [...list, advice];
-}
-
-/** A store with failures may show a finding only because of its own bug. */
-function flawSentence({ profile, verdict, holesExposed }: Report): string {
-  if (profile !== 'proposal' || verdict === 'nonconformant' || holesExposed.length === 0) return '';
-  return `This store has ${count(holesExposed.length, 'known flaw')} of the published design. `
-    + `--profile repaired shows ${holesExposed.length === 1 ? 'it' : 'them'}.`;
 }
 
 /** What to do about a run that did not pass; empty otherwise. */

@@ -15,6 +15,7 @@ import { needsOf } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Directories } from './directories.js';
+import { flawIn, ownFindings } from './harm.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../invariants/violation.js';
@@ -100,9 +101,11 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const notRun = checksNotRun(ready, played);
   const selected = verdictsOn(ready, played, orderDependent, stepwise);
   const { verdicts, excused } = context.account?.(ready, played, selected) ?? { verdicts: selected, excused: [] };
+  const flaw = flawIn(scenario, played, brokenIn(ready, played));
   emit({
     type: 'scenario', scenario: scenario.id, disk, sync, ms: Math.round(performance.now() - begun),
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
+    ...(flaw !== undefined && { flaw }),
   });
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);
@@ -268,8 +271,7 @@ export function verdictsOn(
 export const brokenFailure = ({ step, node, op, expected, got }: Broken, scenario: Scenario): Failure =>
   withHoles({ kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] } }, scenario);
 
-/** A hole has scenarios of its own. What another scenario has to do with it says nothing of a store that fails there: it may have another fault. */
-const withHoles = (failure: Failure, { id, hole }: Scenario): Failure => {
-  const own = hole.filter((name) => new RegExp(`(^|/)holes/${name}(-|$)`, 'i').test(id));
+const withHoles = (failure: Failure, scenario: Scenario): Failure => {
+  const own = ownFindings(scenario);
   return own.length === 0 ? failure : { ...failure, holes: own };
 };

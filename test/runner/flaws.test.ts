@@ -1,0 +1,57 @@
+/** What a run says about the known flaws of the design: whom it blames, and which repair it names. */
+import test from 'ava';
+import pc from 'picocolors';
+import { consoleOf } from '../../conformance/runner/report/console.js';
+import { flawSentence } from '../../conformance/runner/report/findings.js';
+import { ownFindings } from '../../conformance/runner/scenarios/harm.js';
+import { FINDING_REPAIRS } from '../../spec/finding-repairs.js';
+import { suiteOf } from '../support/puppet-run.js';
+import { runReference, suite } from '../support/reference-run.js';
+import { entries, keys } from '../support/small-scenarios.js';
+
+test('a correct halt is blamed on the append, with the finding and its repair', async (t) => {
+  const run = ['holes/{h1,h2,h5}/*', 'epochs/row-with-more-digits/*'];
+  const { report, tallied } = await runReference(['--composition', 'proposal'], { run });
+  const causeIn = (id: string) => report.causes?.find((cause) => cause.case === id);
+  t.like(causeIn('holes/h1'), {
+    check: 'holes/h1/no-replica-halts', clause: 'repair/no-halt', step: { node: 'n2', op: 'admit' },
+    expected: 'n2 wraps every proposal after the cutover entry at 3',
+  });
+  t.regex(causeIn('holes/h1')?.finding ?? '', /tests H1: /);
+  t.regex(causeIn('holes/h1')?.repair ?? '', /wrap switch.*\(repair\/switch-by-apply\)\.$/);
+  t.regex(causeIn('holes/h2')?.expected ?? '', /appends no plaintext after the cutover entry/);
+  t.regex(causeIn('holes/h5')?.expected ?? '', /appends no second cutover entry/);
+  t.regex(causeIn('epochs/row-with-more-digits')?.got ?? '', /local-epoch-rollback/);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false)), /1 more cause.*\n.*\n +violated: No replica halts/);
+});
+
+test('every finding with a scenario has its repair in a sentence', (t) => {
+  const findings = suite.scenarios.flatMap(({ scenario }) => ownFindings(scenario));
+  t.deepEqual(findings.filter((id) => FINDING_REPAIRS[id] === undefined), []);
+});
+
+test('under proposal, a failing run names the harm, and an accepted deviation comes last', async (t) => {
+  const run = ['holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
+  const { report, tallied } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
+  t.regex(flawSentence(tallied, report),
+    /halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. The worst is H2: .* may be the cause/);
+  t.deepEqual(report.causes?.map((cause) => [cause.case, cause.note !== undefined]),
+    [['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
+});
+
+test('a cutover after a rejected rotation breaks no invariant', async (t) => {
+  const rotation = { key: 'raft-2', purpose: 'raft', wrapped: 'broken', proposer: { node: 'n1', epoch: 0 } } as const;
+  const library = suiteOf({
+    id: 'toy/rejected', keys: { ...keys, 'raft-2': 9 }, entries: { ...entries, bad: { plain: { rotation } } },
+    steps: [
+      { on: 'n1', op: 'open' },
+      { on: 'n1', op: 'append', entries: ['boot', 'a', 'bad', 'cut'] },
+      { on: 'n1', op: 'commit', to: 'last' },
+      { on: 'n1', op: 'apply' },
+      { on: 'n1', op: 'snapshot.header' },
+    ],
+    crashable: true,
+  });
+  const { report } = await runReference([], { library });
+  t.deepEqual([report.verdict, report.failures], ['conformant', []]);
+});
