@@ -73,8 +73,8 @@ export function register(program: Command): void {
     }, { asksAll: true }));
   }
 
-  call('compact', 'compact the files of the node, so that overwritten values remain only in the copies of damaged files, '
-    + 'which it names; a large store takes longer than the default --timeout')
+  call('compact', "compact the node's files to erase overwritten values. "
+    + 'Copies of damaged files are listed, not erased. A large store needs a longer --timeout')
     .action(askedOfEach(async ({ client }) => {
       const { response: { damagedCopies } } = await client.call(keyValueService, 'Compact', {});
       for (const path of damagedCopies) {
@@ -99,7 +99,7 @@ export function register(program: Command): void {
       return answerLines('stored', { applied_index: appliedIndex });
     }));
 
-  call('get', 'print a value: its bytes and nothing else, or on a terminal with the end of a line').argument('<key>').action(asked(async ({ client }, _flags, key: string) => {
+  call('get', 'print a value as raw bytes; on a terminal, a newline follows').argument('<key>').action(asked(async ({ client }, _flags, key: string) => {
     const { response: { found, value } } = await client.call(keyValueService, 'Get', { key: Buffer.from(key) });
     if (found) return { bytes: value, json: { found, ...bytesAsJson('value', value) } };
     tell(`there is no key ${JSON.stringify(key)}`);

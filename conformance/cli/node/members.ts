@@ -52,7 +52,7 @@ export function registerMembers(admin: Command): void {
       return answerLines('added', { id: name, role: learner ? 'learner' : 'voter', applied_index: voter ?? added });
     }));
 
-  call('remove-member', 'remove a member; stop its node afterwards. Without such a member, the answer is "not-a-member", with the members that there are').argument('<id>')
+  call('remove-member', 'remove a member; stop its node afterwards. An unknown id is answered with "not-a-member"').argument('<id>')
     .action(askedOfEach(async ({ client }, _flags, id: string) => {
       const applied = await change(client, 'remove', id);
       if (applied > 0n) return answerLines('removed', { id, applied_index: applied });

@@ -1,6 +1,7 @@
 /** The commands around a node that runs: one file a command. Only what was asked for is loaded, so that an operator's call begins soon. */
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { COMMANDER_OUTPUT } from '../../shared/print.js';
+import { CommandLine } from '../../shared/command-line.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 
 const FILES: Readonly<Record<string, () => Promise<{ readonly register: (program: Command) => void }>>> = {
@@ -14,7 +15,7 @@ const FILES: Readonly<Record<string, () => Promise<{ readonly register: (program
 
 /** @param first the first argument. If it names a command, only that one is loaded */
 export async function nodeProgram(first = ''): Promise<Command> {
-  const program = new Command('cutcheck')
+  const program = new CommandLine('cutcheck', nodeProgram)
     .version(packageVersion())
     .showHelpAfterError('(--help shows what there is)')
     .configureOutput(COMMANDER_OUTPUT)

@@ -1,6 +1,7 @@
 /** `cutcheck rehearse FILE`: runs a cluster, cuts it over under faults, and judges it from outside. */
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../../spec/common/errors.js';
+import { didYouMean } from '../../shared/nearest.js';
 
 interface Flags {
   readonly init?: boolean; readonly list?: boolean; readonly faults?: string; readonly seed?: number; readonly for?: number; readonly repeat: boolean; readonly out: string; readonly anyAddress?: boolean;
@@ -47,7 +48,7 @@ export function register(program: Command): void {
       const names = faults?.split(',').map((name) => name.trim()) ?? usualFaults;
       const chosen = faultNames.filter((name) => names.includes(name));
       const unknown = names.find((name) => !(faultNames as readonly string[]).includes(name));
-      if (unknown !== undefined) throw new UsageError(`--faults: there is no fault "${unknown}"; there are: ${faultNames.join(', ')}`);
+      if (unknown !== undefined) throw new UsageError(`--faults: there is no fault "${unknown}"; there are: ${faultNames.join(', ')}${didYouMean(unknown, faultNames)}`);
       await run(file, { faults: chosen, seed: seed ?? Math.floor(Math.random() * 1e6), forMs: forMs ?? null, repeat, out, anyAddress, takes: cutoverTakes ?? null, keep, jobs: jobs ?? null });
     });
 }
