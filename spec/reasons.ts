@@ -20,14 +20,30 @@ export interface ReasonRow {
 const row = (error: string | null, clause: ClauseId, what: string, remedy?: string): ReasonRow =>
   ({ error, clause, what, ...remedy !== undefined && { remedy } });
 
+/** The last resort. A backup of only one member would make it forget its votes. */
+export const RESTORE_BACKUP =
+  'restore all members from one backup ("cutcheck book backup"), which loses every later write';
+
+/** The removal comes first: a voter that begins anew can help to elect a leader that lacks acknowledged writes. */
+const replacement = (id = ''): string => 'keep its directory, run "cutcheck admin remove-member", '
+  + `start it with --join on a new directory${id}, and run "cutcheck admin add-member". `
+  + `If the other members have no quorum, empty nothing: start them, or ${RESTORE_BACKUP}`;
+const UNDER_ANOTHER_ID = replacement(' under another raft id');
+
 /** The remedy for a member whose own files contradict the log. */
-export const REPLACE_MEMBER = 'Keep the directory of this node, and let the node join anew with an empty one';
+export const REPLACE_MEMBER = `Replace this member: ${replacement()}`;
+/** The same inside a sentence. */
+export const THEN_REPLACE = `replace this member: ${replacement()}`;
+/** How a remedy names the sidecar. A node prints the real path in its place. */
+export const THE_SIDECAR = 'the sidecar, encryption/keys.json,';
+/** The remedy for a sidecar that is damaged, old or foreign. */
+export const NEWEST_COPY = `Put the newest copy of ${THE_SIDECAR} back. Without one, ${THEN_REPLACE}`;
 
 const REPEAT = 'Repeat the call later';
-const NEWEST_COPY = 'Put the newest copy of the sidecar, encryption/keys.json, back. Without one, let the node join anew with an empty directory';
-const ONE_COPY = 'Put log, store and encryption directory back from one copy, as "cutcheck book backup" explains. Without one, let the node join anew with an empty directory';
-const WRONG_ENTRY = 'If only this replica halts, let it join anew with an empty directory. If all halt, restore the newest backup';
-const DAMAGED_VALUE = 'Read the value on another replica, or restore the newest backup';
+const ONE_COPY =
+  `If its log, store or encryption files were moved or swapped, put them back. Otherwise ${THEN_REPLACE}`;
+const WRONG_ENTRY = `If only this replica halts, ${THEN_REPLACE}`;
+const DAMAGED_VALUE = `Read the value on another replica, or ${RESTORE_BACKUP}`;
 const SEND_AGAIN = 'Let the leader send the snapshot again';
 const READABLE_KEK = 'Name a KEK file that this process may read';
 
@@ -49,7 +65,7 @@ export const reasons = {
   'authentication-failed': row('ErrIntegrity', 'base/cipher-authenticates', 'the tag does not verify', WRONG_ENTRY),
   'key-length': row('ErrBadKeySize', 'base/key-store-set', 'a data key that is not 32 bytes long'),
   'key-id-rebound': row('ErrKeyConflict', 'base/key-store-set', 'the id already holds another key',
-    'In a call, name a key id that was never used. At a start, put the newest copy of the sidecar, encryption/keys.json, back'),
+    `In a call, name a key id that was never used. At a start, put the newest copy of ${THE_SIDECAR} back`),
   'write-count-exhausted': row('ErrWriteCountExhausted', 'base/nonce-exhaustion', 'this run has no nonce left',
     'Restart the node: each start takes a new epoch, with new nonces'),
 
@@ -73,7 +89,7 @@ export const reasons = {
   'lease-length': row(null, 'base/lease-entry', 'a lease that is not eight bytes long'),
   'apply-refused': row('ErrEncryptionApply', 'base/encryption-entry-failure-halts',
     'an encryption entry that cannot be applied; also the outer reason of every such refusal',
-    'Correct what the message names, and repeat the call'),
+    `In a call, correct what the message names, and repeat it. ${WRONG_ENTRY}`),
   'kek-not-configured': row('ErrKEKNotConfigured', 'base/apply-bootstrap', 'an entry needs the KEK, and none is set', 'Start the node with its KEK'),
 
   // Sidecar
@@ -95,7 +111,7 @@ export const reasons = {
   'sidecar-unreadable': row(null, 'base/sidecar-file-state', 'a sidecar that cannot be read or parsed', NEWEST_COPY),
   'not-found': row(null, 'base/sidecar-file-state', 'there is no file at the path'),
   'unreadable': row(null, 'base/sidecar-file-state', 'the path cannot be read',
-    'Make the sidecar, encryption/keys.json, a file that this process may read'),
+    `Make ${THE_SIDECAR} a file that this process may read`),
   'write-failed': row(null, 'base/sidecar-durable-write', 'the sidecar could not be written',
     'Let this process write the data directory, and make sure that its disk has space'),
   'unsupported-filesystem': row('ErrUnsupportedFilesystem', 'base/filesystem-probe', 'the file system cannot sync a file or a directory',
@@ -103,7 +119,7 @@ export const reasons = {
   'path-empty': row(null, 'base/sidecar-bump-epoch', 'no path is set'),
   'key-not-in-sidecar': row(null, 'base/sidecar-bump-epoch', 'the sidecar has no entry for the key', 'Name a key that exists'),
   'local-epoch-exhausted': row('ErrLocalEpochExhausted', 'base/sidecar-bump-epoch', 'the epoch is 65535, the last one, or a request names one close to it',
-    'Let the node join anew under another raft id, with an empty directory'),
+    `Replace this member: ${UNDER_ANOTHER_ID}`),
   'argument-absent': row(null, 'base/sidecar-hydrate', 'a required argument is missing'),
   'argument-zero': row(null, '6E-2/wrap-switch', 'a cutover index or key id of 0 where one is needed'),
 
@@ -117,7 +133,7 @@ export const reasons = {
   'kek-uninitialised': row('ErrNilFileWrapper', 'base/kek-unwrap-checks', 'a KEK that was never loaded'),
   'dek-length': row(null, 'base/kek-wrap-checks', 'a data key to wrap that is not 32 bytes long'),
   'unwrap-length': row(null, 'base/kek-unwrap-checks', 'a wrapped key that is not 60 bytes long',
-    'In a call, wrap the data key again. At a start, put the newest copy of the sidecar, encryption/keys.json, back'),
+    `In a call, wrap the data key again. At a start, put the newest copy of ${THE_SIDECAR} back`),
   'kek-unwrap-failed': row(null, 'base/kek-unwrap-checks', 'a wrapped key that does not unwrap under the KEK',
     'Use the KEK under which the key was wrapped'),
 
@@ -159,7 +175,7 @@ export const reasons = {
   'commit-beyond-log': row(null, 'base/log-append', 'a commit index above the end of the log'),
   'log-unreadable': row(null, 'base/log-append', 'a log, or a state, that cannot be opened or read', ONE_COPY),
   'state-differs': row(null, 'base/applied-index', 'a member that has other entries than its leader, or fewer than it has acknowledged',
-    'Remove this member from the group, and let it join anew with an empty directory'),
+    REPLACE_MEMBER),
   'log-identity-missing': row(
     null, 'repair/log-identity', 'the identity of the log is missing at one of its two places, or at both beside a recorded cutover',
     ONE_COPY),
@@ -215,7 +231,7 @@ export const reasons = {
   // Start-up guards
   'cutover-divergence': row(
     'ErrEnvelopeCutoverDivergence', '6E-3/cutover-divergence', 'the sidecar contradicts the log, the snapshot or the store',
-    `${NEWEST_COPY}. Keep the old directory: its values need the keys in its sidecar`),
+    NEWEST_COPY),
   'local-epoch-rollback': row('ErrLocalEpochRollback', '6E-3/local-epoch-rollback', 'the epoch in the sidecar is behind the registry', NEWEST_COPY),
   'epoch-behind-registry': row(null, '6E-3/local-epoch-rollback', 'the epoch of this run is behind the registry', NEWEST_COPY),
   'sidecar-behind-log': row('ErrSidecarBehindRaftLog', '6E-3/sidecar-behind-log', 'the sidecar is behind the log and has missed a key change',
@@ -225,14 +241,15 @@ export const reasons = {
   'log-range': row(null, '6E-3/sidecar-behind-log', 'entries that the log does not have', ONE_COPY),
   'engine-absent': row(null, '6E-3/sidecar-behind-log', 'there is no Raft core to ask for the log'),
   'process-abort': row(null, '6E-3/sidecar-behind-log', 'the elastickv process aborts here; another implementation refuses to start'),
-  'kek-mismatch': row('ErrKEKMismatch', '6E-3/kek-mismatch', 'a wrapped key of the sidecar does not unwrap under the KEK',
+  'kek-mismatch': row('ErrKEKMismatch', '6E-3/kek-mismatch',
+    'a wrapped key of the sidecar does not unwrap under the KEK, or two members have different KEKs',
     'Start with the KEK under which the keys of this sidecar were wrapped'),
   'flag-without-kek': row('ErrKEKRequiredWithFlag', '6E-3/flag-and-sidecar', 'encryption is on, and there is no KEK',
     'Name the KEK file of this node, or switch encryption off where it was never on'),
   'sidecar-without-flag': row('ErrSidecarPresentWithoutFlag', '6E-3/flag-and-sidecar', 'there is a sidecar, and encryption is off',
     'Switch encryption on, with the KEK of this node. Leave the sidecar where it is: without it, encrypted data cannot be read'),
   'node-id-collision': row('ErrNodeIDCollision', '6E-3/node-id-collision', 'two members have the same node_id16',
-    'Remove one of the two members, and let it join anew under another raft id'),
+    `Replace one of the two members: ${UNDER_ANOTHER_ID}`),
   'more-than-one-group': row(null, '6E-1/single-group', 'several Raft groups share the sidecar, or none uses it', 'Give each raft group a sidecar of its own, or run one group'),
   'directory-absent': row(null, '6E-3/start-up-order', 'a directory is missing'),
   'earlier-error': row(null, '6E-3/start-up-order', 'an earlier step had already refused'),

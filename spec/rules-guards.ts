@@ -83,7 +83,8 @@ export const guardRules = {
   },
   'keys-complete-through': {
     wrong: 'compacts its log without recording that its keys are complete',
-    clause: 'repair/watermark', holes: ['H13a'], seam: 'sidecarBeforeCut', base: 'repaired', level: 'L1', property: 'I2',
+    clause: 'repair/watermark', holes: ['H13a'], seam: 'sidecarBeforeCut', beside: ['trustsKeyIndex'],
+    base: 'repaired', level: 'L1', property: 'I2',
     check: { id: 'holes/h13a/healthy-node-starts', outcome: 'refused', reasons: ['log-range'] },
     models: keys('I2', FOLLOWS),
   },

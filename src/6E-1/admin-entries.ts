@@ -12,6 +12,7 @@ import {
 } from '../base/fsm-entries.js';
 import type { KeyId, RaftIndex } from '../base/ids.js';
 import type { Purpose, SidecarState } from '../base/sidecar.js';
+import type { Complete } from '../base/optional-rules.js';
 import { adminMessage, ADMIN_PURPOSE, type AdminRequest } from './admin-messages.js';
 import type { AdminNode, Configuration, Proposer } from './admin-node.js';
 import { checkBootstrap, checkProposer, checkRegistration, checkRotation } from './admin-requests.js';
@@ -39,12 +40,14 @@ export interface EntryCalls extends CapabilityRules, Binding {
   readonly confirmsSidecar?: () => boolean;
 }
 
+type Rules = Complete<EntryCalls>;
+
 const CLAUSE = '6E-1/admin-entries';
 /** The members before the raft core has reported a configuration. */
 const NO_MEMBERS = { members: [] };
 
 /** The pair that the entry registers. `registered` is for the answer: null if the request named the same pair. */
-function proposerOf(design: EntryCalls, node: AdminNode, purpose: Purpose, named: Proposer): { readonly proposer: Proposer; readonly registered: Proposer | null } {
+function proposerOf(design: Rules, node: AdminNode, purpose: Purpose, named: Proposer): { readonly proposer: Proposer; readonly registered: Proposer | null } {
   const proposer = design.proposerFrom() === 'request' ? named : node.proposer(purpose);
   return { proposer, registered: unlessNamed(named, proposer) };
 }
@@ -63,19 +66,19 @@ export const ownRegistration = (node: AdminNode) => (): Uint8Array =>
  * @clause 6E-1/admin-entries repair/bound-evidence
  * @throws Refusal of any step: not appended
  */
-export async function* bootstrapEncryption(design: EntryCalls, node: AdminNode, ask: Ask, request: AdminRequest<'BootstrapEncryption'>): Steps<Told<'BootstrapEncryption'>> {
+export async function* bootstrapEncryption(design: Rules, node: AdminNode, ask: Ask, request: AdminRequest<'BootstrapEncryption'>): Steps<Told<'BootstrapEncryption'>> {
   // 2. The form of the request.
   const writers = checkBootstrap(request);
   const [storageDekId, raftDekId] = [request.storageDekId as KeyId, request.raftDekId as KeyId];
   const rows = writers.flatMap((writer) => [{ dekId: storageDekId, ...writer }, { dekId: raftDekId, ...writer }]);
   // 4. If the keys and rows exist already, the call answers at once.
   const before = node.sidecar.read();
-  if (before !== null && hasFirstKeys(node, before, rows)) {
+  if (before !== null && isBootstrapped(design, node) && hasFirstKeys(node, before, rows)) {
     return { outcome: 'applied', response: adminMessage('BootstrapEncryptionResponse', { appliedIndex: before.raftAppliedIndex, wasAlreadyActive: true }) };
   }
   // 5. A request may register these writers.
   for (const row of rows) design.checkNewWriter(node.configuration ?? NO_MEMBERS, row, true);
-  for (const row of rows) design.checkRequestedEpoch?.(node, row);
+  for (const row of rows) design.checkRequestedEpoch(node, row);
   // 6. Every member can take the entry.
   const asked = design.bootstrapAsks() ? yield* askMembers(design, node, ask, { raftKey: false, through: 0n as RaftIndex }) : null;
   // 7. and 8. The entry.
@@ -83,6 +86,12 @@ export async function* bootstrapEncryption(design: EntryCalls, node: AdminNode, 
     encodeBootstrap({ storageDekId, wrappedStorage: request.wrappedStorageDek, raftDekId, wrappedRaft: request.wrappedRaftDek, rows })),
   null, () => { if (asked !== null) checkEvidence(design, asked, node.configuration); });
   return index === null ? { outcome: 'unknown' } : { outcome: 'applied', response: adminMessage('BootstrapEncryptionResponse', { appliedIndex: index }) };
+}
+
+/** An adopted sidecar has keys, and a join registers rows under them, although this log has had no bootstrap. */
+function isBootstrapped(design: Rules, { activeKeys }: AdminNode): boolean {
+  if (!design.confirmsSidecar() || activeKeys === undefined) return true;
+  return activeKeys.storage !== 0 && activeKeys.raft !== 0;
 }
 
 /** Are these rows registered, and do their keys exist? The bytes of the keys are not compared, because every request has new ones. */
@@ -95,7 +104,7 @@ const hasFirstKeys = (node: AdminNode, { keys }: SidecarState, rows: readonly Wr
  * @clause 6E-1/admin-entries repair/derived-identity
  * @throws Refusal of any step: not appended
  */
-export async function* rotateDek(design: EntryCalls, node: AdminNode, request: AdminRequest<'RotateDEK'>): Steps<Told<'RotateDEK'>> {
+export async function* rotateDek(design: Rules, node: AdminNode, request: AdminRequest<'RotateDEK'>): Steps<Told<'RotateDEK'>> {
   // 2. The form of the request.
   const named = checkRotation(request);
   const dekId = request.newDekId as KeyId;
@@ -103,7 +112,7 @@ export async function* rotateDek(design: EntryCalls, node: AdminNode, request: A
   // 7. and 8. Append the entry, which also registers its proposer.
   let registered: Proposer | null = null;
   const index = yield* inTurn(node, 'rotation', () => {
-    design.checkRotatedKey?.(node, dekId);
+    design.checkRotatedKey(node, dekId);
     const derived = proposerOf(design, node, purpose, named);
     registered = derived.registered;
     return rotationPayload({ subTag: SUB_TAG.rotateDek, dekId, purpose: PURPOSE[purpose], wrapped: request.wrappedNewDek, proposer: { ...derived.proposer, dekId } });
@@ -120,13 +129,13 @@ const rotationPayload = (entry: Rotation): Uint8Array => concat(Uint8Array.of(OP
  * @throws Refusal of any step: not appended
  */
 export async function* registerEncryptionWriter(
-  design: EntryCalls, node: AdminNode, request: AdminRequest<'RegisterEncryptionWriter'>,
+  design: Rules, node: AdminNode, request: AdminRequest<'RegisterEncryptionWriter'>,
 ): Steps<Told<'RegisterEncryptionWriter'>> {
   // 2. The form of the request.
   const writer = { dekId: request.dekId as KeyId, ...checkRegistration(request) };
   // 5. A request may register this writer.
   design.checkNewWriter(node.configuration ?? NO_MEMBERS, writer, node.sidecar.read()?.keys?.has(`${writer.dekId}`) ?? false);
-  design.checkRequestedEpoch?.(node, writer);
+  design.checkRequestedEpoch(node, writer);
   // 7. and 8. The entry.
   const index = yield* inTurn(node, 'registration', () => registrationPayload(writer), ownRegistration(node));
   return index === null ? { outcome: 'unknown' } : { outcome: 'applied', response: adminMessage('RegisterEncryptionWriterResponse', { appliedIndex: index }) };
@@ -139,7 +148,7 @@ export async function* registerEncryptionWriter(
  * @throws Refusal of any step: not appended, or without effect
  */
 export async function* enableStorageEnvelope(
-  design: EntryCalls, node: AdminNode, ask: Ask, request: AdminRequest<'EnableStorageEnvelope'>,
+  design: Rules, node: AdminNode, ask: Ask, request: AdminRequest<'EnableStorageEnvelope'>,
 ): Steps<Told<'EnableStorageEnvelope'>> {
   // 2. The form of the request.
   const named = checkProposer(request);
@@ -147,12 +156,14 @@ export async function* enableStorageEnvelope(
   const before = sidecarOf(node);
   const { active: { storage: keyAtBegin } } = before;
   if (keyAtBegin === 0) refuse('not-bootstrapped', { clause: '6E-1/not-bootstrapped', field: 'active.storage', expected: 'a key', got: 'none' });
-  if (isStorageActive(design, node)) return storageActive(before);
+  const atBegin = withCutoverOfLog(design, node, before);
+  if (atBegin.storageEnvelopeActive) return storageActive(atBegin);
   // 6. Every member can take the entry.
   const { summary } = yield* askMembers(design, node, ask, { raftKey: true, through: before.raftAppliedIndex });
   // Another call may have enabled the envelope meanwhile.
   yield* itsTurn(node);
-  if (design.checksAgain?.() === true && isStorageActive(design, node)) return storageActive(sidecarOf(node));
+  const atTurn = withCutoverOfLog(design, node, sidecarOf(node));
+  if (design.checksAgain() && atTurn.storageEnvelopeActive) return storageActive(atTurn);
   // 7. and 8. The entry.
   let registered: Proposer | null = null;
   const index = yield* inTurn(node, 'storage-cutover', () => {
@@ -163,7 +174,7 @@ export async function* enableStorageEnvelope(
   }, ownRegistration(node));
   if (index === null) return { outcome: 'unknown' };
   // If the entry had no effect, a rotation has made another key active since the append.
-  const after = sidecarOf(node);
+  const after = withCutoverOfLog(design, node, sidecarOf(node));
   if (!after.storageEnvelopeActive) {
     refuse('cutover-key-stale', { clause: CLAUSE, field: 'key of the storage cutover', expected: 'the active one', got: 'one that was not active any more' });
   }
@@ -171,10 +182,10 @@ export async function* enableStorageEnvelope(
   return { outcome: 'applied', response: adminMessage('EnableStorageEnvelopeResponse', { appliedIndex, capabilitySummary: summary }), registered };
 }
 
-/** An adopted sidecar may have the storage cutover of another log. Then this log still needs its own. */
-function isStorageActive(design: EntryCalls, node: AdminNode): boolean {
-  const logLacksIt = design.confirmsSidecar?.() === true && node.storageCutover === 0n;
-  return sidecarOf(node).storageEnvelopeActive && !logLacksIt;
+/** The sidecar with the storage cutover of this log. An adopted one may have that of another log. */
+function withCutoverOfLog(design: Rules, { storageCutover }: AdminNode, sidecar: SidecarState): SidecarState {
+  if (!design.confirmsSidecar() || storageCutover === undefined) return sidecar;
+  return { ...sidecar, storageEnvelopeActive: storageCutover !== 0n, storageEnvelopeCutover: storageCutover };
 }
 
 /** The answer if the storage envelope was active before the call. */

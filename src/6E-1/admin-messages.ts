@@ -32,6 +32,8 @@ export const ADMIN_MESSAGES = {
     raftDekLoaded: [102, 'bool'],
     groupCount: [103, 'uint32'],
     appliedIndex: [104, 'uint64'],
+    /** The check value of its KEK. Absent or empty if it is unknown. */
+    kekCheck: [105, 'bytes'],
   },
   SidecarStateReport: {
     wrappedDeksById: [1, 'map<uint32, bytes>'],
@@ -102,10 +104,11 @@ type FieldValue<Type> =
     : Type extends `map<uint32, ${infer Of}>` ? ReadonlyMap<number, FieldValue<Of>>
       : Type extends `repeated ${infer Of extends AdminMessageName}` ? readonly AdminMessage<Of>[] : never;
 
-/** A message with all its fields. */
+/** A message with all its fields. Only `kekCheck` may be absent. */
 export type AdminMessage<Name extends AdminMessageName> = {
-  readonly [Field in keyof typeof ADMIN_MESSAGES[Name]]: (typeof ADMIN_MESSAGES)[Name][Field] extends readonly [number, infer Type] ? FieldValue<Type> : never;
-};
+  readonly [Field in keyof typeof ADMIN_MESSAGES[Name] as Exclude<Field, 'kekCheck'>]:
+    (typeof ADMIN_MESSAGES)[Name][Field] extends readonly [number, infer Type] ? FieldValue<Type> : never;
+} & (Name extends 'CapabilityReport' ? { readonly kekCheck?: Uint8Array } : unknown);
 
 /** The enum `RotateDEKRequest.Purpose`. The numbers other than 0 are those of a rotation entry. @clause 6E-1/admin-messages */
 export const ADMIN_PURPOSE = { PURPOSE_UNSPECIFIED: 0, PURPOSE_STORAGE: 1, PURPOSE_RAFT: 2 } as const;

@@ -60,6 +60,8 @@ export interface AdminNode {
   /** The commit of the running build; empty if it is unknown. */
   readonly buildSha: string;
   readonly kekOpened: boolean;
+  /** The check value of its KEK. Absent or empty if it is unknown. */
+  readonly kekCheck?: Uint8Array;
 
   readonly leads: boolean;
   /** The raft id of the leader; null if it is this node or unknown. */
@@ -71,6 +73,8 @@ export interface AdminNode {
   readonly commit: RaftIndex;
   /** The storage cutover that the log has applied; 0 if there is none. Absent if the store does not keep it. */
   readonly storageCutover?: RaftIndex | undefined;
+  /** The keys that the log has made active; 0 for none. Absent if the store does not keep them. */
+  readonly activeKeys?: Readonly<Record<Purpose, KeyId>> | undefined;
   /** Is it sending a snapshot to this member? Absent if the node does not send snapshots itself. */
   readonly sendsSnapshotTo?: (member: FullNodeId) => boolean;
 

@@ -21,6 +21,7 @@
  * on a running node, the loop of the member does.
  */
 import { type Refusal, refusalIn, refuse } from '../base/errors.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import { refusalCode, type AdminAnswer, type AdminNext, type AdminOutcome, type AdminTrailers, type GrpcCode } from './admin-answers.js';
 import { bootstrapEncryption, enableStorageEnvelope, registerEncryptionWriter, rotateDek, type EntryCalls } from './admin-entries.js';
 import { ADMIN_RPCS, type AdminMessage, type AdminRequest, type AdminRpc } from './admin-messages.js';
@@ -65,7 +66,7 @@ interface OpenCall {
  * @clause 6E-1/admin-checks 6E-1/follower-call 6E-1/admin-codes repair/honest-outcomes
  */
 export class AdminService {
-  readonly #design: AdminRules;
+  readonly #design: Complete<AdminRules>;
   readonly #node: AdminNode;
   readonly #prefix: string;
   readonly #calls = new Map<string, OpenCall>();
@@ -75,7 +76,7 @@ export class AdminService {
 
   /** @param prefix the beginning of the names of its calls */
   constructor(design: AdminRules, node: AdminNode, prefix = '') {
-    this.#design = design;
+    this.#design = withDefaults(design);
     this.#node = node;
     this.#prefix = prefix;
   }
@@ -176,7 +177,7 @@ export class AdminService {
 
 /** What the steps of a call can use. */
 interface CallContext {
-  readonly design: AdminRules;
+  readonly design: Complete<AdminRules>;
   readonly node: AdminNode;
   readonly ask: Ask;
 }

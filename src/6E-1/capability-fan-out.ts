@@ -9,6 +9,7 @@ import { refusalIn, refuse } from '../base/errors.js';
 import type { KeyId, RaftIndex } from '../base/ids.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { findRow } from '../base/apply-registration.js';
+import { equal } from '../base/bytes.js';
 import { adminMessage, type AdminMessage } from './admin-messages.js';
 import type { AdminNode, Configuration, Member } from './admin-node.js';
 import { checkEpoch } from './admin-requests.js';
@@ -80,6 +81,7 @@ export function capabilityOf(node: AdminNode): Report {
   return adminMessage('CapabilityReport', {
     encryptionCapable: node.kekOpened, buildSha: node.buildSha, sidecarPresent: sidecar !== null, fullNodeId: node.fullNodeId, localEpoch: node.epochAhead,
     protocolVersion: 1, kekOpened: node.kekOpened, raftDekLoaded: raftKey !== 0 && node.isLoaded(raftKey), groupCount: node.configuration?.groups ?? 1, appliedIndex: node.applied,
+    kekCheck: node.kekCheck ?? new Uint8Array(),
   });
 }
 
@@ -171,7 +173,8 @@ export async function* awaitAnswers(node: AdminNode, fanOut: FanOut, needed: Nee
  * Checks the answer of one member.
  *
  * @clause 6E-1/capability-check 6E-1/epoch-in-range repair/bound-evidence
- * @throws Refusal `member-unreachable`, `member-not-capable`, also as the outer mark of `local-epoch-out-of-range`
+ * @throws Refusal `member-unreachable`, `member-not-capable`, also as the outer mark of `kek-mismatch` and
+ *   `local-epoch-out-of-range`
  */
 export function checkMember(
   design: CapabilityRules, node: AdminNode, member: Member, report: Report | null, needed: Needed,
@@ -184,6 +187,7 @@ export function checkMember(
   }
   if (!design.isCapable(report, needed)) refuse('member-not-capable', { clause: CLAUSE, field: `member ${raftId}`, expected: 'one that can take encryption entries', got: 'one that cannot' });
   try {
+    checkSameKek(node, member, report);
     checkMemberEpoch(node, member, report);
   } catch (error) {
     throw refusalIn(error).marked('member-not-capable');
@@ -192,10 +196,25 @@ export function checkMember(
   return { fullNodeId, encryptionCapable, buildSha, sidecarPresent };
 }
 
+/** @throws Refusal `kek-mismatch` if both KEKs are known, and differ. Before the bootstrap, either may be wrong */
+function checkSameKek(leader: AdminNode, { raftId }: Member, { kekCheck }: Report): void {
+  const own = leader.kekCheck;
+  if (!own?.length || !kekCheck?.length || equal(own, kekCheck)) return;
+  refuse('kek-mismatch', {
+    clause: 'repair/bound-evidence', field: `KEK of member ${raftId}`,
+    expected: `the same as that of the leader, ${leader.raftId}`, got: 'another',
+    remedy: `Compare the KEK files of ${leader.raftId} and ${raftId}. `
+      + 'Restart the member that has the wrong one with the KEK of the cluster, and repeat the call',
+  });
+}
+
 /** @throws Refusal `local-epoch-out-of-range` if the member could not wrap: it has no epoch left, or its epoch is below its registry row */
 function checkMemberEpoch(node: AdminNode, { raftId, fullNodeId }: Member, { localEpoch }: Report): void {
   const field = `epoch of member ${raftId}`;
   checkEpoch(localEpoch, field);
+  // A node that rejoins under its old id learns of its row from the log. It is asked again before it becomes a voter.
+  const isJoining = node.configuration?.members.every((member) => member.raftId !== raftId) ?? false;
+  if (isJoining) return;
   const raftKey = node.sidecar.read()?.active.raft ?? 0 as KeyId;
   const { row } = raftKey === 0 ? { row: null } : findRow(node.rows, { dekId: raftKey, fullNodeId });
   if (row !== null && row.fullNodeId === fullNodeId && localEpoch < row.lastSeen) {

@@ -8,6 +8,7 @@ import { refuse } from '../base/errors.js';
 import { registrationPayload } from '../base/fsm-entries.js';
 import type { RaftIndex } from '../base/ids.js';
 import { preRegistrations } from '../base/pre-registration.js';
+import type { Complete } from '../base/optional-rules.js';
 import { adminMessage } from './admin-messages.js';
 import { ownRegistration } from './admin-entries.js';
 import type { AdminNode, Member } from './admin-node.js';
@@ -29,8 +30,8 @@ export interface JoinRules extends CapabilityRules {
  * @throws Refusal `member-unreachable`, `member-not-capable`, `node-id16-taken`; of the sidecar; or the reason why a row was not
  *   appended. Then the member is not added
  */
-export async function* addMember(design: JoinRules, node: AdminNode, ask: Ask, member: Member): Steps<Told> {
-  design.checkJoiningId?.(node, member);
+export async function* addMember(design: Complete<JoinRules>, node: AdminNode, ask: Ask, member: Member): Steps<Told> {
+  design.checkJoiningId(node, member);
   if (design.joinAsks()) yield* checkNoBootstrapPending(node);
   const sidecar = node.sidecar.read();
   const storageKey = sidecar === null || sidecar.active.storage === 0 ? null : sidecar.active.storage;
@@ -56,6 +57,6 @@ async function* checkNoBootstrapPending(node: AdminNode): Steps<void> {
   if (hasKeys() || node.keysSettled) return;
   refuse('configuration-changed', {
     clause: 'repair/bound-evidence', field: 'keys', expected: 'none, or ones that are applied',
-    got: 'the first ones; make the call again',
+    got: 'a bootstrap that is not applied yet', remedy: 'Repeat the call',
   });
 }

@@ -3,7 +3,8 @@
  *
  * Implements 6E-3/kek-mismatch (spec/6E-3/start-up-guards.md): step 4 of the order of the guards.
  */
-import { refusalIn, refuse } from '../base/errors.js';
+import { NEWEST_COPY } from '../../spec/reasons.js';
+import { refusalIn, refuse, unlessRefused } from '../base/errors.js';
 import type { Kek } from '../base/kek.js';
 import { sidecarKeyId, type SidecarState } from '../base/sidecar.js';
 
@@ -20,7 +21,12 @@ export function checkWrappedKeys(kek: Kek, { keys }: Pick<SidecarState, 'keys'>)
     try {
       kek.unwrap(bytes);
     } catch (error) {
-      refuse('kek-mismatch', { clause: '6E-3/kek-mismatch', field: `wrapped key ${id}`, expected: 'one that opens under the KEK of this start', got: refusalIn(error).reason });
+      // If the KEK opens another key, it is the right one, and the sidecar is damaged.
+      const isDamaged = wrapped.some((key) => unlessRefused(() => key.wrapped && kek.unwrap(key.wrapped)) !== null);
+      refuse('kek-mismatch', {
+        clause: '6E-3/kek-mismatch', field: `wrapped key ${id}`, expected: 'one that opens under the KEK of this start',
+        got: refusalIn(error).reason, ...isDamaged && { remedy: NEWEST_COPY },
+      });
     }
   }
 }

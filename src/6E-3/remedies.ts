@@ -1,17 +1,20 @@
 /**
- * Remedies: if a node refuses to start, the refusal tells the operator what to do about the reason.
+ * Remedies: if a node refuses to start or halts, the refusal tells the operator what to do about the reason.
  *
  * Implements 6E-3/start-up-remedy (spec/6E-3/start-up-guards.md).
  */
-import { reasons } from '../../spec/reasons.js';
+import { reasons, THE_SIDECAR } from '../../spec/reasons.js';
 import type { Refusal } from '../base/errors.js';
 
 /**
- * The refusal of a start, with what to do about it.
+ * The refusal with what to do about it: its own remedy, or else that of its reason.
  *
  * @clause 6E-3/start-up-remedy
+ * @param sidecarPath for a remedy that names the sidecar. Each group of a node has its own
  */
-export function withRemedy(refusal: Refusal): Refusal {
-  const { remedy } = reasons[refusal.reason];
-  return remedy === undefined ? refusal : refusal.remediedBy(remedy);
+export function withRemedy(refusal: Refusal, sidecarPath?: string): Refusal {
+  const remedy = refusal.remedy ?? refusal.reasons.map((reason) => reasons[reason].remedy).find(Boolean);
+  if (remedy === undefined) return refusal;
+  const sidecar = sidecarPath === undefined ? THE_SIDECAR : `the sidecar, ${sidecarPath},`;
+  return refusal.remediedBy(remedy.replace(THE_SIDECAR, () => sidecar));
 }

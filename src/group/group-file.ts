@@ -33,7 +33,7 @@ export type Owner = z.infer<typeof owner>;
 export function readOwner(files: Files, directory: string, raftId: string): Owner | null {
   const text = textOf(files, join(directory, FILE));
   if (text === null) return null;
-  const found = parsed(text);
+  const found = parsed(text, join(directory, FILE));
   if (found.member === raftId) return found;
   return refuse('state-differs', {
     clause: 'base/start', field: 'data directory', expected: `that of ${raftId}`, got: ownerText(found),
@@ -68,19 +68,20 @@ function textOf(files: Files, path: string): string | null {
     const code = systemCode(error);
     // If the path is no directory, the start of the replica says so.
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
-    throw code === null ? error : unreadable(code);
+    throw code === null ? error : unreadable(path, code);
   }
 }
 
-function parsed(text: string): Owner {
+function parsed(text: string, path: string): Owner {
   try {
     return owner.parse(JSON.parse(text));
   } catch {
-    throw unreadable('something else');
+    throw unreadable(path, 'something else');
   }
 }
 
-const unreadable = (got: string): Refusal => new Refusal('log-unreadable', {
-  clause: 'base/start', field: FILE, expected: 'JSON in UTF-8 with the fields "member" and "group"', got,
-  remedy: 'Restore the file from a backup. If the directory is certainly that of this member, delete the file instead',
+const unreadable = (path: string, got: string): Refusal => new Refusal('log-unreadable', {
+  clause: 'base/start', field: path, expected: 'JSON in UTF-8 with the fields "member" and "group"', got,
+  remedy: 'Restore only this file from a backup, which loses nothing. '
+    + 'If the directory is certainly that of this member, delete the file instead',
 });

@@ -89,7 +89,10 @@ async function propose({ run, log, until }: MemberWays, change: MemberChange, un
     // It may lead a later term than when the call began.
     checkReady(leader.standing.ownTermApplied, 'repair/append-rule');
     if (unasked && (storageKey(node) !== 0 || !leader.standing.keysSettled)) {
-      refuse('configuration-changed', { clause: 'repair/bound-evidence', field: 'keys', expected: 'none, as when the call began', got: 'the first ones; make the call again' });
+      refuse('configuration-changed', {
+        clause: 'repair/bound-evidence', field: 'keys', expected: 'none, as when the call began',
+        got: 'a bootstrap since then', remedy: 'Repeat the call',
+      });
     }
     if (log.changing > replica.applied) refuse('configuration-changed', { clause: CLAUSE, field: 'change of the members', expected: 'one at a time', got: `another at ${log.changing}, which is not applied yet` });
     const placed = log.proposeChange(change) ?? refuse('not-leader', { clause: 'base/leader-role', field: 'role', expected: 'leader', got: 'one that hands over' });

@@ -29,7 +29,7 @@ import { GroupIdentity } from './group-identity.js';
 import { GroupLog } from './group-log.js';
 import type { GroupChange } from './group-members.js';
 import type { GroupOptions, GroupPorts, GroupStanding, MemberProgress } from './group-options.js';
-import { firstMembers, notGoingOn } from './group-start.js';
+import { firstMembers, forOperator, notGoingOn } from './group-start.js';
 import { LogSize } from './log-size.js';
 import { LogTerms } from './log-terms.js';
 import { CoreLogEnd } from './member-core.js';
@@ -41,8 +41,12 @@ export type { AppliedDigest } from './applied-digests.js';
 export type { LogLevel } from './group-log.js';
 export type { GroupOptions, GroupPorts, GroupStanding, MemberProgress } from './group-options.js';
 
-/** What is refused now and may be accepted a moment later: the gate was closed, or the form of the proposal has become the wrong one meanwhile. */
-const PASSING: ReadonlySet<Reason> = new Set(['cutover-in-progress', 'form-not-due', 'leader-not-ready']);
+/**
+ * What is refused now and may be accepted a moment later: the gate was closed, the form of the proposal has become the
+ * wrong one meanwhile, or the leader's registration has met a rotation.
+ */
+const PASSING: ReadonlySet<Reason> =
+  new Set(['cutover-in-progress', 'form-not-due', 'leader-not-ready', 'key-change-pending']);
 /** The first byte of a lease (base/first-byte-dispatch). */
 const LEASE = 0x02;
 /** So many puts share a batch of the state's store. */
@@ -112,7 +116,8 @@ export class GroupNode {
   static async open(design: Design, ports: GroupPorts, options: GroupOptions): Promise<GroupNode> {
     const { raftId, voters = [raftId], prefix } = options;
     const owner = readOwner(ports.files, options.directory, raftId);
-    const replica = await Replica.open(design, ports, { gathers: GATHERED, members: voters, ...options, requests: (parts) => new KeyValues(design, parts) });
+    const replica = await Replica.open(design, ports, { gathers: GATHERED, members: voters, ...options, requests: (parts) => new KeyValues(design, parts) })
+      .catch((error: unknown) => { throw forOperator(error, options); });
     try {
       const known = keptMembers(replica);
       // Of a snapshot that did not come to its end nothing is kept.
@@ -144,9 +149,9 @@ export class GroupNode {
     }
   }
 
-  /** Resolves when the replica has halted, with the reason; the node serves nothing more then. */
+  /** Resolves when the replica has halted, with reason and remedy; the node serves nothing more then. */
   get halted(): Promise<Refusal> {
-    return this.#loop.ended;
+    return this.#loop.ended.then((refusal) => forOperator(refusal, this.#options));
   }
 
   get name(): string {
@@ -297,7 +302,8 @@ export class GroupNode {
 
   /** Answers when a member that is alone leads, and at once for any other. @throws Refusal on which the replica halted while it applied its log */
   async ready(): Promise<void> {
-    await this.until(({ leader }) => !this.alone || leader.standing.ownTermApplied);
+    await this.until(({ leader }) => !this.alone || leader.standing.ownTermApplied)
+      .catch((error: unknown) => { throw forOperator(error, this.#options); });
   }
 
   /** Stops it cleanly. */

@@ -10,6 +10,7 @@ import { encodeMembers } from '../ports/raft-core-members.js';
 import type { KeptMembers } from './core-start.js';
 import type { GroupOptions } from './group-options.js';
 import type { Replica, ReplicaPorts } from '../node/replica.js';
+import { replicaPaths } from '../node/replica-paths.js';
 import { confirmedAndLost } from './log-terms.js';
 
 /** With whom a node begins whose directory does not say it. @clause base/leader-role */
@@ -20,6 +21,10 @@ export async function firstMembers(replica: Replica, { raftId, joins }: GroupOpt
   if (voters.length > 1) tell?.('this directory has the log of a node that was alone, and goes on so; others join it with --join and "admin add-member"');
   return of([raftId]);
 }
+
+/** Adds the remedy to a refused start or a halt, with the path of this node's sidecar. @clause 6E-3/start-up-remedy */
+export const forOperator = <Thrown>(error: Thrown, { directory }: GroupOptions): Thrown | Refusal =>
+  error instanceof Refusal ? withRemedy(error, replicaPaths(directory).sidecar) : error;
 
 /** What the core says when the leader knows of entries that this member had confirmed and has no more. */
 const LOST = /to_commit \d+ is out of range/;

@@ -6,6 +6,7 @@ import type { AdminNode, Configuration, EntryFate } from '../6E-1/admin-node.js'
 import { AdminService } from '../6E-1/admin-service.js';
 import { fateOfTicket } from '../6E-2/intake.js';
 import { deriveNodeId, type RaftIndex } from '../base/ids.js';
+import { kekCheckValue } from '../base/check-value.js';
 import type { CallReport } from './cutover-calls.js';
 import type { Design } from './design.js';
 import type { Leader } from './leader.js';
@@ -43,6 +44,7 @@ export function openAdmin(design: Design, replica: Replica, leader: Leader, opti
   if (sidecar === null) throw new Error('a replica has a path for its sidecar');
   const node: AdminNode = {
     raftId, buildSha, fullNodeId: deriveNodeId(raftId), kekOpened: kek !== null, sidecar, rows, sendsSnapshotTo,
+    get kekCheck() { return kekCheckValue(kek); },
     get leads() { return leader.standing.leads; },
     get leader() { return leader.standing.leader; },
     get ownTermApplied() { return leader.standing.ownTermApplied; },
@@ -50,6 +52,7 @@ export function openAdmin(design: Design, replica: Replica, leader: Leader, opti
     get configuration() { return configuration; },
     get applied() { return replica.applied; },
     get storageCutover() { return replica.applier.replicatedKeys?.().storageCutover; },
+    get activeKeys() { return replica.applier.replicatedKeys?.().active; },
     get commit() { return replica.commitIndex; },
     get epochAhead() { return sealing.epochAhead; },
     isLoaded: (key) => keys?.ids().includes(key) ?? false,

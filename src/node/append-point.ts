@@ -9,6 +9,7 @@ import { CutoverEntries } from '../6E-1/cutover-entry.js';
 import { greater, type ProposalId, type RaftIndex } from '../base/ids.js';
 import { checkLeads, checkTerm } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import { checkAppend, type AppendedForm } from '../repair/append-rule.js';
 import { checkKeyEntry, tryAsLeader, type KeysInFlight } from '../repair/refuse-before-append.js';
 import type { Design } from './design.js';
@@ -21,7 +22,7 @@ import type { Replica } from './replica.js';
  * @clause base/leader-role 6E-2/intake repair/append-rule repair/refuse-before-append
  */
 export class AppendPoint {
-  readonly #design: Design;
+  readonly #design: Complete<Design>;
   readonly #replica: Replica;
   readonly #cutoverEntries: CutoverEntries;
   /** The term that it leads, and the index of the empty entry with which that begins. */
@@ -34,7 +35,7 @@ export class AppendPoint {
   #placedCutover: RaftIndex | null = null;
 
   constructor(design: Design, replica: Replica, end: LogEnd = new ReplicaLogEnd(replica)) {
-    this.#design = design;
+    this.#design = withDefaults(design);
     this.#replica = replica;
     this.#end = end;
     this.#cutoverEntries = new CutoverEntries(design);

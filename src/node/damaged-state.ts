@@ -35,11 +35,11 @@ export async function openState(ports: ReplicaPorts, path: string, log: Pick<Rep
     if (damage.goBack !== undefined) {
       // Only its latest batches. Whether the log begins early enough for them is step 5.
       await damage.goBack();
-      tell(`${name}/${error.message}. What came after it is applied again from the log; the damaged file is kept as ${name}/${damage.file}.damaged`);
+      tell(`${path}/${error.message}. What came after it is applied again from the log; the damaged file is kept as ${path}/${damage.file}.damaged`);
     } else if (log.first === 1n) {
       const aside = unusedName(files.list(directory), `${name}.damaged`);
       files.rename(path, join(directory, aside));
-      tell(`${name}/${error.message}. All of ${name} is made again from the log; the damaged one is kept as ${aside}`);
+      tell(`${path}/${error.message}. All of ${name} is made again from the log; the damaged one is kept as ${join(directory, aside)}`);
     } else throw error;
     return { store: await openStore(path), damage };
   }
@@ -60,7 +60,7 @@ export const damagedCopies = (files: Files, store: string): string[] => [dirname
  * @clause base/start
  */
 export const refusalOfDamage = (store: string, { file, got }: StoreDamage): Refusal =>
-  new Refusal('log-unreadable', { clause: 'base/start', field: `${basename(store)}/${file}`, expected: DamagedStore.expected, got });
+  new Refusal('log-unreadable', { clause: 'base/start', field: join(store, file), expected: DamagedStore.expected, got });
 
 function unusedName(names: readonly string[], wanted: string): string {
   let name = wanted;

@@ -45,6 +45,8 @@ const KEY: Readonly<Record<keyof KeptState, Uint8Array>> = {
 const STAGED = text('snapshot');
 const STAGED_IN_PARTS = text('snapshot-in-parts');
 const STAGED_VALUES = text('snapshot-values');
+/** The key check values belong to this node alone, so they are in no snapshot and no digest. */
+const KEY_CHECKS = text('key-checks');
 
 /**
  * The store has something else there than this layout.
@@ -115,6 +117,13 @@ export function staging(snapshot: Snapshot | null): readonly StoreChange[] {
   const inParts = snapshot?.inParts === true;
   return [{ key: STAGED, value: inParts ? null : value }, { key: STAGED_IN_PARTS, value: inParts ? value : null }, { key: STAGED_VALUES, value: null }];
 }
+
+/** The row of key check values; empty if there is none. @clause repair/log-decides @throws Refusal `log-unreadable` */
+export const readKeyChecks = (store: Pick<Store, 'get'>): Uint8Array =>
+  refusingSystem(() => store.get(KEY_CHECKS), unread) ?? new Uint8Array();
+
+/** Replaces that row. @clause repair/log-decides */
+export const keyChecksRow = (value: Uint8Array): StoreChange => ({ key: KEY_CHECKS, value });
 
 const bytesOf = (value: KeptState[keyof KeptState]): Uint8Array | null =>
   typeof value === 'bigint' ? u64be(value) : value === null || value instanceof Uint8Array ? value : encodeReplicatedKeys(value);

@@ -15,6 +15,7 @@ import { classifyPayload } from '../base/fsm-dispatch.js';
 import type { RaftIndex } from '../base/ids.js';
 import { checkLeads, checkReady } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import { gateStops, passGate } from '../repair/gate.js';
 import { checkTransfer } from '../repair/no-transfer.js';
 import { AppendPoint } from './append-point.js';
@@ -62,7 +63,7 @@ export interface Standing {
  * @clause base/leader-role 6E-2/intake 6E-2/proposal-resolved-once repair/gate repair/no-transfer
  */
 export class Leader implements LogWatcher {
-  readonly #design: Design;
+  readonly #design: Complete<Design>;
   readonly #replica: Replica;
   readonly #prefix: string;
   readonly #point: AppendPoint;
@@ -71,7 +72,7 @@ export class Leader implements LogWatcher {
   #follows: string | null = null;
 
   private constructor(design: Design, replica: Replica, prefix: string, end: LogEnd | undefined) {
-    this.#design = design;
+    this.#design = withDefaults(design);
     this.#replica = replica;
     this.#prefix = prefix;
     this.#point = new AppendPoint(design, replica, end);
@@ -196,7 +197,7 @@ export class Leader implements LogWatcher {
     // 3. The form.
     const { sealing } = this.#replica;
     const plain = data ?? sealing.registration();
-    this.#design.checkPayload?.(plain, sealing.on);
+    this.#design.checkPayload(plain, sealing.on);
     const { payload, key } = this.#design.formAtAcceptance(sealing.on) === 'sealed' ? sealing.seal(plain) : { payload: plain, key: null };
     const proposal = this.#point.nextProposal();
     return {

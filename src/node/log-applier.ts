@@ -12,9 +12,10 @@ import { greater, type RaftIndex } from '../base/ids.js';
 import type { KeyStore } from '../base/key-store.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { ReplicaLog } from '../base/replica-log.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import { withForeignKeyRemedy } from '../repair/foreign-keys.js';
 import type { GroupCutover } from '../repair/groups.js';
-import { confirmKeys } from '../repair/log-decides.js';
+import { confirmUntilCaughtUp } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import type { EntrySidecar } from './entry-sidecar.js';
 import type { OtherGroup } from './replica-options.js';
@@ -65,18 +66,18 @@ export interface LogApplierParts {
  * @clause base/applied-index 6E-2/replay-from-applied repair/groups
  */
 export class LogApplier {
-  readonly #design: Design;
+  readonly #design: Complete<Design>;
   readonly #parts: LogApplierParts;
   readonly #walk = new ColdStartWalk();
   /** The next entry that it looks at. */
   #next: RaftIndex;
   #cutover: RaftIndex;
-  #sidecarAhead: boolean;
+  readonly #confirmSidecar: () => void;
 
   constructor(design: Design, parts: LogApplierParts, cutover: RaftIndex) {
-    this.#design = design;
+    this.#design = withDefaults(design);
     this.#parts = parts;
-    this.#sidecarAhead = parts.sidecarAhead === true;
+    this.#confirmSidecar = parts.sidecarAhead ? confirmUntilCaughtUp(parts.sidecar, parts.machine) : () => {};
     this.#next = parts.log.base.index + 1n as RaftIndex;
     this.#cutover = cutover;
   }
@@ -140,18 +141,9 @@ export class LogApplier {
     }
   }
 
-  /** Step 5 of repair/log-decides. @throws Refusal `cutover-divergence` */
-  #confirmSidecar(): void {
-    const state = this.#sidecarAhead ? this.#parts.sidecar.read() : null;
-    if (state === null) return;
-    const { applied, replicatedKeys } = this.#parts.machine;
-    confirmKeys(state, { applied, keys: replicatedKeys });
-    this.#sidecarAhead = state.raftAppliedIndex > applied;
-  }
-
   #withRemedy(refusal: Refusal, payload: Uint8Array | null): Refusal {
     const { applier } = this.#parts;
-    if (applier === undefined || payload === null || this.#design.ignoresForeignKeys?.() !== true) return refusal;
+    if (applier === undefined || payload === null || !this.#design.ignoresForeignKeys()) return refusal;
     return withForeignKeyRemedy(refusal, applier, payload);
   }
 

@@ -13,6 +13,7 @@ import type { KeyStore } from '../base/key-store.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { ReplicaLog } from '../base/replica-log.js';
 import { rememberedSidecar } from '../base/sidecar-file.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import type { StoreChange, StoreRow } from '../ports/store.js';
 import type { Design } from './design.js';
 import { EntrySidecar } from './entry-sidecar.js';
@@ -30,6 +31,7 @@ import type { ValuePages } from './value-rows.js';
 import type { ValuesAside } from './values-aside.js';
 import { withConfirmedReplay } from '../repair/log-decides.js';
 import { rejectedEntry } from '../repair/refuse-before-append.js';
+import { keyChecksOf } from '../repair/key-checks.js';
 
 export type { EntryResult, LogWatcher } from './log-applier.js';
 export type { ReplicaPorts } from './replica-options.js';
@@ -78,11 +80,11 @@ export class Replica<Of extends Requests = Requests> {
   #busy = false;
   #keysThrough = 0n as RaftIndex;
 
-  private constructor(design: Design, ports: ReplicaPorts, { raftId = '', requests: open = opaqueRequests as OpenRequests<Of>, others = () => [] }: ReplicaOptions<Of>, started: Started) {
+  private constructor(design: Complete<Design>, ports: ReplicaPorts, { raftId = '', requests: open = opaqueRequests as OpenRequests<Of>, others = () => [] }: ReplicaOptions<Of>, started: Started) {
     this.#design = design;
     this.others = others;
     this.#ports = ports;
-    const { log, machine, keys, sidecar: file, kek, cutover } = started;
+    const { log, machine, keys, sidecar: file, kek, cutover, sidecarAhead = false } = started;
     [this.#log, this.#machine, this.#keys, this.#sidecarFile, this.#close] = [log, machine, keys, file, started.close];
     const sidecar = this.#sidecar = rememberedSidecar(file);
     const nodeId = deriveNodeId(raftId);
@@ -96,11 +98,11 @@ export class Replica<Of extends Requests = Requests> {
       installer: (index, raftKey) => sealing.install(index, raftKey), keepView: (view) => requests.keepView(view),
     };
     const handlers = entryHandlers(design, applier);
-    const entries = started.sidecarAhead === true ? withConfirmedReplay(handlers, applier) : handlers;
+    const entries = sidecarAhead ? withConfirmedReplay(handlers, applier) : handlers;
     machine.wire(entries, (payload, index) => rejectedEntry(design, applier, payload, index));
+    if (design.confirmsSidecar()) machine.wireKeyChecks((state) => keyChecksOf(state, keys, sidecar.read()));
     this.#logApplier = new LogApplier(design, {
-      log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync,
-      applier, sidecarAhead: started.sidecarAhead === true,
+      log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync, applier, sidecarAhead,
       applied: (entry, refused) => this.#watcher?.applied(entry, refused), halt: (index, refusal) => this.#halt(index, refusal),
     }, cutover);
   }
@@ -118,7 +120,7 @@ export class Replica<Of extends Requests = Requests> {
     });
     const { files, clock, random, sync, tell = () => {} } = ports;
     const started = await startReplica(design, { files, clock, random, sync, tell, openStore }, options);
-    return replica = new Replica(design, ports, options, started);
+    return replica = new Replica(withDefaults(design), ports, options, started);
   }
 
   /**

@@ -206,9 +206,11 @@ export interface Rules {
   /** May a request register this writer beside these members, under a key that is known or not? @throws Refusal */
   readonly checkNewWriter: (configuration: Pick<Configuration, 'members'>, writer: WriterRow, known: boolean) => void;
 
-  // The log decides. A design that leaves one of these out does not make that check.
+  // The log decides. A design that leaves one of these out has it switched off (base/optional-rules.ts).
   /** Is the sidecar compared with log and store? */
   readonly confirmsSidecar?: () => boolean;
+  /** Does a sidecar that reaches the store's key index pass without a search of the log? */
+  readonly trustsKeyIndex?: () => boolean;
   /** Is a key entry judged without the keys that the log has never named? */
   readonly ignoresForeignKeys?: () => boolean;
   /** Does a leader refuse every bootstrap after the first? */
@@ -330,6 +332,7 @@ export const repairedRules: Rules = {
   checkNewWriter,
   // The log decides
   confirmsSidecar: always,
+  trustsKeyIndex: always,
   ignoresForeignKeys: always,
   refusesRepeatedBootstrap: always,
   needsRegistryKeys: always,

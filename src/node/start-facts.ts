@@ -9,6 +9,7 @@ import type { KeyStore } from '../base/key-store.js';
 import type { ReplicaLog } from '../base/replica-log.js';
 import { sidecarThere } from '../base/sidecar-file.js';
 import type { Purpose, SidecarState } from '../base/sidecar.js';
+import { withDefaults } from '../base/optional-rules.js';
 import { cutoverOfSnapshot } from '../6E-3/cutover-divergence.js';
 import { missedChange, scanGap } from '../6E-3/sidecar-behind-log.js';
 import { memberIds } from '../6E-3/node-id-collision.js';
@@ -17,7 +18,7 @@ import type { LogEvidence } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import { replicaPaths } from './replica-paths.js';
 import type { StartOptions, ReplicaPorts } from './replica-options.js';
-import type { ReadSnapshot } from './snapshots.js';
+import type { UnfinishedInstall } from './snapshots.js';
 import type { ReplicaStateMachine } from './state-machine.js';
 
 /** What of a replica is open when the first guard asks. */
@@ -63,6 +64,8 @@ export function startFacts(
 export const openedGroup = (design: Design, { log, machine }: OpenedStores, recorded: RaftIndex, keys: KeyStore | null): OpenedGroup => ({
   applied: () => machine.applied,
   scan: async (gap) => {
+    // No key change lies above the key index, so it does not matter whether the log still has those entries.
+    if (withDefaults(design).trustsKeyIndex() && gap.after >= machine.sidecarMark) return null;
     const found = await scanGap(design, log, gap, { boundary: design.dispatchBoundary(recorded), keys });
     return missedChange({ found, mark: machine.sidecarMark });
   },
@@ -73,9 +76,13 @@ export const openedGroup = (design: Design, { log, machine }: OpenedStores, reco
  * What log and store say about the sidecar.
  *
  * @clause repair/log-decides
- * @param staged the snapshot of an unfinished install, which stands for the state
+ * @param install an unfinished one, whose snapshot stands for the state
  */
-export function logEvidence(design: Design, { log, machine }: OpenedStores, staged?: ReadSnapshot): LogEvidence {
+export function logEvidence(
+  design: Design, { log, machine }: OpenedStores, install: UnfinishedInstall | null,
+): LogEvidence {
+  const staged = install?.read;
+  const { last } = install ?? log;
   const { applied, keys, sidecarMark } = staged?.body ?? machine.body;
   const payloadAt = (index: RaftIndex): Uint8Array | null => {
     if (index <= log.base.index || index > log.last) return null;
@@ -83,5 +90,6 @@ export function logEvidence(design: Design, { log, machine }: OpenedStores, stag
     return type === 'normal' ? unlessRefused(() => design.formats.decodeProposal(data).payload) : null;
   };
   const cutovers = [machine.recordedCutover, cutoverOfSnapshot(staged?.head ?? machine.newestSnapshot)];
-  return { applied, keys, cutovers, keyIndex: sidecarMark, payloadAt };
+  const { keyChecks } = machine;
+  return { applied, replicatedKeys: keys, cutovers, keyIndex: sidecarMark, last, keyChecks, payloadAt };
 }

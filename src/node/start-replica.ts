@@ -13,6 +13,7 @@ import { ReplicaLog } from '../base/replica-log.js';
 import { hydrateKeyStore } from '../base/sidecar-hydrate.js';
 import { sidecarAtPath } from '../base/sidecar-file.js';
 import type { Purpose } from '../base/sidecar.js';
+import { withDefaults, type Complete } from '../base/optional-rules.js';
 import { withRemedy } from '../6E-3/remedies.js';
 import { runGuards } from '../6E-3/start-up-order.js';
 import type { Files } from '../ports/files.js';
@@ -29,6 +30,8 @@ import { adoptIdentity, findIdentity, publishIdentity } from '../repair/log-iden
 import { checkAdoption, confirmSidecar } from '../repair/log-decides.js';
 import { sidecarInLog } from '../repair/log-identity.js';
 import { checkEarlyIndex } from '../repair/no-early-index.js';
+import { keyChecksOf } from '../repair/key-checks.js';
+import { restoreWatermark } from '../repair/keys-first.js';
 
 /** A replica that has started, before it is told anything. */
 export interface Started {
@@ -56,7 +59,8 @@ export interface Started {
  *   repair/snapshot-adoption repair/no-early-index
  * @throws Refusal with a start-up reason; what was opened is closed again
  */
-export async function startReplica(design: Design, ports: ReplicaPorts, options: StartOptions): Promise<Started> {
+export async function startReplica(given: Design, ports: ReplicaPorts, options: StartOptions): Promise<Started> {
+  const design = withDefaults(given);
   const opened: Store[] = [];
   const close = (): Promise<void> => closeAll(opened.splice(0).reverse());
   try {
@@ -68,7 +72,7 @@ export async function startReplica(design: Design, ports: ReplicaPorts, options:
   }
 }
 
-async function start(design: Design, ports: ReplicaPorts, options: StartOptions, opened: Store[]): Promise<Omit<Started, 'close'>> {
+async function start(design: Complete<Design>, ports: ReplicaPorts, options: StartOptions, opened: Store[]): Promise<Omit<Started, 'close'>> {
   const { files, random } = ports;
   const paths = replicaPaths(options.directory);
   // 1. The directories and the stores. What is not there is made, and its name is durable before anything is put into it.
@@ -119,12 +123,10 @@ async function start(design: Design, ports: ReplicaPorts, options: StartOptions,
   const cutover = state?.raftEnvelopeCutover ?? 0n as RaftIndex;
   if (cutover !== 0n) await checkEarlyIndex(design, log.entries(greater<bigint>(cutover + 1n, first) as RaftIndex, machine.applied), cutover, keys);
   let sidecarAhead = false;
-  if (state !== null && design.confirmsSidecar?.() === true) {
-    const evidence = logEvidence(design, opening, unfinished?.read);
+  if (state !== null && design.confirmsSidecar()) {
+    const evidence = logEvidence(design, opening, unfinished);
     if (identity === 'adopt') checkAdoption(state, evidence);
-    const inThisLog = sidecarInLog(state, last) ?? state;
-    confirmSidecar(inThisLog, evidence);
-    sidecarAhead = inThisLog.raftAppliedIndex > evidence.applied;
+    sidecarAhead = confirmSidecar(state, keys, evidence);
   }
   // 10. The identity, where it is to be made or named.
   if (identity === 'adopt') {
@@ -140,6 +142,9 @@ async function start(design: Design, ports: ReplicaPorts, options: StartOptions,
   if (state !== null) raiseEpochs(design, { files, path: paths.sidecar, rows: machine, nodeId: asked.nodeId }, state, raised, epochs);
   // 13. What was done, held against log and registry.
   await runGuards(design, { ...asked, group: openedGroup(design, opening, state?.raftEnvelopeCutover ?? 0n as RaftIndex, keys) }, 11, 15);
+  // All guards have passed. An earlier version may have applied keys, and the sidecar may be a restored copy.
+  if (design.confirmsSidecar()) await machine.keepKeyChecks(keyChecksOf(machine.body, keys, state), ports.sync);
+  if (design.trustsKeyIndex()) restoreWatermark(sidecar, log.base.index);
   // 14. The recorded cutover and the wrap switch.
   return { log, machine, kek, keys, sidecar, epochs, cutover, raftKey: state?.active.raft ?? 0 as KeyId, wrap: design.switchAtStart(cutover), sidecarAhead };
 }

@@ -4,9 +4,9 @@
  *
  * Implements repair/foreign-keys (spec/repair/log-decides.md).
  */
-import { REPLACE_MEMBER } from '../../spec/reasons.js';
+import { REPLACE_MEMBER, THEN_REPLACE } from '../../spec/reasons.js';
 import type { ApplierParts } from '../base/applier.js';
-import { type Refusal, unlessRefused } from '../base/errors.js';
+import { Refusal, unlessRefused } from '../base/errors.js';
 import { classifyPayload } from '../base/fsm-dispatch.js';
 import { decodeBootstrap } from '../base/fsm-entries.js';
 import { WRAPPED_LENGTH } from '../base/kek.js';
@@ -14,13 +14,17 @@ import { KeyStore } from '../base/key-store.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 
 const FOREIGN_KEY = `The sidecar has a key of another log. ${REPLACE_MEMBER}`;
+const FOREIGN_KEK = 'Start this node with the KEK of its cluster. If it has that KEK, the other members have rejected '
+  + `this entry under version 0.7.0 or older: run "cutcheck admin compact" on each of them, and then ${THEN_REPLACE}`;
 
 /**
  * The loaded keys that the log has named: the active ones, and those with a registry row.
  *
  * @clause repair/foreign-keys
  */
-export function keysOfLog({ keys, registeredKeyIds }: ApplierParts, { active }: ReplicatedKeys): KeyStore | null {
+export function keysOfLog(
+  { keys, registeredKeyIds }: Pick<ApplierParts, 'keys' | 'registeredKeyIds'>, { active }: ReplicatedKeys,
+): KeyStore | null {
   if (keys === null || registeredKeyIds === undefined) return keys;
   const registered = registeredKeyIds();
   const named = new KeyStore(keys.aead);
@@ -33,8 +37,8 @@ export function keysOfLog({ keys, registeredKeyIds }: ApplierParts, { active }: 
 }
 
 /**
- * Is this the log's first bootstrap, and does the node's KEK authenticate neither of its keys? The leader has unwrapped
- * both, so this KEK is another cluster's. Later entries need no such test: the first keys have confirmed the KEK.
+ * Is this the log's first bootstrap, and does the node's KEK authenticate neither of its keys? A replica cannot tell
+ * whether its own KEK is wrong or the proposer's was. Later entries need no such test: the first keys confirm the KEK.
  *
  * @clause repair/foreign-keys
  */
@@ -57,7 +61,10 @@ const hasAdoptedKeys = ({ sidecar, replicatedRaftKey }: ApplierParts): boolean =
  */
 export function withAdoptionRemedy(refusal: Refusal, parts: ApplierParts): Refusal {
   if (!hasAdoptedKeys(parts)) return refusal;
-  return refusal.remediedBy('The sidecar has the keys of another log, and this log has none. Keep the sidecar, '
+  // The trial hides an adopted sidecar, and so reports that there is none.
+  const field = refusal.field === 'sidecar' ? 'bootstrap of this log' : refusal.field;
+  const reworded = new Refusal(refusal.reason, { ...refusal, field }, refusal.marks);
+  return reworded.remediedBy('The sidecar has the keys of another log, and this log has none. Keep the sidecar, '
     + 'and bring its keys into this log with "cutcheck admin bootstrap --adopted-keys"');
 }
 
@@ -67,7 +74,7 @@ export function withAdoptionRemedy(refusal: Refusal, parts: ApplierParts): Refus
  * @clause repair/foreign-keys
  */
 export function withForeignKeyRemedy(refusal: Refusal, parts: ApplierParts, payload: Uint8Array): Refusal {
-  if (hasForeignKek(parts, payload)) return refusal.remediedBy('Start this node with the KEK of its cluster');
+  if (hasForeignKek(parts, payload)) return refusal.remediedBy(FOREIGN_KEK);
   const isAtBootstrap = refusal.clause === 'base/apply-bootstrap' && hasAdoptedKeys(parts);
   if (!isAtBootstrap && refusal.reason !== 'key-id-rebound') return refusal;
   return refusal.remediedBy(FOREIGN_KEY);

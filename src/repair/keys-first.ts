@@ -6,7 +6,7 @@
  * of the step in the first. repair/snapshot-adoption says which keys a snapshot needs.
  */
 import { ADMIN_PURPOSE, type AdminResponse } from '../6E-1/admin-messages.js';
-import { createdText, neededParts, type ApplierParts } from '../base/applier.js';
+import { createdText, neededParts, type ApplierParts, type SidecarAtPath } from '../base/applier.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { refuse } from '../base/errors.js';
 import { keyId, localEpoch, type KeyId, type RaftIndex } from '../base/ids.js';
@@ -64,6 +64,19 @@ export function checkRegistryKeys(snapshot: SnapshotBody, loaded: readonly KeyId
  */
 export const sidecarBeforeCut = (state: SidecarState, cutTo: RaftIndex): SidecarState =>
   state.raftAppliedIndex >= cutTo ? state : { ...state, raftAppliedIndex: cutTo };
+
+/**
+ * Raises the applied index of a sidecar that was copied before the last compaction, and has passed the guards. After a
+ * rollback, a version that always searches the log would refuse it. No version searches from index 0.
+ *
+ * @clause repair/watermark
+ * @param base the index up to which the log is compacted
+ */
+export function restoreWatermark(sidecar: SidecarAtPath, base: RaftIndex): void {
+  const state = base === 0n ? null : sidecar.read();
+  if (state === null || state.raftAppliedIndex === 0n) return;
+  if (state.raftAppliedIndex < base) sidecar.write(sidecarBeforeCut(state, base));
+}
 
 /**
  * The guard `6E-3/sidecar-behind-log` unwraps an entry above the cutover index before it reads the first byte of the payload.

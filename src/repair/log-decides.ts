@@ -4,19 +4,21 @@
  * Implements repair/log-decides (spec/repair/log-decides.md). A number in a comment is that of the step. The same rule
  * for keys is in foreign-keys.ts, and for damaged entries in stray-envelope.ts.
  */
-import { reasons } from '../../spec/reasons.js';
-import type { Applied, ApplierParts } from '../base/applier.js';
+import type { Applied, ApplierParts, SidecarAtPath } from '../base/applier.js';
 import { refuse, unlessRefused } from '../base/errors.js';
 import { classifyPayload, type EntryHandlers } from '../base/fsm-dispatch.js';
 import { decodeRotation, SUB_TAG } from '../base/fsm-entries.js';
 import type { KeyId, RaftIndex } from '../base/ids.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
+import type { KeyStore } from '../base/key-store.js';
+import { confirmKeyChecks } from './key-checks.js';
+import { checkStorageEnvelope, sidecarInLog } from './log-identity.js';
 
 /** What the store has made of the log so far. */
 export interface AppliedLog {
   readonly applied: RaftIndex;
-  readonly keys: ReplicatedKeys;
+  readonly replicatedKeys: ReplicatedKeys;
 }
 
 /** What log and store say about the sidecar at a start. */
@@ -25,24 +27,37 @@ export interface LogEvidence extends AppliedLog {
   readonly cutovers: readonly RaftIndex[];
   /** The last applied entry that writes the sidecar. */
   readonly keyIndex: RaftIndex;
+  /** The end of the log. */
+  readonly last: RaftIndex;
+  /** The store's row of key check values. */
+  readonly keyChecks: Uint8Array;
   /** The payload of an entry, as the log has it; null if the log has no proposal there. */
   readonly payloadAt: (index: RaftIndex) => Uint8Array | null;
 }
 
 /**
- * Refuses the start of a node whose sidecar contradicts its log.
+ * 1. to 3. Refuses the start of a node whose sidecar contradicts its log.
  *
  * @clause repair/log-decides
+ * @param keys the unwrapped keys of the sidecar
+ * @returns true if the sidecar is ahead, so that the replica must take steps 4 and 5
  * @throws Refusal `cutover-divergence`
  */
-export function confirmSidecar(sidecar: SidecarState, log: LogEvidence): void {
+export function confirmSidecar(found: SidecarState, keys: KeyStore | null, log: LogEvidence): boolean {
+  const sidecar = sidecarInLog(found, log.last) ?? found;
   // 1. The cutover index.
   const cutover = sidecar.raftEnvelopeCutover;
   if (cutover !== 0n && !isCutoverConfirmed(sidecar, log)) {
     contradiction('raft_envelope_cutover_index', 'a cutover that the log confirms', `${cutover}`);
   }
+  // 2. and 3.
   confirmKeys(sidecar, log);
+  // Another log may use the same key ids, so the reference compares the keys too.
+  if (keys !== null) confirmKeyChecks(log.keyChecks, keys);
+  return isAhead(sidecar, log);
 }
+
+const isAhead = (sidecar: SidecarState, { applied }: AppliedLog): boolean => sidecar.raftAppliedIndex > applied;
 
 function isCutoverConfirmed(sidecar: SidecarState, log: LogEvidence): boolean {
   const cutover = sidecar.raftEnvelopeCutover;
@@ -60,23 +75,21 @@ function isCutoverConfirmed(sidecar: SidecarState, log: LogEvidence): boolean {
  * @clause repair/log-decides
  * @throws Refusal `cutover-divergence`
  */
-export function confirmKeys(sidecar: SidecarState, { applied, keys }: AppliedLog): void {
+function confirmKeys(sidecar: SidecarState, log: AppliedLog): void {
   // 2. The active keys. A sidecar that is ahead may have seen later rotations.
-  const isAhead = sidecar.raftAppliedIndex > applied;
   for (const purpose of ['storage', 'raft'] as const) {
-    const inLog = keys.active[purpose];
+    const inLog = log.replicatedKeys.active[purpose];
     const inSidecar = sidecar.active[purpose];
-    const agrees = isAhead ? inSidecar !== 0 : inSidecar === inLog;
+    const agrees = isAhead(sidecar, log) ? inSidecar !== 0 : inSidecar === inLog;
     if (inLog !== 0 && !agrees) contradiction(`active.${purpose}`, `${inLog}, as in the log`, `${inSidecar}`);
   }
   // 3. The storage envelope.
-  if (keys.storageCutover !== 0n && !sidecar.storageEnvelopeActive) {
-    contradiction('storage_envelope_active', `true, since the entry at ${keys.storageCutover}`, 'false');
-  }
+  checkStorageEnvelope(sidecar, log.replicatedKeys.storageCutover, 'repair/log-decides');
 }
 
 /**
- * 4. The same handlers, but replay skips a key entry only if the sidecar has its effect.
+ * 4. Wraps the handlers of key entries. They skip an entry at or below the sidecar's applied index, which may be
+ * damaged. So if the sidecar lacks the entry's effect, this first lowers that index to just below the entry.
  *
  * @clause repair/log-decides
  */
@@ -104,13 +117,29 @@ export function withConfirmedReplay(handlers: EntryHandlers<Applied>, parts: App
 }
 
 /**
+ * 5. Returns the check that follows each entry and each snapshot. It repeats 2 and 3 until the store has caught up with
+ * the sidecar, and throws the refusal on which the replica halts.
+ *
+ * @clause repair/log-decides
+ */
+export function confirmUntilCaughtUp(file: Pick<SidecarAtPath, 'read'>, log: AppliedLog): () => void {
+  let hasCaughtUp = false;
+  return () => {
+    const sidecar = hasCaughtUp ? null : file.read();
+    if (sidecar === null) return;
+    confirmKeys(sidecar, log);
+    hasCaughtUp = !isAhead(sidecar, log);
+  };
+}
+
+/**
  * Refuses to adopt a sidecar that has the storage cutover of another log. The replica would ignore that of this log.
  *
  * @clause repair/log-identity
  * @throws Refusal `log-identity-missing`
  */
 export function checkAdoption(sidecar: SidecarState, log: LogEvidence): void {
-  if (!sidecar.storageEnvelopeActive || log.keys.storageCutover !== 0n) return;
+  if (!sidecar.storageEnvelopeActive || log.replicatedKeys.storageCutover !== 0n) return;
   const index = sidecar.storageEnvelopeCutover;
   if (subTagAt(log, index) === SUB_TAG.enableStorageEnvelope) return;
   refuse('log-identity-missing', {
@@ -129,6 +158,5 @@ function subTagAt(log: LogEvidence, index: RaftIndex): number | null {
 }
 
 function contradiction(field: string, expected: string, got: string): never {
-  const { remedy = '' } = reasons['cutover-divergence'];
-  refuse('cutover-divergence', { clause: 'repair/log-decides', field, expected, got, remedy });
+  refuse('cutover-divergence', { clause: 'repair/log-decides', field, expected, got });
 }

@@ -4,6 +4,7 @@
  * Implements repair/log-identity and repair/sidecar-in-place (spec/repair/log-identity.md). log-identity-places.ts stores the two copies. No
  * message repeats an identity, because its place may contain anything.
  */
+import type { ClauseId } from '../../spec/clauses.js';
 import { equal } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -85,6 +86,16 @@ export function checkSidecarPlace(sidecar: PlacedSidecar | null, { mark, cutover
     refuse('cutover-divergence', { clause, field: 'raft_envelope_cutover_index', expected: `${cutover}, which the store has taken over`, got: `${sidecar.raftEnvelopeCutover}` });
   }
   // 4. The sidecar was changed.
+  checkStorageEnvelope(sidecar, storageCutover, clause);
+}
+
+/**
+ * Refuses a sidecar whose storage envelope is off although the store has applied the storage cutover.
+ *
+ * @clause repair/sidecar-in-place repair/log-decides
+ * @throws Refusal `cutover-divergence`
+ */
+export function checkStorageEnvelope(sidecar: PlacedSidecar, storageCutover: RaftIndex, clause: ClauseId): void {
   if (storageCutover !== 0n && sidecar.storageEnvelopeActive === false) {
     refuse('cutover-divergence', { clause, field: 'storage_envelope_active', expected: `true, since the entry at ${storageCutover}`, got: 'false' });
   }

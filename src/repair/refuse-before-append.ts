@@ -16,6 +16,7 @@ import { KeyStore } from '../base/key-store.js';
 import { checkReady } from '../base/leader-role.js';
 import { serialiseSidecar } from '../base/sidecar-text.js';
 import type { SidecarState } from '../base/sidecar.js';
+import type { Complete } from '../base/optional-rules.js';
 import type { Reason } from '../../spec/reasons.js';
 import { checkInstall } from '../6E-2/wrap-on-propose.js';
 import { hasForeignKek, withAdoptionRemedy } from './foreign-keys.js';
@@ -92,13 +93,15 @@ export interface TrialRules extends ApplierRules, ViewRules {
  *
  * @clause repair/refuse-before-append
  */
-export function tryAsLeader(rules: TrialRules, own: ApplierParts, entry: Uint8Array, index: RaftIndex): Refusal | null {
+export function tryAsLeader(
+  rules: Complete<TrialRules>, own: ApplierParts, entry: Uint8Array, index: RaftIndex,
+): Refusal | null {
   const shared = replicatedView(rules, own, index);
   const refusal = tryEntry(rules, own, entry, index) ?? tryEntry(rules, shared, entry, index);
   if (refusal !== null) return withAdoptionRemedy(refusal, own);
   // Only a sidecar could judge a repeated bootstrap, and sidecars may differ.
   const isRepeated = classifyPayload(entry) === 'bootstrap' && (own.replicatedRaftKey?.() ?? 0) !== 0;
-  if (!isRepeated || rules.refusesRepeatedBootstrap?.() !== true) return null;
+  if (!isRepeated || !rules.refusesRepeatedBootstrap()) return null;
   return new Refusal('apply-refused', {
     clause: 'repair/refuse-before-append', field: 'bootstrap', expected: 'the first of this log', got: 'a repeated one',
     remedy: 'Add a writer with RegisterEncryptionWriter, and change a key with RotateDEK',
@@ -161,10 +164,13 @@ export interface RejectionParts extends ApplierRules, ViewRules {
  *
  * @clause repair/refuse-before-append
  */
-export function rejectedEntry(design: RejectionParts, parts: ApplierParts, payload: Uint8Array, index: RaftIndex): Refusal | null {
+export function rejectedEntry(
+  design: Complete<RejectionParts>, parts: ApplierParts, payload: Uint8Array, index: RaftIndex,
+): Refusal | null {
   const kind = classifyPayload(payload);
   if (kind !== 'registration' && kind !== 'bootstrap' && kind !== 'rotation') return null;
-  if (design.ignoresForeignKeys?.() === true && hasForeignKek(parts, payload)) return null;
+  // Like a foreign key, a foreign KEK must halt the replica, and not make it reject the entry.
+  if (design.ignoresForeignKeys() && hasForeignKek(parts, payload)) return null;
   const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);
   return fault !== null && design.rejectsAtApply(fault, kind !== 'rotation' || isAsWritten(payload)) ? fault : null;
 }

@@ -10,6 +10,7 @@ import type { RaftIndex } from '../base/ids.js';
 import { KeyStore } from '../base/key-store.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
+import type { Complete } from '../base/optional-rules.js';
 import { keysOfLog } from './foreign-keys.js';
 
 /** What the view needs of the design. */
@@ -22,7 +23,7 @@ export interface ViewRules extends ReplayRule {
  *
  * @clause repair/replay repair/replicated-verdict
  */
-export function replicatedView(design: ViewRules, parts: ApplierParts, index: RaftIndex): ApplierParts {
+export function replicatedView(design: Complete<ViewRules>, parts: ApplierParts, index: RaftIndex): ApplierParts {
   const { sidecar, keys } = parts;
   const replicated = parts.replicatedKeys?.();
   // The replicated keys of a store that has taken this entry already are not those from before it.
@@ -36,7 +37,7 @@ export function replicatedView(design: ViewRules, parts: ApplierParts, index: Ra
     const state = sidecar.read();
     return state && sidecarBefore(index, state, replicated);
   };
-  const known = design.ignoresForeignKeys?.() === true ? keysOfLog(parts, replicated) : keys;
+  const known = design.ignoresForeignKeys() ? keysOfLog(parts, replicated) : keys;
   return { ...parts, keys: known, sidecar: { read, write } };
 }
 

@@ -3,7 +3,7 @@
  * and says for each problem what to do.
  */
 import { status } from '@grpc/grpc-js';
-import { reasons } from '../../spec/reasons.js';
+import { RESTORE_BACKUP } from '../../spec/reasons.js';
 import { adminMessage, type AdminMessage } from '../6E-1/admin-messages.js';
 import { deriveNodeId } from '../base/ids.js';
 import { CallFailed, type NodeClient } from './client.js';
@@ -157,14 +157,15 @@ function withoutLeader(members: readonly MemberHealth[], views: readonly GroupVi
 
 /** Without a quorum of sound members, those that have stopped may have the only copies of acknowledged writes. */
 const KEEP = 'Keep its directory: without a quorum of running members, it may have the only copy of acknowledged '
-  + 'writes. Check that the running members have their own directories, or restore all members from one backup';
+  + `writes. Check that the running members have their own directories, or ${RESTORE_BACKUP}`;
 
 function problemOf(
   { id, address, role, reached, behind }: MemberHealth, seen: MemberLine | undefined,
   { led, hasQuorum }: { readonly led: boolean; readonly hasQuorum: boolean },
 ): string | null {
   if (seen?.stopped) {
-    const why = hasQuorum ? seen.stopped : seen.stopped.replace(reasons['state-differs'].remedy ?? KEEP, KEEP);
+    // The remedy of a member of an earlier version begins with "Remove".
+    const why = hasQuorum ? seen.stopped : seen.stopped.replace(/(Replace|Remove) this member.*$/, KEEP);
     return `${id} at ${address || 'an unknown address'} has stopped for good: ${why}`;
   }
   if (!reached) {

@@ -4,9 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Metadata, status } from '@grpc/grpc-js';
 import { Refusal, systemCode } from '../base/errors.js';
-import type { RaftIndex } from '../base/ids.js';
 import type { Kek } from '../base/kek.js';
 import type { KeptMembers } from '../group/core-start.js';
 import { hasOwner } from '../group/group-file.js';
@@ -18,13 +16,12 @@ import { systemClock } from '../ports/clock.js';
 import { posixFiles } from '../ports/files-posix.js';
 import { systemRandom } from '../ports/random.js';
 import type { OpenStore } from '../ports/store.js';
-import { CallFailed } from './client.js';
 import { makeOwnDirectory } from './data-directory.js';
 import { adminHandlers } from './encryption-admin.js';
 import type { Health } from './for-tools.js';
-import { GroupClient } from './group-client.js';
 import { groupHandlers } from './group.js';
 import { FIRST_GROUP, groupDirectory } from './groups.js';
+import { membersToJoin } from './joining-node.js';
 import { keyValueHandlers } from './key-value.js';
 import { KnownMembers, type KnownPeer } from './known-members.js';
 import { addressText, type Address } from './listen.js';
@@ -33,9 +30,6 @@ import type { NodeServer, TlsMaterial } from './server.js';
 import { adminService, groupService, keyValueService } from './services.js';
 import { storeStop, tellStop } from './stopped-member.js';
 import { Upkeep } from './upkeep.js';
-
-/** How long a joining node waits for an answer from a member of the group. */
-const JOIN_MS = 10_000;
 
 /** What all groups of a member share. */
 export interface MemberParts {
@@ -79,7 +73,7 @@ export interface ServedGroup {
  * Opens the replica of a group, and creates it if there is none.
  *
  * @param firstMembers gives the members if the directory has none yet. Default: `--peer` and `--join` decide
- * @throws Refusal of the start; CallFailed if a joining node gets the list of members from no member
+ * @throws Refusal of the start; as `membersToJoin`
  */
 export async function openGroup(
   name: string, parts: MemberParts, firstMembers?: () => Promise<KeptMembers>,
@@ -90,9 +84,9 @@ export async function openGroup(
   const named = (line: string): string => groups.length === 1 ? line : `group ${name}: ${line}`;
   const tell = (line: string): void => parts.tell(named(line));
   const isNew = !existsSync(replicaPaths(directory).log);
-  const asks = firstMembers ?? (joins ? (): Promise<KeptMembers> => membersOf(peers, tls, name) : null);
-  // If no member answers, a further group cannot be joined yet. So ask before the directory is made, and leave no files.
-  const told = asks && isNew && name !== FIRST_GROUP ? await asks() : null;
+  const asks = firstMembers ?? (joins ? (): Promise<KeptMembers> => membersToJoin(name, parts) : null);
+  // Ask before the directory is made, so that a refused join leaves no files.
+  const told = asks && isNew ? await asks() : null;
   makeOwnDirectory(directory);
   let opened: GroupNode | null = null;
   // A node that is alone logs only warnings and errors.
@@ -147,19 +141,4 @@ export async function openGroup(
 /** A refusal that names the group, if the member has several. */
 function ofGroup(refusal: Refusal, name: string, groups: readonly string[]): Refusal {
   return groups.length === 1 ? refusal : new Refusal(refusal.reason, { ...refusal, field: `group ${name}: ${refusal.field}` }, refusal.marks);
-}
-
-/** The members of a group, from its leader. @throws CallFailed */
-async function membersOf(peers: readonly Peer[], tls: TlsMaterial | null, group: string): Promise<KeptMembers> {
-  const [first, ...others] = peers.map(({ address }) => address);
-  if (first === undefined) throw new Error('a node that joins a group needs one of its members');
-  const client = new GroupClient([first, ...others], { tls, timeoutMs: JOIN_MS, group });
-  try {
-    const why = await client.unreached();
-    if (why) throw new CallFailed('Members', { code: status.UNAVAILABLE, details: why, metadata: new Metadata() });
-    const { response: { index, kept } } = await client.call(groupService, 'Members', {});
-    return { index: index as RaftIndex, members: kept };
-  } finally {
-    client.close();
-  }
 }

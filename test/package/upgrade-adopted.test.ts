@@ -87,7 +87,7 @@ test.serial('a node with the keys of another cluster refuses the snapshot that w
 
   const refusal = await within(LONG_MS, 'n2 to refuse the snapshot', () =>
     Promise.resolve(group.said.find((line) => /^n2: .*key-id-rebound/.test(line)) ?? null));
-  t.regex(refusal, /join anew/);
+  t.regex(refusal, /Replace this member/);
   t.is<bigint, bigint>(sidecarOf(group, 'n2').raftEnvelopeCutover, 0n);
   await write(group, 'key', 'value');
   t.deepEqual(await valuesAt(group, 'n1', ['key']), ['value']);

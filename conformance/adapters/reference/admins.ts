@@ -19,8 +19,10 @@ type Json = Readonly<Record<string, unknown>>;
 
 /** `wrappedDeksById` is `wrapped_deks_by_id`. */
 const snake = (name: string): string => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+/** The protocol has no `kek_check`: the suite demands it of no store. */
 const fieldsOf = (name: AdminMessageName): readonly (readonly [field: string, type: string])[] =>
-  Object.entries(ADMIN_MESSAGES[name]).map(([field, [, type]]: [string, readonly [number, string]]) => [field, type]);
+  Object.entries(ADMIN_MESSAGES[name]).map(([field, [, type]]: [string, readonly [number, string]]) => [field, type] as const)
+    .filter(([field]) => field !== 'kekCheck');
 
 /** The members of a map or a list by their type, and of a message its name. */
 const inside = (type: string): { readonly map: string } | { readonly list: AdminMessageName } | null =>

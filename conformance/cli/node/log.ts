@@ -54,7 +54,10 @@ async function print(data: string, { group = FIRST_GROUP, values = false, kek, j
     const log = { last, entries: withOneCutover(entries, recordedCutover(directory)) };
     return printAll(json ? jsonOf(log, values, stored.length > 1 ? { group } : {}) : tableOf(log, values));
   })
-    .catch((error: unknown) => { throw error instanceof Refusal ? new InputError(`${directory}: ${withRemedy(error).message}`) : error; });
+    .catch((error: unknown) => {
+      if (!(error instanceof Refusal)) throw error;
+      throw new InputError(`${directory}: ${withRemedy(error, replicaPaths(directory).sidecar).message}`);
+    });
 }
 
 /** The cutover that the node has recorded; 0: none, or it has no sidecar that can be read. */

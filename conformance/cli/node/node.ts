@@ -36,7 +36,8 @@ It logs to stderr, one line per event: time, level (info, warning or error), id,
 Exit codes:
   0    it stopped on a signal
   1    it did not start, or its replica halted; it prints the reason, and what to do
-  2    usage or input error; the directory of another member or cluster; or this member differs from its leader, and has stopped for good
+  2    usage or input error; the directory of another member or cluster; --join of a voter on a new directory;
+       or this member differs from its leader, and has stopped for good
   70   an internal error of cutcheck`;
 
 export function register(program: Command): void {

@@ -12,6 +12,7 @@ const MASKED_BY: Readonly<Record<string, readonly string[]>> = {
     'new-log-adopted', 'replayed-not-handed-over', 'rotation-of-storage-always', 'starts-after-a-gap',
     'starts-empty-after-a-gap', 'storage-envelope-off-opens', 'trusts-a-sidecar-before-the-log',
   ],
+  trustsKeyIndex: ['complete-but-for-one', 'install-leaves-the-sidecar', 'lag-needs-a-compacted-entry'],
   strayEnvelope: [
     'cutover-entry-wrapped', 'cutover-not-loaded', 'cutover-not-recorded', 'seals-behind-a-call',
     'trusts-a-sidecar-before-the-log',

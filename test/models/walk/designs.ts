@@ -68,7 +68,9 @@ export async function walkDesign(design: WalkedDesign): Promise<Walked> {
   const graph = await stateGraph(design);
   const bounds = { ...models[model].bounds, ...design.bounds };
   const without = (base: Design): Partial<Design> => Object.assign({}, ...dropped.map((rule) => droppedRules[rule](base))) as Partial<Design>;
-  const modelled = { ...compositions[composition], ...withoutUnmodelledRules };
+  // The rules that the models lack would mask the flaw of a broken design. In the intact one they must change nothing.
+  const isIntact = composition === 'repaired' && dropped.length === 0;
+  const modelled = { ...compositions[composition], ...!isIntact && withoutUnmodelledRules };
   if (model === 'keys') {
     const { entries = 0, deaths = 0, snapshots = false, lost = [] } = bounds;
     return await walkKeys(graph, { entries, deaths, snapshots, lost }, modelled, without);

@@ -40,7 +40,7 @@ async function comesBack(t: ExecutionContext, group: TestGroup): Promise<void> {
   for (const key of ['a', 'b', 'c']) void group.node(leader).put({ key: Buffer.from(key), value: Buffer.from('v') }).then(() => { confirmed.push(key); }, () => {});
   const why = await Promise.race([group.during(back.halted), group.until(() => confirmed.length > 0).then(() => null)]);
   t.deepEqual(confirmed, [], 'only the leader has these');
-  t.regex(why?.message ?? '', /^state-differs: term of the entry at \d+: expected \d+, as n[23] has, which leads, got \d+ .*join anew with an empty directory/);
+  t.regex(why?.message ?? '', /^state-differs: term of the entry at \d+: expected \d+, as n[23] has, which leads, got \d+ .*Replace this member/);
 }
 
 for (const [title, compacts] of [['', false], [', also when it has cut them off', true]] as const) {
@@ -64,7 +64,7 @@ test('a member with an older disk stops when its leader knows of more that it ha
   await group.stop(other);
   group.restore(other, older);
   const { message } = await group.during((await group.open(other)).halted);
-  t.regex(message, /^state-differs: log: expected all that this member has confirmed, got less .*join anew with an empty directory/);
+  t.regex(message, /^state-differs: log: expected all that this member has confirmed, got less .*Replace this member/);
   await group.close();
 });
 

@@ -121,7 +121,7 @@ test('a start under another id is refused, and so is a damaged file; one from an
     ...disks, files: disks.files.map(([path, bytes]) => [path, isFile(path) ? text(edit(Buffer.from(bytes).toString())) : bytes]),
   });
   edited((file) => file.slice(0, 20));
-  await t.throwsAsync(group.open('n1'), { message: /^log-unreadable: group\.json: expected JSON/ });
+  await t.throwsAsync(group.open('n1'), { message: /^log-unreadable: \/node\/group\.json: expected JSON/ });
   group.kill('n1');
   edited((file) => `\ufeff${file.replaceAll('\n', '\r\n').replace(id ?? '', id?.toUpperCase() ?? '')}`);
   t.is((await group.open('n1')).groupId, id ?? '');

@@ -95,7 +95,7 @@ test('a member that has applied something else than its leader stops, and says w
   group.node(one).compare(leader, { ...wrong, index: digest.index + 2n as RaftIndex });
   await group.put(leader, 'k', 'one stops here');
   const halted = await group.during(group.node(one).halted);
-  t.regex(halted.message, /^state-differs: .*join anew with an empty directory/);
+  t.regex(halted.message, /^state-differs: .*Replace this member/);
   await group.put(leader, 'k', 'the others go on');
   t.is(await group.read(other, 'k'), 'the others go on');
   await group.close();

@@ -118,7 +118,7 @@ test('an operator who names the last epoch but one keeps no member from starting
   const restart = ['restart', {}] as const;
   t.is(await trouble(sound, [...asked, restart, restart]), null);
   const unguarded = operations(undefined, { checkRequestedEpoch: () => {} });
-  t.regex(await trouble(unguarded, [...asked, restart, restart]) ?? '', /^local-epoch-exhausted: .* Let the node join anew under another raft id/);
+  t.regex(await trouble(unguarded, [...asked, restart, restart]) ?? '', /^local-epoch-exhausted: .* on a new directory under another raft id/);
 });
 
 test('no call puts a writer in the place of a member that has no row yet: its next start would be refused', async (t) => {

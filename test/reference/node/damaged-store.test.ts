@@ -117,7 +117,7 @@ for (const sealed of [false, true]) {
     for (const [where, end] of ends) {
       if (where.startsWith('fsm/')) t.is(end, 'whole', where);
       // The log is all that a node cannot do without. Up to where it was synced stands there twice.
-      else if (where.startsWith('log/') && !where.startsWith('log/LOG.synced')) t.regex(end, /^log-unreadable: log\/[\w.-]+: expected the bytes that were written, got .*cutcheck book backup/, where);
+      else if (where.startsWith('log/') && !where.startsWith('log/LOG.synced')) t.regex(end, /^log-unreadable: \S+\/log\/[\w.-]+: expected the bytes that were written, got .*cutcheck book backup/, where);
     }
   });
 }
@@ -128,7 +128,7 @@ test('a state that is damaged is made again as far as the log reaches back; wher
   const ends = await damageAll(t, left, { longestLog: 300 });
   const refused = [...ends].filter(([where, end]) => where.startsWith('fsm/') && end !== 'whole');
   t.true(refused.length > 10);
-  for (const [where, end] of refused) t.regex(end, /^log-unreadable: fsm\/[\w.-]+: expected the bytes that were written, got .*cutcheck book backup/, where);
+  for (const [where, end] of refused) t.regex(end, /^log-unreadable: \S+\/fsm\/[\w.-]+: expected the bytes that were written, got .*cutcheck book backup/, where);
 });
 
 test('what a start did about a damaged state is told, and nothing is thrown away', async (t) => {
@@ -140,7 +140,7 @@ test('what a start did about a damaged state is told, and nothing is thrown away
   const node = await start(directory, {}, said);
   t.deepEqual(missing(node, values), []);
   await node.close();
-  t.deepEqual(said, [`fsm/${table}: expected the bytes that were written, got others in the block at 0. All of fsm is made again from the log; the damaged one is kept as fsm.damaged`]);
+  t.deepEqual(said, [`${directory}/fsm/${table}: expected the bytes that were written, got others in the block at 0. All of fsm is made again from the log; the damaged one is kept as ${directory}/fsm.damaged`]);
   t.deepEqual(readFileSync(join(directory, 'fsm.damaged', table)), damaged);
 });
 

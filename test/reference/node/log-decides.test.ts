@@ -16,7 +16,7 @@ const SIDECAR = '/n1/encryption/keys.json';
 test('a member with the KEK of another cluster halts at the bootstrap, and names the remedy', async (t) => {
   const replica = await opened(machine().ports, sound, new Kek(nodeAead, 'other', Buffer.alloc(32, 1)));
   t.is(await applied(replica, logOf([bootstrap(), request('a')])), '1 halt apply-refused');
-  t.regex(replica.halted?.refusal.message ?? '', /Start this node with the KEK of its cluster$/);
+  t.regex(replica.halted?.refusal.message ?? '', /Start this node with the KEK of its cluster\. /);
 });
 
 test('a halt at a foreign key names the remedy, and keeps that key', async (t) => {
@@ -32,7 +32,7 @@ test('a halt at a foreign key names the remedy, and keeps that key', async (t) =
 
   const replica = await opened(ports);
   t.is(await applied(replica, log), '2 halt key-id-rebound+apply-refused');
-  t.regex(replica.halted?.refusal.message ?? '', /a key of another log\. Keep the directory/);
+  t.regex(replica.halted?.refusal.message ?? '', /a key of another log\. Replace this member: keep its directory/);
   t.deepEqual([...sidecar.read()!.keys!.get(`${NEXT}`)!.wrapped!], [...foreign.wrapped]);
 });
 

@@ -44,7 +44,7 @@ test('a refused start names its reason and a remedy, and holds no key', async (t
     ['local-epoch-exhausted', /another raft id/, ({ edit }) => (edit('"local_epoch": 0', '"local_epoch": 65535'), {})],
     ['node-id-collision', /another raft id/, () => ({ members: ['n498', 'n784'] })],
     ['more-than-one-group', /run one group/, () => ({ groups: 2 })],
-    ['log-unreadable', /from one copy/, ({ edit }) => (edit('"raft_applied_index": 3', '"raft_applied_index": 9'), {})],
+    ['log-unreadable', /put them back/, ({ edit }) => (edit('"raft_applied_index": 3', '"raft_applied_index": 9'), {})],
   ];
   for (const [reason, remedy, damage] of refusals) {
     const on = await stopped();

@@ -124,7 +124,7 @@ test('an operator is told in one word what happened, and a script by the exit co
   const [nobody, elsewhere, damaged] = await manyCommands([['admin', 'put', 'k', 'v', ...at, '--timeout', '300'], ['log', home], ['log', 'node']], home);
   t.deepEqual([nobody?.code, nobody?.stderr], [4, `cutcheck: no node answers at ${addressText(node.address)}\n`]);
   t.deepEqual([elsewhere?.code, damaged?.code], [2, 2]);
-  t.regex(damaged?.stderr ?? '', /^cutcheck: node: log-unreadable: log\/\d+\.log: expected the bytes that were written, got .*cutcheck book backup/);
+  t.regex(damaged?.stderr ?? '', /^cutcheck: node: log-unreadable: node\/log\/\d+\.log: expected the bytes that were written, got .*cutcheck book backup/);
 });
 
 test('the log shows one cutover: an entry whose key was not active any more changed nothing', async (t) => {

@@ -30,7 +30,7 @@ test('a member that differs stays stopped until its operator decides, and admin 
 
   // The others know it before its process ends, and afterwards.
   const why = (await node.halted).message;
-  t.regex(why, /^state-differs: .* Remove this member from the group, and let it join anew with an empty directory$/);
+  t.regex(why, /^state-differs: .* Replace this member: keep its directory/);
   const problem = `${differs} at ${addressText(members.at(differs))} has stopped for good: ${why}`;
   t.deepEqual((await members.health(...others)).problems, [problem]);
   await members.close(differs);

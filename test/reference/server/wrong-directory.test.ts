@@ -53,11 +53,13 @@ function answer(self: string, lines: Record<string, Partial<MemberLine>> = {}, m
 test('admin health advises to empty a member only while a quorum is sound', (t) => {
   const stopped = { stopped: `state-differs: log. ${reasons['state-differs'].remedy}`, reach: 'unreached' } as const;
   const advice = (lines: Record<string, Partial<MemberLine>>) => healthOf([answer('n1', lines)]).problems.join('\n');
-  t.regex(advice({ n3: stopped }), /empty directory/);
+  t.regex(advice({ n3: stopped }), /new directory/);
   for (const n2 of [stopped, { reach: 'unreached' } as const]) {
-    t.notRegex(advice({ n2, n3: stopped }), /empty directory|remove/i);
+    t.notRegex(advice({ n2, n3: stopped }), /new directory|remove/i);
     t.regex(advice({ n2, n3: stopped }), /n3 has stopped for good: state-differs: log\. Keep its directory/);
   }
+  const earlier = { ...stopped, stopped: 'state-differs: log. Remove this member from the group, and let it join' };
+  t.notRegex(advice({ n2: earlier, n3: earlier }), /remove/i);
 });
 
 test('admin health reports a voter without progress, and a node of another cluster, also one that leads', (t) => {

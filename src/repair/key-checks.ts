@@ -1,0 +1,60 @@
+/**
+ * Key checks: the store keeps a check value of each key of the applied log, so that a start can tell the node's own
+ * sidecar from one that has other keys under the same ids.
+ *
+ * Implements "Key check values" of spec/repair/log-decides.md. They are one row: for each key, its id and its value.
+ */
+import { concat, equal, join, u32be, view } from '../base/bytes.js';
+import { CHECK_VALUE_LENGTH, checkValue } from '../base/check-value.js';
+import { refuse } from '../base/errors.js';
+import type { KeyId } from '../base/ids.js';
+import type { KeyStore } from '../base/key-store.js';
+import { sidecarKeyId, type SidecarState } from '../base/sidecar.js';
+import type { SnapshotBody } from '../base/snapshot-body.js';
+import { decodeRegistryKey } from '../base/writer-registry.js';
+import { keysOfLog } from './foreign-keys.js';
+
+const clause = 'repair/log-decides';
+const ID_LENGTH = 4;
+const RECORD_LENGTH = ID_LENGTH + CHECK_VALUE_LENGTH;
+
+/** The part of the state that names the keys of the log. */
+export type KeyState = Pick<SnapshotBody, 'keys' | 'rows'>;
+
+/**
+ * The row for a state. It leaves out a key that is only in memory, after a resync that could not write the sidecar.
+ *
+ * @clause repair/log-decides
+ * @param sidecar the one that is durable
+ */
+export function keyChecksOf(state: KeyState, keys: KeyStore | null, sidecar: SidecarState | null): Uint8Array {
+  const registered = new Set(state.rows.map(({ key }) => decodeRegistryKey(key).dekId));
+  const named = keysOfLog({ keys, registeredKeyIds: () => registered }, state.keys);
+  const durable = new Set([...sidecar?.keys?.keys() ?? []].map(sidecarKeyId));
+  const records = [...durable].sort((left, right) => left - right).flatMap((id) => {
+    const key = named?.get(id) ?? null;
+    return key === null ? [] : [concat(u32be(id), checkValue(key))];
+  });
+  return join(records);
+}
+
+/**
+ * Refuses a sidecar that lacks a key of the row, or has another key under its id. Further keys refuse nothing.
+ *
+ * @clause repair/log-decides
+ * @param keys those of the sidecar
+ * @throws Refusal `cutover-divergence`; `log-unreadable` for a malformed row
+ */
+export function confirmKeyChecks(row: Uint8Array, keys: KeyStore): void {
+  if (row.length % RECORD_LENGTH !== 0) {
+    const expected = `a multiple of ${RECORD_LENGTH} bytes`;
+    refuse('log-unreadable', { clause, field: 'key check values', expected, got: `${row.length}` });
+  }
+  for (let at = 0; at < row.length; at += RECORD_LENGTH) {
+    const id = view(row).getUint32(at) as KeyId;
+    const key = keys.get(id);
+    if (key !== null && equal(checkValue(key), row.subarray(at + ID_LENGTH, at + RECORD_LENGTH))) continue;
+    const got = key === null ? 'none' : 'another key';
+    refuse('cutover-divergence', { clause, field: `key ${id} of the sidecar`, expected: 'the key of this log', got });
+  }
+}
