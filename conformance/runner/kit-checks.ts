@@ -2,6 +2,8 @@
 import { isReason } from '../../spec/reasons.js';
 import type { HelloReply } from '../protocol/messages.js';
 import { outcomesOf } from '../suite/scenarios/follow.js';
+import type { ScenarioCheck } from '../suite/scenarios/library.js';
+import type { Outcome } from '../suite/scenarios/match.js';
 import { checksOf } from '../suite/scenarios/lint.js';
 import type { ScenarioCheckSpec, WrittenStep } from '../suite/scenarios/schema.js';
 
@@ -24,6 +26,15 @@ export function isKitCheck(
   if (step !== undefined && 'op' in step && kit.operations?.includes(step.op) === true) return true;
   if (step !== undefined && handlesTerms(kit) && dependsOnStaleProposal(step, steps)) return true;
   return expectsKitReasons(kit, check);
+}
+
+/** The checks of the steps whose answers have `by_kit`. */
+export function checksAnsweredByKit(
+  checks: readonly ScenarioCheck[], moments: readonly { readonly step: number; readonly outcome: Outcome }[],
+): string[] {
+  const isByKit = (fields: unknown): boolean => (fields as { readonly by_kit?: boolean }).by_kit === true;
+  const steps = moments.filter(({ outcome }) => Object.values(outcome).some(isByKit)).map(({ step }) => step);
+  return checks.filter(({ step }) => steps.includes(step)).map(({ id }) => id);
 }
 
 function expectsKitReasons(kit: Kit, check: ScenarioCheckSpec): boolean {

@@ -21,6 +21,7 @@ import { tally } from './report/tally.js';
 import type { Scenarios } from './report/tested.js';
 import { printable } from '../../spec/common/text.js';
 import type { About } from './report/transcripts.js';
+import { hasRace } from '../suite/scenarios/made-names.js';
 import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
 import { runCrashes } from './crashes/runs.js';
@@ -180,7 +181,8 @@ function aboutOf({ scenarios = [] }: Judged): About {
   const known = new Map(scenarios.map(({ scenario }) => [scenario.id, scenario]));
   return (id) => {
     const scenario = known.get(id);
-    return scenario === undefined ? null : { title: scenario.title, steps: scenario.steps.map(stepWords) };
+    if (scenario === undefined) return null;
+    return { title: scenario.title, steps: scenario.steps.map(stepWords), ...hasRace(scenario) && { race: scenario } };
   };
 }
 

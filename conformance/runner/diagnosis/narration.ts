@@ -12,6 +12,7 @@ import { entryName, entryNoun, kindIn } from '../../suite/scenarios/entry-names.
 import { PHASE_WORDS } from '../../suite/scenarios/field-words.js';
 import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
+import { waitOf } from '../../suite/scenarios/match.js';
 import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
 import type { AdminOp, Step } from '../../suite/scenarios/schema.js';
 import { editWords, FILES, payloadWords, reportWords, startWords } from '../../suite/scenarios/input-words.js';
@@ -159,6 +160,7 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
       const [who] = CALLERS[step.source];
       const what = name(step.ticket, 'a') + payloadWords(step.payload);
       const ask = who === 'self' ? `${on}->>${on}: ${what}` : `${who}->>${on}: ${what}`;
+      if (waitOf(outcomeOf(went)) !== undefined) return other(`${on} lets ${what} wait. Its caller cancels.`, ask);
       if (ok === null) return other(`${on} refuses ${what}: ${because(went)}.`, ask, who === 'self' ? note(on, `refused: ${plain(because(went))}`) : `${on}--x${who}: ${plain(because(went))}`);
       return other(`${on} accepts ${what}. It is not appended yet.`, ask);
     }
@@ -172,7 +174,7 @@ function tell(went: Went): Omit<Beat, 'from' | 'to'> {
     case 'transfer': return ok === null
       ? other(`The operator asks ${on} to transfer the leadership to ${step.to}. It refuses: ${because(went)}.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}--xoperator: ${plain(because(went))}`)
       : other(`The operator asks ${on} to transfer the leadership to ${step.to}. It agrees.`, `operator->>${on}: transfer the leadership to ${step.to}`, `${on}->>${step.to}: leadership`);
-    case 'drop': return other(`Raft drops ${code(step.ticket)}.`, note(on, `${step.ticket} is dropped`));
+    case 'drop': return other(`Raft drops ${name(step.ticket)}.`, note(on, `${name(step.ticket)} is dropped`));
     case 'cutover.drop': return other('Raft drops the cutover entry.', note(on, 'the cutover entry is dropped'));
     case 'race': return other(`Writes race with the cutover on ${on}.`, note(on, 'writes race with the cutover'));
     case 'tick': return other(`${step.ms / 1000} seconds pass on ${on}.`, note(on, `${step.ms / 1000} s pass`));
@@ -286,6 +288,9 @@ function lead({ followed, led }: Went, { on, is }: Op<'role'>, ok: Readonly<Reco
 function begun(went: Went, { on, call }: Op<'cutover.begin'>, ok: Readonly<Record<string, unknown>> | null): Omit<Beat, 'from' | 'to'> {
   const ask = `operator->>${on}: ${went.name(call)}`;
   const sent = `The operator sends ${went.name(call)} to ${on}`;
+  if (waitOf(outcomeOf(went)) !== undefined) {
+    return { says: `${sent}, which lets it wait. The operator cancels.`, draws: [ask], kind: 'other' };
+  }
   if (ok === null) return { says: `${sent}, which refuses: ${because(went)}.`, draws: [ask, `${on}--xoperator: ${plain(because(went))}`], kind: 'other' };
   const answer = ok['answer'] as CutoverAnswerMessage | undefined;
   if (answer !== undefined) return { says: `${sent}: it returns ${answerWords(answer)}.`, draws: [ask, `${on}-->>operator: ${plain(answerWords(answer))}`], kind: 'other' };

@@ -8,6 +8,7 @@ import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryName } from '../../suite/scenarios/entry-names.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
+import { waitOf } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
@@ -132,6 +133,7 @@ export function wrongRefusal(
   const { node, op, outcome } = moment;
   const earlier = moments.filter((one) => one.node === node && one.step < moment.step);
   const gate = why.includes('cutover-in-progress') ? closedGate(step, earlier) : undefined;
+  const wait = waitOf(outcome);
   return {
     clause: gate?.clause ?? clauseOfReasons(why) ?? clauseOf({ path: [], op }),
     isOfReason: gate === undefined,
@@ -139,6 +141,7 @@ export function wrongRefusal(
     expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
     got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
     signature: gate?.signature ?? `${op} refused ${why.join()}`,
+    ...wait !== undefined && { unexpected: 'wait', got: wait },
   };
 }
 

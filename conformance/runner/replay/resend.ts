@@ -10,12 +10,13 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EventOf } from '../report/events.js';
 import type { Exchange, Transcript, TranscriptHead } from '../report/transcripts.js';
+import { readScenario } from '../../suite/scenarios/load.js';
 import { stepShapes } from '../../suite/scenarios/schema.js';
 import { changes, type Change } from './changes.js';
 import type { Answer } from '../process/client.js';
 import { Nodes } from '../scenarios/nodes.js';
 import type { Asked } from '../plan.js';
-import { withSessions, type Replayed, type ReplayEvent, type ReplayOptions } from './replay.js';
+import { replayScenario, withSessions, type Replayed, type ReplayEvent, type ReplayOptions } from './replay.js';
 import { ScenarioFiles } from '../scenarios/files.js';
 import type { Sessions } from '../process/sessions.js';
 
@@ -29,6 +30,12 @@ const WORDS = /^(refused|halted|unknown)\.detail$|^fault\.(message|trace)$/;
 
 /** @throws NotDriven, Interrupted */
 export async function replayTranscript(transcript: Transcript, options: ReplayOptions): Promise<Replayed> {
+  const { race, scenario } = transcript.head;
+  // A race gives other answers each time, so they are judged anew, and not compared.
+  if (race !== undefined) {
+    const source = { name: `the transcript's ${scenario}.json`, bytes: Buffer.from(JSON.stringify(race)) };
+    return replayScenario(readScenario(source, '', ''), options);
+  }
   return withSessions(options, (sessions, directories, tell) => new Resending(transcript, options, sessions, directories.next(), tell).toTheEnd());
 }
 

@@ -181,6 +181,7 @@ export const events = z.discriminatedUnion('type', [
     stopped: z.string().optional().describe('The step that ended it early, and why.'),
     not_run: z.array(z.object({ check: z.string(), why: z.string() })).optional()
       .describe('The checks that it could not judge.'),
+    by_kit: z.array(z.string()).optional().describe('The checks that the kit answered, for want of a method.'),
     excused: z.array(excused).optional().describe('What went wrong in it, and has no verdict.'),
     flaw: z.object({ findings: z.array(z.string()), harms: z.array(harm) }).optional()
       .describe('The findings that it was written for, and what happened to the store in it.'),

@@ -77,7 +77,9 @@ export function tally(events: readonly RunEvent[]): Tally {
   const { crash } = run;
   const unjudged = new Map(events.flatMap((event) => event.type === 'scenario' ? event.not_run ?? [] : [])
     .map(({ check, why }) => [check, why]));
-  const planned = (plan?.checks ?? []).map((check): TalliedCheck => {
+  const byKit = new Set(events.flatMap((event) => event.type === 'scenario' ? event.by_kit ?? [] : []));
+  const marked = (plan?.checks ?? []).map((check): PlannedCheck => byKit.has(check.id) ? { ...check, kit: true } : check);
+  const planned = marked.map((check): TalliedCheck => {
     const of = [...cases.get(check.id)?.values() ?? []]
       .map((one) => ({ ...one, failure: one.failure && withAbsentEpochs(one.failure, absent) }));
     // An invariant that held in a few selected scenarios has not passed.

@@ -39,6 +39,7 @@ export const transcriptHead = z.object({
   crash: z.array(z.object({ node: z.string(), point: z.string(), nth: z.int().min(1), power: z.boolean().optional(), chance: z.string().optional() }))
     .describe('Where a node was to crash, as `crash.arm` asked for it; in the order in which it was asked.'),
   steps: z.array(z.string()).describe('The steps of the scenario in words, from step 1 on.'),
+  race: z.unknown().optional().describe('The scenario, if it has a race. A replay plays it again.'),
   failures: z.array(failure.extend({ check: z.string(), clause: z.string(), required: z.boolean() })).min(1),
 }).meta({ id: 'TranscriptHead' });
 export type TranscriptHead = z.infer<typeof transcriptHead>;
@@ -50,7 +51,8 @@ const isLine = (event: RunEvent): event is Line => event.type === 'request' || e
 export const transcriptLine = z.union([transcriptHead, events]).meta({ id: 'TranscriptLine', description: 'The first line is the head; the others are events of the types request, reply, files and breakdown.' });
 
 /** What is known of a scenario: its title, and its steps in words. */
-export type About = (scenario: string) => { readonly title: string; readonly steps: readonly string[] } | null;
+export type About = (scenario: string) =>
+  { readonly title: string; readonly steps: readonly string[]; readonly race?: object } | null;
 
 // ── Writing ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -124,7 +126,7 @@ export class Transcripts {
       type: 'transcript', schema: TRANSCRIPT_SCHEMA, suite, digest, scenario, title: about.title, case: current.case, profile: judged, seed, slow,
       disk: opened?.['disk'] === 'virtual' ? 'virtual' : 'dir', sync: opened?.['sync'] === true,
       crash: requests.flatMap(({ op, node, args }) => op === 'crash.arm' && node !== undefined ? [{ node, ...args as { point: string; nth: number } }] : []),
-      steps: [...about.steps], failures,
+      steps: [...about.steps], failures, race: about.race,
     };
     const answered = new Set(current.lines.flatMap((line) => line.type === 'reply' ? [byRequest(line)] : []));
     const lines = current.lines.flatMap((line): Line[] => {

@@ -12,7 +12,7 @@ import type { HelloReply, OutcomeKind, Reply } from '../../protocol/messages.js'
 import { CRASH_STATUS, operations, type DiskFault, type OperationName, type StartOptions, type StateMessage } from '../../protocol/operations.js';
 import type { FailureKind } from '../report/events.js';
 import { printable } from '../../../spec/common/text.js';
-import type { Outcome } from '../../suite/scenarios/match.js';
+import { waitOf, type Outcome } from '../../suite/scenarios/match.js';
 import { groupOf, nodeOf } from '../../suite/scenarios/payloads.js';
 import { shapeProblem } from '../../suite/vectors/declared.js';
 import type { Client } from '../process/client.js';
@@ -216,5 +216,5 @@ export function outcomeText(outcome: Outcome): string {
   const kind = kindOf(outcome);
   const reasons = reasonsOf(outcome);
   const at = 'halted' in outcome ? (outcome.halted as { readonly index?: string }).index : undefined;
-  return printable(`${kind}${reasons.length === 0 ? '' : ` (${reasons.slice(0, 6).join(' + ')})`}${at === undefined ? '' : ` at ${at}`}`);
+  return waitOf(outcome) ?? printable(`${kind}${reasons.length === 0 ? '' : ` (${reasons.slice(0, 6).join(' + ')})`}${at === undefined ? '' : ` at ${at}`}`);
 }

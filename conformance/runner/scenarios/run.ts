@@ -5,6 +5,7 @@
  * A scenario whose process broke down is played once more in a fresh one, only to tell whether it hangs on what came
  * before. An adapter that lost a scenario by a time-out is on probation, as it is after a group of vectors.
  */
+import { checksAnsweredByKit } from '../kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Excused, Failure, RunEvent } from '../report/events.js';
@@ -101,11 +102,13 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const notRun = checksNotRun(ready, played);
   const selected = verdictsOn(ready, played, orderDependent, stepwise);
   const { verdicts, excused } = context.account?.(ready, played, selected) ?? { verdicts: selected, excused: [] };
+  const byKit = checksAnsweredByKit(batch.checks, played.moments);
   const flaw = flawIn(scenario, played, brokenIn(ready, played));
   emit({
     type: 'scenario', scenario: scenario.id, disk, sync, ms: Math.round(performance.now() - begun),
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
+    ...(byKit.length > 0 && { by_kit: byKit }),
   });
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);

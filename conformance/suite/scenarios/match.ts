@@ -86,7 +86,8 @@ function judgeOne(expected: Expected, outcome: Outcome, context: MatchContext): 
   const no = outcome[kind];
   if (!isMembers(no)) return other();
   const reasons = judgeReasons('refused' in expected ? expected.refused : expected.halted.reasons, no['reasons'], context);
-  if (reasons !== null || 'refused' in expected) return reasons;
+  if (reasons !== null) return { ...reasons, got: waitOf(outcome) ?? reasons.got };
+  if ('refused' in expected) return null;
   const { at, results } = expected.halted;
   return (at === undefined ? null : difference(at, no['index'], 'index', context))
     ?? (results === undefined ? null : difference(results, no['results'], 'results', context));
@@ -272,5 +273,5 @@ export function describeOutcome(outcome: Outcome): string {
   if (kind === 'ok') return `ok ${show(detail)}`;
   const { reasons, index } = isMembers(detail) ? detail : {};
   const words = Array.isArray(reasons) ? ` (${reasons.map(String).join(' + ')})` : '';
-  return `${kind}${index === undefined ? '' : ` before ${show(index)}`}${words}`;
+  return waitOf(outcome) ?? `${kind}${index === undefined ? '' : ` before ${show(index)}`}${words}`;
 }

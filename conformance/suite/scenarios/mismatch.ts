@@ -6,7 +6,7 @@ import { readSnapshotHeader } from '../oracle/chain.js';
 import { AnswerWords, isFields, isRecord, itemsIn, listWords, pathTo, type Fields } from './answer-words.js';
 import { IDENTIFIERS, SUCCESSES } from './field-words.js';
 import { kindExpected } from './follow.js';
-import { judgeExpected, matchPattern, type MatchContext, type Outcome } from './match.js';
+import { judgeExpected, matchPattern, waitOf, type MatchContext, type Outcome } from './match.js';
 import type { Expected, Pattern, ScenarioCheckSpec } from './schema.js';
 import { operator } from './words.js';
 
@@ -79,7 +79,7 @@ class Mismatch {
     const [kind, detail] = Object.entries(outcome).find(([name]) => name !== 'id') ?? [];
     const fields = isFields(detail) ? detail : {};
     const reasons = Array.isArray(fields['reasons']) ? ` (${fields['reasons'].map(String).join(', ')})` : '';
-    if (kind === 'refused') return `a refusal${reasons}`;
+    if (kind === 'refused') return waitOf(outcome) ?? `a refusal${reasons}`;
     if (kind === 'halted') return `a halt at ${this.#words.entry(fields['index'])}${reasons}`;
     if (kind === 'unknown') return 'the node reports an unknown outcome';
     if (kind !== 'ok') return `the answer "${kind ?? 'nothing'}"`;
