@@ -4,6 +4,7 @@ import { REPAIRS } from './finding-symptoms.js';
 export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
   ...REPAIRS,
   H1: 'Every replica turns its wrap switch on when it applies the cutover entry',
+  H3: 'A snapshot carries the cutover index; the install records it, and turns the wrap switch on',
   H4: 'Record the cutover index for each Raft group separately',
   H6: 'Keep the gate closed while the log has an unapplied cutover entry, even after the call has ended',
   H7: 'A leader appends nothing after an unapplied cutover entry, not even an admin entry',

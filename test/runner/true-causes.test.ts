@@ -14,12 +14,13 @@ import { ACTIVE_FILE, NO_MUTATION } from '../tools/mutate/example/switches.js';
 /** These clauses name a symptom. The diagnosis replaces them by the rule behind the same failure. */
 const REFINED = ['6E-3/start-up-order', '6E-2/barrier-1-block'];
 
-function checkCauses(t: ExecutionContext, { causes = [] }: Report, { checks }: Tally): void {
+function checkCauses(t: ExecutionContext, { causes = [], failures }: Report, { checks }: Tally): void {
   t.true(causes.length > 20);
   for (const cause of causes) {
     const where = JSON.stringify({ ...cause, story: undefined, checks: undefined });
     const asksToApply = /applies entry \d+, (a plaintext|another cutover)/.test(cause.expected);
-    t.false(asksToApply && cause.got.includes('raft-unwrap-failed'), where);
+    const hasWrongForm = failures.some((one) => one.case === cause.case && one.check.startsWith('invariants/i1-'));
+    t.false(asksToApply && hasWrongForm, where);
     // A step without a check has its clause and its words from the same fault.
     if (cause.check === undefined) continue;
     const { check, cases = [] } = checks.find((each) => each.check.id === cause.check) ?? {};
