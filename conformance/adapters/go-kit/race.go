@@ -3,6 +3,7 @@ package cutcheck
 import (
 	"context"
 	"errors"
+	"runtime"
 	"sync/atomic"
 	"time"
 )
@@ -50,6 +51,11 @@ func (q proposalQueue) first() *caller {
 func (s *server) race(n *node, args RaceArgs) (reply RaceReply, err error) {
 	if _, err := s.leading(n); err != nil {
 		return reply, err
+	}
+	// On one thread, every goroutine runs whenever another yields, however loaded the machine is. On several, they also
+	// meet where none yields. So half of the rounds use each.
+	if OrZero(args.Lead)%2 != 0 {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	defer s.settle(nil)

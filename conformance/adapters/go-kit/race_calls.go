@@ -3,7 +3,6 @@ package cutcheck
 import (
 	"context"
 	"runtime"
-	"sync"
 	"time"
 )
 
@@ -122,18 +121,20 @@ func (r *race) probeDuring(limit time.Duration, step func()) {
 	})
 	r.probing.Store(true)
 	defer r.probing.Store(false)
-	var started sync.WaitGroup
+	// Half of them begin after the step, when the others may have backed off already.
+	half := len(payloads) / 2
+	r.startRetrying(payloads[:half])
+	runtime.Gosched()
+	step()
+	r.startRetrying(payloads[half:])
+	r.server.sleepUntil(limit, func() bool { return r.cutovers == 0 || r.cutoverQueue.first() != nil })
+}
+
+func (r *race) startRetrying(payloads []Hex) {
 	for _, payload := range payloads {
 		payload := payload
-		started.Add(1)
-		r.spawn(func() {
-			started.Done()
-			r.retry(payload)
-		})
+		r.spawn(func() { r.retry(payload) })
 	}
-	started.Wait()
-	step()
-	r.server.sleepUntil(limit, func() bool { return r.cutovers == 0 || r.cutoverQueue.first() != nil })
 }
 
 func (r *race) retry(payload Hex) {

@@ -1,0 +1,58 @@
+/** The Go kit finds the races of a store, accuses no correct one, and has no data race of its own. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { runSuite, type Report } from '../../conformance/index.js';
+import { RACES, WINDOWS, withWindow } from '../support/go-races.js';
+import { buildGoStore, withGo, type Edit } from '../support/go-store.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-races-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const judge = (edits: readonly Edit[], ...run: string[]): Promise<Report> =>
+  runSuite({ command: [buildGoStore(home, edits)], profile: 'proposal', run, slow: 10, failFast: true });
+
+function conforms(t: ExecutionContext, { causes = [], verdict, not_run: notRun = [] }: Report): void {
+  t.deepEqual(causes, []);
+  t.is(verdict, 'conformant');
+  t.deepEqual(notRun.filter(({ check }) => check.startsWith('race/')), []);
+}
+
+withGo('the barrier checks of the Go store pass under the race detector', async (t) => {
+  const command = ['env', 'GORACE=halt_on_error=1 atexit_sleep_ms=0', buildGoStore(home, [], ['-race'])];
+  const run = ['barrier/**', 'gate/**', 'race/**', 'admin/**'];
+  conforms(t, await runSuite({ command, run, profile: 'repaired', slow: 10 }));
+});
+
+for (const [race, edits] of Object.entries(RACES)) {
+  withGo(`a store that ${race} fails`, async (t) => {
+    const { causes } = await judge(withWindow(WINDOWS.sleep, edits), 'race/**');
+    t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry|both use the nonce/);
+  });
+}
+
+withGo('a store that sleeps in place of a drain fails', async (t) => {
+  const sleeps: Edit = ['6e2_barrier.go', 'return n.inFlight() == 0', 'n.window(); return true'];
+  const { causes } = await judge(withWindow('time.Sleep(time.Second)', [sleeps]), 'race/stalled-write/*');
+  t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry/);
+});
+
+const before = (file: string, text: string, code: string): Edit => [file, text, `${code}\n${text}`];
+const ACCEPT = 'p, err := n.accept(l, sourceOf(caller), payload)';
+const SUBMIT = 'var index uint64';
+
+withGo('a store with a blocking gate and harmless delays passes', async (t) => {
+  conforms(t, await judge(withWindow(WINDOWS.sleep, [
+    before('6e2_intake.go', ACCEPT, 'n.window()\nn.await(ctx, func() bool { return n.gateOpen(sourceOf(caller)) })'),
+    before('base_leader.go', SUBMIT, 'n.window()'),
+    before('6e2_barrier.go', '// 5. Switch.', 'n.window()'),
+    before('6e2_barrier.go', '// 6. Open.', 'n.window()'),
+  ]), 'race/**'));
+});
+
+withGo('a panic in a racing write is named after its line', async (t) => {
+  const panics = before('6e2_intake.go', ACCEPT, 'if n.wrap { panic("boom") }');
+  const { causes } = await judge([panics], 'race/write-first-0/*');
+  t.regex(causes?.[0]?.name ?? '', /6e2_intake\.go:\d+/);
+});

@@ -1,0 +1,29 @@
+/** Prints in how many of ten runs the race scenarios catch each race of the Go store, for docs/kits.md. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runSuite } from '../../conformance/index.js';
+import { RACES, WINDOWS, withWindow } from '../support/go-races.js';
+import { buildGoStore } from '../support/go-store-build.js';
+
+const RUNS = 10;
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-races-'));
+process.on('exit', () => rmSync(home, { recursive: true, force: true }));
+
+async function detections(store: string): Promise<number> {
+  let count = 0;
+  for (let run = 0; run < RUNS; run += 1) {
+    const report = await runSuite({ command: [store], profile: 'proposal', run: ['race/**'], failFast: true });
+    if (report.failures.some(({ required, kind }) => required && kind === 'answer')) count += 1;
+  }
+  return count;
+}
+
+console.log(`| the store | ${Object.keys(WINDOWS).join(' | ')} |`);
+for (const [race, edits] of Object.entries(RACES)) {
+  const counts: number[] = [];
+  for (const window of Object.values(WINDOWS)) {
+    counts.push(await detections(buildGoStore(home, withWindow(window, edits))));
+  }
+  console.log(`| ${race} | ${counts.join(' | ')} |`);
+}
