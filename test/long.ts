@@ -20,6 +20,10 @@ export const PRESUBMIT: TestFiles = {
   'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'simulate': 'groups that are simulated from a seed',
   'go-store-whole': 'the Go store conforms under both profiles',
+  'kit-races': 'races through the TypeScript kit catch faulty barriers, and accuse no correct one',
+  'kit-interface': 'the types, errors and process of the TypeScript kit',
+  'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',
+  'go-kit-races': 'races through the Go kit, which has no data race itself',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'shown-runs': 'pages say what comes of their runs',
@@ -103,6 +107,7 @@ export const FULL_ONLY: TestFiles = {
   'design-arguments': 'the commands of the design map show the damage',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
+  'go-kit-vectors': 'the Go kit runs every group of vectors',
   'go-adapter': 'the adapter in Go conforms',
   'tlc-wrapper': 'tlc, sany and pcal with libraries and other builds',
   'service-tls': 'TLS, and what its errors say',
@@ -135,7 +140,9 @@ export const FULL_ONLY: TestFiles = {
 export const LONG: TestFiles = { ...PRESUBMIT, ...FULL_ONLY };
 
 /** The tests of the TypeScript kit, which depends on how Node schedules work. Both tiers repeat them on Node 26. */
-export const TYPESCRIPT_KIT: readonly string[] = ['kit-waits', 'typescript-store', 'run-suite'];
+export const TYPESCRIPT_KIT: readonly string[] = [
+  'kit-waits', 'kit-races', 'kit-interface', 'typescript-store', 'run-suite',
+];
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */
 export const COUNTED: readonly string[] = [

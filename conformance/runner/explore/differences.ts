@@ -121,7 +121,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         yield { ...place, ...context, of: 'answer', path: ['registration'], expected: true, got: false };
       }
       const isRepaired = (found: Found): boolean => due.hello.profile === 'proposal' && isRepairedAnswer({
-        field: found.path.join('.'), got: found.got, refusal: refusalIn(there), state: there.latest,
+        op, field: found.path.join('.'), got: found.got, refusal: refusalIn(there), state: there.latest,
         cutoverEntry: past.cutoverEntry,
         beginsCutover: (op === 'cutover.begin' && 'ok' in one.answer) || found.expected === 'cuts-over',
       });

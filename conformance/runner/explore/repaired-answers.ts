@@ -10,6 +10,7 @@ import type { CutoverEntry } from './node-past.js';
 
 /** A field in which a store differs from the published design, and the situation of its node. */
 export interface BarrierDifference {
+  readonly op: string;
   readonly field: string;
   readonly got: Meaning;
   /** Why the store has refused the operation, if it has. */
@@ -22,10 +23,12 @@ export interface BarrierDifference {
 }
 
 export function isRepairedAnswer(difference: BarrierDifference): boolean {
-  const { field, got, refusal, cutoverEntry, beginsCutover, state } = difference;
+  const { op, field, got, refusal, cutoverEntry, beginsCutover, state } = difference;
   const hasCutOver = (state?.cutover ?? '0') !== '0';
   // repair/applied-means-sealing: the wrap switch is on as soon as the cutover entry is applied.
   if (field === 'wrap') return got === true && hasCutOver;
+  // repair/gate: once the entry is in the log, a cancellation does not open the gate. The call's remaining steps do.
+  if (field === 'gate.users' && got === 'closed' && op.endsWith('.expire') && hasCutOver) return true;
   // repair/gate: an unapplied cutover entry keeps the gate closed, whatever has become of its call.
   if (field === 'gate.users' && got === 'closed') return cutoverEntry === 'pending';
   // repair/gate: applying that entry opens the gate, which is safe only if the switch already agrees with the log.
