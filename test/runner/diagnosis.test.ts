@@ -42,6 +42,12 @@ test.serial('a halt at another entry comes before the difference of its reasons'
   t.regex(hinted, /looks like: unwraps too early \(a guess, under base\/start;/);
 });
 
+test.serial('a check that only reads the state of a wrongly halted node does not head the cause', async (t) => {
+  const options = { profile: 'proposal', run: ['replay/from-below-the-cutover/*'] } as const;
+  const { report } = await runReference(['--mutant', 'without-strict-greater'], options);
+  t.deepEqual(report.causes?.map(({ clause }) => clause), ['6E-2/dispatch-is-strict']);
+});
+
 test.serial('a halt that the scenario expects is not blamed', async (t) => {
   const { report } = await runMutant('without-decode-first', 'halt/what-does-not-open/flipped-tag');
   t.is(report.causes?.[0]?.clause, '6E-2/unwrap-failure-halts');

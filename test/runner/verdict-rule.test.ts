@@ -80,6 +80,7 @@ for (const [name, fault, options] of SWEEPS) {
         const faulty = await run(scenario, atRequest(at + 1, fault, ops), options);
         t.is(faulty.code, 1, `${scenario.id}, request ${at + 1} (${op})`);
         t.regex(faulty.printed, /exception at \S*store\.js:7/);
+        t.notRegex(faulty.printed, /Error in/);
       }
     }
   });

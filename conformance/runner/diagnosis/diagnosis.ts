@@ -62,7 +62,7 @@ export function diagnose(play: FailedPlay): EventOf<'diagnosis'> | null {
     const symptom = withDemands(symptomOf(check, failure), scenario);
     return isUnexpected('refused', failure) ? asWrongRefusal(symptom, play, followed) : symptom;
   });
-  const symptoms = found === null ? ofChecks : symptomsOfFault(found, ofChecks, blamed, origin(first.step));
+  const symptoms = found === null ? ofChecks : symptomsOfFault(found, ofChecks, blamed);
   const noted = symptoms.map((symptom) => withMessage(symptom, played)).map((symptom) => {
     const note = rejectionNote(before.filter(({ node }) => node === symptom.step?.node));
     if (note === '') return symptom;
@@ -197,7 +197,7 @@ function isExpectedHalt(halt: Moment, step: Step | undefined): boolean {
  * rule more precisely. A check that failed only as a consequence never lends its heading.
  */
 function symptomsOfFault(
-  { moment, fault, halt }: Found, ofChecks: readonly Symptom[], blamed: readonly FailedCheck[], origin: number,
+  { moment, fault, halt }: Found, ofChecks: readonly Symptom[], blamed: readonly FailedCheck[],
 ): Symptom[] {
   const { step: number, node, op } = moment;
   const { clause } = fault;
@@ -205,15 +205,14 @@ function symptomsOfFault(
     expected: printable(fault.expected, 400), got: printable(fault.got, 400), step: { number, node, op },
     ...identityOf(fault),
   };
-  const judgedBy = (judges: (failed: FailedCheck) => boolean): Symptom[] => ofChecks
-    .filter(({ source, check }) => source !== 'unreached' && blamed.some((one) => one.check.id === check && judges(one)))
+  const judging = blamed.filter(({ step, failure }) => step === (halt ?? moment).step || failure.member === 'halted');
+  const ofJudging = ofChecks
+    .filter(({ source, check }) => source !== 'unreached' && judging.some((one) => one.check.id === check))
     .map((symptom) => ({ ...symptom, ...words }));
   if (halt === undefined && clause !== undefined) {
-    const source = fault.isOfReason === true ? 'reason' : 'step';
-    return [{ ...words, clause, source }, ...judgedBy(() => number === origin)];
+    return [{ ...words, clause, source: fault.isOfReason === true ? 'reason' : 'step' }, ...ofJudging];
   }
   // The checks that forbid this halt keep their own ids and clauses.
-  const ofHalt = judgedBy(({ step, failure }) => step === (halt ?? moment).step || failure.member === 'halted');
-  if (ofHalt.length > 0) return ofHalt;
+  if (ofJudging.length > 0) return ofJudging;
   return [{ ...words, clause: clause ?? NO_CLAUSE, source: halt === undefined ? 'reason' : 'invariant' }];
 }

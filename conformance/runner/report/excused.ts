@@ -21,10 +21,10 @@ export function excusedIn(tallied: Tally): Excused[] {
     const excuse = isGuarded(check, tallied.run.baseline) ? 'known' : 'profile';
     return [{ case: one.id, what, check: check.id, excuse, kind: one.failure.kind, got: one.failure.got }];
   }));
-  // A list can cover a check that the profile does not require. A stop that fails it anew has no excuse.
-  const isNews = ({ what, case: id, kind }: Excused): boolean =>
-    what === 'step' && [...news].some((one) => one.id === id && one.failure?.kind === kind);
-  return [...ofVerdicts, ...tallied.scenarios.flatMap(({ excused = [] }) => excused.filter((one) => !isNews(one)))];
+  // A stop can fail several checks. If one of them fails the run, the stop has no excuse.
+  const counted = new Set([...news].map(({ id, failure }) => `${id} ${failure?.kind}`));
+  const all = [...ofVerdicts, ...tallied.scenarios.flatMap(({ excused = [] }) => excused)];
+  return all.filter((one) => one.kind === 'answer' || !counted.has(`${one.case} ${one.kind}`));
 }
 
 const WORDS: Readonly<Record<Excuse, string>> = {
