@@ -24,6 +24,7 @@ export const PRESUBMIT: TestFiles = {
   'kit-interface': 'the types, errors and process of the TypeScript kit',
   'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',
   'go-kit-races': 'races through the Go kit, which has no data race itself',
+  'true-causes': 'each cause of two whole runs comes from one failure',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'shown-runs': 'pages say what comes of their runs',
