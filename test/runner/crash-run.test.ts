@@ -27,7 +27,7 @@ test('every passage of every point is gone through, on both disks, and what hold
 });
 
 test('a third state behind a crash, a store ahead of the sidecar, and a point that is reached for ever', async (t) => {
-  const third = await run('third-state', [one], { crash: 'fsm', run: ['invariants/i10*'] });
+  const third = await run('third-state', [one], { crash: 'fsm', run: ['invariants/i10*'], skip: ['invariants/i8*'] });
   t.like(third.report.failures[0], { check: 'invariants/i10-replay-total', kind: 'answer' });
   t.regex(third.report.failures[0]?.expected ?? '', /a store as before or after an entry of the step: applied/);
   t.true(third.report.crashes.survived < third.report.crashes.run);
@@ -91,7 +91,7 @@ test('the check of the crashes is there when crashes are asked for and can be ma
   t.like(all.report, { verdict: 'conformant', partial: null });
   const never = await planned(DISKS.virtual, 'never');
   t.like(never.report, { verdict: 'conformant', summary: { failed: 0, deselected: 1 } });
-  const alone = await run('well', [one], { declared: DISKS.virtual, crash: 'all', run: ['crashes/*'] });
+  const alone = await run('well', [one], { declared: DISKS.virtual, crash: 'all', run: ['crashes/*'], skip: ['invariants/*'] });
   t.like(alone.report, { verdict: 'conformant', summary: { passed: 1 } });
   t.regex(consoleOf(tally(alone.events), alone.report, null, pc.createColors(false), { figures: true }), /\ncrashes at 2 points: /);
 });

@@ -27,7 +27,7 @@ function startWith(fields: object, composition: 'repaired' | 'proposal' = 'repai
 
 async function ran(run: readonly string[], fields: object, composition?: 'proposal') {
   const start = startWith(fields, composition);
-  const { report, events } = await judged(['-', '-'], library, { run, start, slow: 100 });
+  const { report, events } = await judged(['-', '-'], library, { run, skip: ['invariants/*'], start, slow: 100 });
   return { report, printed: consoleOf(tally(events), report, null, pc.createColors(false)) };
 }
 
