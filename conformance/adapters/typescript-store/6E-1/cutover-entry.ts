@@ -27,6 +27,9 @@ export function cutoverEntry(node: Node, proposer: Writer): Uint8Array {
 /** Records `index` as the cutover index in the sidecar. An error halts the replica. */
 export function applyCutoverEntry(node: Node, entry: Rotation, index: RaftIndex): void {
   const { encryption, fsm } = node;
+  if (!encryption.hasKek) {
+    throw new StoreError('kek-not-configured', `cutover entry ${index} needs a KEK`);
+  }
   checkPurpose(entry, PURPOSE.raft, '6E-1/cutover-recorded');
   checkWrapsNothing(entry, '6E-1/cutover-recorded');
   checkProposerKey(entry, '6E-1/cutover-recorded');

@@ -3,6 +3,7 @@
  * Design document: §2.1, §3.2 and §4.
  */
 import type { Caller } from '#kit/leader';
+import type { State } from '#kit/replica';
 import { equal } from 'cutcheck/base/bytes';
 import { StoreError } from '../base/errors.js';
 import type { Node } from '../base/node.js';
@@ -51,7 +52,7 @@ export class Coordinator {
   }
 
   /** The fields that 6E-2 adds to the state which the suite inspects. */
-  state(): object {
+  state(): Partial<State> {
     const gateFor = (source: SourceTag): string => (this.gate.admits(source) ? 'open' : 'closed');
     return {
       wrap: this.wrapOnPropose,
