@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
 import type { Level } from '../protocol/messages.js';
 import { loadSuite, type Suite } from '../suite/scenarios/library.js';
+import { withCells } from '../suite/tables/cells.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
 import { columns, printJson, printLines } from '../shared/print.js';
@@ -44,7 +45,7 @@ export function register(program: Command): void {
         const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
         return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
       }
-      const rows = listed(loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) }));
+      const rows = listed(withCells(loadSuite({ vectors, scenarios })));
       if (json) return printJson(rows);
       printLines(columns(['id', 'level', 'class', 'profile', 'cases', 'clauses'],
         rows.map((row) => [row.id, row.level, row.judged ? row.class : `${row.class} (not judged)`, row.profile, row.cases, row.clauses.join(' ')])));

@@ -12,6 +12,7 @@ import { withSignals } from '../shared/processes.js';
 import { checksOf } from '../suite/scenarios/lint.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { readScenario, type LoadedScenario } from '../suite/scenarios/load.js';
+import { withCellsFor } from '../suite/tables/cells.js';
 import { reading } from '../suite/vectors/import.js';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
@@ -94,7 +95,7 @@ function sourceOf(what: string): ReturnType<typeof readTranscript> | { readonly 
   const isFile = existsSync(what);
   if (isFile && /\.ndjson$/i.test(what)) return readTranscript(what, decoded(what, bytesOf(what)));
   if (isFile) return { loaded: readScenario({ name: what, bytes: bytesOf(what) }, '', ''), digest: loadSuite().digest };
-  const suite = loadSuite();
+  const suite = withCellsFor(what, loadSuite());
   const loaded = suite.scenarios.find(({ scenario }) => scenario.id === what || scenario.steps.some((step) => checksOf(step).some(({ check }) => `${scenario.id}/${check}` === what)));
   if (loaded === undefined) {
     throw new UsageError(`expected a scenario file, the transcript of a failing case or the id of a scenario, got "${what}", which is none of them${didYouMean(what, scenarioIds({ ...suite, invariantChecks: [] }))}`);

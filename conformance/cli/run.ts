@@ -7,7 +7,7 @@ import { isTranscript, type RunEvent } from '../runner/report/events.js';
 import { recordedWords } from '../runner/report/baseline.js';
 import { exitCodeOf, stage6EExitCode } from '../runner/report/report-json.js';
 import { tally } from '../runner/report/tally.js';
-import { MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
+import { CELL_CHOICES, MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
 import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
 import { safetyExitCode } from '../runner/safety/report/report.js';
 import { withSignals } from '../shared/processes.js';
@@ -31,6 +31,7 @@ interface Flags extends ReferenceFlags {
   readonly skip: readonly string[];
   readonly vectors?: string;
   readonly scenarios?: string;
+  readonly cells?: typeof CELL_CHOICES[number];
   readonly crash: string;
   readonly crashTime?: number;
   readonly strace?: boolean;
@@ -120,6 +121,8 @@ export function register(program: Command): void {
     .optionsGroup('Options for the profiles proposal and repaired (Stage 6E):')
     .option('--milestone <name>', 'run what a store must pass once it has shipped 6E-1, 6E-2 or 6E-3, '
       + 'including the earlier milestones', milestoneOf)
+    .addOption(new Option('--cells <which>', 'the cells of the scenario tables to play; '
+      + 'default: a fixed subset with every row and column').choices(CELL_CHOICES))
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log and its sidecar before it answers (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)

@@ -86,10 +86,12 @@ export function scenarioPage(shown: ShownScenario): string[] {
 
 function factsOf(scenario: Scenario): string[] {
   const needs = needsOf(scenario);
+  const through = scenario.requires_through ?? scenario.steps.length;
   const line = (title: string, words: readonly string[]): string[] => words.length === 0 ? [] : [`${title}: ${words.join(', ')}`];
   return [
     ...line('Needs', needs), ...line('Shows the findings', scenario.hole), ...line('Verification items', scenario.verification),
     ...line('Suspended invariants', scenario.suspends.map((name) => `${name} (${INVARIANTS[name].says})`)),
+    ...line(`Required under proposal too, through step ${through}`, scenario.requires ?? []),
     ...(scenario.crashable ? ['With --crash all it runs again with a crash at every point'] : []),
     ...(scenario.sync ? ['The node must sync its disk'] : []),
     ...line('Keys', Object.entries(scenario.keys).map(([name, id]) => `${name} = ${id}`)),

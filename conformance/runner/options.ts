@@ -27,6 +27,8 @@ export interface SuiteOptions {
   readonly vectors?: string | undefined;
   /** A directory with more scenarios. */
   readonly scenarios?: string | undefined;
+  /** For Stage 6E: the cells of the scenario tables to play: a fixed `subset` (default), or `all`. */
+  readonly cells?: 'subset' | 'all' | undefined;
   /** Where to crash nodes: `none` (default), `all`, or a crash point that the adapter declares. */
   readonly crash?: string | undefined;
   /** A list of known failures. `baseline` in the report says what differs from it. */
@@ -53,6 +55,7 @@ export interface SuiteOptions {
 
 /** The released type `Profile` has only those of Stage 6E. */
 export const PROFILES = [...profile.options, 'safety'] as const;
+export const CELL_CHOICES = ['subset', 'all'] as const;
 export const MOST_JOBS = 64;
 export const MOST_SLOW = 1_000;
 export const SEED = /^(?:[0-9a-fA-F]{2}){1,64}$/;
@@ -70,6 +73,7 @@ const shape = {
   skip: patterns,
   vectors: directory,
   scenarios: directory,
+  cells: z.enum(CELL_CHOICES).describe('"subset" or "all"'),
   crash: z.string().min(1).describe('"all", "none" or a crash point'),
   baseline: z.string().min(1).describe('a file'),
   data: directory,

@@ -7,6 +7,7 @@ import type { AdapterOfAnyKind, NodeAdapter, NodeWithoutCutover } from '../adapt
 import type { Profile } from '../protocol/messages.js';
 import { isOfSafety } from '../suite/safety/files.js';
 import { loadSuite } from '../suite/scenarios/library.js';
+import { idsOutside, suiteOfRun } from '../suite/tables/subset.js';
 import { tellFirst } from './explore/first.js';
 import { checkAdapter, checkOptions, type SuiteOptions } from './options.js';
 import { peekPatterns, selectIds } from './patterns.js';
@@ -15,9 +16,8 @@ import { referenceCommand, referenceFlags, safetyReferenceCommand, type Referenc
 import { SafetyOnly } from './process/handshake.js';
 import { trackProgress, type Progress } from './progress.js';
 import type { Compared } from './report/baseline.js';
-import {
-  knownIn, notRunIn, readBaseline, repairsIn, stamped, withNotRun, withRepairs, writeBaseline, type BaselineFile,
-} from './report/baseline-file.js';
+import { readBaseline, stamped, type BaselineFile } from './report/baseline-file.js';
+import { listForRun, recordRun } from './report/baseline-run.js';
 import type { PlannedCheck, RunEvent } from './report/events.js';
 import type { Report } from './report/schema.js';
 import { run, type RunOptions } from './run.js';
@@ -126,6 +126,7 @@ async function judgeSafety(options: Options, { record = false, ...more }: Comman
   }
   const [foreign] = Object.entries({
     vectors: options.vectors, strace: more.traced, seed: options.seed, milestone: options.milestone,
+    cells: options.cells,
   }).filter(([, value]) => value !== undefined).map(([name]) => name);
   if (foreign !== undefined) {
     const hint = foreign === 'seed' ? '; its seeds are fixed, and "cutcheck explore" takes others' : '; leave it out';
@@ -160,13 +161,12 @@ async function judgeStage6E(
   const track = trackProgress(options.onProgress ?? (() => {}));
   const { command, vectors, scenarios, signal, milestone } = options;
   const { profile, run: only = [], skip = [], crash = 'none', slow = 1, failFast = false } = options;
-  const library = loadSuite({ vectors, scenarios, cache });
-  const baseline = baselineOf(options, record, checkIds(library));
+  const { library, narrow } = suiteOfRun(loadSuite({ vectors, scenarios, cache }), options);
+  const baseline = baselineOf(options, record, [...checkIds(library), ...idsOutside(library)]);
   const isWhole = only.length + skip.length === 0 && !failFast && (milestone ?? '6E-3') === '6E-3';
-  const notRunBefore = baseline === null ? undefined : notRunIn(baseline);
   let sent: readonly PlannedCheck[] = [];
   const report = await run({
-    ...more, library, signal, profile, milestone, run: only, skip, crash, slow, failFast,
+    ...more, library, narrow, signal, profile, milestone, run: only, skip, crash, slow, failFast,
     command: command ?? referenceCommand(more, profile),
     onEvent: (event) => {
       track(event);
@@ -178,28 +178,14 @@ async function judgeStage6E(
     seed: options.seed?.toLowerCase() ?? randomBytes(8).toString('hex'),
     jobs: options.jobs ?? 2,
     again: { command: command ?? null, options: flagsOf(options, more) },
-    ...baseline !== null && {
-      baseline: {
-        file: baseline.path, known: knownIn(baseline), repairs: record ? 'all' : repairsIn(baseline),
-        ...!record && notRunBefore !== undefined && { not_run: notRunBefore },
-      },
-    },
+    ...baseline !== null && { baseline: listForRun(baseline, record) },
     // A whole run ends with random histories, in which the store is compared with the reference.
     ...command !== undefined && isWhole && {
       last: (tell) => tellFirst(tell, { command, profile, slow, signal, checks: library.invariantChecks }),
     },
   });
   if (record && baseline !== null && isRecordable(report)) {
-    // A part of the suite must not make an older list demand the repairs that it has left out.
-    const testedRepairs = sent.filter(({ row }) => row === 'repairs').map(({ id }) => id);
-    const repairs = isWhole || !existsSync(baseline.path) ? 'all' : testedRepairs;
-    let list = profile === 'proposal' ? withRepairs(baseline, repairs) : baseline;
-    // A selection cannot say which of the other checks would run.
-    if (only.length === 0 || notRunBefore !== undefined) {
-      const unselected = (notRunBefore ?? []).filter((check) => !sent.some(({ id }) => id === check));
-      list = withNotRun(list, [...unselected, ...(report.not_run ?? []).map(({ check }) => check)]);
-    }
-    writeBaseline(list, report.baseline, report.failures);
+    recordRun(baseline, report, { sent, isWhole, isSelection: only.length > 0 });
   }
   return report;
 }
@@ -229,6 +215,6 @@ function flagsOf(options: Options, { aead, composition, traced }: CommandOptions
     ...flag('profile', options.profile, 'repaired'), ...flag('aead', aead), ...flag('composition', composition),
     ...flag('milestone', options.milestone), ...flag('vectors', options.vectors), ...flag('scenarios', options.scenarios),
     ...flag('crash', options.crash, 'none'), ...traced === undefined ? [] : ['--strace'],
-    ...flag('seed', options.seed), ...flag('slow', options.slow, 1),
+    ...flag('cells', options.cells, 'subset'), ...flag('seed', options.seed), ...flag('slow', options.slow, 1),
   ];
 }

@@ -11,6 +11,7 @@ import { isTranscript, type RunEvent } from '../../conformance/runner/report/eve
 import { tally } from '../../conformance/runner/report/tally.js';
 import { run, type RunOptions } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { startsInProcess } from '../../conformance/runner/process/in-process.js';
 import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
 
@@ -30,7 +31,8 @@ const again = (['profile', 'composition', 'milestone'] as const).flatMap((name) 
 });
 const events: RunEvent[] = [];
 const report = await run({
-  library: loadSuite(), profile, run: values.run, skip: [], seed: '5e1f02', slow: Number(values.slow), out: null,
+  ...suiteOfRun(loadSuite(), { run: values.run }),
+  profile, run: values.run, skip: [], seed: '5e1f02', slow: Number(values.slow), out: null,
   command: baseCommand(values.composition as Composition | undefined ?? profile), start: startsInProcess(servedInProcess),
   again: { command: null, options: again },
   ...values.milestone !== undefined && { milestone: values.milestone as NonNullable<RunOptions['milestone']> },

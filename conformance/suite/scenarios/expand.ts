@@ -116,6 +116,13 @@ export const randomTextsOf = (scenario: Scenario): string[] =>
 /** Full node id of a raft id, or the one that is given itself. */
 export const nodeIdOf = (named: string): bigint => named.startsWith('n') ? fullNodeId(named) : BigInt(named);
 
+/** How the storage key and the raft key of a bootstrap are wrapped. */
+const BOOTSTRAP_WRAPS = {
+  'sound': ['sound', 'sound'], 'other-wrap': ['other-wrap', 'other-wrap'],
+  'broken': ['broken', 'sound'], 'broken-raft': ['sound', 'broken'],
+  'empty': ['empty', 'sound'], 'empty-raft': ['sound', 'empty'],
+} as const;
+
 /** Writes entries in their order: proposal ids and nonces are counted on. */
 class EntryWriter {
   readonly #keys: ReadonlyMap<string, ExpandedKey>;
@@ -203,10 +210,11 @@ class EntryWriter {
     if ('lease' in payload) return lease(BigInt(payload.lease));
     if ('registration' in payload) return registration(this.#row(payload.registration));
     if ('bootstrap' in payload) {
-      const { storage, raft, writers, wrapped: how } = payload.bootstrap;
+      const { storage, raft, writers, wrapped: how = 'sound' } = payload.bootstrap;
+      const [ofStorage, ofRaft] = BOOTSTRAP_WRAPS[how];
       return bootstrap({
-        storage: { keyId: this.#key(storage).id, wrapped: this.#wrapped(storage, how) },
-        raft: { keyId: this.#key(raft).id, wrapped: this.#wrapped(raft, how === 'other-wrap' ? how : 'sound') },
+        storage: { keyId: this.#key(storage).id, wrapped: this.#wrapped(storage, ofStorage) },
+        raft: { keyId: this.#key(raft).id, wrapped: this.#wrapped(raft, ofRaft) },
         rows: writers.map((one) => this.#row(one)),
       });
     }

@@ -90,7 +90,13 @@ function strangeness(entry: ScenarioEntry): string[] {
   const payload = 'plain' in entry ? entry.plain : 'sealed' in entry ? entry.sealed.payload : null;
   if (payload === null) return [];
   if ('hex' in payload) return /^0[3-7]/.test(payload.hex) ? ['is an encryption entry, given as bytes'] : [];
-  if ('bootstrap' in payload) return ['broken', 'empty'].includes(payload.bootstrap.wrapped ?? 'sound') || payload.bootstrap.storage === payload.bootstrap.raft ? ['is a bootstrap that no leader proposes'] : [];
+  if ('plain' in entry && entry.damage !== undefined && rowsOf(payload).length > 0) return ['is a damaged key entry'];
+  if ('bootstrap' in payload) {
+    const { storage, raft, writers, wrapped = 'sound' } = payload.bootstrap;
+    const isSound = ['sound', 'other-wrap'].includes(wrapped) && storage !== raft
+      && writers.every(({ key }) => key === storage || key === raft);
+    return isSound ? [] : ['is a bootstrap that no leader proposes'];
+  }
   const of = 'rotation' in payload ? payload.rotation : 'storage_cutover' in payload ? payload.storage_cutover : 'cutover' in payload ? payload.cutover : null;
   if (of === null) return [];
   const odd = (of.wrapped !== undefined && of.wrapped !== 'sound') || (of.proposer.key !== undefined && of.proposer.key !== of.key)

@@ -152,6 +152,18 @@ const canBreak = (scenario: Scenario, invariant: Invariant): boolean => invarian
   ? randomTextsOf(scenario).length > 0
   : BROKEN_BY[invariant]?.some((op) => scenario.steps.some((step) => 'op' in step && step.op === op)) ?? true;
 
+/** The check by which both profiles require an invariant in the scenarios that ask for it; none if no scenario does. */
+function requiredCheck(invariant: Invariant, scenarios: readonly Scenario[]): InvariantCheck[] {
+  const asking = scenarios.filter(({ requires }) => requires?.includes(invariant));
+  if (asking.length === 0) return [];
+  const { clause, level, says } = INVARIANTS[invariant];
+  return [{
+    id: `invariants/required-${clause.slice(clause.indexOf('/') + 1)}`, kind: 'invariant', profile: 'both',
+    clause, level, says, invariant, crashes: false, needs: [], scenarios: asking.map(({ id }) => id),
+    until: Object.fromEntries(asking.map(({ id, steps, requires_through: last = steps.length }) => [id, last + 1])),
+  }];
+}
+
 /** The checks of the invariants over scenarios, and behind them the one of the crash runs. */
 export const invariantChecks = (scenarios: readonly Scenario[]): InvariantCheck[] => [
   ...(Object.keys(INVARIANTS) as Invariant[]).map((invariant): InvariantCheck => {
@@ -161,6 +173,7 @@ export const invariantChecks = (scenarios: readonly Scenario[]): InvariantCheck[
       scenarios: scenarios.filter((one) => one.level >= level && !one.suspends.includes(invariant) && canBreak(one, invariant) && !hasRace(one)).map(({ id }) => id), needs: [],
     };
   }),
+  ...(Object.keys(INVARIANTS) as Invariant[]).flatMap((invariant) => requiredCheck(invariant, scenarios)),
   {
     id: 'crashes/before-or-after', kind: 'invariant', clause: 'base/applied-index', level: 'L1', profile: 'both', invariant: 'I10', crashes: true,
     says: 'after a crash at any point the node starts again; its sidecar and its store are each as before or after the interrupted step, and the store is never ahead of the sidecar; '

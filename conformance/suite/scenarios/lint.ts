@@ -4,6 +4,7 @@
  */
 import { clauses } from '../../../spec/clauses.js';
 import { InputError } from '../../../spec/common/errors.js';
+import { printable } from '../../../spec/common/text.js';
 import { MAY_BE_UNKNOWN } from '../../protocol/leader-operations.js';
 import { answerOf, answerProblem, indexShape, matchesAll, resultsShape } from './answers.js';
 import { expandScenario } from './expand.js';
@@ -16,7 +17,7 @@ import { twinStepOf } from './twins.js';
 
 /** Everything that is wrong with a scenario, in the order of its steps. */
 export function lintScenario(scenario: Scenario): string[] {
-  const names = [...lintNames(scenario), ...shapeProblems(scenario)];
+  const names = [lintNames, shapeProblems, choiceProblems, requirementProblems].flatMap((lint) => lint(scenario));
   if (names.length > 0) return names;
   const steps = follow(scenario);
   const found = [
@@ -36,6 +37,19 @@ export const checksOf = (step: Step | WrittenStep): readonly ScenarioCheckSpec[]
 /** A step as messages name it. */
 export const where = ({ step, number }: { readonly step: Step | WrittenStep; readonly number: number }): string =>
   `step ${number} (${[step.on].flat().join(', ')} ${'op' in step ? step.op : 'file' in step ? `file ${step.file}` : 'find'})`;
+
+/** No adapter declares a choice that the spec does not offer, so the scenario would never run. */
+function choiceProblems({ choices = {} }: Scenario): string[] {
+  return Object.entries(choices).flatMap(([id, chosen]) => {
+    const offers = new Map(Object.entries(clauses).filter(([, clause]) => clause.choices.length > 0));
+    const offered = offers.get(id)?.choices;
+    if (offered === undefined) {
+      return [`choices: expected a clause with a choice (${[...offers.keys()].join(', ')}), got "${printable(id)}"`];
+    }
+    const alternatives = offered.map((one) => `"${one}"`).join(' or ');
+    return offered.includes(chosen) ? [] : [`choices.${id}: expected ${alternatives}, got "${printable(chosen)}"`];
+  });
+}
 
 /** The bytes can be written out: offsets of damage exist. */
 function expansionProblem(scenario: Scenario): string[] {
@@ -102,8 +116,8 @@ function checkProblems(check: ScenarioCheckSpec, { step, number, before, after }
   }
   const clause = clauses[check.clause];
   if (clause.level === null) return [`expected a clause that a check can test, got ${check.clause}, which has no level`];
-  if (check.clause.startsWith('repair/') && check.profile !== undefined && check.profile !== 'repaired') {
-    return [`profile: expected "repaired", since ${check.clause} belongs to the chapter repair, got "${check.profile}"`];
+  if (check.clause.startsWith('repair/') && check.profile === 'proposal') {
+    return [`profile: expected "repaired" or "both", since ${check.clause} belongs to the chapter repair, got "${check.profile}"`];
   }
   const all = [...(expect === undefined ? [] : [expect]), ...(anyOf ?? []), ...(never ?? [])];
   const [problem] = all.flatMap((one) => expectedProblems(one, step));
@@ -158,6 +172,12 @@ function entryProblems(expected: Expected, known: (entry: string) => boolean, be
 }
 
 // ── Invariants ──────────────────────────────────────────────────────────────────────────────────────────────
+
+function requirementProblems({ requires, requires_through: through, suspends }: Scenario): string[] {
+  if (requires === undefined) return through === undefined ? [] : ['requires_through: expected "requires" too, got none'];
+  return requires.filter((invariant) => suspends.includes(invariant))
+    .map((invariant) => `requires: expected invariants that the scenario does not suspend, got ${invariant}`);
+}
 
 function suspensionProblem(scenario: Scenario): string[] {
   if (new Set(scenario.suspends).size < scenario.suspends.length) return ['suspends: expected each invariant once, got one twice'];

@@ -40,7 +40,7 @@ export const payload = z.union([
     bootstrap: z.strictObject({
       storage: keyName, raft: keyName,
       writers: z.array(row).describe('The registry rows.'),
-      wrapped: z.enum(['sound', 'other-wrap', 'broken', 'empty']).optional().describe('`other-wrap`: the same keys, wrapped again. `broken`: a bit of the wrapped storage key is flipped. `empty`: the wrapped storage key has no bytes.'),
+      wrapped: z.enum(['sound', 'other-wrap', 'broken', 'empty', 'broken-raft', 'empty-raft']).optional().describe('`other-wrap`: the same keys, wrapped again. `broken`: a bit of the wrapped storage key is flipped. `empty`: the wrapped storage key has no bytes. With `-raft`: the same for the raft key.'),
     }),
   }),
   z.strictObject({

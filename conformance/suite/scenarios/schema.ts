@@ -45,7 +45,7 @@ export const edit = z.union([
   z.strictObject({ replace: z.strictObject({ this: z.string(), by: z.string() }).describe('This must occur exactly once in the text.') }),
   z.strictObject({ pad: z.int().min(1).max(1 << 20).describe('Put this many spaces before its content.') }),
   z.strictObject({ rename: z.string().regex(/^[\w.-]+$/).describe('Append this to its name.') }),
-  z.strictObject({ temporary: z.string().describe('Leave a file next to it, with this after its name. It contains `stale`.') }),
+  z.strictObject({ temporary: z.string().describe('Leave a file next to it, with this after its name. It contains `stale`, and everybody may read it.') }),
 ]).meta({ id: 'ScenarioEdit' });
 export type Edit = z.infer<typeof edit>;
 
@@ -55,7 +55,10 @@ export const stepShapes = {
     on: nodes, op: z.literal('open'), fails: z.enum(DISK_FAULTS).optional().describe('What the disk refuses until the node is closed. Only on a virtual disk.'),
     as: startOptions.strict().optional(), checks, save, may,
   }),
-  'close': z.strictObject({ on: nodes, op: z.literal('close') }),
+  'close': z.strictObject({
+    on: nodes, op: z.literal('close'),
+    private: role.optional().describe('On a real disk, the scenario stops unless only their owner can access the files of this role.'),
+  }),
   'append': z.strictObject({
     on: replica, op: z.literal('append'), entries: z.array(named).min(1), at: positiveU64.optional().describe('Index of the first entry. Default: after the last of this log.'),
     term: positiveU64.optional().describe('1.'), if: onlyIf, unless, checks, save, may,
@@ -150,6 +153,8 @@ export const scenario = z.strictObject({
   hole: z.array(z.string().regex(/^[HN]\d+[a-z]?$/)).default([]).describe('The findings that a broken invariant shows here.'),
   verification: z.array(z.enum(VERIFICATION_ITEMS)).default([]).describe('The names of the tests in the proposal that it covers.'),
   suspends: z.array(invariant).default([]).describe('Invariants that its own steps break, because no correct cluster could have produced the log. A check states the outcome instead.'),
+  requires: z.array(invariant).optional().describe('Invariants that the profile proposal also requires here.'),
+  requires_through: z.int().min(0).optional().describe('The last step to which `requires` applies. Default: all.'),
   model: z.literal('cutover').optional().describe('The model that covers everything that happens here. `cutcheck trace verify` compares the nodes with it.'),
   keys: z.record(keyName, u32).describe('The ids of the data keys by name.'),
   entries: z.record(named, entry).default({}).describe('The entries that the suite writes. Entries that nodes make get their names in the steps.'),

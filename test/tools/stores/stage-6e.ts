@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { report as reportSchema } from '../../../conformance/runner/report/schema.js';
 import { printText } from '../../../conformance/shared/print.js';
 import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
+import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { linkPackages } from '../../support/example-project.js';
 import { BuildError, CUTCHECK, execute } from './go.js';
@@ -34,7 +35,7 @@ export type Stage6ERecord = z.infer<typeof record>;
 
 /** Changes when a check is added, removed or renamed. The suite's own digest also changes with a title or a step. */
 export function checkIdsDigest(): string {
-  const { checks, scenarioChecks, invariantChecks } = loadSuite();
+  const { checks, scenarioChecks, invariantChecks } = suiteOfRun(loadSuite()).library;
   const ids = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id).sort();
   return `sha256:${createHash('sha256').update(ids.join('\n')).digest('hex')}`;
 }

@@ -1,0 +1,136 @@
+/**
+ * Last applied entry × form of the log × recovery: a node must keep its state whatever it has applied last.
+ *
+ * The next ordinary write would heal an applied index that was not durable, so nothing follows the entry.
+ */
+import type { ClauseId } from '../../../spec/clauses.js';
+import type { Payload, ScenarioEntry } from '../scenarios/schema.js';
+import { ending } from './ending.js';
+import {
+  ADD_N2, bootstrap, cutover, KNOWN_WRITER, registration, rotation, rotationBack, STALE_WRITER,
+} from './entries.js';
+import { sameAs, type Action, type Cell, type Script } from './script.js';
+
+const FORMS = {
+  // Without a sidecar, even the published design restarts after a compaction (finding H13a).
+  keyless: (cell) => cell.start([]).apply(),
+  plaintext: (cell, log) => cell.start(log).apply(),
+  // n1 has led, and has used nonces.
+  encrypted: (cell, log) => cell.start(log).elect().sync().encrypt(),
+} satisfies Record<string, (cell: Script, log?: readonly Payload[]) => Script>;
+
+type Form = keyof typeof FORMS;
+const ANY: readonly Form[] = ['keyless', 'plaintext', 'encrypted'];
+
+interface Row {
+  /** A payload is proposed in the form that the log has. An entry is appended as it is. */
+  readonly last: Payload | { readonly entry: ScenarioEntry };
+  /** The log before it. Default: the bootstrap. */
+  readonly log?: readonly Payload[];
+  /** The logs that it can end. Default: `plaintext` and `encrypted`. */
+  readonly forms?: readonly Form[];
+  /** A snapshot carries no key, so a node that has missed this entry cannot install one. */
+  readonly bringsKey?: true;
+}
+
+const after = (...payloads: Payload[]): Payload[] => [bootstrap(), ...payloads];
+
+const LAST_ENTRIES = {
+  'no-op':                    { last: { entry: { empty: true } }, forms: ANY },
+  'membership':               { last: { entry: { membership: ADD_N2 } }, forms: ANY },
+  'undecodable':              { last: { entry: { raw: 'ff' } }, forms: ANY },
+  'write':                    { last: { text: 'last' }, forms: ANY },
+  'lease':                    { last: { lease: '5000' }, forms: ANY },
+  'malformed-lease':          { last: { hex: '02' }, forms: ANY },
+
+  'registration':             { last: registration('raft') },
+  'repeated-registration':    { last: registration('raft', KNOWN_WRITER) },
+  'rejected-registration':    { last: registration('raft', STALE_WRITER) },
+
+  'bootstrap':                { last: bootstrap(), forms: ['keyless'], bringsKey: true },
+  'repeated-bootstrap':       { last: bootstrap() },
+  'rejected-bootstrap':       { last: bootstrap({ raft: 'raft-2' }) },
+
+  'raft-rotation':            { last: rotation('raft'), bringsKey: true },
+  'storage-rotation':         { last: rotation('storage'), bringsKey: true },
+  'raft-rotation-back':       { last: rotationBack('raft'), log: after(rotation('raft')) },
+  'storage-rotation-back':    { last: rotationBack('storage'), log: after(rotation('storage')) },
+  'rejected-rotation':        { last: rotation('raft', { key: 'raft-impostor' }) },
+
+  'cutover':                  { last: cutover('raft'), forms: ['plaintext'] },
+  'stale-cutover':            { last: cutover('raft'), log: after(rotation('raft')), forms: ['plaintext'] },
+  'rejected-cutover':         { last: cutover('raft', { proposer: STALE_WRITER }), forms: ['plaintext'] },
+  'storage-cutover':          { last: cutover('storage') },
+  'stale-storage-cutover':    { last: cutover('storage'), log: after(rotation('storage')) },
+  'repeated-storage-cutover': { last: cutover('storage'), log: after(cutover('storage')) },
+} satisfies Record<string, Row>;
+
+interface Recovery {
+  readonly title: string;
+  readonly clause: ClauseId;
+  /** The node that applies the entry. */
+  readonly on: 'n1' | 'n2';
+  readonly recover: Action;
+}
+
+const RECOVERIES = {
+  'restart': {
+    title: 'restarts', clause: 'base/applied-index', on: 'n1',
+    recover: (cell) => cell.restart().apply(),
+  },
+  'compaction': {
+    title: 'compacts its log and restarts', clause: 'base/compaction', on: 'n1',
+    recover: (cell) => cell.do('compact').restart().apply(),
+  },
+  'install': {
+    title: 'installs a snapshot', clause: 'repair/snapshot-adoption', on: 'n2',
+    recover: (cell) => cell.install(),
+  },
+  'install-and-restart': {
+    title: 'installs a snapshot and restarts', clause: 'repair/snapshot-adoption', on: 'n2',
+    recover: (cell) => cell.install().restart().apply(),
+  },
+} satisfies Record<string, Recovery>;
+
+/** A default run plays each row once: with `plaintext/compaction`, unless it is listed here. */
+const BY_DEFAULT: Readonly<Record<string, string>> = {
+  'no-op': 'keyless/compaction',
+  'membership': 'keyless/compaction',
+  'undecodable': 'keyless/compaction',
+  'malformed-lease': 'keyless/compaction',
+  'bootstrap': 'keyless/compaction',
+  'write': 'encrypted/restart',
+  'lease': 'encrypted/compaction',
+  'raft-rotation': 'encrypted/compaction',
+  'raft-rotation-back': 'encrypted/install',
+  'storage-rotation-back': 'plaintext/install',
+  'cutover': 'plaintext/install-and-restart',
+} satisfies Partial<Record<keyof typeof LAST_ENTRIES, `${Form}/${keyof typeof RECOVERIES}`>>;
+
+export function* lastEntryCells(): Generator<Cell> {
+  for (const [name, row] of Object.entries<Row>(LAST_ENTRIES)) {
+    for (const form of row.forms ?? ['plaintext', 'encrypted']) {
+      for (const [column, recovery] of Object.entries(RECOVERIES)) {
+        if (row.bringsKey && recovery.on === 'n2') continue;
+        yield {
+          path: ['last-entry', name, form, column],
+          title: `The ${form} log ends with the entry "${name}", and the node ${recovery.title}`,
+          isDefault: `${form}/${column}` === (BY_DEFAULT[name] ?? 'plaintext/compaction'),
+          write: (cell) => ending(applyAndRecover(FORMS[form](cell, row.log), row, recovery)),
+        };
+      }
+    }
+  }
+}
+
+function applyAndRecover(cell: Script, { last }: Row, { on, recover, clause }: Recovery): Script {
+  if (on === 'n2') cell.replicate();
+  cell.receive({ subject: 'entry' in last ? last.entry : cell.entryOf(last) }, on);
+  cell.apply(on).do('state', { on, save: 'before' });
+  if ('bootstrap' in last) cell.hasKeys = true;
+  if ('cutover' in last) cell.isRegistered = false;
+  return recover(cell).do('state').check({
+    check: 'same-state', clause, says: 'The node has the state that applying the log gave.',
+    expect: { ok: sameAs('before', 'applied', 'chain', 'cutover', 'registry', 'lease_ms') },
+  });
+}
