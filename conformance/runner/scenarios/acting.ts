@@ -74,7 +74,9 @@ export class Acting {
         if (!cluster.running.has(on)) return { outcome: { ok: {} } };
         const told = await cluster.nodes.ask('close', {}, on);
         cluster.running.delete(on);
-        return told;
+        if (step.private === undefined || !('outcome' in told)) return told;
+        const stop = await this.#files.checkPrivate(cluster.nodes, on, step.private);
+        return stop === null ? told : { stop };
       }
       case 'append': {
         const placed = cluster.book.placed(step);

@@ -5,7 +5,7 @@
  * A role whose pattern finds nothing where a file is due is a fault of the set-up, told in words: an edit that changed
  * nothing would leave a check that passes and says nothing.
  */
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import picomatch from 'picomatch';
 import type { FileRole } from '../../protocol/operations.js';
@@ -20,7 +20,8 @@ interface Held { readonly path: string; readonly bytes: Buffer }
 interface NodeFiles {
   list(): Promise<string[]>;
   read(path: string): Promise<Buffer>;
-  write(path: string, bytes: Uint8Array): Promise<void>;
+  /** A virtual disk ignores `mode`. */
+  write(path: string, bytes: Uint8Array, mode?: number): Promise<void>;
   remove(path: string): Promise<void>;
   /** Returns what stands in its place. */
   hide(path: string): Promise<string>;
@@ -73,11 +74,23 @@ export class ScenarioFiles {
       }
       else {
         const { path, bytes } = await largest(disk, there);
-        if ('temporary' in edit) await disk.write(path + edit.temporary, Buffer.from('stale'));
+        if ('temporary' in edit) await disk.write(path + edit.temporary, Buffer.from('stale'), 0o644);
         else if ('rename' in edit) {
           await disk.write(path + edit.rename, bytes);
           await disk.remove(path);
         } else await disk.write(path, changed(bytes, asWritten(nodes, edit), `${role} of ${node} (${printable(path)})`));
+      }
+    });
+  }
+
+  /** Stops if group or others can access a file of the role. Neither a virtual disk nor Windows has such modes. */
+  async checkPrivate(nodes: Nodes, node: string, role: FileRole): Promise<Stop | null> {
+    if (nodes.disk !== 'dir' || process.platform === 'win32') return null;
+    return attempt(async () => {
+      for (const path of await matching(filesOf(nodes, node), placeOf(nodes, role))) {
+        const mode = statSync(join(nodes.directoryOf(node), path)).mode & 0o777;
+        if ((mode & 0o077) === 0) continue;
+        throw trouble(`the ${role} of ${node} (${printable(path)}) has the mode 0${mode.toString(8)} instead of 0600`);
       }
     });
   }
@@ -178,12 +191,14 @@ function realFiles(directory: string): NodeFiles {
     list: () => Promise.resolve(!existsSync(directory) ? [] : readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile()).map((entry) => relative(directory, join(entry.parentPath, entry.name)).split(sep).join('/'))),
     read: (path) => Promise.resolve(readFileSync(join(directory, path))),
-    write: (path, bytes) => {
+    write: (path, bytes, mode = 0o600) => {
       const target = join(directory, path);
       mkdirSync(dirname(target), { recursive: true });
       // What stands there may be hidden; a new file takes its place.
       rmSync(target, { recursive: true, force: true });
-      writeFileSync(target, bytes, { mode: 0o600 });
+      writeFileSync(target, bytes, { mode });
+      // The umask may have cleared bits.
+      chmodSync(target, mode);
       return Promise.resolve();
     },
     remove: (path) => Promise.resolve(rmSync(join(directory, path), { recursive: true, force: true })),
