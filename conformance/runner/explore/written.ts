@@ -23,6 +23,7 @@ export function written(name: string, title: string, due: Told, finding: Finding
   const file: ScenarioFile = {
     $schema: 'urn:cutcheck:schema:scenario:1', id: `${FOLDER}/${name}`, title, level, since: '0.1.0', ...needs.length > 0 && { needs: [...needs] },
     ...due.broken.size > 0 && hasDamage(due) && { suspends: [...due.broken.keys()] },
+    ...due.hello.profile === 'proposal' && finding.breaks !== null && { requires: [finding.breaks.invariant] },
     keys: Object.fromEntries(Object.entries(KEYS).filter(([key]) => used.includes(`"${key}"`))), ...Object.keys(entries).length > 0 && { entries }, steps: [...together(steps)],
   };
   return renumbered(scenarioText(file));
@@ -44,16 +45,26 @@ export function isSound(due: Told, finding: Finding): boolean {
 }
 
 /** The check stands at the step, or behind it at what the node says of itself. Without a difference the invariants are what fails, which every run watches. */
-function withCheck({ history: { steps }, played, wrapped }: Told, { difference, breaks }: Finding): WrittenStep[] {
+function withCheck(due: Told, { difference, breaks }: Finding): WrittenStep[] {
+  const { history: { steps }, played, wrapped } = due;
+  // The profile that found it must require it, even where the clause is a repair.
+  const profile = due.hello.profile === 'proposal' && { profile: 'proposal' } as const;
   const kept = (ticket: string): WrittenStep[] => steps.map((step) => 'op' in step && step.op === 'propose' && step.ticket === ticket ? { ...step, save: ticket } : step);
   if (difference === null) {
     const node = breaks?.node ?? 'n1';
     const on = steps.findLast((step) => step.on === node)?.on ?? 'n1';
-    return [...steps, { on, op: 'state', checks: [{ check: 'has-not-halted', clause: 'repair/no-halt', says: 'The replica has not halted.', expect: { ok: { halted: null } } }] }];
+    const last = played.moments.filter((moment) => moment.node === on).flatMap(({ states }) => states).at(-1);
+    const hasReferenceHalted = (last?.halted ?? null) !== null;
+    const check: ScenarioCheckSpec = {
+      check: 'has-not-halted', clause: 'repair/no-halt', says: 'The replica has not halted.',
+      expect: { ok: { halted: null } }, ...!hasReferenceHalted && profile,
+    };
+    return [...steps, { on, op: 'state', checks: [check] }];
   }
   const { step: number, on, op, of, path } = difference;
   const log = played.moments.findLast((moment) => moment.step === number && moment.node === on)?.log ?? [];
-  const checks: ScenarioCheckSpec[] = [checkOf({ ...difference, path: of === 'answer' ? asAnswered(path, op) : path }, { log, wrapped })];
+  const check = checkOf({ ...difference, path: of === 'answer' ? asAnswered(path, op) : path }, { log, wrapped });
+  const checks: ScenarioCheckSpec[] = [{ ...check, ...profile }];
   if (of === 'state') return [...(path[0] === 'tickets' ? kept(path[1] ?? '') : steps).slice(0, number), { on, op: 'state', checks }, ...steps.slice(number)];
   return steps.map((step, at): WrittenStep => at === number - 1 ? checked(step, checks, difference.kind) : step);
 }
