@@ -14,11 +14,11 @@ import { LocalGroup } from '../tools/operate/local-group.js';
 import { addMember, compact, done, doneSoon, valuesAt, write } from '../tools/operate/steps.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-upgrade-keys-'));
+const released = await earlierReplica('0c71452', join(home, '0c71452'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const LONG_MS = 600_000;
 const SIDECAR = '/n1/encryption/keys.json';
-const released = await earlierReplica('0c71452', join(home, '0c71452'));
 
 test.serial('0c71452 opens the directory after every kind of key entry, with its own results', async (t) => {
   t.timeout(LONG_MS);
