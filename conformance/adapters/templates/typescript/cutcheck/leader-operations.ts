@@ -182,9 +182,14 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
     if (handler === undefined) throw new Unsupported(op);
     return handler(args, id);
   };
-  const stop = async (id: string): Promise<void> => {
-    await nodes.get(id)?.stepDown();
-    nodes.delete(id);
+  /** Ends the calls of these nodes, and then closes them. */
+  const stop = async (ids: readonly string[], close: () => Promise<object>): Promise<object> => {
+    const stopped = ids.flatMap((id) => nodes.get(id) ?? []);
+    for (const node of stopped) await node.stepDown();
+    for (const id of ids) nodes.delete(id);
+    const reply = await close();
+    for (const node of stopped) node.core.calls.throwPanic(adapter.reasons);
+    return reply;
   };
 
   for (const [op, event] of Object.entries(EVENTS)) handle(op, event);
@@ -210,13 +215,7 @@ export function leaders<Of extends Leader>(adapter: LeaderAdapter<Of>): Record<s
     await node.stepDown();
     return reply;
   });
-  handlers['close'] = async (args, id) => {
-    await stop(id);
-    return asReplica('close', args, id);
-  };
-  handlers['reset'] = async (args) => {
-    for (const id of nodes.keys()) await stop(id);
-    return asReplica('reset', args, '');
-  };
+  handlers['close'] = (args, id) => stop([id], () => asReplica('close', args, id));
+  handlers['reset'] = (args) => stop([...nodes.keys()], () => asReplica('reset', args, ''));
   return handlers;
 }
