@@ -3,6 +3,7 @@
  * Each is a trial, a run with a part of the suite.
  */
 import type { Suite } from '../suite/scenarios/library.js';
+import { hasRace } from '../suite/scenarios/made-names.js';
 import type { KillRecord } from './kills.js';
 import { SCENARIOS, type ListedMutant } from './listed-mutants.js';
 
@@ -62,6 +63,15 @@ export const scenariosOf = ({ name, suite, crash }: Trial, which: (id: string) =
   scenarioChecks: suite.scenarioChecks.filter(({ scenario }) => which(scenario)),
   invariantChecks: suite.invariantChecks.map((check) => ({ ...check, scenarios: check.scenarios.filter(which) })).filter(({ scenarios }) => scenarios.length > 0),
 }, crash);
+
+/** The reference is not raced, so no mutant can test a race. Edited copies of the example stores do. */
+export function withoutRaces(suite: JudgedSuite): JudgedSuite {
+  return {
+    ...suite,
+    scenarios: suite.scenarios.filter(({ scenario }) => !hasRace(scenario)),
+    scenarioChecks: suite.scenarioChecks.filter(({ needs }) => !needs.includes('race')),
+  };
+}
 
 /** Each scenario of a trial in a trial of its own. */
 export const oneByOne = (whole: Trial): Trial[] => whole.suite.scenarios.map(({ scenario }) => ({ ...scenariosOf(whole, (id) => id === scenario.id), name: `${whole.name} ${scenario.id}` }));
