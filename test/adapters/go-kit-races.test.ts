@@ -56,3 +56,21 @@ withGo('a panic in a racing write is named after its line', async (t) => {
   const { causes } = await judge([panics], 'race/write-first-0/*');
   t.regex(causes?.[0]?.name ?? '', /6e2_intake\.go:\d+/);
 });
+
+const DROPS = 'barrier/dropped-*/*';
+const afterDrop = (code: string): Edit =>
+  before('base_leader.go', 'p.index = index', `if errors.Is(err, cutcheck.ErrProposalDropped) { ${code} }`);
+
+withGo('a store may hide the error of a dropped proposal, or propose again', async (t) => {
+  conforms(t, await judge([afterDrop('err = errors.New("busy")')], DROPS));
+  conforms(t, await judge(withWindow(WINDOWS.sleep, [afterDrop('n.window(); return n.submit(ctx, p)')]), DROPS));
+});
+
+withGo('a store that keeps a dropped write counted, or its gate closed, fails', async (t) => {
+  const command = [buildGoStore(home, [
+    afterDrop('if p.source == sourceUser { n.leader.pending[0] = p } else { n.leader.blockedBy = &cutoverCall{} }'),
+  ])];
+  const { failures } = await runSuite({ command, profile: 'repaired', run: [DROPS], slow: 10 });
+  t.deepEqual(new Set(failures.map((failure) => failure.case)),
+    new Set(['barrier/dropped-cutover-entry', 'barrier/dropped-write']));
+});

@@ -68,7 +68,7 @@ withGo('a store leads under the kit, and conforms at level L2', async (t) => {
   t.is(whole.partial, null);
   t.true(whole.summary.passed === whole.summary.total && whole.summary.total > 500, `${whole.summary.passed} of ${whole.summary.total} checks`);
   // The same with a layout of its own, which the kit translates both ways.
-  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**'], ['own']);
+  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**', 'race/**'], ['own']);
   t.is(own.verdict, 'conformant', failures(own));
   // And with the death of its process.
   const crashed = await judged(folder, ['cutover/stale-key/**'], [], ['--crash', 'state.renamed']);
