@@ -148,10 +148,10 @@ test('every page counts the findings as their own pages do', (t) => {
 test('a pattern of --run on a page matches a check', (t) => {
   const { checks, scenarioChecks, invariantChecks } = loadSuite();
   const known = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id).concat([...safetyCases().keys()]);
-  const named = documents.flatMap((page) => [...read(page).matchAll(/--run '?([a-z0-9][^\s'`)]*)/g)].map(([, pattern = '']) => ({ page, pattern }))).filter(({ pattern }) => !pattern.startsWith('extra/'));
+  const named = documents.flatMap((page) => [...read(page).matchAll(/--run '?([a-z0-9][^\s'`)]*)/g)].map(([, pattern = '']) => ({ page, pattern }))).filter(({ pattern }) => !/^(extra\/|clause:)/.test(pattern));
   t.true(named.length > 5);
   t.deepEqual(named.filter(({ pattern }) => {
-    const matches = picomatch(pattern);
+    const matches = picomatch([pattern, `${pattern}/**`]);
     return !known.some((id) => matches(id));
   }), []);
 });
@@ -202,7 +202,7 @@ test('a message that a page quotes ends with what the table of reasons says to d
   t.true(quoted.length > 0);
   t.deepEqual(quoted.filter(({ reason, advice }) => {
     const row: ReasonRow = reasons[reason as keyof typeof reasons];
-    return row.remedy !== advice;
+    return row.remedy !== advice.replace(/\S+\/(?=encryption\/keys\.json)/, '');
   }), []);
 });
 

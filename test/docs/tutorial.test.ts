@@ -15,9 +15,10 @@ test.before(async () => {
 
 for (const page of TUTORIAL) {
   test(`the commands of ${page} end as the page says`, (t) => {
-    const wrong = runs.filter((run) => run.page === page).filter(({ code, expectedCode, expectedClause, report }) =>
+    // An open gap has several causes, and its excerpt shows one. A single mistake must be the first cause.
+    const wrong = runs.filter((run) => run.page === page).filter(({ code, expectedCode, expectedClause, shown, report }) =>
       code !== expectedCode
-      || (expectedClause !== null && !report.failures.some(({ clause }) => clause === expectedClause)));
+      || (shown === null && expectedClause !== null && report.causes?.[0]?.clause !== expectedClause));
     t.is(wrong.length, 0, wrong.map(({ command, expectedClause, output }) =>
       `${command}: expected ${expectedClause ?? 'no check'} to fail\n${output}`).join('\n'));
     t.is(runs.findLast((run) => run.page === page)?.report.verdict, 'conformant');

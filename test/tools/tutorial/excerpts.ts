@@ -7,13 +7,13 @@ import { tutorialRuns, type TutorialRun } from './follow.js';
 
 const LAST_STEPS = 3;
 
-/** Of the first failure: its heading, the last steps of its scenario, what was expected, and what came. */
-export function excerptOf({ command, output }: TutorialRun): string {
-  const failure = /^FAIL .*\n(?: .*\n)+/m.exec(output)?.[0] ?? '';
+/** Of the failure under the clause that the page names: its heading, its last steps, what was expected and what came. */
+export function excerptOf({ command, output, expectedClause }: TutorialRun): string {
+  const failure = new RegExp(`^FAIL .* ${expectedClause}\\n(?: .*\\n)+`, 'm').exec(output)?.[0] ?? '';
   // A long item continues on lines that are indented further.
   const steps = failure.match(/^ +\d+\. .*\n(?: {9,}.*\n)*/gm) ?? [];
   const comparison = /^( +)(?:check|expected) [^]*?^\1got .*\n(?:\1 .*\n)*/m.exec(failure)?.[0];
-  if (comparison === undefined) throw new Error(`${command}: expected a failed comparison, got:\n${output}`);
+  if (comparison === undefined) throw new Error(`${command}: expected a failure of ${expectedClause}, got:\n${output}`);
   const omitted = steps.length > LAST_STEPS ? '      …\n' : '';
   return [`${failure.split('\n')[0]}\n`, omitted, ...steps.slice(-LAST_STEPS), comparison].join('');
 }

@@ -15,6 +15,7 @@ import { cutcheck } from '../../support/command.js';
 import { editFile, linkPackages } from '../../support/example-project.js';
 import { blocksOf, type Block } from '../../support/page-blocks.js';
 import { EXAMPLE, gapNumbered, TUTORIAL } from '../tutorial-pages.js';
+import { MISTAKES } from './mistakes.js';
 
 /** Chapter 3 runs the whole suite. These are the scenarios for the code in which its neighbours differ from it. */
 const QUICK_MILESTONES: Readonly<Record<string, string>> = {
@@ -23,8 +24,11 @@ const QUICK_MILESTONES: Readonly<Record<string, string>> = {
 };
 const NPM_START = 'npm start -- ';
 
-/** `excerpts`: only the runs whose output a page shows. `quick`: all, but two long ones in part. `whole`: all. */
-type Extent = 'excerpts' | 'quick' | 'whole';
+/**
+ * `excerpts`: only the runs whose output a page shows. `mistakes`: only the solved steps, and their wrong answers.
+ * `quick`: all runs of the pages, but two long ones in part. `whole`: all of them.
+ */
+type Extent = 'excerpts' | 'mistakes' | 'quick' | 'whole';
 
 interface Step {
   readonly page: string;
@@ -34,6 +38,8 @@ interface Step {
   readonly expectedClause: string | null;
   /** The excerpt that the page has now. */
   readonly shown: string | null;
+  /** The wrong answer that the store has in this run. */
+  readonly mistake?: string;
 }
 
 export interface TutorialRun extends Step {
@@ -76,21 +82,37 @@ class Reader {
   async follow(page: string): Promise<void> {
     const blocks = blocksOf(page);
     const unsolved: Step[] = [];
+    const solutions = new Set<string>();
     for (const [at, block] of blocks.entries()) {
       const [previous, next] = [blocks[at - 1], blocks[at + 1]];
       if (block.kind === 'sh') {
         const undo = previous?.mark.startsWith('try in ') === true ? this.#edit(previous) : null;
         const steps = stepsOf(page, block, next);
         for (const step of steps) await this.#execute(step);
-        unsolved.push(...steps.filter(({ shown }) => shown !== null));
+        if (undo === null) unsolved.push(...steps.filter(({ shown }) => shown !== null));
         undo?.();
       } else if (isSolution(block)) {
         this.#edit(block);
+        solutions.add(block.mark.slice('solution '.length));
         if (isSolution(next)) continue;
         for (const step of unsolved.splice(0)) {
           await this.#start({ ...step, expectedCode: 0, expectedClause: null, shown: null });
+          if (this.#extent === 'mistakes') for (const solution of solutions) await this.#makeMistakes(solution, step);
         }
+        solutions.clear();
       }
+    }
+  }
+
+  async #makeMistakes(solution: string, step: Step): Promise<void> {
+    const target = solution.split(' ').at(-1) ?? '';
+    const { file, solution: code } = solution.startsWith('of gap') ? gapNumbered(target)
+      : { file: target, solution: read(this.#cwd, target) };
+    for (const [mistake, right, wrong] of MISTAKES[solution] ?? []) {
+      if (!code.includes(right)) throw new Error(`the solution ${solution}: expected "${right}"; update mistakes.ts`);
+      const undo = editFile(join(this.#cwd, file), code, code.replace(right, wrong));
+      await this.#start({ ...step, command: `${step.command} --fail-fast`, mistake });
+      undo();
     }
   }
 
@@ -108,6 +130,7 @@ class Reader {
 
   async #execute(step: Step): Promise<void> {
     const { page, command } = step;
+    if (command.startsWith(NPM_START) && this.#extent === 'mistakes') return;
     if (command.startsWith(NPM_START)) await this.#start(step);
     else if (command.startsWith('cutcheck init ')) await this.#cutcheck(wordsOf(command).slice(1));
     else if (command.startsWith('cd ')) this.#cwd = join(this.#cwd, command.slice('cd '.length));
@@ -134,7 +157,9 @@ class Reader {
   #compile(): void {
     const current = sources.map((file) => read(this.#cwd, file)).join('');
     if (current === this.#compiled) return;
-    const { status, stdout } = spawnSync('node_modules/.bin/tsc', { cwd: this.#cwd, encoding: 'utf8' });
+    // A mistake may leave a name unused.
+    const flags = this.#extent === 'mistakes' ? ['--noCheck'] : [];
+    const { status, stdout } = spawnSync('node_modules/.bin/tsc', flags, { cwd: this.#cwd, encoding: 'utf8' });
     if (status !== 0) throw new Error(`the store of the tutorial does not compile:\n${stdout}`);
     this.#compiled = current;
   }
