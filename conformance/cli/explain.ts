@@ -8,6 +8,7 @@ import { modelsOf, type ClauseModel } from '../models/clause-models.js';
 import { shortModelsOf, type ShortClauseModel } from '../models/short-models.js';
 import { OF_CLAUSE } from '../runner/patterns.js';
 import { loadSuite } from '../suite/scenarios/library.js';
+import { withCellsFor } from '../suite/tables/cells.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
 import { didYouMean } from '../shared/nearest.js';
@@ -86,13 +87,13 @@ const mutantsKilledBy = (checks: ReadonlySet<string>): string[] =>
   knownFaults().filter(({ caught }) => [...caught].some((one) => checks.has(one.slice(0, one.indexOf(' '))))).map(({ id }) => id);
 
 const isCheck = (id: string): boolean => {
-  const { checks, scenarioChecks, invariantChecks, scenarios } = loadSuite();
+  const { checks, scenarioChecks, invariantChecks, scenarios } = withCellsFor(id, loadSuite());
   return [...checks, ...scenarioChecks, ...invariantChecks, ...scenarios.map(({ scenario }) => scenario)].some((one) => one.id === id);
 };
 
 /** Null if the id is not that of a check. */
 function checkLines(id: string): string[] | null {
-  const { checks, scenarioChecks, invariantChecks } = loadSuite();
+  const { checks, scenarioChecks, invariantChecks } = withCellsFor(id, loadSuite());
   const check = [...checks, ...scenarioChecks, ...invariantChecks].find((one) => one.id === id);
   if (check === undefined) return null;
   const crash = check.kind === 'invariant' && check.crashes ? ['--crash', 'all'] : [];

@@ -4,6 +4,7 @@ import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { importDirectory } from '../suite/vectors/import.js';
 import { checkId, profileOf, readPublishedFiles, vectorsDirectory } from '../suite/vectors/library.js';
 import type { VectorCase, VectorGroup } from '../suite/vectors/schema.js';
+import { withCellsFor } from '../suite/tables/cells.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
 import { shellQuote } from '../../spec/common/text.js';
@@ -83,7 +84,7 @@ interface Added { readonly vectors?: string; readonly scenarios?: string }
 export function show(id: string, json: boolean, { vectors, scenarios }: Added = {}): void {
   const ofSafety = shownSafetyCase(id, scenarios);
   if (ofSafety !== null) return json ? printJson(ofSafety) : printLines(safetyCasePage(ofSafety));
-  const suite = loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) });
+  const suite = withCellsFor(id, loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) }));
   const found = shownScenario(id, suite, scenarios) ?? shown(id, vectors, scenarioIds(suite));
   if (json) printJson(found);
   else printLines('cases' in found ? page(found) : scenarioPage(found));

@@ -10,7 +10,7 @@ import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
 
 /** What was told, by the node that leads since. */
-interface Told { readonly call: string; readonly at: string; /** The reasons with which it may refuse no write. */ readonly ruledOut: Set<string> }
+interface Told { readonly at: string; /** The reasons with which it may refuse no write. */ readonly ruledOut: Set<string> }
 
 /** A leader that can seal, and whose gate is open, refuses no write for these reasons. */
 const UNABLE: ReadonlySet<string> = new Set(['writer-not-registered', 'key-not-loaded', 'cutover-in-progress', 'leader-not-ready']);
@@ -31,7 +31,7 @@ export class LeaderWatch implements Watcher {
     if (['open', 'close', 'crash.now'].includes(op) || op.startsWith('edit ') || 'halted' in outcome) this.#gone(node);
     if (op.startsWith('cutover.') && 'ok' in outcome && 'call' in step) {
       const { answer } = outcome['ok'] as { readonly answer?: CutoverAnswerMessage };
-      if (answer?.is === 'applied' && this.#leads.has(node) && !this.#answered.has(step.call)) this.#told.set(node, { call: step.call, at: answer.index, ruledOut: new Set(answer.already ? [] : UNABLE) });
+      if (answer?.is === 'applied' && this.#leads.has(node) && !this.#answered.has(step.call)) this.#told.set(node, { at: answer.index, ruledOut: new Set(answer.already ? [] : UNABLE) });
       if (answer !== undefined) this.#answered.add(step.call);
     }
     const told = this.#told.get(node);

@@ -6,6 +6,7 @@ const table = <Value>(rows: Readonly<Record<string, Value>>): Table<Value> => ne
 /** What it means that an operation succeeds. */
 export const SUCCESSES = table({
   'open': 'the node starts',
+  'state': 'the node is running',
   'append': 'the node stores the entries',
   'replicate': 'the node accepts the entries',
   'commit': 'the node accepts the commit index',

@@ -13,7 +13,8 @@ import { operator } from './words.js';
 export interface Wording { readonly expected: string; readonly got: string }
 
 export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, context: MatchContext): Wording {
-  const words = new Mismatch(context, successAt(check, context));
+  const success = successAt(check, context);
+  const words = new Mismatch(context, success);
   const isMet = (expect: Expected): boolean =>
     judgeExpected({ check: check.check, clause: check.clause, says: check.says, expect }, outcome, context) === null;
   const forbidden = check.never?.find(isMet);
@@ -25,7 +26,8 @@ export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, contex
   const distinct = (texts: readonly string[]): string[] => [...new Set(texts)];
   return {
     expected: distinct(alternatives.map(({ expected }) => expected)).join('; or '),
-    got: distinct(alternatives.map(({ got }) => got)).join('; '),
+    // Whatever is said about a field implies that the request succeeded.
+    got: distinct(alternatives.map(({ got }) => got)).filter((got) => got !== success).join('; ') || success,
   };
 }
 

@@ -1,0 +1,57 @@
+/** A mistake on the command line either works, or gets the nearest valid spelling. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { SUMMARIES } from '../../conformance/cli/help.js';
+import { cutcheck } from '../support/command.js';
+
+const cwd = mkdtempSync(join(tmpdir(), 'cutcheck-spelling-'));
+test.after.always(() => rmSync(cwd, { recursive: true, force: true }));
+
+const typed = (line: string) => cutcheck(line.split(' '), { cwd });
+
+test.serial('an unknown name or a misplaced option gets the nearest valid spelling', async (t) => {
+  const hints = {
+    'rnu': 'nearest: run',
+    'verify x': 'nearest: trace verify',
+    'run --profil proposal': 'nearest: --profile',
+    'run --profile=propsal': 'nearest: proposal',
+    'run --design upstrem': 'nearest: upstream',
+    'run --drop drain': 'it belongs to "cutcheck model"',
+    '--profile proposal explore': 'put it after the command: cutcheck explore --profile',
+    'run --run h1': 'nearest: holes/h1,',
+    'run --run barier/*': 'nearest: barrier,',
+    'run --run 6E-2/barrier-2-drain': '"clause:6E-2/barrier-2-drain" matches',
+    'run --run clause:6E-2/barier-2-drain': 'nearest: clause:6E-2/barrier-2-drain,',
+    'run --run none -- adapter --milestone 6E-1': '--milestone goes to the adapter',
+    'model barier': 'nearest: barrier,',
+    'model barrier --drop drian': 'nearest: drain,',
+    'model cutover --bound node=3': 'nearest: nodes,',
+    'model barrier --property gate-open': 'nearest: gate-opens,',
+    'admin statsu': 'nearest: status',
+    'group data --design upstrem': 'nearest: upstream',
+  };
+  for (const [line, hint] of Object.entries(hints)) {
+    const { code, stderr } = await typed(line);
+    t.is(code, 2, line);
+    t.true(stderr.includes(hint), `${line}: ${stderr}`);
+  }
+});
+
+test.serial('--design and --composition are one option, and names ignore case', async (t) => {
+  t.is((await typed('run --run holes/h1 --slow 20')).code, 0);
+  t.is((await typed('run --run holes/h1 --slow 20 --design Proposal')).code, 1);
+  const config = await typed('model barrier --design proposal --config');
+  t.deepEqual(await typed('model Barrier --composition proposal --config'), config);
+  t.notDeepEqual(await typed('model barrier --config'), config);
+});
+
+test.serial('help fits in 100 columns', async (t) => {
+  for (const command of ['', ...Object.keys(SUMMARIES), 'admin client', 'trace verify']) {
+    const { stdout } = await typed(`${command} --help`.trim());
+    t.regex(stdout, /^Usage: /);
+    // A long path cannot be wrapped.
+    t.deepEqual(stdout.split('\n').filter((line) => line.length > 100 && line.trim().includes(' ')), [], command);
+  }
+});
