@@ -97,12 +97,12 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
     '## Bugs in public code',
     paragraph('The profile [`safety`](test-your-store.md) has found these, the worst first. Each has a witness: a Go',
       'test that shows the bug without cutcheck. "Recovers" says whether the store works again when the witness starts',
-      'it twice. "Takes" names the fault that the bug needs, and "nothing" means that it needs no crash.'),
-    table(['bug', 'what happens', 'newest version tried', 'recovers', 'takes', 'known before'], bugs.map(bugRow)),
+      'it twice. "Needs" names the fault that triggers the bug, if any.'),
+    table(['bug', 'what happens', 'newest version tried', 'recovers', 'needs', 'known before'], bugs.map(bugRow)),
     bullets([
       ...stores.flatMap(({ title, caveat }) => caveat === undefined ? [] : [`**${plain(title)}.** ${plain(caveat)}`]),
       '**No real power loss was tried.** [Crash states](crash-states.md) come from traced system calls and a modelled '
-        + 'disk. "Observed once" marks an experiment that no command of this repository repeats.',
+        + 'disk. No command of this repository repeats the "separate experiments" on this page.',
       '**This project has reported none of them to the maintainers.** The linked reports were filed by others. '
         + 'Where we know of no report, there may still be one.',
       '**In a counterexample,** the step "crashes and restarts" is a clean stop and start. A real crash names its '
@@ -163,7 +163,7 @@ const runBlocks = (stores: readonly Store[]): string[] => [
     'whose message fits both. The links say what each run has not tested.'),
   table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
-  paragraph('Observed once, with adapters that this repository does not have: SQLCipher 4.19.0, SQLite3 Multiple',
+  paragraph('In a separate experiment, with adapters that this repository does not have, SQLCipher 4.19.0, SQLite3 Multiple',
     'Ciphers 2.6.1 and hashicorp/raft-wal v0.4.2 passed their scenarios and a sample of crash states.'),
 ];
 
