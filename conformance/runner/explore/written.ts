@@ -48,7 +48,7 @@ export function isSound(due: Told, finding: Finding): boolean {
 function withCheck(due: Told, { difference, breaks }: Finding): WrittenStep[] {
   const { history: { steps }, played, wrapped } = due;
   // The profile that found it must require it, even where the clause is a repair.
-  const profile = due.hello.profile === 'proposal' && { profile: 'proposal' } as const;
+  const profile = due.hello.profile === 'proposal' && { profile: 'both' } as const;
   const kept = (ticket: string): WrittenStep[] => steps.map((step) => 'op' in step && step.op === 'propose' && step.ticket === ticket ? { ...step, save: ticket } : step);
   if (difference === null) {
     const node = breaks?.node ?? 'n1';
