@@ -12,6 +12,7 @@ import { invariantChecks, loadSuite, scenarioChecks, type Suite } from '../../..
 import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
 import { loadLibrary, type Library } from '../../../conformance/suite/vectors/library.js';
 import { aim, median, table } from './figures.js';
+import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
 
 const ROUNDS = 3;
 const TIMES = 10;
@@ -20,7 +21,7 @@ const ONE_OF = 5;
 
 export async function benchRun(): Promise<void> {
   const library = loadLibrary();
-  const suite = loadSuite();
+  const suite = suiteOfRun(loadSuite()).library;
   const tenfold: Library = {
     ...library,
     checks: library.checks.map((check) => ({ ...check, cases: check.cases.flatMap((one) => copies.map((copy) => ({ ...one, id: `${one.id}-${copy}` }))) })),

@@ -12,6 +12,7 @@ import { ScenarioLedger } from '../../../../conformance/runner/scenarios/ledger.
 import { runScenario } from '../../../../conformance/runner/scenarios/run.js';
 import { loadSuite } from '../../../../conformance/suite/scenarios/library.js';
 import { ACTIVE_FILE, COVERAGE_FILE, NO_MUTATION } from './switches.js';
+import { suiteOfRun } from '../../../../conformance/suite/tables/subset.js';
 
 const SEED = '5e1f02';
 /** A timeout kills a mutation, so a busy machine must not cause one. */
@@ -25,7 +26,7 @@ interface Candidate {
 }
 
 export class Trials {
-  private readonly suite = loadSuite();
+  private readonly suite = suiteOfRun(loadSuite()).library;
   private readonly directory: string;
   private readonly profile: Profile;
   private readonly directories: Directories;
