@@ -152,7 +152,8 @@ const isRefusal = ({ kind }: Stop): boolean => kind === 'setup';
 
 /** Selected or not. */
 const failedChecks = ({ scenario, played }: Play): { check: string; failure: Failure }[] =>
-  [...played.verdicts].flatMap(([name, failure]) => failure === null ? [] : { check: `${scenario.id}/${name}`, failure });
+  [...played.verdicts].flatMap(([name, failure]) =>
+    failure === null ? [] : { check: `${scenario.id}/${name}`, failure });
 
 function verdictOnStop({ kind, got, panic, step: number, node }: AnyStop, { followed }: Play): ScenarioVerdict {
   const at = followed.find((one) => one.number === number && one.step.on === node);

@@ -31,7 +31,7 @@ test('a third state behind a crash, a store ahead of the sidecar, and a point th
   t.like(third.report.failures[0], { check: 'invariants/i10-replay-total', kind: 'answer' });
   t.regex(third.report.failures[0]?.expected ?? '', /a store as before or after an entry of the step: applied/);
   t.true(third.report.crashes.survived < third.report.crashes.run);
-  const ahead = await run('store-before-sidecar', [one], { crash: 'fsm', run: ['invariants/i10*'] });
+  const ahead = await run('store-before-sidecar', [one], { crash: 'fsm', run: ['invariants/i10*'], skip: ['invariants/i8*'] });
   t.regex(ahead.report.failures[0]?.expected ?? '', /as far as the sidecar/);
   const forever = await run('dies-at-first-passage', [one], { declared: DISKS.virtual, crash: 'sidecar', run: ['invariants/i10*'] });
   t.regex(forever.report.failures.map(({ got }) => got).join(), /reached again and again/);

@@ -22,7 +22,7 @@ test('a correct halt is blamed on the append, with the finding and its repair', 
   t.regex(causeIn('holes/h2')?.expected ?? '', /appends no plaintext after the cutover entry/);
   t.regex(causeIn('holes/h5')?.expected ?? '', /appends no second cutover entry/);
   t.regex(causeIn('epochs/row-with-more-digits')?.got ?? '', /local-epoch-rollback/);
-  t.regex(consoleOf(tallied, report, null, pc.createColors(false)), /1 more cause.*\n.*\n +violated: No replica halts/);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false)), /1 more cause.*\n.*\n +required: No replica halts/);
 });
 
 test('every finding with a scenario has its repair in a sentence', (t) => {

@@ -33,7 +33,7 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
   const { clause, name, says, expected, got, message, checks } = causeReport(cause, tallied);
   const accepted = cause.isDeviation ? '; the profile repaired accepts this' : '';
   const heading = `  ${name ?? clause} (${count(checks.length, 'check')}) in ${cause.shown.id}${accepted}`;
-  if (name === undefined && says !== undefined) return [heading, ...labelled('     violated: ', says)];
+  if (name === undefined && says !== undefined) return [heading, ...labelled('     required: ', says)];
   const answer = fitLine('     got      ', message === undefined ? got : `${got}: ${message}`, '');
   return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer];
 }
