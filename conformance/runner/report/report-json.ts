@@ -2,6 +2,7 @@
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { rules } from '../../../spec/rules.js';
+import { isCell } from '../../suite/scenarios/library.js';
 import { canExpose, comparesAbsent } from '../design-parts.js';
 import { comparedWith, hasNews, listNotes } from './baseline.js';
 import { newCauses, type Cause } from './causes.js';
@@ -206,6 +207,8 @@ export function again({ again: { options, command }, selection }: EventOf<'run'>
   // These checks cannot be selected. A death may depend on all that ran before it.
   const selected = SYNCED_ROLES.has(check) ? [] : !isAdapterCheck(check) ? ['--run', check]
     : [...selection.run.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
+  // An invariant alone plays only the default subset of the cells.
+  if (check.startsWith('invariants/') && isCell(id)) selected.push('--run', `${id}/*`);
   return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
 }
 
