@@ -105,8 +105,8 @@ const EVENTS: Readonly<Record<string, Event>> = {
   'cancelled-rpc': {
     title: 'an operator sends EnableRaftEnvelope, and cancels', byDefault: ['call-gated'],
     happen: (cell) => withLearner(cell).rpc('EnableRaftEnvelope').cancel().check({
-      check: 'answered', clause: '6E-1/admin-codes', says: 'A call has ended once its caller has cancelled.',
-      expect: { ok: { next: { is: 'answer' } } },
+      check: 'answered', clause: '6E-1/admin-codes', says: 'The call returns, and knows that it has appended nothing.',
+      expect: { ok: { next: { is: 'answer', outcome: { $not: 'unknown' } } } },
     }),
   },
   'capability-request': {
