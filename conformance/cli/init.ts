@@ -7,6 +7,7 @@ import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { PROFILES } from '../runner/options.js';
 import { pagePath } from '../shared/manual.js';
+import { didYouMean } from '../shared/nearest.js';
 import { printLines } from '../shared/print.js';
 import { updateKit } from './kit-update.js';
 import { adapters, filesIn, filesOfKit, KIT_FOLDER, KITS } from './kits.js';
@@ -116,7 +117,7 @@ function init(language: string | undefined, folder: string | undefined, flags: F
     return;
   }
   if (language === undefined || !LANGUAGES.includes(language)) {
-    const got = language === undefined ? 'nothing' : `"${language}"`;
+    const got = language === undefined ? 'nothing' : `"${language}"${didYouMean(language, LANGUAGES)}`;
     throw new UsageError(`language: expected one of ${LANGUAGES.join(', ')}, got ${got}`);
   }
   if (folder === undefined) {
