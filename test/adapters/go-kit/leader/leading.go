@@ -146,7 +146,9 @@ func (s *store) Propose(ctx context.Context, source cutcheck.Caller, payload []b
 	}
 	if payload == nil {
 		writer, err := s.writer()
-		if err != nil {
+		if err != nil && s.disk.state.Applied < s.first { // an unapplied entry may bring the key
+			return cutcheck.ErrLeaderNotReady
+		} else if err != nil {
 			return err
 		}
 		payload = cutcheck.Change{Does: cutcheck.Registration, Writers: []cutcheck.Writer{writer}}.Payload()
