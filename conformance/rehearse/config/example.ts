@@ -3,6 +3,7 @@ import { cpSync, existsSync, readdirSync, statSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { tell } from '../../shared/exit.js';
 import { InputError, UsageError } from '../../../spec/common/errors.js';
+import { didYouMean } from '../../shared/nearest.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shellWords } from '../../../spec/common/text.js';
 
@@ -17,7 +18,7 @@ const KNOWN = ['nats', 'etcd', 'zookeeper'];
 
 /** Writes the files of another store. @throws InputError where the directory has files already */
 export function writeExampleOf(name: string, directory: string): void {
-  if (!KNOWN.includes(name)) throw new UsageError(`--example: there is no example "${name}"; there are: ${KNOWN.join(', ')}`);
+  if (!KNOWN.includes(name)) throw new UsageError(`--example: there is no example "${name}"; there are: ${KNOWN.join(', ')}${didYouMean(name, KNOWN)}`);
   if (existsSync(directory) && (!statSync(directory).isDirectory() || readdirSync(directory).length > 0)) throw new InputError(`${directory}: expected a new or an empty directory, and there are files; name another`);
   cpSync(join(packageRoot(), 'conformance/rehearse/examples', name), directory, { recursive: true });
   tell(`wrote the example ${name}. Try it: ${shellWords(['cutcheck', 'rehearse', join(directory, 'cluster.json'), '--faults', 'none'])}`);

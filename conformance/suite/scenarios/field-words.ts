@@ -78,6 +78,8 @@ export const SENTENCES = table({
   'halted': table({ null: 'the node has not halted', present: 'the node has halted' }),
   'wrap': table({ true: 'the wrap switch is on', false: 'the wrap switch is off' }),
   'cutover': table({ 0: 'no cutover is recorded' }),
+  'log.first': table({ 0: 'the log is empty' }),
+  'log.last': table({ 0: 'the log is empty' }),
   'sidecar': table({ null: 'the node has no sidecar', present: 'the node has a sidecar' }),
   'sidecar.cutover': table({ 0: 'the sidecar records no cutover' }),
   'sidecar.storage': table({ true: 'storage encryption is on', false: 'storage encryption is off' }),

@@ -33,7 +33,7 @@ export function payloadWords(payload: Payload | undefined): string {
     return start === '' ? ' with an empty payload' : ` with the raw payload 0x${start}`;
   }
   if ('cutover' in payload) return ' whose payload is a cutover entry';
-  return ('rotation' in payload ? ` of the ${payload.rotation.purpose} key` : '') + payloadDetail(payload);
+  return ('rotation' in payload ? ` (${payload.rotation.purpose} key)` : '') + payloadDetail(payload);
 }
 
 /** How a member answers the capability check. */
@@ -59,8 +59,11 @@ export function editWords({ on, file, edit }: Extract<Step, { file: unknown }>, 
   return [`${damageWords(edit, `the ${what} of ${on}`)}.`, `its ${what} is changed`];
 }
 
+/** A piece of JSON on one line, without the closing braces that only locate it. */
+const excerpt = (json: string): string => code(json.replace(/(?<=\S)\n[\s}]*$/, '').replace(/\s+/g, ' '));
+
 function damageWords(edit: Edit, file: string): string {
-  if ('replace' in edit) return `In ${file}, ${code(edit.replace.this)} becomes ${code(edit.replace.by)}`;
+  if ('replace' in edit) return `In ${file}, ${excerpt(edit.replace.this)} becomes ${excerpt(edit.replace.by)}`;
   if ('truncate' in edit) return `The suite truncates ${file} to ${edit.truncate} bytes`;
   if ('shorten' in edit) return `The suite removes the last ${edit.shorten} bytes of ${file}`;
   if ('flip' in edit) return `The suite flips a bit at offset ${edit.flip} of ${file}`;

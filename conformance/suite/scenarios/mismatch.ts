@@ -41,6 +41,8 @@ function successAt({ check }: ScenarioCheckSpec, { expanded }: MatchContext): st
 /** These fields say together how a call stands, so a difference in one of them shows them all. */
 const CALL_FIELDS = ['is', 'code', 'reasons', 'outcome', 'cutover', 'to'];
 
+const SHOWN_ITEMS = 4;
+
 const only = (fields: Fields, names: readonly string[]): Fields =>
   Object.fromEntries(names.filter((name) => name in fields).map((name) => [name, fields[name]]));
 
@@ -154,8 +156,10 @@ class Mismatch {
       return { expected: `no further ${noun}`, got: this.#words.statement(path, extra.slice(0, 1)) };
     }
     const rival = extra.find((item) => this.#isSameItem(missing, item));
-    if (rival === undefined) return { expected: this.#words.statement(path, [missing]), got: `${has} no such ${noun}` };
-    return this.#both(path, [missing], [this.#relevant(missing, rival)]);
+    if (rival !== undefined) return this.#both(path, [missing], [this.#relevant(missing, rival)]);
+    const present = items.filter(isFields).map((item) => this.#words.item(path, only(item, IDENTIFIERS)));
+    const others = present.length > SHOWN_ITEMS ? '' : `, only ${present.join(', ')}`;
+    return { expected: this.#words.statement(path, [missing]), got: `${has} no such ${noun}${others}` };
   }
 
   #isSameItem(pattern: Pattern, item: unknown): boolean {
