@@ -138,6 +138,13 @@ test('--run judges the invariants of its scenarios, and each excuse is shown', a
   t.is((await run(trailing, {}, { run: ['extra/toy/still/*'], ...listed })).code, 0);
 });
 
+test('the profile does not excuse an invariant that the scenario requires', async (t) => {
+  const options = { profile: 'proposal', run: ['extra/toy/**'] } as const;
+  const { code, printed } = await run({ ...trailing, requires: ['I8'] }, neverWraps, options);
+  t.is(code, 1);
+  t.notRegex(printed, /excused/);
+});
+
 test('a scenario without checks can be selected, and its invariants alone make no store conformant', async (t) => {
   const selection = { run: ['extra/toy/unchecked/**'] };
   t.like((await run(unchecked, {}, selection)).report, { verdict: 'nothing-ran', scenarios: { run: 1 } });

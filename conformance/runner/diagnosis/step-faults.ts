@@ -50,10 +50,16 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
     clause,
     isOfReason: !unwraps,
     unexpected: `halt (${why.join(', ')})`,
-    expected: `${node} applies ${name}`,
+    expected: `${node} ${dueAction(entry, unwraps)} ${name}`,
     got: `${node} halts at ${name} (${why.join(', ')})`,
     signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps && clause !== undefined ? '' : why.join()}`,
   };
+}
+
+/** The halt alone does not show whether an encryption entry was valid. */
+function dueAction(entry: Standing | undefined, failedToUnwrap: boolean): string {
+  if (entry?.type === 'normal' && entry.form !== 'empty' && entry.plain === null) return 'skips';
+  return entry?.encryptionEntry === true && !failedToUnwrap ? 'does not halt at' : 'applies';
 }
 
 /** The replica had to halt, since the store's own leader appended the entry in the wrong form. Null otherwise. */

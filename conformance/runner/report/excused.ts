@@ -12,12 +12,17 @@ const SHOWN_ERRORS = 3;
 
 /** The failed verdicts that do not count, and what the rule of the verdict has excused. */
 export function excusedIn(tallied: Tally): Excused[] {
-  const news = new Set(newsOf(tallied).flatMap(({ cases }) => cases));
+  const newChecks = newsOf(tallied);
+  const news = new Set(newChecks.flatMap(({ cases }) => cases));
+  // A scenario can require an invariant through a second check of the same clause.
+  const failsAnyway = (clause: string, id: string): boolean => newChecks.some(({ check, cases }) =>
+    check.kind === 'invariant' && check.clause === clause && cases.some((one) => one.id === id && one.failure));
   // A check without a row is for the other profile, and is expected to fail.
   const failing = tallied.checks.filter((each) => isFailing(each) && each.check.row !== undefined);
   const ofVerdicts = failing.flatMap(({ check, cases }) => cases.flatMap((one): Excused[] => {
     if (one.failure === undefined || news.has(one)) return [];
     const what = check.id.startsWith('invariants/') ? 'invariant' : 'check';
+    if (what === 'invariant' && failsAnyway(check.clause, one.id)) return [];
     const excuse = isGuarded(check, tallied.run.baseline) ? 'known' : 'profile';
     return [{ case: one.id, what, check: check.id, excuse, kind: one.failure.kind, got: one.failure.got }];
   }));
