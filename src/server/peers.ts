@@ -118,6 +118,8 @@ export class PeerNetwork implements Network, Peers {
     const link = this.#links.get(peer.name);
     if (link === undefined) this.#meet({ ...peer, told: null });
     else if (peerText(link.peer) !== peerText(peer)) link.move(peer.address);
+    // A replaced member has only just started, so the old connection may still be in its backoff.
+    else await link.client.unreached();
     return null;
   }
 
