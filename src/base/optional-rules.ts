@@ -9,6 +9,7 @@ const noCheck = (): void => {};
 /** The optional rules of a design, each switched off. @clause repair/log-decides */
 export const OPTIONAL_RULES_OFF = {
   confirmsSidecar: never,
+  keepsKeyChecks: never,
   trustsKeyIndex: never,
   ignoresForeignKeys: never,
   refusesRepeatedBootstrap: never,

@@ -100,7 +100,7 @@ export class Replica<Of extends Requests = Requests> {
     const handlers = entryHandlers(design, applier);
     const entries = sidecarAhead ? withConfirmedReplay(handlers, applier) : handlers;
     machine.wire(entries, (payload, index) => rejectedEntry(design, applier, payload, index));
-    if (design.confirmsSidecar()) machine.wireKeyChecks((state) => keyChecksOf(state, keys, sidecar.read()));
+    if (design.keepsKeyChecks()) machine.wireKeyChecks((state) => keyChecksOf(state, keys, sidecar.read()));
     this.#logApplier = new LogApplier(design, {
       log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync, applier, sidecarAhead,
       applied: (entry, refused) => this.#watcher?.applied(entry, refused), halt: (index, refusal) => this.#halt(index, refusal),

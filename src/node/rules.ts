@@ -209,6 +209,8 @@ export interface Rules {
   // The log decides. A design that leaves one of these out has it switched off (base/optional-rules.ts).
   /** Is the sidecar compared with log and store? */
   readonly confirmsSidecar?: () => boolean;
+  /** Does the store keep a check value of each key, for that comparison? */
+  readonly keepsKeyChecks?: () => boolean;
   /** Does a sidecar that reaches the store's key index pass without a search of the log? */
   readonly trustsKeyIndex?: () => boolean;
   /** Is a key entry judged without the keys that the log has never named? */
@@ -332,6 +334,7 @@ export const repairedRules: Rules = {
   checkNewWriter,
   // The log decides
   confirmsSidecar: always,
+  keepsKeyChecks: always,
   trustsKeyIndex: always,
   ignoresForeignKeys: always,
   refusesRepeatedBootstrap: always,

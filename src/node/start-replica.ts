@@ -143,7 +143,7 @@ async function start(design: Complete<Design>, ports: ReplicaPorts, options: Sta
   // 13. What was done, held against log and registry.
   await runGuards(design, { ...asked, group: openedGroup(design, opening, state?.raftEnvelopeCutover ?? 0n as RaftIndex, keys) }, 11, 15);
   // All guards have passed. An earlier version may have applied keys, and the sidecar may be a restored copy.
-  if (design.confirmsSidecar()) await machine.keepKeyChecks(keyChecksOf(machine.body, keys, state), ports.sync);
+  if (design.keepsKeyChecks()) await machine.keepKeyChecks(keyChecksOf(machine.body, keys, state), ports.sync);
   if (design.trustsKeyIndex()) restoreWatermark(sidecar, log.base.index);
   // 14. The recorded cutover and the wrap switch.
   return { log, machine, kek, keys, sidecar, epochs, cutover, raftKey: state?.active.raft ?? 0 as KeyId, wrap: design.switchAtStart(cutover), sidecarAhead };

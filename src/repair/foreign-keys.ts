@@ -62,8 +62,8 @@ const hasAdoptedKeys = ({ sidecar, replicatedRaftKey }: ApplierParts): boolean =
 export function withAdoptionRemedy(refusal: Refusal, parts: ApplierParts): Refusal {
   if (!hasAdoptedKeys(parts)) return refusal;
   // The trial hides an adopted sidecar, and so reports that there is none.
-  const field = refusal.field === 'sidecar' ? 'bootstrap of this log' : refusal.field;
-  const reworded = new Refusal(refusal.reason, { ...refusal, field }, refusal.marks);
+  const detail = refusal.field === 'sidecar' && { expected: 'the keys of this log', got: 'adopted ones' };
+  const reworded = new Refusal(refusal.reason, { ...refusal, ...detail }, refusal.marks);
   return reworded.remediedBy('The sidecar has the keys of another log, and this log has none. Keep the sidecar, '
     + 'and bring its keys into this log with "cutcheck admin bootstrap --adopted-keys"');
 }

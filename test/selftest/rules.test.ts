@@ -20,8 +20,8 @@ import { ts } from '../../docs/book/code/typescript.js';
 const rows = Object.entries(rules) as [RuleId, RuleRow][];
 
 /** Decisions of which either alternative holds, so that there is nothing to drop: a drain may wait for the append or for the apply (6E-2/barrier-2-drain), and a follower forwards a call or refuses it (6E-1/follower-call). A leader may append a repeated bootstrap (repair/refuse-before-append). */
-// A start may skip the search for missed key changes (6E-3/sidecar-behind-log).
-const FREE = ['countedUntil', 'followerCall', 'trustsKeyIndex', 'refusesRepeatedBootstrap'];
+// A start may skip the search for missed key changes (6E-3/sidecar-behind-log), and needs no key check values.
+const FREE = ['countedUntil', 'followerCall', 'keepsKeyChecks', 'trustsKeyIndex', 'refusesRepeatedBootstrap'];
 
 test('every seam is a member of the record that a node is built from, and every decision has a row', async (t) => {
   const record = designOf();

@@ -12,7 +12,13 @@ const MASKED_BY: Readonly<Record<string, readonly string[]>> = {
     'new-log-adopted', 'replayed-not-handed-over', 'rotation-of-storage-always', 'starts-after-a-gap',
     'starts-empty-after-a-gap', 'storage-envelope-off-opens', 'trusts-a-sidecar-before-the-log',
   ],
-  trustsKeyIndex: ['complete-but-for-one', 'install-leaves-the-sidecar', 'lag-needs-a-compacted-entry'],
+  keepsKeyChecks: [
+    'active-keys-only', 'key-goes-with-the-log', 'key-that-does-not-open-taken', 'keys-in-between-mixed-up',
+    'keys-not-hydrated', 'rotated-key-forgotten', 'rotation-drops-old-key',
+  ],
+  trustsKeyIndex: [
+    'complete-but-for-one', 'install-leaves-the-sidecar', 'lag-needs-a-compacted-entry', 'registration-changes-keys',
+  ],
   strayEnvelope: [
     'cutover-entry-wrapped', 'cutover-not-loaded', 'cutover-not-recorded', 'seals-behind-a-call',
     'trusts-a-sidecar-before-the-log',

@@ -53,7 +53,7 @@ test('the log, and not an adopted sidecar, says whether a call is done already, 
   const node = await nodeOn(t, ports);
 
   const tooEarly = await node.admin('EnableStorageEnvelope', proposer, signal);
-  t.regex(tooEarly.is === 'refusal' ? tooEarly.message : '', /bootstrap of this log: .* --adopted-keys/);
+  t.regex(tooEarly.is === 'refusal' ? tooEarly.message : '', /got adopted ones .* --adopted-keys/);
   for (const wasAlreadyActive of [false, true]) {
     const answer = await node.admin('BootstrapEncryption', firstKeys, signal);
     t.like(answer, { response: { wasAlreadyActive, appliedIndex: 4n } });
