@@ -21,6 +21,8 @@ import { clauses } from '../../spec/clauses.js';
 import { VERIFICATION_ITEMS } from '../../spec/verification.js';
 import { goodLeaderScenario, goodScenario, type Json } from '../support/good-scenario.js';
 import { runs } from '../long.js';
+import { hasRace } from '../../conformance/suite/scenarios/made-names.js';
+import { withCells } from '../../conformance/suite/tables/cells.js';
 import { manyCommands } from '../support/many-commands.js';
 
 const KEK = Buffer.alloc(32, 0x42);
@@ -62,7 +64,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['an unknown step', before(5, { on: 'n1', op: 'frobnicate' }), /^step 6: expected a known op \(open, close, append.*\), got "frobnicate"$/],
   ['a step of no kind', before(5, { on: 'n1', opp: 'close' }), /^step 6: expected an object with one of .*, got one with on, opp$/],
   ['an unknown node', before(5, { on: 'n10', op: 'state' }), /^step 6: on: expected a node \(n1 to n9\), or a list of several: one after the other, got "n10"$/],
-  ['an unknown member of a step', before(5, { on: 'n1', op: 'close', now: true }), /^step 6: expected no other members than on, op, got "now"$/],
+  ['an unknown member of a step', before(5, { on: 'n1', op: 'close', now: true }), /^step 6: expected no other members than on, op, private, got "now"$/],
   ['a number for a u64', before(5, { on: 'n1', op: 'commit', to: 3 }), /^step 6: to: expected .*, got 3$/],
   ['an unknown clause', checked((check) => { check['clause'] = '6E-2/no-such-thing'; }), /^step 4: checks\[0\]\.clause: expected .*, got "6E-2\/no-such-thing"; nearest: .*$/],
   ['an unknown reason', checked((check) => { check['expect'] = { refused: { one_of: ['because'] } }; }), /^step 4: checks\[0\]\.expect\.refused\.one_of\[0\]: expected .*, got "because"; nearest: .*$/],
@@ -98,7 +100,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['a question that is answered', (steps) => { checkOf(steps[4])['expect'] = { ok: {} }; }, /check state: expected a check that can fail/],
   ['an outcome that cannot come', (steps) => { checkOf(steps[4])['expect'] = { halted: { reasons: 'any' } }; }, /check state: expected an outcome that the step can have \(ok, refused\), got "halted"$/],
   ['a clause of no level', checked((check) => { check['clause'] = Object.values(clauses).find(({ level }) => level === null)?.id; }), /check all: expected a clause that a check can test/],
-  ['a repair clause for all', checked((check) => { check['clause'] = 'repair/replay'; check['profile'] = 'both'; }), /check all: profile: expected "repaired"/],
+  ['a repair clause for proposal alone', checked((check) => { check['clause'] = 'repair/replay'; check['profile'] = 'proposal'; }), /check all: profile: expected "repaired"/],
   ['a member that no answer has', stateSays({ cutofer: '4' }), /check state: cutofer: expected a member that the answer has \(applied, .*\), got "cutofer"$/],
   ['the same where it is forbidden', checked((check) => { check['never'] = [{ ok: { halted: true } }]; }), /check all: halted: expected a member that the answer has/],
   ['a number where a text is', stateSays({ cutover: 4 }), /check state: cutover: expected a u64 as a decimal string, got 4$/],
@@ -283,7 +285,7 @@ test('published scenarios: what suspends an invariant does what the design could
   }
   for (const { invariant, scenarios, level } of suite.invariantChecks.filter(({ crashes }) => !crashes)) {
     t.true(scenarios.length > 0, invariant);
-    t.deepEqual(scenarios, suite.scenarios.filter(({ scenario }) => scenario.level >= level && !scenario.suspends.includes(invariant)
+    t.deepEqual(scenarios, suite.scenarios.filter(({ scenario }) => scenario.level >= level && !hasRace(scenario) && !scenario.suspends.includes(invariant)
       && (invariant !== 'I15' || randomTextsOf(scenario).length > 0)
       && scenario.steps.some((step) => ({ I16: /^snapshot.install$/, I17: /resync/, I18: /^(compact|snapshot.install)$/ }[invariant as string] ?? /./).test('op' in step ? step.op : '-'))).map(({ scenario }) => scenario.id));
   }
@@ -342,8 +344,9 @@ test('commands: list, show and explain know scenarios, and bad ones end with 2',
     ['list', '--json'], ['show', first?.id ?? '', '--json'], ['explain', first?.clause ?? '', '--all'], ['list', '--scenarios', dirname(directory)], ['vectors', 'counts', '--json'],
   ], root);
   const rows = JSON.parse(list?.stdout ?? '') as { id: string; kind: string }[];
-  t.is(rows.filter(({ kind }) => kind === 'scenario').length, suite.scenarioChecks.length);
-  t.is(rows.filter(({ kind }) => kind === 'invariant').length, suite.invariantChecks.length);
+  const whole = withCells(suite);
+  t.is(rows.filter(({ kind }) => kind === 'scenario').length, whole.scenarioChecks.length);
+  t.is(rows.filter(({ kind }) => kind === 'invariant').length, whole.invariantChecks.length);
   t.is((JSON.parse(show?.stdout ?? '') as { what: string }).what, 'check');
   t.true(explain?.stdout.includes(`${first?.id ?? '?'} (scenario)`));
   t.is(listed?.code, 2);

@@ -26,7 +26,8 @@ function cellOf(id: string): Cell {
 }
 
 test('the default subset has every row and column of every table', (t) => {
-  const namesIn = (some: Cell[]) => new Set(some.flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
+  const namesIn = (some: Cell[]) =>
+    new Set(some.flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
   t.deepEqual([...namesIn(subset)].sort(), [...namesIn(cells)].sort());
 });
 

@@ -1,5 +1,5 @@
 /**
- * Key entry × purpose × defect × place: a leader must refuse a defective key entry, and a replica must not apply one.
+ * Key entry × purpose × defect × place: a leader refuses a defective key entry, and no replica applies one.
  *
  * spec/repair/refuse-before-append.md says which defects a replica rejects, and at which it halts.
  */
