@@ -123,7 +123,7 @@ for (const data of ['data', ...LATER.map((commit) => `${commit}/node/data`)]) {
 }
 
 for (const commit of LATER) {
-  test(`the members of a group open the data directories of commit ${commit}, and each returns all values`, async (t) => {
+  test.serial(`the members of a group open the data directories of commit ${commit}, and each returns all values`, async (t) => {
     const names = ['n1', 'n2', 'n3'];
     const ports = await freePorts(names.length);
     const members = names.map((name, at) => ({ name, data: `${commit}/group/${name}`, address: { host: '127.0.0.1', port: ports[at] ?? 0 } }));
