@@ -27,6 +27,14 @@ const RACES: Readonly<Record<string, readonly [round: string, message: RegExp, .
   'opens its gate a microtask before the switch': [
     'write-first-0', PLAINTEXT, barrier(SWITCH, `gate.open(); await null; ${SWITCH}`),
   ],
+  'opens its gate early after work that the kit cannot see': [
+    'write-first-0', PLAINTEXT,
+    barrier(SWITCH, `await new Promise((resolve) => process.getBuiltinModule('zlib').gzip('text', resolve));
+      gate.open(); await null; ${SWITCH}`),
+  ],
+  'opens its gate for a moment after the drain': [
+    'write-first-2', PLAINTEXT, barrier('const proposal =', 'gate.open(); await null; gate.close(); const proposal ='),
+  ],
   'switches by a message': ['write-first-0', PLAINTEXT, barrier(SWITCH, `setImmediate(() => { ${SWITCH} });`)],
   'reads the switch before the gate': [
     'write-first-0', PLAINTEXT,
@@ -66,6 +74,12 @@ test.serial('a store whose gate blocks its writers passes every race', async (t)
   const { verdict, summary } = await judge([blocks], ['race/**'], '--profile', 'repaired');
   t.is(verdict, 'conformant');
   t.true(summary.passed >= 20);
+});
+
+test.serial('a store whose steps take longer than a turn passes a race', async (t) => {
+  const sleep = 'await new Promise((resolve) => setTimeout(resolve, 150));';
+  const slow = [barrier('gate.close();', `${sleep} gate.close();`), barrier(SWITCH, `${sleep} ${SWITCH}`)];
+  t.like(await judge(slow, ['race/cutover-first-4/*']), { verdict: 'conformant' });
 });
 
 test.serial('a race whose cutover gives up is neither a pass nor a failure', async (t) => {

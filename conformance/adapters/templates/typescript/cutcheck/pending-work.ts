@@ -4,7 +4,7 @@
  *
  * A reply from a socket, a worker or a child process cannot be foreseen. For those, see `grace.ts`.
  */
-import { AsyncResource, asyncWrapProviders, createHook } from 'node:async_hooks';
+import { AsyncResource, asyncWrapProviders, createHook, executionAsyncResource } from 'node:async_hooks';
 import { Invocation } from './invocation.ts';
 
 /** How long the kit waits without a sign that the store is working. The runner waits twice as long for a reply. */
@@ -168,7 +168,8 @@ export const pause = (ms: number): Promise<void> => sleepAmong(new Set(), ms);
 function sleepAmong(waiters: Set<() => void>, ms: number): Promise<void> {
   return new Promise((resolve) => {
     const wake = (): void => {
-      clearTimeout(timer);
+      // The hook also runs just before this timer's own callback. Clearing it there would crash Node.
+      if (executionAsyncResource() !== timer) clearTimeout(timer);
       waiters.delete(wake);
       resolve();
     };

@@ -6,7 +6,7 @@
  */
 import { endsWith } from './calls.ts';
 import { Invocation } from './invocation.ts';
-import type { Caller, Leader } from './leader.ts';
+import type { Caller, Leader, Phase } from './leader.ts';
 import { callbacksRun, nextCallback, PATIENCE_MS, settle, sleep } from './pending-work.ts';
 import type { RaftCore } from './raft-core.ts';
 import type { Entry, Replica } from './replica.ts';
@@ -97,7 +97,7 @@ export class Race {
     } else if (lead === undefined) {
       for (const payload of writes.slice(0, 3)) this.#write(payload);
       this.#beginCutover();
-      await this.#probe(() => isCutoverUnderWay() && this.#proposals.length === 0);
+      await this.#burst();
     } else if (lead >= 0) {
       this.#tryWrite();
       await afterTurns(lead, () => this.#isWriteUnderWay, () => this.#beginCutover());
@@ -108,11 +108,14 @@ export class Race {
   }
 
   #beginCutover(): void {
+    const reached = async (phase: Phase): Promise<void> => {
+      if (phase === 'drained') queueMicrotask(() => this.#tryClosedGate());
+    };
     while (this.#cutovers.length < (this.#args.calls ?? 1)) {
       const call = new Invocation();
       this.#cutovers.push(call);
       this.#core.calls.add(call);
-      call.start((signal) => this.#core.store.cutover({ signal, reached: async () => {} }));
+      call.start((signal) => this.#core.store.cutover({ signal, reached }));
     }
   }
 
@@ -132,20 +135,33 @@ export class Race {
     if (payload !== undefined) this.#write(payload);
   }
 
-  /** Tries a write at each microtask, now and after each callback of the event loop. */
-  async #probe(goesOn: () => boolean): Promise<void> {
+  /** Tries a write at each of the next microtasks, up to the first after the cutover has returned. */
+  async #burst(skipped = 0): Promise<void> {
+    for (let turn = 0; turn < BURST; turn += 1) {
+      if (turn >= skipped || this.#isCutoverOver) this.#tryWrite();
+      if (this.#isCutoverOver) return;
+      await null;
+    }
+  }
+
+  /** Runs a burst now, and after each callback of the event loop, until a write gets through. */
+  async #probe(): Promise<void> {
     const deadline = performance.now() + LONGEST_PROBE_MS;
     // A store that refuses slowly uses up the payloads. Each lead puts the resulting gaps at other microtasks.
-    const firstTurn = Math.abs(this.#args.lead ?? 0);
+    const skipped = Math.max(0, this.#args.lead ?? 0);
     for (;;) {
-      for (let turn = 0; turn < BURST; turn += 1) {
-        if (turn >= firstTurn || this.#isCutoverOver) this.#tryWrite();
-        if (this.#isCutoverOver) return;
-        await null;
-      }
-      if (!goesOn() || performance.now() > deadline) return;
-      await sleep();
+      await this.#burst(skipped);
+      await microtasksRun();
+      const isOver = this.#isCutoverOver || this.#halted !== undefined || this.#proposals.length > 0;
+      if (isOver || performance.now() > deadline) return;
+      await nextCallback(LONGEST_TURN_MS);
     }
+  }
+
+  /** The gate must stay closed between the steps. Only some rounds test that: blocked writes use up the payloads. */
+  #tryClosedGate(): void {
+    const { lead = 0 } = this.#args;
+    if (lead % 4 === 2 && !this.#isCutoverOver) void this.#burst();
   }
 
   /** The cutover entry overtakes every write that the drain has not waited for. */
@@ -170,6 +186,7 @@ export class Race {
       // During the cutover, the drain gets a chance to end after each single write.
       const batch = this.#proposals.splice(0, this.#isCutoverOver ? Infinity : 1);
       for (const proposal of batch) await this.#core.append(proposal);
+      if (this.#isCutoverProposed) this.#tryClosedGate();
       await this.#core.settle();
       const entries = batch.flatMap(({ entry }) => entry ?? []);
       this.#entries.push(...entries);
@@ -188,8 +205,7 @@ export class Race {
   async #applyCutover(index: bigint): Promise<void> {
     // A write that has slipped through the gate gets the time to choose its form before the switch.
     await this.#core.grace(() => this.#isWriteUnderWay);
-    const probe = this.#probe(() => this.#halted === undefined && this.#proposals.length === 0);
-    await Promise.all([probe, this.#apply(index)]);
+    await Promise.all([this.#probe(), this.#apply(index)]);
   }
 
   async #apply(index: bigint): Promise<void> {
@@ -209,6 +225,15 @@ async function waitWhile(condition: () => boolean, mostMs: number): Promise<void
   await settle(0);
   const deadline = performance.now() + mostMs;
   while (condition() && performance.now() < deadline) await sleep();
+}
+
+/** Resolves when no other microtask is queued, before the event loop goes on. */
+async function microtasksRun(): Promise<void> {
+  for (;;) {
+    const withOwnCallback = callbacksRun() + 1;
+    await null;
+    if (callbacksRun() <= withOwnCallback) return;
+  }
 }
 
 /**
