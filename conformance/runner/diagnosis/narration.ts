@@ -7,76 +7,14 @@ import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operations.js';
 import type { AppliedMessage, LogEntryMessage } from '../../protocol/operations.js';
 import { reasonsOf } from '../scenarios/nodes.js';
-import type { Moment, Played } from '../scenarios/played.js';
+import type { Moment } from '../scenarios/played.js';
+import type { Run, Went } from '../scenarios/step-context.js';
 import { entryName, entryNoun, kindIn } from '../../suite/scenarios/entry-names.js';
 import { PHASE_WORDS } from '../../suite/scenarios/field-words.js';
-import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
-import type { Followed } from '../../suite/scenarios/follow.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
 import type { AdminOp, Step } from '../../suite/scenarios/schema.js';
 import { editWords, FILES, payloadWords, reportWords, startWords } from '../../suite/scenarios/input-words.js';
-
-/** One step as it went on one node. */
-export interface Went {
-  readonly followed: Followed;
-  /** Its parts in their order; none where it was passed over, or not reached. */
-  readonly moments: readonly Moment[];
-  /** The index of an earlier entry with the same key and nonce as the one that it appended; null if there is none. */
-  readonly nonceOf: string | null;
-  readonly name: LabelWords;
-  /** The node was the leader before this step. */
-  readonly led: boolean;
-  readonly isRunning: (node: string) => boolean;
-  /** The members whose capabilities the step's call was waiting for. */
-  readonly asked: readonly string[];
-  /** The step that made the snapshot or the copy that this one uses. */
-  readonly origin: Moment | undefined;
-}
-
-/** The steps of a play. */
-export interface Run { readonly steps: readonly Went[] }
-
-/** Each step with what was seen of it, on each of its nodes. */
-export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] {
-  const wrapped = new Map<string, string>();
-  const name = labelWords(steps.map(({ step }) => step));
-  return steps.map((followed) => {
-    const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
-    const [made] = own.flatMap((moment) => moment.made ?? []);
-    const place = made === undefined || made.seal === null ? null : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
-    const nonceOf = place === null ? null : wrapped.get(place) ?? null;
-    if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, `${made.index}`);
-    const source = steps.findLast(({ step, number }) => number < followed.number && provides(step, followed.step));
-    const earlier = moments.filter(({ step }) => step < followed.number);
-    const last = (node: string, ...ops: string[]): Moment | undefined =>
-      earlier.findLast((moment) => moment.node === node && ops.includes(moment.op));
-    const isRunning = (node: string): boolean => {
-      const change = last(node, 'open', 'close', 'crash.now');
-      return change?.op === 'open' && 'ok' in change.outcome;
-    };
-    return {
-      followed, moments: own, nonceOf, name, isRunning,
-      led: (last(followed.step.on, 'role', 'open')?.made ?? null) !== null,
-      origin: moments.find(({ step }) => step === source?.number),
-      asked: askedBefore(followed.step, steps, earlier),
-    };
-  });
-}
-
-function askedBefore(step: Step, steps: readonly Followed[], earlier: readonly Moment[]): readonly string[] {
-  if (!('call' in step)) return [];
-  const ofCall = steps.filter((one) => 'call' in one.step && one.step.call === step.call).map(({ number }) => number);
-  const { ok = {} } = earlier.findLast((moment) => ofCall.includes(moment.step))?.outcome ?? {};
-  const { next } = ok as { readonly next?: AdminNextMessage };
-  return next?.is === 'probes' ? next.members : [];
-}
-
-function provides(earlier: Step, step: Step): boolean {
-  if ('snapshot' in step) return 'op' in earlier && earlier.op === 'snapshot.take' && earlier.snapshot === step.snapshot;
-  if (!('edit' in step) || !('edit' in earlier)) return false;
-  return 'restore' in step.edit && 'keep' in earlier.edit && earlier.edit.keep === step.edit.restore;
-}
 
 /** Something that happens. */
 export interface Beat {

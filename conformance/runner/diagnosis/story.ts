@@ -5,7 +5,8 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Failure } from '../report/events.js';
 import { lacksValidAnswer } from '../report/symptoms.js';
 import type { Played } from '../scenarios/played.js';
-import { beatsOf, broughtUp, setUp, wentBy, type Beat, type Run } from './narration.js';
+import { wentBy, type Run } from '../scenarios/step-context.js';
+import { beatsOf, broughtUp, setUp, type Beat } from './narration.js';
 
 /** A numbered step of a story, in Markdown, and the steps of the scenario that it sums up. */
 export type StoryStep = Pick<Beat, 'from' | 'to' | 'says'>;

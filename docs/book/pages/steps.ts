@@ -9,7 +9,8 @@ import { isClause, linkBetween, pageOfClause } from './places.js';
 import { slugOf, type Env } from './markdown.js';
 import type MarkdownIt from 'markdown-it';
 
-const NAMED = /\[`([^`/]+)`\]\(([^)]+\.ts)\)/g;
+/** A link to a function in its file. A link whose text is a file name is an ordinary one. */
+const NAMED = /\[`([^`/]+)(?<!\.ts)`\]\(([^)]+\.ts)\)/g;
 const HEADING = /^### (.+)$/m;
 
 export interface StepParts {

@@ -12,7 +12,8 @@ import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
 import { INVARIANTS, type Invariant } from '../../../conformance/suite/scenarios/schema.js';
 import type { Standing } from '../../../conformance/suite/scenarios/standing.js';
 import type { ClauseId } from '../../../spec/clauses.js';
-import { beatsOf, broughtUp, setUp, type Went } from '../../../conformance/runner/diagnosis/narration.js';
+import type { Went } from '../../../conformance/runner/scenarios/step-context.js';
+import { beatsOf, broughtUp, setUp } from '../../../conformance/runner/diagnosis/narration.js';
 import type { Run } from './play.js';
 
 /** How far an entry has come on a node. `lost`: the node passed over what others applied, or gave its state machine wrapped bytes. */

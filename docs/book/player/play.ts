@@ -3,7 +3,7 @@
  * was seen. Nodes run on virtual disks, so that it comes to the same each time.
  */
 import type { Composition } from '../../../spec/rules.js';
-import { wentBy, type Went } from '../../../conformance/runner/diagnosis/narration.js';
+import { wentBy, type Went } from '../../../conformance/runner/scenarios/step-context.js';
 import { kekOf } from '../../../conformance/runner/process/handshake.js';
 import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
 import type { Played } from '../../../conformance/runner/scenarios/played.js';

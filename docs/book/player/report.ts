@@ -10,7 +10,7 @@ import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/
 import type { Composition } from '../../../spec/rules.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
-import { wentBy } from '../../../conformance/runner/diagnosis/narration.js';
+import { wentBy } from '../../../conformance/runner/scenarios/step-context.js';
 import type { Run } from './play.js';
 
 interface Failed { readonly check: string; readonly expected: string; readonly got: string; readonly step?: { readonly number: number; readonly node: string; readonly op: string } }
