@@ -71,7 +71,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['an unknown kind of entry', (_steps, { entries }) => { entries['x'] = { seald: {} }; }, /^entries\.x: expected an object with one of empty, raw, .*, got one with seald$/],
   ['an unknown payload', (_steps, { entries }) => { entries['write'] = { plain: { txt: '' } }; }, /^entries\.write\.plain: expected an object with one of text, .*, got one with txt$/],
   ['a wrong member of a payload', (_steps, { entries }) => { entries['cut'] = { plain: { cutover: { key: 'raft', proposer: { node: 'm1', epoch: 0 } } } }; }, /^entries\.cut\.plain\.cutover\.proposer\.node: expected a raft id.*, got "m1"$/],
-  ['an unknown capability', (_steps, all) => { all['needs'] = ['disk.dirr']; }, /^needs\[0\]: expected "disk\.dir" or .*, got "disk\.dirr"$/],
+  ['an unknown capability', (_steps, all) => { all['needs'] = ['disk.dirr']; }, /^needs\[0\]: expected one of \d+ known names, got "disk\.dirr"; nearest: disk\.dir,/],
   ['an unknown invariant', (_steps, all) => { all['suspends'] = ['I99']; }, /^suspends\[0\]: expected .*, got "I99"; nearest: /],
   ['another id than that of the file', (_steps, all) => { all['id'] = 'a/better'; }, /^id: expected "a\/good", from the place of the file, got "a\/better"$/],
   ['an entry of no name', (steps) => { (steps[1]?.['entries'] as string[]).push('gone'); }, /^step 2: expected an entry of this scenario \(term, boot, .*\), got "gone"$/],
