@@ -4,7 +4,7 @@
  */
 import type { Composition } from '../../../spec/rules.js';
 import { compositions } from './designs/compositions.js';
-import { noFault } from './designs/departures.js';
+import { withoutUnmodelledRules } from './designs/unmodelled-rules.js';
 import type { Design } from '../../../src/node/design.js';
 import { Replica } from '../../../src/node/replica.js';
 import type { Aead } from '../../../src/ports/aead.js';
@@ -26,6 +26,8 @@ export interface ReferenceOptions {
   readonly profile?: Profile;
   /** True: it runs its nodes on virtual disks only, which is faster and leaves nothing behind. */
   readonly virtual?: boolean;
+  /** Declares the optional halts whether or not the design has them, so that the self-test sees their checks fail. */
+  readonly claimsHalts?: boolean;
   /** What its nodes answer otherwise than the reference. */
   readonly around?: (handlers: OperationHandlers) => OperationHandlers;
   /** How its replicas are opened, where that is not as the reference does it. */
@@ -35,9 +37,10 @@ export interface ReferenceOptions {
 /** The server's concurrent code runs only on its own Raft core, which the suite cannot steer. So it is not raced. */
 const CAPS = Object.keys(CAPABILITIES).filter((capability) => capability !== 'race');
 
-/** A mutant has edited functions and unchanged rules, so it still declares the halts that it breaks. */
-function optionalHalts({ strayEnvelope }: Design): Record<string, string> {
-  const halts = strayEnvelope !== undefined && strayEnvelope !== noFault;
+const hasOptionalHalts = ({ strayEnvelope }: Design): boolean =>
+  strayEnvelope !== undefined && strayEnvelope !== withoutUnmodelledRules.strayEnvelope;
+
+function haltChoices(halts: boolean): Record<string, string> {
   return {
     'repair/damaged-header-halts': halts ? 'halts' : 'skips',
     'repair/stray-envelope-halts': halts ? 'halts' : 'applies',
@@ -64,7 +67,7 @@ export function referenceAdapter(aead: Aead, designed: Design | ((profile: Profi
         crashPoints: [...CRASH_POINTS],
         choices: {
           'base/sidecar-json': 'strict', '6E-1/follower-call': design.followerCall(false),
-          ...optionalHalts(design),
+          ...haltChoices(options.claimsHalts ?? hasOptionalHalts(design)),
         },
       };
     },

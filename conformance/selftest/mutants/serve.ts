@@ -68,11 +68,11 @@ export async function serveCommand(args: readonly string[], streams?: Streams): 
   const composition = compositionByName(values.composition) ?? mutant?.base ?? 'repaired';
   const compose = (replaced: Partial<Design> = {}): Design =>
     designOf(compositions[composition], { ...mutant && unmasking(mutant.id), ...replaced });
-  const virtual = values.virtual === true;
+  const options = { virtual: values.virtual === true, claimsHalts: true };
   if (fromCopy) {
     switches.on = edit;
     switches.memory.clear();
   }
-  if (mutant === null) await serve(referenceAdapter(aead, noting(compose()), { profile: composition.endsWith('repaired') ? 'repaired' : 'proposal', virtual }), streams);
-  else await serve(referenceAdapter(aead, 'edits' in mutant ? compose() : compose(mutant.replace(compose())), { name: `mutant ${mutant.id}`, virtual }), streams);
+  if (mutant === null) await serve(referenceAdapter(aead, noting(compose()), { profile: composition.endsWith('repaired') ? 'repaired' : 'proposal', ...options }), streams);
+  else await serve(referenceAdapter(aead, 'edits' in mutant ? compose() : compose(mutant.replace(compose())), { name: `mutant ${mutant.id}`, ...options }), streams);
 }
