@@ -1,6 +1,7 @@
 /** What a running node answers around key entries: to a write, to the operator, and when it halts. */
 import test, { type ExecutionContext } from 'ava';
 import { ADMIN_PURPOSE } from '../../../src/6E-1/admin-messages.js';
+import { Refusal } from '../../../src/base/errors.js';
 import { raftIndex } from '../../../src/base/ids.js';
 import { Kek } from '../../../src/base/kek.js';
 import { sidecarAtPath } from '../../../src/base/sidecar-file.js';
@@ -79,4 +80,11 @@ test('a bootstrap appends nothing while any one member has another KEK', async (
     t.like(answer, { refusal: { reason: 'kek-mismatch' }, trailers: { 'cutcheck-outcome': 'not-appended' } });
     for (const name of [wrong, leader.name]) t.true(answer.is === 'refusal' && answer.message.includes(name));
   }
+});
+
+test('a member that halts while it runs has the remedy too', async (t) => {
+  const refusal = new Refusal('authentication-failed', { clause: 'base/start', field: 'tag', expected: 'a', got: 'b' });
+  const halting = { ...sound, openEntry: () => ({ opened: 'halt', refusal } as const) };
+  const group = await TestGroup.start(undefined, {}, (name) => name === 'n3' ? halting : sound);
+  t.regex((await group.during(group.node('n3').halted)).message, /If only this replica halts, replace this member/);
 });
