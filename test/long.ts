@@ -68,6 +68,7 @@ export const FULL_ONLY: TestFiles = {
   'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
   'all-cells': 'the reference, the Go store and the example pass every cell of the tables',
+  'tutorial-mistakes': 'the command of each tutorial step rejects plausible wrong answers',
   'operate': 'members of a group come, go and come back while clients write',
   'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'commands-end': 'every command ends where what it waits for never comes',
