@@ -33,6 +33,8 @@ export const PRESUBMIT: TestFiles = {
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
+  'stage-6e-tests': 'Stage 6E inside a test runner',
+  'released-results': 'key entries get the results that a release gave them',
   'kit-waits': 'the TypeScript kit waits for a store that awaits real work, and still finds its mistakes',
   'other-designs': 'stores of other designs are judged fairly',
   'milestones': 'what each milestone requires, on the variants of the reference that stop there',
@@ -69,6 +71,8 @@ export const FULL_ONLY: TestFiles = {
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
   'all-cells': 'the reference, the Go store and the example pass every cell of the tables',
   'tutorial-mistakes': 'the command of each tutorial step rejects plausible wrong answers',
+  'remedies': 'three remedies, followed word for word on real nodes, keep all acknowledged writes',
+  'upgrade-keys': 'key check values across a rollback, and the upgrade of a log with a rejected bootstrap',
   'operate': 'members of a group come, go and come back while clients write',
   'safety-rust': 'the Rust kit of the profile safety, under cargo test',
   'commands-end': 'every command ends where what it waits for never comes',
@@ -156,6 +160,7 @@ export const COUNTED: readonly string[] = [
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
   'safety-later-keys', 'safety-stable-lists', 'safety-rare-states', 'crash-counterexamples',
   'safety-ciphers', 'safety-known-failures', 'released', 'guarded-repairs',
+  'remedies', 'stage-6e-tests', 'explore-profiles', 'kit-races',
 ];
 
 /** How many random cases a property gets: a fifth of them before a commit, and all where a file is named or all tests run. */
