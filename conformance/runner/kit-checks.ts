@@ -49,6 +49,7 @@ function isKeptFromStore(kit: Kit, steps: readonly WrittenStep[]): boolean {
   if (step === undefined || !('op' in step)) return false;
   if (step.op === 'state') return isKeptFromStore(kit, earlier);
   if (step.op === 'commit' || checksOf(step).some((check) => expectsKitReasons(kit, check))) return true;
+  if (step.op === 'append' && checksOf(step).some(({ clause }) => clause === 'base/halted-replica')) return true;
   const sent = earlier.filter((one) => !outcomesOf(one).has('refused'))
     .flatMap((one) => 'entries' in one ? one.entries : []);
   return step.op === 'append' && step.entries.every((entry) => sent.includes(entry));
