@@ -67,9 +67,13 @@ const fair = (rule: string, line: string): EnvironmentRule => ({ rule, lines: [[
 export const FAIRNESS: readonly EnvironmentRule[] = [
   fair('Logs are replicated', 'WF_vars(Replicate)'), fair('A leader commits', 'WF_vars(Commit)'), fair('Nodes apply', 'WF_vars(\\E n \\in Node : Apply(n))'),
   fair('What a leader has accepted is appended', 'WF_vars(\\E n \\in Node, k \\in Caller : Admit(n, k))'),
-  fair('The operator repeats the call', 'WF_vars(\\E c \\in Calls : CallAgain(c))'), fair('A call reaches a leader that may begin', 'SF_vars(\\E n \\in Node, c \\in Calls : Begin(n, c))'),
-  fair('Not every call ends before it has drained', 'SF_vars(\\E n \\in Node, c \\in Calls : DrainStep(n, c))'),
-  fair('Not every call ends before its append', 'SF_vars(\\E n \\in Node, c \\in Calls : ProposeStep(n, c))'),
+  fair('The operator repeats the call', 'WF_vars(\\E c \\in Calls : CallAgain(c))'),
+  fair('Some call reaches a leader that is ready to begin a cutover',
+    'SF_vars(\\E n \\in Node, c \\in Calls : Begin(n, c))'),
+  fair('Some call finishes its drain before it is cancelled',
+    'SF_vars(\\E n \\in Node, c \\in Calls : DrainStep(n, c))'),
+  fair('Some call appends its entry before it is cancelled',
+    'SF_vars(\\E n \\in Node, c \\in Calls : ProposeStep(n, c))'),
 ];
 
 /** Names the property that breaks without a rule of the environment; or says what came instead. @throws Error when the module has no such line */

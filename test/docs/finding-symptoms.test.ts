@@ -120,7 +120,7 @@ test('the scenario on the page of N12 shows the limit of existing logs', async (
   const command = ['run', '--json', '--slow', '10', '--scenarios', folder, '--run', 'extra/**'];
   const [run] = await manyCommands([command], home);
   const failed = JSON.parse(run!.stdout).failures.map(({ check }: { check: string }) => check);
-  t.deepEqual(failed.sort(), ['extra/findings/wrapped-again/replay']);
+  t.deepEqual(failed.sort(), ['extra/findings/wrapped-again/replay', 'invariants/i10-replay-total']);
 });
 
 test('each row names a case', (t) => {

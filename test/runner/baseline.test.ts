@@ -240,7 +240,7 @@ withProgram('git', 'the script for CI works as the page has it, from the first d
   t.regex(first.said, /there is no file "known-failures.txt"; the same command with --record writes it/);
   const recorded = await job('--record');
   t.is(recorded.code, 0, recorded.said);
-  const known = readFileSync(list, 'utf8').trimEnd().split('\n').slice(1);
+  const known = readFileSync(list, 'utf8').trimEnd().split('\n').filter((line) => !line.startsWith('#'));
   t.true(known.length > 5);
   const green = await job();
   t.is(green.code, 0, green.said);

@@ -8,13 +8,14 @@ import { mutants } from '../../conformance/selftest/mutants/index.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 
-/** The mutants of 6E-1 clauses that only a later milestone kills, each with the reason. */
+/** The mutants of 6E-1 clauses that only a later milestone or the repairs kill, each with the reason. */
 const NEEDS_6E_2: Readonly<Record<string, string>> = {
   'node-stale-key-cuts-over': "only the apply hook's vectors judge it; cutover-stale-key-recorded is the same edit",
   'boundary-only-when-applied': 'the sidecar is right; only the boundary of the apply hook is wrong, during a replay',
   'recorded-cutover-registers-again': 'it needs a registration above the cutover, which 6E-2 wraps',
   'recorded-cutover-raises-row-back': 'it needs a registration above the cutover, which 6E-2 wraps',
   'overtaken-call-is-final': 'it needs the refusal form-not-due, which only a leader that wraps can give',
+  'capable-without-a-kek': 'only the profile repaired requires that such a node says that it is not capable',
   'switched-when-appended': '6E-1 has no wrap switch',
   'hold-stays-without-effect': '6E-1 has no gate',
 };
