@@ -49,6 +49,10 @@ const RACES: Readonly<Record<string, readonly [round: string, message: RegExp, .
     writePath('const proposal = await engine.propose(body', `this.body = body; await null;
       const proposal = await engine.propose(this.body`),
   ],
+  'gives concurrent writes one proposal id': [
+    'write-first-0', /was applied but not acknowledged, and entry \d+ has the same proposal id/,
+    ['base/engine.js', 'const id = proposalId(', 'await null; const id = proposalId('],
+  ],
   'keeps its gate closed': ['write-first-0', /the gate is still closed/, barrier('gate.open();', '')],
 };
 
@@ -85,6 +89,12 @@ test.serial('a store whose steps take longer than a turn passes a race', async (
 test.serial('a race whose cutover gives up is neither a pass nor a failure', async (t) => {
   const aborts = barrier('gate.drained(), signal', 'gate.drained(), AbortSignal.timeout(300)');
   t.like(await judge([aborts], ['race/stalled-write/*']), { summary: { passed: 0, failed: 0 } });
+});
+
+test.serial('a race in which an applied write times out is neither a pass nor a failure', async (t) => {
+  const timesOut = writePath('proposal.applied(signal)', `proposal.applied(
+    Buffer.from(payload).includes('racing write 16') ? AbortSignal.abort() : signal)`);
+  t.like(await judge([timesOut], ['race/write-first-0/*']), { summary: { passed: 0, failed: 0 } });
 });
 
 test.serial('the transcript of a race fails again, and passes once the store is repaired', async (t) => {

@@ -16,13 +16,35 @@ export interface RaceRecord extends Pick<RaceReply, 'acknowledged' | 'halted' | 
 
 /** The first problem of each kind, with the cause before its effects. */
 export function problemsOf(race: RaceRecord): string[] {
-  return [wrongForm, repeatedNonce, lostWrite, halt, closedGate].flatMap((find) => find(race).slice(0, 1));
+  return [wrongForm, repeatedNonce, lostWrite, halt, closedGate, sharedProposalId]
+    .flatMap((find) => find(race).slice(0, 1));
 }
 
 /** Why a race without a problem is still no pass. */
-export function whyInconclusive({ succeeded, appended }: RaceRecord): string | null {
-  if (succeeded && appended.some(({ form }) => form === 'cutover')) return null;
-  return 'its situation did not arise: the cutover did not succeed during the race. The log so far is correct';
+export function whyInconclusive(race: RaceRecord): string | null {
+  if (!race.succeeded || !race.appended.some(({ form }) => form === 'cutover')) {
+    return 'its situation did not arise: the cutover did not succeed during the race. The log so far is correct';
+  }
+  // To fail this would judge a duration: the answer may be slow, or the caller's deadline may have passed.
+  if (unacknowledgedWrites(race).length === 0) return null;
+  return 'its situation did not arise: an applied write was not acknowledged during the race. The log is correct';
+}
+
+function unacknowledgedWrites({ appended, acknowledged, halted, texts }: RaceRecord): Standing[] {
+  if (halted !== undefined) return [];
+  return appended.filter(({ plain }) => plain !== null && texts.has(plain) && !acknowledged.includes(plain));
+}
+
+/** In hex: the eight bytes after the version byte (spec/base/proposal-envelope.md). */
+const proposalIdOf = ({ data }: Standing): string => data.slice(2, 18);
+
+/** The log explains a missing answer. A store that gives all entries one id finds its callers in another way. */
+function sharedProposalId(race: RaceRecord): string[] {
+  if (new Set(race.appended.map(proposalIdOf)).size === 1) return [];
+  return unacknowledgedWrites(race).flatMap((entry) => race.appended
+    .filter((other) => other !== entry && proposalIdOf(other) === proposalIdOf(entry))
+    .map((other) => `entry ${entry.index} was applied but not acknowledged, and entry ${other.index} has the same `
+      + 'proposal id. Read and raise that counter in one step (6E-2/proposal-resolved-once)'));
 }
 
 function wrongForm({ log, appended, texts }: RaceRecord): string[] {
