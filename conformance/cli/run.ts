@@ -23,6 +23,7 @@ import { checkOutputFile } from './output-file.js';
 import { crashProgress, crashStateProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
 import { printSafety, watchFailures } from './safety.js';
+import { nearest } from '../shared/nearest.js';
 
 interface Flags extends ReferenceFlags {
   readonly profile?: Profile | 'safety';
@@ -56,7 +57,8 @@ const seedOf = (text: string): string => {
 function milestoneOf(text: string): Milestone {
   const milestone = milestoneNamed(text);
   if (milestone !== undefined) return milestone;
-  throw new UsageError(`--milestone: expected one of ${MILESTONES.join(', ')}, got "${text}"`);
+  const [likely] = nearest(text, MILESTONES);
+  throw new UsageError(`--milestone: expected one of ${MILESTONES.join(', ')}, got "${text}"; nearest: ${likely}`);
 }
 
 const jobsOf = (text: string): number => {

@@ -18,6 +18,7 @@ test.serial('an unknown name or a misplaced option gets the nearest valid spelli
     'run --profil proposal': 'nearest: --profile',
     'run --profile=propsal': 'nearest: proposal',
     'run --design upstrem': 'nearest: upstream',
+    'run --milestone 6e2': 'nearest: 6E-2',
     'run --drop drain': 'it belongs to "cutcheck model"',
     '--profile proposal explore': 'put it after the command: cutcheck explore --profile',
     'run --run h1': 'nearest: holes/h1,',
