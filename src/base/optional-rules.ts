@@ -31,7 +31,11 @@ export type Complete<Rules> = Rules & Required<Pick<Rules, keyof Rules & Optiona
 
 const completed = new WeakMap<object, object>();
 
-/** The design with each missing rule switched off. It follows later changes of the design. @clause repair/log-decides */
+/**
+ * The design with each missing rule switched off. It follows later changes of the design.
+ *
+ * @clause repair/log-decides
+ */
 export function withDefaults<Rules extends object>(design: Rules): Complete<Rules> {
   const given: Partial<Record<OptionalRule, unknown>> = design;
   if (NAMES.every((name) => given[name] !== undefined)) return design as Complete<Rules>;

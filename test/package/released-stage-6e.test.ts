@@ -1,5 +1,5 @@
 /** The kits and files of earlier releases keep working, also after an update of the kit (test/released/README.md). */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -8,6 +8,7 @@ import { buildSync } from 'esbuild';
 import { events, report } from '../../conformance/runner/report/schema.js';
 import { linkPackages } from '../support/example-project.js';
 import { cutcheck, home, json, lines, node } from '../support/released-files.js';
+import { withProgram } from '../support/with-program.js';
 
 const FOLDER = '0ccedc5/stage-6e';
 const CHECKS = ['dispatch/around-the-cutover/*', 'disk/log/*', 'extra/**'].flatMap((pattern) => ['--run', pattern]);
@@ -53,7 +54,6 @@ async function passes(t: ExecutionContext, selection: readonly string[], adapter
   t.is(code, 0, stdout + stderr);
 }
 
-const withProgram = (name: string) => spawnSync(name, ['--help']).error === undefined ? test.serial : test.serial.skip;
 const SAFETY_CHECKS = ['--run', 'safety/keys/*'];
 
 for (const kit of KITS) {
@@ -66,20 +66,20 @@ for (const kit of KITS) {
     await meetsItsList(t, 'typescript', process.execPath, outfile);
   });
 
-  withProgram('python3')(`the Python template meets its list of known failures with the ${kit} kit`, async (t) => {
+  withProgram('python3', `the Python template meets its list of known failures with the ${kit} kit`, async (t) => {
     await meetsItsList(t, 'python', 'python3', join(await projectWith(t, kit, `${FOLDER}/python`), 'adapter.py'));
   });
 
-  withProgram('go')(`the Go template meets its list of known failures with the ${kit} kit`, async (t) => {
+  withProgram('go', `the Go template meets its list of known failures with the ${kit} kit`, async (t) => {
     await meetsItsList(t, 'go', buildGo(await projectWith(t, kit, `${FOLDER}/go`)));
   });
 
-  withProgram('go')(`the Go store of 0c71452 passes with the ${kit} kit`, async (t) => {
+  withProgram('go', `the Go store of 0c71452 passes with the ${kit} kit`, async (t) => {
     const project = await projectWith(t, kit, '0c71452/stage-6e/go', 'go-kit');
     await passes(t, ['--run', 'barrier/**', '--run', 'gate/**'], buildGo(join(project, 'go-store')));
   });
 
-  withProgram('go')(`the Go template for safety passes with the ${kit} kit`, async (t) => {
+  withProgram('go', `the Go template for safety passes with the ${kit} kit`, async (t) => {
     await passes(t, SAFETY_CHECKS, buildGo(await projectWith(t, kit, '0c71452/safety/go')));
   });
 }

@@ -44,9 +44,11 @@ test('matchers are resolved, and only the differing field or item is shown', (t)
 
 test('no check of the suite shows a raw matcher or a protocol path when it fails', (t) => {
   for (const { scenario } of suite.scenarios) {
-    const context = { expanded: expandScenario(scenario, { kek: new Uint8Array(32) }), names: new Map(), saved: new Map() };
+    const expanded = expandScenario(scenario, { kek: new Uint8Array(32) });
+    const context = { expanded, names: new Map(), saved: new Map() };
     for (const { id, spec } of suite.scenarioChecks.filter((check) => check.scenario === scenario.id)) {
-      t.notRegex(mismatchWords(spec, { unknown: {} }, context).expected, /\$[a-z]|\[object|[a-z]\.[a-z]|\bis is\b|^success/, id);
+      const { expected } = mismatchWords(spec, { unknown: {} }, context);
+      t.notRegex(expected, /\$[a-z]|\[object|[a-z]\.[a-z]|\bis is\b|^success/, id);
     }
   }
 });

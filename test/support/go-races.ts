@@ -1,4 +1,4 @@
-/** Races as edits of the Go store. They show under the profile `proposal`, which has no second defence at the append. */
+/** Races as edits of the Go store. They show under `proposal`, which has no second defence at the append. */
 import type { Edit } from './go-store-build.js';
 
 /** What a store does between two steps that should be one. */

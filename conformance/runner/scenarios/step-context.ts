@@ -33,7 +33,9 @@ export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] 
   return steps.map((followed) => {
     const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
     const [made] = own.flatMap((moment) => moment.made ?? []);
-    const place = made === undefined || made.seal === null ? null : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
+    const place = made === undefined || made.seal === null
+      ? null
+      : `${groupOf(followed.step.on)} ${made.seal.key} ${made.seal.nonce}`;
     const nonceOf = place === null ? null : wrapped.get(place) ?? null;
     if (place !== null && made !== undefined && nonceOf === null) wrapped.set(place, `${made.index}`);
     const source = steps.findLast(({ step, number }) => number < followed.number && provides(step, followed.step));
@@ -62,7 +64,9 @@ function askedBefore(step: Step, steps: readonly Followed[], earlier: readonly M
 }
 
 function provides(earlier: Step, step: Step): boolean {
-  if ('snapshot' in step) return 'op' in earlier && earlier.op === 'snapshot.take' && earlier.snapshot === step.snapshot;
+  if ('snapshot' in step) {
+    return 'op' in earlier && earlier.op === 'snapshot.take' && earlier.snapshot === step.snapshot;
+  }
   if (!('edit' in step) || !('edit' in earlier)) return false;
   return 'restore' in step.edit && 'keep' in earlier.edit && earlier.edit.keep === step.edit.restore;
 }

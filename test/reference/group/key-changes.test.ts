@@ -67,7 +67,9 @@ test('the log, and not an adopted sidecar, says whether a call is done already, 
 
 test('a halt has the remedy of its reason, with the path of the sidecar', async (t) => {
   const ports = await machineAfter([bootstrap(), cutover(), { sealed: request('a'), under: NEXT }]);
-  await t.throwsAsync(nodeOn(t, ports), { message: /^key-not-loaded: .* the sidecar, \/n1\/encryption\/keys\.json, back/ });
+  await t.throwsAsync(nodeOn(t, ports), {
+    message: /^key-not-loaded: .* the sidecar, \/n1\/encryption\/keys\.json, back/,
+  });
 });
 
 test('a bootstrap appends nothing while any one member has another KEK', async (t) => {

@@ -66,7 +66,8 @@ test('only a start that passes all guards fills in missing check values', async 
   const ports = await afterLog(earlier);
   const lateRefusal = new Refusal('log-range', { clause: 'base/start', field: 'guard', expected: '', got: 'late' });
   setKey(ports, RAFT, wrapped(99));
-  t.is(await startOf(ports, operations(undefined, { checkSidecarLag: () => Promise.reject(lateRefusal) })), 'guard: late');
+  const refusesLate = operations(undefined, { checkSidecarLag: () => Promise.reject(lateRefusal) });
+  t.is(await startOf(ports, refusesLate), 'guard: late');
   setKey(ports, RAFT, wrapped(RAFT));
   t.is(await startOf(ports), 'starts');
   setKey(ports, RAFT, wrapped(99));

@@ -28,7 +28,8 @@ export const MISTAKES: Readonly<Record<string, readonly Mistake[]>> = {
       '[]; for (const member of members) reports.push(await ask(member));'],
     ['a rejection escapes', '.catch(() => null)', ''],
     ['a cancelled call blames a member', 'call.signal.throwIfAborted();', ''],
-    ['a silent member is ignored', 'members.map((member, at) => ', 'members.flatMap((member, at) => !reports[at] ? [] : '],
+    ['a silent member is ignored', 'members.map((member, at) => ',
+      'members.flatMap((member, at) => !reports[at] ? [] : '],
   ],
   'of gap 4': [
     ['no cutover counts as index 0', 'if (cutover === 0n) return false;', ''],
