@@ -43,8 +43,8 @@ withGo('five independent mistakes in the Go store are five causes, and the panic
   t.regex(first, /^exception at .*base_log\.go:\d+: disk\/log$/);
   t.deepEqual(others.sort(), [
     '6E-2/barrier-2-drain: barrier/waits-one-by-one',
-    '6E-2/start-up-sets-switch: barrier/restart-when-applied',
-    '6E-2/unwrap-failure-halts: halt/what-does-not-open',
+    '6E-2/start-up-sets-switch: barrier/restart-when-applied invariants',
+    '6E-2/unwrap-failure-halts: halt/what-does-not-open invariants',
     '6E-3/cutover-divergence: guards/order-of-the-sidecar',
   ]);
 });
@@ -90,7 +90,9 @@ withPython('Python: an exception shows its line, and a needless refusal its mess
   const anchor = '        self._kept = {';
   const judged = async (statement: string) => {
     const undo = editFile(source, anchor, `        ${statement}\n${anchor}`);
-    const ran = await judge(store, ['disk/log', 'start/applies-nothing'], '--', 'python3', '-B', 'adapter.py');
+    // I2 forbids a refused start, and would give this refusal its rule.
+    const args = ['--skip', 'invariants/i2-no-halt', '--', 'python3', '-B', 'adapter.py'];
+    const ran = await judge(store, ['disk/log', 'start/applies-nothing'], ...args);
     undo();
     return ran;
   };
