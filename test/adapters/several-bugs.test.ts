@@ -5,9 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { editFile, linkPackages } from '../support/example-project.js';
 import { buildGoStore, MISTAKES, withGo, type Edit } from '../support/go-store.js';
+import { withStrace } from '../support/strace.js';
 import { testNeeding } from '../support/with-program.js';
 
 const home = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck-bugs-')));
@@ -47,6 +49,12 @@ withGo('five independent mistakes in the Go store are five causes, and the panic
     '6E-2/unwrap-failure-halts: halt/what-does-not-open invariants',
     '6E-3/cutover-divergence: guards/order-of-the-sidecar',
   ]);
+});
+
+withStrace('missing fsyncs of the log and of the sidecar are two causes', async (t) => {
+  const adapter = join(packageRoot(), 'dist/test/support/unsynced-adapter.js');
+  const { groups } = await judge(home, ['cutover/recorded'], '--strace', '--', process.execPath, adapter);
+  t.deepEqual(groups.sort(), ['base/log-append: syncs', 'base/sidecar-durable-write: syncs']);
 });
 
 test('each departure of upstream is a cause of its own', async (t) => {

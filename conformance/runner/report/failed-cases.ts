@@ -1,6 +1,7 @@
 /** The failed cases of a run, each with what first went wrong in it. Pure. */
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { isDeath } from '../process/deaths.js';
+import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from './events.js';
 import { shapeOf, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
@@ -40,10 +41,14 @@ export function failedCases(failing: readonly TalliedCheck[], run: Run): FailedC
   }
   const cases = [...byId].flatMap(([id, failed]) => [
     ...exceptionCase(id, failed.filter(isException), run),
-    ...answerCase(id, failed.filter((one) => !isException(one)), run),
+    ...independentParts(failed.filter((one) => !isException(one))).flatMap((part) => answerCase(id, part, run)),
   ]);
   return withMissingGuards(cases, run.end.start_refusals ?? []);
 }
+
+/** The checks of `--strace` share a case, but a missing fsync of the log explains none of the sidecar. */
+const independentParts = (failed: FailedCheck[]): FailedCheck[][] =>
+  failed.every(({ each }) => SYNCED_ROLES.has(each.check.id)) ? failed.map((one) => [one]) : [failed];
 
 function exceptionCase(id: string, failed: readonly FailedCheck[], run: Run): FailedCase[] {
   const [first] = failed;

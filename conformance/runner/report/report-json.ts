@@ -147,7 +147,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
 function exceptionFields({ isExit, ...exception }: NonNullable<Cause['shown']['exception']>) {
   const [place] = exception.stack;
   if (place !== undefined) return { name: `exception at ${place}`, exception };
-  return { name: isExit ? 'exit of the adapter' : 'error in the adapter', exception };
+  return { name: isExit ? 'exit of the adapter' : 'error in the store or adapter', exception };
 }
 
 /** Some checks span the whole suite. Their failure also shows in its scenario alone. */
