@@ -258,6 +258,6 @@ withProgram('git', 'the script for CI works as the page has it, from the first d
   t.regex(better.said, /^passes now: proposal-envelope\//m);
   const last = await job('--record');
   t.is(last.code, 0, last.said);
-  t.is(readFileSync(list, 'utf8'), '');
+  t.regex(readFileSync(list, 'utf8'), /^# Recorded with cutcheck \S+\n$/);
   t.is((await job()).code, 0);
 });
