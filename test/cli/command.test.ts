@@ -232,6 +232,7 @@ test.serial('a run of the bundled reference ends with its verdict', async (t) =>
   t.is(sound.code, 0, sound.stderr);
   t.regex(sound.stdout, /^conformant: cutcheck reference \(profile repaired\), only a selection$/m);
   t.notRegex(sound.stdout, /\u001b/, 'no colour where it is piped');
-  t.is(sound.stderr, '', 'and no progress');
+  // On a busy machine, the adapter can start so slowly that the run rightly reports the wait.
+  t.is(sound.stderr.replace(/^cutcheck: waiting for the adapter .*\n/gm, ''), '', 'and no progress');
   t.regex(sound.stdout, / \(seed ab, /);
 });
