@@ -20,8 +20,16 @@ export const LIBRARY_BUGS = {
 } as const;
 
 const json = (value: unknown) => Buffer.from(JSON.stringify(value));
-const parse = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString());
 const ignore = () => {};
+
+/** The message of `JSON.parse` quotes random ciphertext, so each run could shrink to another counterexample. */
+function parse(bytes: Uint8Array) {
+  try {
+    return JSON.parse(Buffer.from(bytes).toString());
+  } catch {
+    throw new Error('it does not parse');
+  }
+}
 
 /** @param behaviours what it opts in to */
 export const onLibrary = (behaviours: readonly Behaviour[] = BEHAVIOURS, bugOf?: Behaviour): NodeAdapter => ({
