@@ -49,7 +49,7 @@ function isOfKit({ file, goFunction }: Frame, frames: readonly Frame[]): boolean
   const folder = dirname(file);
   const recovery = frames.find((frame) => frame.goFunction.includes('.panicFault('));
   if (recovery !== undefined) return folder === dirname(recovery.file);
-  if (isAbsolute(file) && existsSync(file)) {
+  if (isAbsolute(file) && existsSync(folder)) {
     return ['serve', 'past'].every((name) => existsSync(join(folder, name + extname(file))));
   }
   return KIT_FOLDER.test(basename(folder)) && !goFunction.startsWith('main.');
