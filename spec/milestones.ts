@@ -67,6 +67,7 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
         clauses: [
           '6E-2/barrier-1-block', '6E-2/barrier-2-drain', '6E-2/barrier-3-propose', '6E-2/barrier-4-wait',
           '6E-2/barrier-5-switch', '6E-2/barrier-6-open', '6E-2/admin-exempt', '6E-2/intake', '6E-2/caller-classes',
+          '6E-2/liveness',
         ],
         repairs: ['repair/append-rule', 'repair/gate'],
       },

@@ -16,6 +16,7 @@ import { isKitCheck, isKitClause } from './kit-checks.js';
 import { printable } from '../../spec/common/text.js';
 import type { LoadedScenario } from '../suite/scenarios/load.js';
 import { isCell, needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../suite/scenarios/library.js';
+import { hasRace } from '../suite/scenarios/made-names.js';
 import { comparesWrapped } from '../suite/scenarios/match.js';
 import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../suite/scenarios/milestones.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
@@ -63,6 +64,15 @@ const SUITE_LAYOUT = 'the entry layout of the suite';
 const MOST_NOTES = 20;
 
 const rank = (level: Level): number => levels.options.indexOf(level);
+
+/** Each of these capabilities comes from the instrumentation of one kit. */
+const KIT_OF_CAPABILITY: Readonly<Record<string, string>> = { preempt: 'Go kit', interleave: 'TypeScript kit' };
+
+/** An adapter lacks nothing if it has one Raft group, or has not the kit of another language. */
+function isForOthers(undeclared: string, { kit }: HelloReply): boolean {
+  const needed = KIT_OF_CAPABILITY[undeclared];
+  return undeclared === 'groups' || (needed !== undefined && needed !== kit?.name);
+}
 
 /** The ids of all checks, in their order. */
 export const checkIds = ({ checks, scenarioChecks = [], invariantChecks = [] }: Judged): string[] =>
@@ -118,8 +128,7 @@ export function planFor(
   const { scenarios = [], scenarioChecks = [] } = library;
   const invariantChecks = (library.invariantChecks ?? []).filter(({ crashes }) => !crashes || crash !== 'none');
   const rowOf = (of: 'both' | Profile, stage: Stage, missing: readonly string[] = []): Pick<PlannedCheck, 'row'> => {
-    // A store with one Raft group lacks nothing.
-    if (missing.includes('groups') || (of === 'proposal' && profile !== 'proposal')) return {};
+    if (missing.some((need) => isForOthers(need, hello)) || (of === 'proposal' && profile !== 'proposal')) return {};
     return { row: of === 'repaired' ? 'repairs' : stage };
   };
   const demanded = (of: 'both' | Profile): boolean => of === 'both' || of === profile;
@@ -173,7 +182,7 @@ export function planFor(
       required: missing.length === 0 && demanded(check.profile), run: run(check.id, missing.length === 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
       ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1], scenario?.steps) && { kit: true }),
-      ...(check.needs.includes('race') && { race: true }), since: scenario?.since,
+      ...(scenario !== undefined && hasRace(scenario) && { race: true }), since: scenario?.since,
       ...(check.profile === 'proposal' && { proposal_only: true }),
     };
   });

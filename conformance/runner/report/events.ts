@@ -27,6 +27,13 @@ export const failureKind = z.enum([
 ].join(' '));
 export type FailureKind = z.infer<typeof failureKind>;
 
+/** What can go wrong in a race. Lists of known failures have these words. */
+export const raceProblemName = z.enum([
+  'plaintext', 'early-ciphertext', 'second-cutover', 'undecryptable', 'repeated-nonce', 'lost-write', 'halt',
+  'shared-proposal-id', 'closed-gate', 'refused-write-applied', 'hang', 'leaked-count', 'gate-left-closed',
+]);
+export type RaceProblemName = z.infer<typeof raceProblemName>;
+
 export const failure = z.object({
   kind: failureKind,
   expected: z.string(),
@@ -42,6 +49,10 @@ export const failure = z.object({
   holes: z.array(z.string()).optional().describe('The findings that it exposes where the profile does not demand the check.'),
   wording: z.object({ expected: z.string(), got: z.string() }).optional()
     .describe('`expected` and `got` in words, with lookups resolved and only the difference shown.'),
+  race: z.object({
+    clause: z.string().describe('The rule that the first problem breaks. It need not be the clause of the check.'),
+    problems: z.array(raceProblemName),
+  }).optional().describe('What went wrong in a race.'),
 });
 export type Failure = z.infer<typeof failure>;
 
@@ -124,6 +135,8 @@ const knownFailure = z.object({
   gone: z.boolean().optional().describe('The suite has no such check.'),
   cases: z.array(z.object({ case: z.string(), fails: z.string() })).optional()
     .describe('Of an invariant: only these cases are known. Absent: every case.'),
+  problems: z.array(raceProblemName).optional()
+    .describe('Of a race: only these problems are known. Absent: the line is older than the names of problems.'),
 });
 export type KnownFailure = z.infer<typeof knownFailure>;
 

@@ -18,7 +18,7 @@ export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
   const unexpected = check.kind === undefined ? undefined : PROTOCOL_ERRORS[failure.kind];
   return {
     check: check.id,
-    clause: check.clause,
+    clause: failure.race?.clause ?? check.clause,
     source: sourceOf(check, failure),
     expected: wording?.expected ?? named(failure.expected),
     got: (wording?.got ?? named(failure.got)) + surplusNote(failure),
@@ -61,6 +61,7 @@ export const shapeOf = (text: string): string =>
  */
 function signatureOf(check: PlannedCheck, failure: Failure): string {
   const { step, member = '', expected, got, kind, answer } = failure;
+  if (failure.race !== undefined) return `race ${failure.race.clause} ${failure.race.problems[0] ?? ''}`;
   const subject = `${step?.op ?? check.format ?? ''} ${kind} ${shapeOf(member)}`;
   if (kind !== 'answer' || isUnexpected('refused', failure) || isUnexpected('halted', failure)) {
     return `${subject} ${shapeOf(got)}`;

@@ -268,8 +268,7 @@ export class Play {
 
   #judge(outcome: Outcome, followed: Followed, checks: readonly ScenarioCheckSpec[], remarks: StepRemarks = {}): void {
     const { step, number } = followed;
-    const { inconclusive } = remarks;
-    const explanation = remarks.explanation && printable(remarks.explanation, 800);
+    const { inconclusive, race } = remarks;
     if (checks.length === 0) return;
     this.#lastJudged = followed;
     const context: MatchContext = { expanded: this.#expanded, saved: this.#saved, reasons: this.#cluster.nodes.hello.reasons, ownWire: this.#cluster.nodes.hello.wire === 'own', names: this.#names(followed) };
@@ -293,7 +292,7 @@ export class Play {
         expected: printable(mismatch.expected), got: undeclared ? 'an answer without it' : printable(mismatch.got),
         ...(member !== undefined && { member: printable(member) }), ...(kind === 'reasons' && { other_reasons: true }), step: { number, node: step.on, op: opOf(step) },
         answer: { result: kindOf(outcome), reasons: reasonsOf(outcome).slice(0, MOST_REASONS).map((name) => printable(name)) },
-        ...(explanation && { got: explanation, wording: { expected: printable(check.says, 400), got: explanation } }),
+        ...(race && failureOfRace(race)),
       }, 'refused' in outcome);
     }
   }
@@ -313,6 +312,11 @@ export class Play {
       ...(at !== undefined && { step: { number: stopped.step, node: stopped.node ?? at.on, op: opOf(at) } }),
     };
   }
+}
+
+function failureOfRace({ expected, got, ...race }: NonNullable<StepRemarks['race']>): Partial<Failure> {
+  const wording = { expected, got: printable(got, 1200) };
+  return { race, got: wording.got, wording };
 }
 
 /** The names of what a step makes, and of its saved answer. */

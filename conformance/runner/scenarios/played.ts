@@ -34,8 +34,8 @@ export type Done = Omit<Moment, 'step' | 'node' | 'states'> & { readonly states?
 export interface StepRemarks {
   /** Why a check that would pass is not run instead. Failures stand. */
   readonly inconclusive?: string;
-  /** What went wrong, in place of the difference that a failing check would print. */
-  readonly explanation?: string;
+  /** What went wrong in a race, in place of the difference that a failing check would print. */
+  readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
 }
 
 /** The result of a step: the outcome that the checks see, and its parts. */

@@ -1,23 +1,40 @@
-/** Judges a race by its log and its answers, never by a duration. Each problem names the rules that prevent it. */
-import type { RaceReply } from '../../protocol/race-operations.js';
+/** Judges a race by its log and its answers, never by a duration. Each problem names the rule that it breaks. */
+import type { ClauseId } from '../../../spec/clauses.js';
+import { PHASES, type Phase } from '../../protocol/leader-operations.js';
+import type { RaceReply, StalledCall } from '../../protocol/race-operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
+import type { RaceProblemName } from '../report/events.js';
 
-export interface RaceRecord extends Pick<RaceReply, 'acknowledged' | 'halted' | 'succeeded'> {
+export interface RaceRecord extends Pick<RaceReply, 'acknowledged' | 'halted' | 'succeeded' | 'stalled' | 'phases'> {
   /** The whole log of the leader. */
   readonly log: readonly Standing[];
   /** The part of it that the race has appended. */
   readonly appended: readonly Standing[];
   /** By payload, the text of each write. */
   readonly texts: ReadonlyMap<string, string>;
-  /** The payloads that were proposed once the cutover had succeeded. */
+  /** The payloads that were proposed on the idle leader, after all other calls. */
   readonly after: readonly string[];
+  /** The payloads whose callers were told that they will never be applied. */
+  readonly refused?: readonly string[] | undefined;
   readonly isGateClosed: boolean;
+  /** The number of writes that the store counts at the end, if it says so. */
+  readonly inFlight?: number | undefined;
 }
 
-/** The first problem of each kind, with the cause before its effects. */
-export function problemsOf(race: RaceRecord): string[] {
-  return [wrongForm, repeatedNonce, lostWrite, halt, closedGate, sharedProposalId]
-    .flatMap((find) => find(race).slice(0, 1));
+export interface RaceProblem {
+  /** A list of known failures has this word. */
+  readonly name: RaceProblemName;
+  readonly clause: ClauseId;
+  readonly expected: string;
+  readonly found: string;
+  readonly advice: string;
+}
+
+/** The first problem of each name, with the cause before its effects. */
+export function problemsOf(race: RaceRecord): RaceProblem[] {
+  const finders = [wrongForms, repeatedNonce, lostWrites, refusedWrites, halt, sharedProposalId, liveness];
+  const problems = finders.flatMap((find) => find(race));
+  return problems.filter((problem) => problem === problems.find(({ name }) => name === problem.name));
 }
 
 /** Why a race without a problem is still no pass. */
@@ -30,77 +47,220 @@ export function whyInconclusive(race: RaceRecord): string | null {
   return 'its situation did not arise: an applied write was not acknowledged during the race. The log is correct';
 }
 
-function unacknowledgedWrites({ appended, acknowledged, halted, texts }: RaceRecord): Standing[] {
-  if (halted !== undefined) return [];
-  return appended.filter(({ plain }) => plain !== null && texts.has(plain) && !acknowledged.includes(plain));
-}
+// ── The log ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** In hex: the eight bytes after the version byte (spec/base/proposal-envelope.md). */
-const proposalIdOf = ({ data }: Standing): string => data.slice(2, 18);
-
-/** The log explains a missing answer. A store that gives all entries one id finds its callers in another way. */
-function sharedProposalId(race: RaceRecord): string[] {
-  if (new Set(race.appended.map(proposalIdOf)).size === 1) return [];
-  return unacknowledgedWrites(race).flatMap((entry) => race.appended
-    .filter((other) => other !== entry && proposalIdOf(other) === proposalIdOf(entry))
-    .map((other) => `entry ${entry.index} was applied but not acknowledged, and entry ${other.index} has the same `
-      + 'proposal id. Read and raise that counter in one step (6E-2/proposal-resolved-once)'));
-}
-
-function wrongForm({ log, appended, texts }: RaceRecord): string[] {
-  const cutover = cutoverIn(log);
-  return appended.flatMap(({ index, form, plain }) => {
-    const text = texts.get(plain ?? '');
-    const entry = text === undefined ? `entry ${index}` : `entry ${index} ("${text}")`;
-    if (cutover === null || index <= cutover) {
-      if (form !== 'sealed') return [];
-      return `${entry} is encrypted, but no cutover entry comes before it. `
-        + 'Turn the wrap switch on only once that entry is applied (6E-2/barrier-4-wait, 6E-2/wrap-switch)';
+function wrongForms(race: RaceRecord): RaceProblem[] {
+  const cutoverIndex = cutoverIn(race.log);
+  const cutover = race.log.find(({ index }) => index === cutoverIndex);
+  return race.appended.filter(({ data }) => data !== '').flatMap((entry): RaceProblem[] => {
+    const text = race.texts.get(entry.plain ?? '');
+    const named = text === undefined ? `entry ${entry.index}` : `entry ${entry.index} ("${text}")`;
+    const halts = race.halted?.index === `${entry.index}` ? ', and the replica halts at it' : '';
+    if (cutover === undefined || entry.index <= cutover.index) {
+      return entry.form !== 'sealed' ? [] : [{
+        name: 'early-ciphertext', clause: '6E-2/wrap-switch', expected: 'plaintext up to the cutover entry',
+        found: `${named} is encrypted, but no cutover entry comes before it`,
+        advice: 'Turn the wrap switch on only once that entry is applied',
+      }];
     }
-    if (form === 'sealed') return [];
-    const place = `after the cutover entry at ${cutover}`;
-    if (form === 'cutover') {
-      return `${entry} is a second cutover entry, ${place}. `
-        + 'Test and close the gate in one step (repair/gate, repair/one-cutover-entry)';
+    if (entry.form === 'sealed') return [];
+    const expected = 'ciphertext after the cutover entry';
+    const place = `after the cutover entry at ${cutover.index}${halts}`;
+    if (entry.form === 'cutover') {
+      return [{
+        name: 'second-cutover', clause: 'repair/one-cutover-entry', expected: 'one cutover entry',
+        found: `${named} is a second cutover entry, ${place}`,
+        advice: 'Test for a recorded or unapplied cutover entry, test the gate, and close it, all in one step',
+      }];
     }
-    if (text === undefined) {
-      return `${entry}, ${place}, does not decrypt. Concurrent writes must share no buffer (6E-2/wrap-switch)`;
+    if (text === undefined && !entry.encryptionEntry) {
+      return [{
+        name: 'undecryptable', clause: '6E-2/wrap-switch', expected, found: `${named}, ${place}, does not decrypt`,
+        advice: race.appended.some((one) => one.encryptionEntry && one.form !== 'cutover')
+          ? 'Read the key and its id in one step' : 'Concurrent writes must share no buffer',
+      }];
     }
-    return `${entry} is plaintext, ${place}. Test the gate, count the write and choose its form in one step `
-      + '(6E-2/intake), wait for every counted write (6E-2/barrier-2-drain), '
-      + 'and turn the wrap switch on before the gate opens (6E-2/barrier-5-switch)';
+    const found = `${named} is plaintext, ${place}`;
+    return [{ name: 'plaintext', expected, found, ...causeOfPlaintext(race, entry, cutover) }];
   });
 }
 
-function repeatedNonce({ log }: RaceRecord): string[] {
+/** The phases of the barrier in which a write started and reached Raft show which step has let it through. */
+function causeOfPlaintext(race: RaceRecord, entry: Standing, cutover: Standing): Pick<RaceProblem, 'clause' | 'advice'> {
+  const phases = race.phases?.find(({ data }) => data === entry.plain);
+  const startedBefore = (phase: Phase): boolean => PHASES.indexOf(phases?.started ?? 'idle') < PHASES.indexOf(phase);
+  const proposedBefore = (phase: Phase): boolean => PHASES.indexOf(phases?.proposed ?? 'idle') < PHASES.indexOf(phase);
+  if (entry.term !== cutover.term && !proposedBefore('applied')) {
+    return { clause: 'repair/switch-by-apply', advice: 'Turn the wrap switch on when the cutover entry is applied' };
+  }
+  if (entry.term !== cutover.term || entry.encryptionEntry) {
+    const advice = 'At the append, refuse plaintext if the log has a cutover entry, whoever has proposed that';
+    return { clause: 'repair/append-rule', advice };
+  }
+  if (phases === undefined) {
+    const advice = 'Test the gate, count the write and choose its form in one step, wait for every counted write, '
+      + 'and turn the wrap switch on before the gate opens';
+    return { clause: '6E-2/intake', advice };
+  }
+  if (proposedBefore('drained')) {
+    const advice = 'The write was waiting in Raft when the drain ended. Wait for every accepted write';
+    return { clause: '6E-2/barrier-2-drain', advice };
+  }
+  if (startedBefore('gated')) {
+    const advice = 'The write started before the gate closed, and the drain missed it. '
+      + 'Test the gate, count the write and choose its form in one step';
+    return { clause: '6E-2/intake', advice };
+  }
+  if (proposedBefore('applied')) {
+    const advice = 'The write passed the gate during the barrier. '
+      + 'Close the gate before the drain, and let no call but this one open it';
+    return { clause: '6E-2/barrier-1-block', advice };
+  }
+  const advice = 'The write passed the gate as the barrier ended. '
+    + 'Turn the wrap switch on before the gate opens, and read it only after the gate';
+  return { clause: '6E-2/barrier-5-switch', advice };
+}
+
+function repeatedNonce({ log }: RaceRecord): RaceProblem[] {
   const firstUses = new Map<string, bigint>();
   for (const { index, seal } of log) {
     if (seal === null) continue;
     const use = `the nonce ${seal.nonce} under key ${seal.key}`;
     const first = firstUses.get(use);
     if (first !== undefined) {
-      return [`entries ${first} and ${index} both use ${use}. `
-        + 'Read and raise the counter in one step (base/nonce-counter)'];
+      return [{
+        name: 'repeated-nonce', clause: 'base/nonce-counter', expected: 'a new nonce for each entry',
+        found: `entries ${first} and ${index} both use ${use}`, advice: 'Read and raise the counter in one step',
+      }];
     }
     firstUses.set(use, index);
   }
   return [];
 }
 
-function lostWrite({ appended, acknowledged, halted, texts }: RaceRecord): string[] {
-  const applied = appended.filter(({ index }) => halted === undefined || index < BigInt(halted.index));
-  return acknowledged.filter((payload) => !applied.some(({ plain }) => plain === payload))
-    .map((payload) => `"${texts.get(payload) ?? 'a write'}" was acknowledged, but no applied entry holds it. `
-      + 'Answer a caller only from its own entry (6E-2/proposal-resolved-once)');
+/** A halt at an entry of the wrong form is correct, and part of that problem. */
+function halt(race: RaceRecord): RaceProblem[] {
+  if (race.halted === undefined || wrongForms(race).length > 0) return [];
+  const { index, reasons } = race.halted;
+  return [{
+    name: 'halt', clause: '6E-2/dispatch-is-strict', expected: 'a replica that applies every correct entry',
+    found: `the replica halted at entry ${index} (${reasons.join(' + ')})`,
+    advice: 'Finish recording the cutover index and the keys before the next entry is applied',
+  }];
 }
 
-function halt({ halted }: RaceRecord): string[] {
-  return halted === undefined ? [] : [`the replica halted at entry ${halted.index} (${halted.reasons.join(' + ')})`];
+// ── The answers ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+const appliedEntries = ({ appended, halted }: RaceRecord): Standing[] =>
+  appended.filter(({ index }) => halted === undefined || index < BigInt(halted.index));
+
+const textOf = ({ texts }: RaceRecord, payload = ''): string => {
+  const text = texts.get(payload);
+  return text === undefined ? 'a write' : `"${text}"`;
+};
+
+function unacknowledgedWrites({ appended, acknowledged, halted, texts }: RaceRecord): Standing[] {
+  if (halted !== undefined) return [];
+  return appended.filter(({ plain }) => plain !== null && texts.has(plain) && !acknowledged.includes(plain));
 }
 
-function closedGate({ succeeded, halted, isGateClosed, appended, after }: RaceRecord): string[] {
-  if (!succeeded || halted !== undefined) return [];
-  if (isGateClosed) return ['the cutover succeeded, but the gate is still closed (6E-2/barrier-6-open)'];
-  if (appended.some(({ plain }) => after.includes(plain ?? ''))) return [];
-  return ['the cutover succeeded, but no later write reached the log (6E-2/barrier-6-open)'];
+function lostWrites(race: RaceRecord): RaceProblem[] {
+  const applied = appliedEntries(race);
+  return race.acknowledged.filter((payload) => !applied.some(({ plain }) => plain === payload)).map((payload) => ({
+    name: 'lost-write', clause: '6E-2/proposal-resolved-once', expected: 'an applied entry for each acknowledged write',
+    found: `${textOf(race, payload)} was acknowledged, but no applied entry holds it`,
+    advice: 'Answer a caller only from its own entry',
+  }));
+}
+
+function refusedWrites(race: RaceRecord): RaceProblem[] {
+  return appliedEntries(race).filter(({ plain }) => race.refused?.includes(plain ?? '')).map(({ index, plain }) => ({
+    name: 'refused-write-applied', clause: '6E-2/proposal-resolved-once', expected: 'no entry for a refused write',
+    found: `${textOf(race, plain ?? '')} was refused, but entry ${index} holds it`,
+    advice: 'Once the entry may be in the log, answer that the outcome is unknown',
+  }));
+}
+
+/** In hex: the eight bytes after the version byte (spec/base/proposal-envelope.md). */
+const proposalIdOf = ({ data }: Standing): string => data.slice(2, 18);
+
+/** The log explains a missing answer. A store that gives all entries one id finds its callers in another way. */
+function sharedProposalId(race: RaceRecord): RaceProblem[] {
+  const proposals = race.appended.filter(({ data }) => data !== '');
+  if (new Set(proposals.map(proposalIdOf)).size === 1) return [];
+  return unacknowledgedWrites(race).flatMap((entry) => proposals
+    .filter((other) => other !== entry && other.term === entry.term && proposalIdOf(other) === proposalIdOf(entry))
+    .map((other): RaceProblem => ({
+      name: 'shared-proposal-id', clause: '6E-2/proposal-resolved-once', expected: 'an answer for each applied write',
+      found: `entry ${entry.index} was applied but not acknowledged, and entry ${other.index} has the same proposal id`,
+      advice: 'Read and raise that counter in one step',
+    })));
+}
+
+// ── Liveness ────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Only the first obstacle counts: a write that stays counted stops the drain, and a closed gate stops writes. */
+function liveness(race: RaceRecord): RaceProblem[] {
+  if (race.halted !== undefined || sharedProposalId(race).length > 0) return [];
+  const stalled = race.stalled ?? [];
+  const isAppended = ({ data }: StalledCall): boolean => race.appended.some(({ plain }) => plain === data);
+  const hangs = (calls: readonly StalledCall[]): RaceProblem[] =>
+    calls.map((call) => hang(race, call, isAppended(call)));
+  return [
+    ...hangs(stalled.filter(isAppended)),
+    ...leakedCount(race),
+    ...hangs(stalled.filter(({ call }) => call === 'cutover')),
+    ...closedGate(race),
+    ...hangs(stalled),
+    ...refusedLastWrite(race),
+  ].slice(0, 1);
+}
+
+function hang(race: RaceRecord, { call, data, end }: StalledCall, isApplied: boolean): RaceProblem {
+  const caller = { write: `the caller of ${textOf(race, data)}`, cutover: 'a cutover call', admin: 'an admin call' };
+  const outcome = end === 'never' ? 'never returns' : 'returns only when it expires';
+  const hasCutoverEntry = race.appended.some(({ form }) => form === 'cutover');
+  let advice = 'Wake every caller that waits at the gate when it opens';
+  if (isApplied || (call === 'cutover' && hasCutoverEntry && !race.succeeded)) {
+    advice = 'Register the waiter before the entry is proposed: Raft may apply it at once';
+  } else if (call === 'cutover' && !hasCutoverEntry) {
+    advice = 'Test the count and begin to wait in one step, and wake the drain whenever a write ends';
+  }
+  return {
+    name: 'hang', clause: '6E-2/liveness', expected: 'an answer for each call', advice,
+    found: `${caller[call]} ${outcome}, although every entry is applied and no work is pending`,
+  };
+}
+
+/** An adapter that does not report stalled calls has not waited for the count either. */
+function leakedCount({ stalled, inFlight = 0 }: RaceRecord): RaceProblem[] {
+  if (stalled === undefined || inFlight === 0 || stalled.some(({ call }) => call !== 'cutover')) return [];
+  const drain = stalled.length === 0 ? 'no drain can end' : 'the cutover call never ends its drain';
+  return [{
+    name: 'leaked-count', clause: '6E-2/liveness', expected: 'no write in flight on an idle leader',
+    found: `every write has returned, but the store still counts ${inFlight} in flight, so ${drain}`,
+    advice: 'Uncount a write on every path, also when it is refused or cancelled',
+  }];
+}
+
+function closedGate({ succeeded, isGateClosed, stalled }: RaceRecord): RaceProblem[] {
+  if (!isGateClosed || (!succeeded && stalled === undefined)) return [];
+  const expected = 'an open gate once all calls have returned';
+  if (succeeded) {
+    const found = 'the cutover succeeded, but the gate is still closed';
+    return [{ name: 'closed-gate', clause: '6E-2/barrier-6-open', expected, found, advice: 'Open it in step 6' }];
+  }
+  return [{
+    name: 'gate-left-closed', clause: 'repair/gate', expected,
+    found: 'the cutover call has failed, and has left the gate closed',
+    advice: 'Release the block of a call however it ends',
+  }];
+}
+
+function refusedLastWrite({ appended, after, succeeded }: RaceRecord): RaceProblem[] {
+  if (!succeeded || after.length === 0 || appended.some(({ plain }) => after.includes(plain ?? ''))) return [];
+  return [{
+    name: 'closed-gate', clause: '6E-2/barrier-6-open', expected: 'an idle leader that accepts writes',
+    found: 'the cutover succeeded, but no later write reached the log', advice: 'Open the gate in step 6',
+  }];
 }

@@ -26,7 +26,7 @@ const PARTS: readonly Part[] = [
   },
   {
     id: 'steps', title: 'Six steps on the leader', says: 'How the leader keeps plaintext below the cutover index.',
-    pages: spec('6E-2/intake', '6E-2/quiescence-barrier', '6E-1/enable-raft-envelope'),
+    pages: spec('6E-2/intake', '6E-2/quiescence-barrier', '6E-2/liveness', '6E-1/enable-raft-envelope'),
   },
   {
     id: 'repair', title: 'When leaders change', says: 'Where the six steps fail, and the rules that hold without them.',

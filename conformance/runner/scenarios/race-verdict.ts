@@ -1,0 +1,39 @@
+/** Turns the problems of a race into the outcome of its step, and the words of its failure. Pure. */
+import type { Profile } from '../../protocol/messages.js';
+import type { Outcome } from '../../suite/scenarios/match.js';
+import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
+import type { StepRemarks } from './played.js';
+import type { RaceProblem } from './race-problems.js';
+
+/** A problem of a forced schedule has the sentences that describe that schedule. */
+export type ScheduledProblem = RaceProblem & { readonly schedule?: string };
+
+/**
+ * The problems that count against the checks of a step. A check that `proposal` requires ignores a gate that a failed
+ * call has left closed, since only a repair forbids that.
+ */
+export function countingProblems<Problem extends RaceProblem>(
+  problems: readonly Problem[], profile: Profile, checks: readonly ScenarioCheckSpec[] = [],
+): Problem[] {
+  const isOfRepair = profile === 'repaired' || checks.every(({ clause }) => clause.startsWith('repair/'));
+  return problems.filter(({ name }) => isOfRepair || name !== 'gate-left-closed');
+}
+
+const sentenceOf = ({ schedule, found, advice, clause }: ScheduledProblem): string =>
+  `${schedule === undefined ? '' : `${schedule} Then `}${found}. ${advice} (${clause})`;
+
+/**
+ * The first problem gives the failure its heading.
+ *
+ * @param inconclusive why a race without a problem is still no pass
+ */
+export function raceVerdict(
+  problems: readonly ScheduledProblem[], inconclusive: string | null,
+): StepRemarks & { readonly outcome: Outcome } {
+  const sentences = problems.map(sentenceOf);
+  const outcome = { ok: { problems: sentences } };
+  const [first] = problems;
+  if (first === undefined) return { outcome, ...inconclusive !== null && { inconclusive } };
+  const names = [...new Set(problems.map(({ name }) => name))];
+  return { outcome, race: { clause: first.clause, problems: names, expected: first.expected, got: sentences.join('; ') } };
+}
