@@ -15,7 +15,7 @@ import { InputError } from '../../../spec/common/errors.js';
 import { didYouMean } from '../../shared/nearest.js';
 import { readText } from '../../shared/read-text.js';
 import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './baseline.js';
-import { ADAPTER_CHECKS, failureKind, type KnownFailure } from './events.js';
+import { ADAPTER_CHECKS, failureKind, raceProblemName, type KnownFailure, type RaceProblemName } from './events.js';
 import { SYNCED_ROLES } from '../process/sync-checks.js';
 import { printable } from '../../../spec/common/text.js';
 
@@ -28,7 +28,20 @@ interface Line {
   readonly text: string;
   readonly known: KnownFailure | null;
   readonly ofCase?: { readonly check: string; readonly case: string; readonly fails: string };
+  readonly ofProblem?: { readonly check: string; readonly problem: RaceProblemName };
   readonly remark: string;
+}
+
+const PROBLEM = /^\s*#problem\s+([^\s#]+\/\S+)\s*([^#]*)/i;
+
+/** Reads `#problem CHECK NAME`, which narrows the line of a race. Null for any other line. @throws InputError */
+function problemLine(text: string, where: string): Line | null {
+  const [, check, name = ''] = PROBLEM.exec(text.toLowerCase()) ?? [];
+  if (check === undefined) return null;
+  const { data: problem } = raceProblemName.safeParse(name.trim());
+  if (problem !== undefined) return { text, known: null, ofProblem: { check, problem }, remark: '' };
+  throw new InputError(`${where}: expected one of ${raceProblemName.options.join(', ')} after the check, `
+    + `got "${printable(name.trim(), 60)}"${didYouMean(name.trim().slice(0, 60), raceProblemName.options)}`);
 }
 
 export interface BaselineFile { readonly path: string; readonly lines: readonly Line[]; readonly end: string }
@@ -38,6 +51,9 @@ export function parseBaseline(path: string, text: string, checks: readonly strin
   const ids = new Set([...checks, ...SYNCED_ROLES.keys(), ...ADAPTER_CHECKS.map(({ id }) => id)]);
   const at = new Map<string, { readonly fails: string; readonly number: number }>();
   const lines = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/).map((line, index): Line => {
+    const where = `${path}, line ${index + 1}`;
+    const ofRace = problemLine(line, where);
+    if (ofRace !== null) return ofRace;
     const [first, second = ''] = line.trim().toLowerCase().split(/\s+/);
     const isCase = first === CASE && isByCase(second);
     const body = isCase ? line.trimStart().slice(CASE.length) : line;
@@ -46,7 +62,6 @@ export function parseBaseline(path: string, text: string, checks: readonly strin
     const remark = hash < 0 ? '' : body.slice(entry.length);
     const [check = '', ...words] = entry.trim().toLowerCase().split(/\s+/);
     if (check === '') return { text: line, known: null, remark };
-    const where = `${path}, line ${index + 1}`;
     const id = isCase ? words.shift() : '';
     if (id === undefined) throw new InputError(`${where}: expected a case after "${CASE} ${printable(check, 60)}", got nothing`);
     const wrong = words.find((word) => !KINDS.includes(word) && !isReason(word));
@@ -67,12 +82,13 @@ export function readBaseline(path: string, there: boolean, checks: readonly stri
   return there ? parseBaseline(path, readText(path), checks) : { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n' };
 }
 
-/** The lines of cases count only together with the line of their check. */
+/** The lines of cases and problems count only together with the line of their check. */
 export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMap(({ known }) => {
   if (known === null) return [];
   const cases = lines.flatMap(({ ofCase }) =>
     ofCase?.check === known.check ? [{ case: ofCase.case, fails: ofCase.fails }] : []);
-  return [cases.length === 0 ? known : { ...known, cases }];
+  const problems = lines.flatMap(({ ofProblem }) => ofProblem?.check === known.check ? [ofProblem.problem] : []);
+  return [{ ...known, ...cases.length > 0 && { cases }, ...problems.length > 0 && { problems } }];
 });
 
 const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
@@ -126,6 +142,32 @@ export function withNotRun(file: BaselineFile, checks: readonly string[]): Basel
   const marks = checks.filter((check) => listed?.includes(check) !== true).map((check) => `#not-run ${check}`);
   if (listed === undefined && marks.length === 0) marks.push('#not-run');
   return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
+}
+
+const PREEMPTIONS = /^\s*#preemptions\s*(?:#.*)?$/i;
+
+export const hasPreemptions = ({ lines }: BaselineFile): boolean => lines.some(({ text }) => PREEMPTIONS.test(text));
+
+/** The list with or without the mark that its adapter was built with preemptions. */
+export function withPreemptions(file: BaselineFile, isMarked: boolean): BaselineFile {
+  if (hasPreemptions(file) === isMarked) return file;
+  if (isMarked) return { ...file, lines: [...file.lines, { text: '#preemptions', known: null, remark: '' }] };
+  return { ...file, lines: file.lines.filter(({ text }) => !PREEMPTIONS.test(text)) };
+}
+
+/** The list with these problems of a race, below its line. A race without a line gets one. */
+export function withProblems(file: BaselineFile, check: string, problems: readonly RaceProblemName[]): BaselineFile {
+  const isListed = file.lines.some(({ known }) => known?.check === check);
+  // Problems whose race the user has deleted must not come back with it.
+  const lines = isListed ? file.lines : [
+    ...file.lines.filter(({ ofProblem }) => ofProblem?.check !== check),
+    { text: `${check} answer`, known: { check, fails: 'answer', remark: '' }, remark: '' },
+  ];
+  const added = problems
+    .filter((problem) => !lines.some(({ ofProblem }) => ofProblem?.check === check && ofProblem.problem === problem))
+    .map((problem) => ({ text: `#problem ${check} ${problem}`, known: null, ofProblem: { check, problem }, remark: '' }));
+  const last = lines.findLastIndex(({ known, ofProblem }) => (known ?? ofProblem)?.check === check);
+  return { ...file, lines: lines.toSpliced(last + 1, 0, ...added) };
 }
 
 /** The failures of a run, as its report has them. */

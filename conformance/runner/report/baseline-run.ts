@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import type { Compared, KnownList } from './baseline.js';
 import {
-  knownIn, notRunIn, repairsIn, stamped, versionOf, withNotRun, withRepairs, writeBaseline, type BaselineFile,
+  hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withNotRun, withPreemptions, withProblems,
+  withRepairs, writeBaseline, type BaselineFile,
 } from './baseline-file.js';
 import type { PlannedCheck } from './events.js';
 import type { Report } from './schema.js';
@@ -12,7 +13,8 @@ import type { Report } from './schema.js';
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
   const list = { file: file.path, known: knownIn(file) };
   if (records) return { ...list, records, repairs: 'all', version: packageVersion() };
-  return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file) };
+  const preemptions = hasPreemptions(file) && { preemptions: true as const };
+  return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file), ...preemptions };
 }
 
 interface Coverage {
@@ -37,6 +39,12 @@ export function recordRun(file: BaselineFile, report: Report & { baseline: Compa
     const notRun = (report.not_run ?? []).map(({ check }) => check);
     const races = new Set(sent.filter(({ race }) => race === true).map(({ id }) => id));
     list = withNotRun(list, [...unselected, ...notRun.filter((check) => !races.has(check))]);
+  }
+  const hasPreempted = sent.some(({ scenario }) => scenario?.startsWith('preempt/') === true);
+  list = withPreemptions(list, hasPreempted || (isSelection && hasPreemptions(file)));
+  // Naming its problems narrows an older line. So each race that has failed gets its own, even if that line covered it.
+  for (const { check, problems } of report.failures) {
+    if (problems !== undefined) list = withProblems(list, check, problems);
   }
   // Nor does it bring the list of a whole run up to date: the newer scenarios outside it are still unknown to the list.
   const staysOlder = isSelection && notRunBefore !== undefined;

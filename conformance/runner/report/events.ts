@@ -154,6 +154,7 @@ export const events = z.discriminatedUnion('type', [
       records: z.literal(true).optional().describe('This run writes the list.'),
       repairs: z.union([z.literal('all'), z.array(z.string())]).optional()
         .describe('The checks of repairs that the list covers under the profile proposal. Absent: none.'),
+      preemptions: z.literal(true).optional().describe('The adapter had the capability `preempt` at the recording.'),
       not_run: z.array(z.string()).optional()
         .describe('The checks whose situation did not arise when the list was recorded. Absent: it does not say.'),
     }).optional().describe('The list of known failures that the run is compared with.'),

@@ -20,7 +20,8 @@ export function junitOf(tallied: Tally): string {
       if (shelfOf(each.check) !== shelf) continue;
       const testCase = suite.testCase().className(shelf).name(each.check.id).time(secondsOf(each));
       const required = isGuarded(each.check, run.baseline) && each.verdict !== 'not-run';
-      if (lapsed.includes(each)) testCase.failure(`no longer run: ${each.why ?? ''}`, each.verdict);
+      const lost = lapsed.find(({ check }) => check === each.check);
+      if (lost !== undefined) testCase.failure(`no longer run: ${lost.why ?? ''}`, each.verdict);
       else if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
       else if (each.verdict !== 'passed') {

@@ -86,6 +86,7 @@ export function reportOf(tallied: Tally): Report {
     failures: checks.flatMap(({ check, cases }) => cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{
       check: check.id, clause: check.clause, case: id, kind: failure.kind, required: check.required,
       expected: named(failure.member, failure.expected), got: named(failure.member, failure.got) + surplusNote(failure),
+      ...(failure.race !== undefined && { problems: failure.race.problems }),
       ...(failure.order_dependent === true && { order_dependent: true }),
       ...(failure.step !== undefined && { step: failure.step }),
       again: again(run, check.id, id), ...replayed(run, check, id, kept.get(id)),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { cellCounts, exception, excused, failureKind, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
+import { cellCounts, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
 
 export { events } from './events.js';
 
@@ -20,6 +20,7 @@ export const reportFailure = z.object({
   required: z.boolean().describe('False: the profile does not demand it, so that it does not change the verdict.'),
   expected: z.string(),
   got: z.string(),
+  problems: z.array(raceProblemName).optional().describe('What went wrong in a race.'),
   order_dependent: z.boolean().optional().describe('The case passes in a fresh process. It has failed all the same.'),
   step: z.object({ number: z.int().min(1), node: z.string(), op: z.string() }).optional().describe('The step of the scenario at which it showed.'),
   again: z.string().describe('The command that runs the check again, for a POSIX shell.'),
@@ -119,6 +120,7 @@ export const report = z.object({
       is: z.enum(['new', 'changed', 'passes', 'gone']).describe('`new`: it fails, and is not in the list. `changed`: it fails with other kinds or reasons. `passes`: it is in the list. `gone`: the suite has no such check.'),
       known: z.string().optional().describe('How it fails by the list.'), now: z.string().optional().describe('How it fails now.'),
       cases: z.array(z.string()).optional().describe('Of an invariant that is listed by its cases: those that differ.'),
+      problems: z.array(raceProblemName).optional().describe('Of a race: those that the list does not cover.'),
       message: z.string().optional().describe('Under the profile `safety`: the one message of the check that differs.'),
       since: z.string().optional()
         .describe('Of a new failure whose case is newer than the list: the version that added the case.'),
