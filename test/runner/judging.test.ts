@@ -11,7 +11,7 @@ import { printable } from '../../spec/common/text.js';
 import { structureOf } from '../../conformance/shared/json-structure.js';
 import { LineSplitter, readLine } from '../../conformance/runner/process/lines.js';
 import { selectIds } from '../../conformance/runner/patterns.js';
-import { Along } from '../../conformance/runner/invariants/places.js';
+import { LogFold } from '../../conformance/suite/scenarios/log-fold.js';
 import type { Standing } from '../../conformance/suite/scenarios/standing.js';
 import { loadLibrary } from '../../conformance/suite/vectors/library.js';
 import { planFor, requiredClauses } from '../../conformance/runner/plan.js';
@@ -198,7 +198,7 @@ test('a choice is judged by the declared alternative, and needs one', (t) => {
 
 test('of a log that has grown only the new entries are read, and what it comes to is what the whole log comes to', (t) => {
   let read = 0;
-  const along = new Along<string>((before = '', { entry }) => {
+  const along = new LogFold<Standing, string>((before = '', { entry }) => {
     read += 1;
     return `${before}${entry}`;
   });

@@ -3,45 +3,12 @@
  */
 import { createHash } from 'node:crypto';
 import { keyChange } from '../../suite/oracle/read.js';
+import { LogFold } from '../../suite/scenarios/log-fold.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-
-/**
- * What logs come to, entry by entry. A log is looked at after each step, and most often it has grown by an entry: only what is new is read, so that a scenario of
- * thousands of steps takes as long for each of them.
- */
-export class Along<State> {
-  /** The last log that began with an entry. */
-  readonly #known = new WeakMap<Standing, { readonly log: readonly Standing[]; readonly states: State[] }>();
-  readonly #next: (state: State | undefined, entry: Standing) => State;
-
-  /** @param next returns the state after an entry, from the state after the entry before it */
-  constructor(next: (state: State | undefined, entry: Standing) => State) {
-    this.#next = next;
-  }
-
-  /** After each entry of a log. */
-  states(log: readonly Standing[]): readonly State[] {
-    const [first] = log;
-    if (first === undefined) return [];
-    const { log: earlier, states } = this.#known.get(first) ?? { log: [], states: [] };
-    let same = 0;
-    while (same < log.length && log[same] === earlier[same]) same += 1;
-    states.length = same;
-    for (let at = same; at < log.length; at += 1) states.push(this.#next(states[at - 1], log[at] ?? first));
-    this.#known.set(first, { log, states });
-    return states;
-  }
-
-  /** After the entry at an index of a log that begins at index 1; after the last one where it ends earlier. */
-  at(log: readonly Standing[], index: bigint): State | undefined {
-    const states = this.states(log);
-    return index === 0n ? undefined : states[Number(index) - 1] ?? states.at(-1);
-  }
-}
 
 /** The words of logs, entry by entry. */
 export class Places {
-  readonly #words = new Along<string>((before = '', { entry, index }) => createHash('sha256').update(`${before} ${index} ${entry}`).digest('hex'));
+  readonly #words = new LogFold<Standing, string>((before = '', { entry, index }) => createHash('sha256').update(`${before} ${index} ${entry}`).digest('hex'));
 
   /** A log, which begins at index 1, up to an index, in a word: equal for two nodes with the same entries there. */
   place(log: readonly Standing[], to: bigint): string {

@@ -4,6 +4,7 @@ import { keyChange, readData, type Form, type Seal } from '../oracle/read.js';
 import type { LogEntryMessage } from '../../protocol/operations.js';
 import type { ExpandedEntry, ExpandedScenario } from './expand.js';
 import type { Placed } from './follow.js';
+import { LogFold } from './log-fold.js';
 import type { ScenarioEntry } from './payloads.js';
 
 export type { Form, Seal } from '../oracle/read.js';
@@ -61,18 +62,19 @@ export const messageOf = ({ index, term, type, data }: Standing): LogEntryMessag
 /** What the suite reads in an entry that a node made, beside what the node says of it. */
 export const readings = ({ form, seal }: Standing): { readonly form: Form } & Partial<Seal> => ({ form, ...seal });
 
+/** What a prefix of a log has established: the active raft key, and the index of the cutover. */
+interface Established { readonly bootstrapped: boolean; readonly active: number | null; readonly cutover: bigint | null }
+
+const NOTHING: Established = { bootstrapped: false, active: null, cutover: null };
+
+const established = new LogFold<Standing, Established>((before = NOTHING, { form, plain, index }) => {
+  if (before.cutover !== null || plain === null || (form !== 'plain' && form !== 'cutover')) return before;
+  const change = keyChange(bytesOf(plain));
+  if (change?.does === 'bootstrap' && !before.bootstrapped) return { ...before, bootstrapped: true, active: change.raft };
+  if (change?.does === 'rotation' && change.purpose === 2) return { ...before, active: change.key };
+  if (change?.does === 'cutover' && change.sound && change.key === before.active) return { ...before, cutover: index };
+  return before;
+});
+
 /** Index of the first cutover entry of a log whose key is the active raft key by then; null when there is none. What is sealed below it reaches no applier. */
-export function cutoverIn(log: readonly Standing[]): bigint | null {
-  let active: number | null = null;
-  let bootstrapped = false;
-  for (const { form, plain, index } of log) {
-    const change = (form === 'plain' || form === 'cutover') && plain !== null ? keyChange(bytesOf(plain)) : null;
-    if (change === null) continue;
-    if (change.does === 'bootstrap' && !bootstrapped) {
-      active = change.raft;
-      bootstrapped = true;
-    } else if (change.does === 'rotation' && change.purpose === 2) active = change.key;
-    else if (change.does === 'cutover' && change.sound && change.key === active) return index;
-  }
-  return null;
-}
+export const cutoverIn = (log: readonly Standing[]): bigint | null => established.states(log).at(-1)?.cutover ?? null;
