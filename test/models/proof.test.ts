@@ -213,10 +213,12 @@ withTlc('TLC and Z3 agree: Next preserves Inv, and each dropped rule breaks it',
   });
 });
 
-withTlc('the proof fails when > becomes >=', async (t, folder) => {
+withTlc('the proof fails when > becomes >=, and waits for no timer after its result', async (t, folder) => {
   write(folder, { 'DispatchSafety.tla': source.replace('i > recorded[n]', 'i >= recorded[n]') });
   const main = fileURLToPath(new URL('../tools/prove/main.js', import.meta.url));
-  const args = [main, join(folder, 'DispatchSafety.tla')];
+  // A process that waits for Z3's timers to end emits this event.
+  const watch = "process.on('beforeExit', () => console.log('it has waited'));";
+  const args = ['--import', `data:text/javascript,${encodeURIComponent(watch)}`, main, join(folder, 'DispatchSafety.tla')];
   const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   t.is(status, 1);
   t.regex(stdout, /^FAIL {2}proved: Apply preserves Inv: expected unsat, got (sat|unknown)$/m);

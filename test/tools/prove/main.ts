@@ -45,5 +45,5 @@ await withSolver(async (solve) => {
     }
   }
 });
-console.log(`${count.passed} passed, ${count.failed} failed`);
-process.exitCode = count.failed === 0 ? 0 : 1;
+// z3-solver sets a timer of ten minutes for each query. If a thread is ended before it clears its timer, Node would wait.
+process.stdout.write(`${count.passed} passed, ${count.failed} failed\n`, () => process.exit(count.failed === 0 ? 0 : 1));
