@@ -4,6 +4,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as after } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
@@ -166,7 +167,7 @@ test('progress shows on a terminal only, and only when it takes long', async (t)
     await after(ms);
     onEvent({ type: 'request', process: 1, id: 1, op: 'vec', args: {}, case: 'g/1' });
     progress.stop();
-    return String(stream.read() ?? '');
+    return readAll(stream.end());
   };
   const [brief, long, piped] = await Promise.all([shown(true, 50), shown(true, 1_200), shown(false, 1_200)]);
   t.deepEqual([brief, piped], ['', '']);

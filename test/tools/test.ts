@@ -4,7 +4,8 @@
  *
  * Without arguments it leaves out the long files (test/long.ts). `--presubmit` adds those of that tier. `--all` runs
  * everything, and checks the coverage floor. Both repeat the TypeScript kit's tests with the executable that
- * CUTCHECK_SECOND_NODE names. With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
+ * CUTCHECK_SECOND_NODE names, and `--all` also repeats the short files.
+ * With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
  * The list is made from the sources, so that the output of a deleted test is never run again.
  */
 import { execFileSync, spawn } from 'node:child_process';
@@ -67,10 +68,10 @@ const short = known.filter((name) => !long.includes(name));
 const pathsOf = (names: readonly string[]): string[] => names.map((name) => built.get(name) ?? name);
 
 /** Runs the short files after these long ones. Beside them, the small ones run in their shared workers. */
-async function runWithShort(longFirst: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+async function runWithShort(longFirst: readonly string[], env: NodeJS.ProcessEnv, into = results): Promise<void> {
   const shared = writeSharedWorkers(root, pathsOf(short.filter((name) => SMALL.includes(name))));
   const alone = pathsOf([...longFirst, ...short.filter((name) => !SMALL.includes(name))]);
-  await Promise.all([runAva(root, shared, results, { env, serial: true }), runAva(root, alone, results, { env })]);
+  await Promise.all([runAva(root, shared, into, { env, serial: true }), runAva(root, alone, into, { env })]);
 }
 
 /** Merges what the covered processes have written, and compares it with the floor. */
@@ -99,34 +100,36 @@ async function runAll(): Promise<void> {
   await Promise.all([reportCoverage(), runAva(root, pathsOf(long.filter((name) => !COUNTED.includes(name))), results)]);
 }
 
-/** Ava and the adapters take `node` from the path. */
-async function runKitOnSecondNode(): Promise<void> {
+const fewerCases = { ...process.env, CUTCHECK_FEWER_CASES: '1' };
+
+/** Repeats the TypeScript kit's tests, and for `--all` the short files. Ava and the adapters take `node` from the path. */
+async function runOnSecondNode(): Promise<void> {
   const node = process.env['CUTCHECK_SECOND_NODE'] ?? '';
   if (node === '') {
-    console.log(`the TypeScript kit was tested only on Node ${process.version}; CUTCHECK_SECOND_NODE adds another`);
+    console.log(`the tests ran only on Node ${process.version}; CUTCHECK_SECOND_NODE adds another`);
     return;
   }
   const runtime = `Node ${execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()}`;
-  const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env['PATH']}` };
+  const PATH = `${dirname(node)}${delimiter}${process.env['PATH']}`;
   const repeated = new Results();
-  await runAva(root, pathsOf(TYPESCRIPT_KIT), repeated, { env });
-  console.log(`the TypeScript kit passed ${repeated.passed} tests on ${runtime}`);
+  if (all) await runWithShort(TYPESCRIPT_KIT.filter((name) => long.includes(name)), { ...fewerCases, PATH }, repeated);
+  else await runAva(root, pathsOf(TYPESCRIPT_KIT), repeated, { env: { ...process.env, PATH } });
+  console.log(`${repeated.passed} tests passed on ${runtime}`);
   results.passed += repeated.passed;
   results.skipped += repeated.skipped;
   results.failures.push(...repeated.failures.map((failure) => ({ ...failure, what: `${failure.what} (${runtime})` })));
   results.times.push(...repeated.times.map((time) => ({ ...time, name: `${time.name} (${runtime})` })));
 }
 
-const fewerCases = { ...process.env, CUTCHECK_FEWER_CASES: '1' };
 let leftOut: readonly string[] = [];
 if (all) {
   buildBookFor(root, known);
   await runAll();
-  await runKitOnSecondNode();
+  await runOnSecondNode();
 } else if (presubmit) {
   buildBookFor(root, known);
   await runWithShort(Object.keys(PRESUBMIT), fewerCases);
-  await runKitOnSecondNode();
+  await runOnSecondNode();
   leftOut = Object.keys(FULL_ONLY);
 } else if (named.length > 0) {
   buildBookFor(root, named);
