@@ -197,6 +197,11 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
   const options = { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 };
   await promisify(execFile)('sh', ['-c', ci], options);
 
+  const built = filesOf(join(repository, 'dist'));
+  t.deepEqual(built.filter((name) => /\.test\.js$|^(test|docs)\/.*\.d\.ts$/.test(name)), []);
+  const cutcheck = (...args: readonly string[]) => says(t, repository, process.execPath, ['dist/conformance/cli/main.js', ...args]);
+  t.regex(await cutcheck('selftest', '--mutant', 'proposal-version-ignored'), /^the suite works as expected /m);
+
   // The first reader builds the book. No browser opens for a page that does not exist.
   const { code, stderr } = await run(repository, process.execPath, ['dist/conformance/cli/main.js', 'book', 'nowhere']);
   t.is(code, 2);

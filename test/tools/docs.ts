@@ -19,7 +19,7 @@ rmSync(site, { recursive: true, force: true });
 const app = await Application.bootstrapWithPlugins({
   name: `cutcheck ${packageVersion()}`,
   readme: 'none',
-  tsconfig: join(root, 'tsconfig.json'),
+  tsconfig: join(root, 'tsconfig.package.json'),
   entryPoints: ['conformance/index.ts', 'src/index.ts', 'src/*/**/*.ts', 'conformance/protocol/**/*.ts', 'conformance/adapters/serve.ts', 'spec/reasons.ts', 'spec/clauses.ts']
     .map((pattern) => join(root, pattern)),
   exclude: [join(root, 'src/server/**')],

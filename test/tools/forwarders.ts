@@ -22,13 +22,20 @@ const built = (source: string): string => join('dist', source.replace(/\.ts$/, '
 const specifier = (from: string, to: string): string => `'${relative(dirname(from), to).replace(/^(?!\.)/, './')}'`;
 const forwarder = (path: string): string => `dist/frozen/${path}.js`;
 
-/** The built modules that the declarations of a module lead to, with the module itself. */
-function declaredWith(root: string, module: string, found = new Set<string>()): ReadonlySet<string> {
-  found.add(module);
+/** The built modules that the declarations of a module import. */
+function importsOf(root: string, module: string): string[] {
   const text = readFileSync(join(root, module.replace(/\.js$/, '.d.ts')), 'utf8');
-  for (const [, name = ''] of text.matchAll(/(?:from |import\()['"](\.[^'"]+)['"]/g)) {
-    const imported = join(dirname(module), name.replace(/\.ts$/, '.js'));
-    if (!found.has(imported)) declaredWith(root, imported, found);
+  return [...text.matchAll(/(?:from |import\()['"](\.[^'"]+)['"]/g)]
+    .map(([, name = '']) => join(dirname(module), name.replace(/\.ts$/, '.js')));
+}
+
+/** The built modules that the declarations of a module lead to, with itself. @param imports caches `importsOf` */
+function declaredWith(root: string, module: string, imports: Map<string, readonly string[]>): ReadonlySet<string> {
+  const found = new Set([module]);
+  for (const each of found) {
+    const imported = imports.get(each) ?? importsOf(root, each);
+    imports.set(each, imported);
+    for (const name of imported) found.add(name);
   }
   return found;
 }
@@ -37,6 +44,7 @@ function declaredWith(root: string, module: string, found = new Set<string>()): 
 export function forwarders(root: string): ReadonlyMap<string, string> {
   const paths = Object.entries(frozenPaths(root));
   const files = new Map<string, string>();
+  const imports = new Map<string, readonly string[]>();
   for (const [path, { from, values, types, takeRecord }] of paths) {
     const file = forwarder(path);
     const target = specifier(file, built(from));
@@ -50,7 +58,7 @@ export function forwarders(root: string): ReadonlyMap<string, string> {
     ].join('\n'));
     // To write the declarations of a user, the compiler needs an import path for each inferred type. It finds a
     // forwarder only if the program has loaded it.
-    const reached = declaredWith(root, built(from));
+    const reached = declaredWith(root, built(from), imports);
     const related = paths.filter(([other, { from: source }]) => other !== path && reached.has(built(source)));
     const wrapped = paths.filter(([other, { from: source }]) => other !== path && source.includes('/compat/')
       && reached.has(built(source.replace('conformance/compat', 'src'))));

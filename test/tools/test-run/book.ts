@@ -8,7 +8,8 @@ const READERS = /^(book|install$|player(?!-columns|-report))/;
 /** Builds what these test files read, if it is missing or older than the code. */
 export function buildBookFor(root: string, names: readonly string[]): void {
   const builtAt = (file: string): number => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const isStale = (file: string): boolean => builtAt(file) < builtAt('dist/.tsbuildinfo');
+  const compiledAt = Math.max(builtAt('dist/.tsbuildinfo'), builtAt('dist/docs/.tsbuildinfo'));
+  const isStale = (file: string): boolean => builtAt(file) < compiledAt;
   if (isStale('dist/book/index.html') && names.some((name) => READERS.test(name))) {
     execFileSync('npm', ['run', '--silent', 'book'], { cwd: root, stdio: 'inherit' });
   }
