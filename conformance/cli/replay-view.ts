@@ -61,6 +61,7 @@ class View {
   /** The requests that are not shown: what is asked of a node behind the step, to see what it says. */
   readonly #hidden = new Set<string>();
   #stepAsked = 0;
+  #lastShown = '';
   /** Shown before the next line that is: a heading beneath which there may be nothing. */
   #heading: string[] = [];
   #what: Told<'replay'>['what'] = 'scenario';
@@ -125,11 +126,14 @@ class View {
 
   #request(event: EventOf<'request'>): string[] {
     const { process, id, op, case: of } = event;
-    if (of === undefined || op === 'reset' || (op === 'state' && this.#stepAsked > 0)) {
+    // Of hundreds of schedules only the first is shown: in the replay of a transcript, that is the one that failed.
+    const isRepetition = (op === 'state' && this.#stepAsked > 0) || (op === 'preempt' && this.#lastShown === op);
+    if (of === undefined || op === 'reset' || isRepetition) {
       this.#hidden.add(`${process} ${id}`);
       return [];
     }
     this.#stepAsked += 1;
+    this.#lastShown = op;
     return [requestLine(event)];
   }
 

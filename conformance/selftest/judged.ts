@@ -66,10 +66,11 @@ export const scenariosOf = ({ name, suite, crash }: Trial, which: (id: string) =
 
 /** The reference is not raced, so no mutant can test a race. Edited copies of the example stores do. */
 export function withoutRaces(suite: JudgedSuite): JudgedSuite {
+  const races = new Set(suite.scenarios.filter(({ scenario }) => hasRace(scenario)).map(({ scenario }) => scenario.id));
   return {
     ...suite,
-    scenarios: suite.scenarios.filter(({ scenario }) => !hasRace(scenario)),
-    scenarioChecks: suite.scenarioChecks.filter(({ needs }) => !needs.includes('race')),
+    scenarios: suite.scenarios.filter(({ scenario }) => !races.has(scenario.id)),
+    scenarioChecks: suite.scenarioChecks.filter(({ scenario }) => !races.has(scenario)),
   };
 }
 

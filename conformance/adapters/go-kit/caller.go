@@ -12,7 +12,10 @@ type caller struct {
 	progress
 	name  string
 	leave context.CancelFunc
-	queue *proposalQueue // where its proposals wait during a race; otherwise nil
+
+	// In a race, each proposal of a call gets a caller of its own. enqueue makes it, under server.busy.
+	enqueue func() *caller
+	racer   *racer
 
 	decides bool     // the store's error says what became of the entry
 	ended   *Refusal // why the kit has ended the call; nil: it has not

@@ -2,12 +2,15 @@ package cutcheck
 
 import (
 	"context"
+	"fmt"
+	"os"
 	"sort"
 	"sync"
 	"time"
 )
 
 // AfterFunc is time.AfterFunc on the suite's clock, which moves only when a scenario lets time pass on this node.
+// As there, it "calls f in its own goroutine" (https://pkg.go.dev/time#AfterFunc).
 func (start Start) AfterFunc(delay time.Duration, fire func()) (stop func()) {
 	if delay <= 0 {
 		go fire()
@@ -19,6 +22,7 @@ func (start Start) AfterFunc(delay time.Duration, fire func()) (stop func()) {
 }
 
 // Timeout is context.WithTimeout on the suite's clock. The context's Deadline does not show this limit.
+// Its error is context.DeadlineExceeded "if the context's deadline passed" (https://pkg.go.dev/context#Context).
 func (start Start) Timeout(parent context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if limit <= 0 || parent.Err() != nil {
 		return context.WithTimeout(parent, 0)
@@ -101,10 +105,20 @@ func (c *suiteClock) remove(t *timer) bool {
 	return false
 }
 
-func (c *suiteClock) advance(passed time.Duration) (due []*timer) {
+func (c *suiteClock) hasTimers() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.now += passed
+	return len(c.timers) > 0
+}
+
+// advance moves the clock to the next timer, or to the end if that comes first. With skip it moves to the end in any
+// case. It returns the timers that are due then.
+func (c *suiteClock) advance(end time.Duration, skip bool) (due []*timer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.now = end; !skip && len(c.timers) > 0 && c.timers[0].due < end {
+		c.now = c.timers[0].due
+	}
 	for _, t := range c.timers {
 		if t.due <= c.now {
 			due = append(due, t)
@@ -113,14 +127,36 @@ func (c *suiteClock) advance(passed time.Duration) (due []*timer) {
 	return due
 }
 
-// tick fires one timer after the other: if the store waited for two of them, Go would choose one at random.
+// mostTimersPerTick keeps a tick of an hour short for a store with a fast ticker.
+const mostTimersPerTick = 2000
+
+// fireTimers lets time pass, and fires each timer at its own time, also one that an earlier timer has set. It fires one
+// after the other: if the store waited for two of them, Go would choose one at random.
+//
+// Beyond mostTimersPerTick it coalesces them: the clock skips to the end, and each timer that is due fires once. So does
+// a time.Ticker, which will "drop ticks to make up for slow receivers" (https://pkg.go.dev/time#NewTicker).
+func (s *server) fireTimers(n *node, passed time.Duration) (fired int) {
+	end := n.clock.now + passed
+	for skip := false; n.clock.now < end; skip = fired >= mostTimersPerTick {
+		if skip {
+			fmt.Fprintf(os.Stderr, "cutcheck: %d timers have fired in one tick, so those of its last %v are coalesced\n",
+				fired, end-n.clock.now)
+		}
+		for _, t := range n.clock.advance(end, skip) {
+			if n.clock.remove(t) {
+				fired++
+				go t.fire()
+				s.yieldToStore()
+			}
+		}
+	}
+	return fired
+}
+
 func (s *server) tick(n *node, args TickArgs) (struct{}, error) {
 	passed := time.Duration(args.Ms) * time.Millisecond
-	for _, t := range n.clock.advance(passed) {
-		if n.clock.remove(t) {
-			go t.fire()
-			s.settle(nil)
-		}
+	if s.fireTimers(n, passed) > 0 {
+		s.settle(nil)
 	}
 	if clock, is := n.store.(Clock); is {
 		clock.Tick(passed)

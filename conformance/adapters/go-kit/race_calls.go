@@ -1,7 +1,6 @@
 package cutcheck
 
 import (
-	"context"
 	"runtime"
 	"time"
 )
@@ -27,7 +26,7 @@ func (r *race) begin() {
 	switch lead := OrZero(r.args.Lead); {
 	case r.args.HoldMs != nil:
 		r.spawn(write)
-		r.server.sleepUntil(patience, func() bool { return len(r.writeQueue) > 0 || r.goroutines == 0 })
+		r.server.sleepUntil(patience, func() bool { return len(r.users) > 0 || r.goroutines == 0 })
 		r.heldUntil = time.Now().Add(time.Duration(*r.args.HoldMs) * time.Millisecond)
 		r.spawn(r.callCutovers)
 	case r.args.Lead == nil:
@@ -68,7 +67,7 @@ func (r *race) stagger(first func(), turns int64, second func()) {
 
 // write proposes a payload once, and says whether the store has acknowledged it.
 func (r *race) write(payload Hex) bool {
-	if r.node.leader.store.Propose(r.writeCtx, r.args.Source, clone(payload)) != nil {
+	if r.newCall(r.ctx, r.args.Source, payload)() != nil {
 		return false
 	}
 	r.server.locked(func() { r.reply.Acknowledged = append(r.reply.Acknowledged, payload) })
@@ -96,7 +95,7 @@ func (r *race) callCutovers() {
 
 // callCutover follows a success with a write in the same goroutine, ahead of any work that the call has left behind.
 func (r *race) callCutover() {
-	_, err := r.node.leader.store.Cutover(r.cutoverCtx, func(context.Context, string) {})
+	err := r.newCall(r.ctx, cutoverCall, nil)()
 	var next Hex
 	r.server.locked(func() {
 		r.cutovers--
@@ -127,7 +126,7 @@ func (r *race) probeDuring(limit time.Duration, step func()) {
 	runtime.Gosched()
 	step()
 	r.startRetrying(payloads[half:])
-	r.server.sleepUntil(limit, func() bool { return r.cutovers == 0 || r.cutoverQueue.first() != nil })
+	r.server.sleepUntil(limit, func() bool { return r.cutovers == 0 || r.admins.first() != nil })
 }
 
 func (r *race) startRetrying(payloads []Hex) {

@@ -44,10 +44,14 @@ func (s *server) obstaclesOf(n *node, c *caller) obstacles {
 	return o
 }
 
+func isUser(source Caller) bool {
+	return source == CallerClientWrite || source == CallerForwardedWrite || source == CallerLeaseRenewal
+}
+
 // awaitProposal waits until a write has proposed or returned, or has a reason to wait.
 func (s *server) awaitProposal(n *node, t *caller, source Caller) {
 	explained := obstacles.delayAdmin
-	if source == "client-write" || source == "forwarded-write" || source == "lease-renewal" {
+	if isUser(source) {
 		explained = func(o obstacles) bool { return o.gated || o.noOpUnapplied }
 	}
 	s.await(n, t, "Propose to call Raft.Propose or to return", func() bool { return false }, explained)

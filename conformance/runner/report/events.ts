@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { helloReply, level, profile } from '../../protocol/messages.js';
+import { schedule } from '../../protocol/preempt-operations.js';
 import { vectorClass } from '../../protocol/formats/format.js';
 
 /** Number of the form of events.ndjson and report.json. */
@@ -31,6 +32,7 @@ export type FailureKind = z.infer<typeof failureKind>;
 export const raceProblemName = z.enum([
   'plaintext', 'early-ciphertext', 'second-cutover', 'undecryptable', 'repeated-nonce', 'lost-write', 'halt',
   'shared-proposal-id', 'closed-gate', 'refused-write-applied', 'hang', 'leaked-count', 'gate-left-closed',
+  'wrong-cutover-index',
 ]);
 export type RaceProblemName = z.infer<typeof raceProblemName>;
 
@@ -52,6 +54,7 @@ export const failure = z.object({
   race: z.object({
     clause: z.string().describe('The rule that the first problem breaks. It need not be the clause of the check.'),
     problems: z.array(raceProblemName),
+    schedule: schedule.optional().describe('Of a forced preemption: the schedule with the first problem.'),
   }).optional().describe('What went wrong in a race.'),
 });
 export type Failure = z.infer<typeof failure>;
@@ -129,6 +132,12 @@ export const unjudgedGroup = z.object({ id: z.string(), class: vectorClass, clau
 export const cellCounts = z.object({ played: z.int().min(0), total: z.int().min(0) })
   .describe('The run plays only a subset of the scenarios that the tables generate.');
 
+export const scheduleCounts = z.object({
+  played: z.int().min(0),
+  not_reached: z.int().min(0).describe('The store took another course, and did not come to the point of the schedule.'),
+}).describe('The schedules that were forced on the store.');
+export type ScheduleCounts = z.infer<typeof scheduleCounts>;
+
 /** A line of the list of known failures (cli/baseline-file.ts). */
 const knownFailure = z.object({
   check: z.string(), fails: z.string().describe('Its kinds of failure and reasons; empty: any failure.'), remark: z.string(),
@@ -199,6 +208,7 @@ export const events = z.discriminatedUnion('type', [
     excused: z.array(excused).optional().describe('What went wrong in it, and has no verdict.'),
     flaw: z.object({ findings: z.array(z.string()), harms: z.array(harm) }).optional()
       .describe('The findings that it was written for, and what happened to the store in it.'),
+    schedules: scheduleCounts.optional(),
   }).describe('A scenario was run.'),
   z.object({
     type: z.literal('crash'), scenario: z.string(), node: z.string(), point: z.string(), nth: z.int().min(1), disk: z.enum(['dir', 'virtual']),

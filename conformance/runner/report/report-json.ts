@@ -16,6 +16,7 @@ import { isMilestoneUntested, milestoneRows } from './milestones.js';
 import type { CauseReport, Report, Verdict } from './schema.js';
 import { surplusNote } from './symptoms.js';
 import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
+import { totalSchedules } from './schedules.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
 export function reportOf(tallied: Tally): Report {
@@ -80,6 +81,7 @@ export function reportOf(tallied: Tally): Report {
     },
     scenarios: scenariosOf(required, scenarios),
     ...(plan?.cells !== undefined && { cells: plan.cells }),
+    ...totalSchedules(scenarios),
     crashes: { asked: run.crash ?? 'none', ...crashesOf(crashes) },
     clauses: { exercised: requiredClauses.length - missing.length, required: requiredClauses.length, missing },
     causes: newCauses(tallied).map((cause) => causeReport(cause, tallied)),

@@ -3,7 +3,9 @@ import { z } from 'zod';
 import { MILESTONES } from '../../../spec/milestones.js';
 import { level, profile } from '../../protocol/messages.js';
 import { vectorClass } from '../../protocol/formats/format.js';
-import { cellCounts, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, unjudgedGroup } from './events.js';
+import {
+  cellCounts, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, scheduleCounts, unjudgedGroup,
+} from './events.js';
 
 export { events } from './events.js';
 
@@ -102,6 +104,7 @@ export const report = z.object({
   scenarios: z.object({ run: n, passed: n, synced: n })
     .describe('`passed`: no check of theirs that is required failed. `synced`: the node was asked to sync; in the others nothing is about the disk.'),
   cells: cellCounts.optional(),
+  schedules: scheduleCounts.optional(),
   crashes: z.object({
     asked: z.string().describe('`all`, `none`, or the name of a point.'),
     run: n, survived: n,

@@ -11,6 +11,7 @@ import { milestoneTable, selectedChecks } from './milestones.js';
 import { searchNotes } from './report-json.js';
 import type { Report } from './schema.js';
 import { isFailing, type Tally } from './tally.js';
+import { scheduleSentence } from './schedules.js';
 import { wrap } from './wrap.js';
 
 const COLUMNS = 100;
@@ -31,7 +32,8 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const baseline = records ? undefined : report.baseline;
   const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
   const sentences = tallied.plan === null ? [] : [
-    ...countSentences(tallied), cellSentence(report), crashSentence(tallied, report), ...gapSentences(tallied, figures),
+    ...countSentences(tallied), cellSentence(report), scheduleSentence(report), crashSentence(tallied, report),
+    ...gapSentences(tallied, figures),
   ];
   const advice = tallied.plan === null ? [] : [
     flawSentence(tallied, report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',

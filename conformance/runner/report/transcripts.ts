@@ -15,7 +15,9 @@ import { InputError } from '../../../spec/common/errors.js';
 import { makeDirectory } from '../../shared/make-directory.js';
 import { MAX_DEPTH, profile } from '../../protocol/messages.js';
 import { parseJson } from '../../shared/read-json.js';
+import type { Scenario } from '../../suite/scenarios/schema.js';
 import { events, failure, type EventOf, type RunEvent } from './events.js';
+import { withoutOtherSchedules, withSchedule } from './failed-schedule.js';
 import { printable } from '../../../spec/common/text.js';
 
 /** Number of the form of a transcript. */
@@ -52,7 +54,7 @@ export const transcriptLine = z.union([transcriptHead, events]).meta({ id: 'Tran
 
 /** What is known of a scenario: its title, and its steps in words. */
 export type About = (scenario: string) =>
-  { readonly title: string; readonly steps: readonly string[]; readonly race?: object } | null;
+  { readonly title: string; readonly steps: readonly string[]; readonly race?: Scenario } | null;
 
 // ── Writing ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -126,10 +128,10 @@ export class Transcripts {
       type: 'transcript', schema: TRANSCRIPT_SCHEMA, suite, digest, scenario, title: about.title, case: current.case, profile: judged, seed, slow,
       disk: opened?.['disk'] === 'virtual' ? 'virtual' : 'dir', sync: opened?.['sync'] === true,
       crash: requests.flatMap(({ op, node, args }) => op === 'crash.arm' && node !== undefined ? [{ node, ...args as { point: string; nth: number } }] : []),
-      steps: [...about.steps], failures, race: about.race,
+      steps: [...about.steps], failures, race: about.race && withSchedule(about.race, failures),
     };
     const answered = new Set(current.lines.flatMap((line) => line.type === 'reply' ? [byRequest(line)] : []));
-    const lines = current.lines.flatMap((line): Line[] => {
+    const lines = withoutOtherSchedules(current.lines, failures).flatMap((line): Line[] => {
       const instead = line.type === 'request' && !answered.has(byRequest(line)) ? this.#breakdowns.get(byRequest(line)) : undefined;
       return instead === undefined ? [line] : [line, instead];
     });

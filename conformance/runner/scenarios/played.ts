@@ -1,6 +1,6 @@
 /** A scenario as it went: what was seen at each of its steps, and the verdicts on its checks. */
 import type { StateMessage } from '../../protocol/operations.js';
-import type { Failure } from '../report/events.js';
+import type { Failure, ScheduleCounts } from '../report/events.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
@@ -25,6 +25,8 @@ export interface Moment {
   readonly made: Standing | null;
   /** The plain payload that it was given to propose, as hex. */
   readonly proposed: string | null;
+  /** The schedules that the step has forced. */
+  readonly schedules?: ScheduleCounts;
 }
 
 /** A part of a step that was done, before it is known what the node says afterwards. */

@@ -9,6 +9,7 @@ import { checksAnsweredByKit } from '../kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Excused, Failure, RunEvent } from '../report/events.js';
+import { totalSchedules } from '../report/schedules.js';
 import { ONCE_MORE } from '../report/transcripts.js';
 import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scenarios/expand.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
@@ -109,6 +110,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
     ...(byKit.length > 0 && { by_kit: byKit }),
+    ...totalSchedules(played.moments),
   });
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);

@@ -161,6 +161,7 @@ export class Walk {
       // Which of its steps appends is the node's affair.
       case 'cutover.step': return step.entry === undefined ? before : appended(before, { entry: step.entry, term: before.term }, false);
       case 'race': return unknownWith(before, []);
+      case 'preempt': return before;
       case 'snapshot.take': {
         this.#snapshots.set(step.snapshot, before.named);
         return before;

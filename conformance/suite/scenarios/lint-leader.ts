@@ -1,6 +1,7 @@
 /** The lint of level L2: who leads, who follows, and what steps of a scenario may have beside what they do. */
 import { REMEMBERED } from '../../protocol/leader-operations.js';
 import type { Followed } from './follow.js';
+import { eventsOf } from '../../protocol/preempt-operations.js';
 import { hasRace, leads, subjectOf } from './made-names.js';
 import { groupOf, nodeOf } from './payloads.js';
 import { isAdminOp, isLeaderOp, type Scenario, type WrittenStep } from './schema.js';
@@ -58,7 +59,7 @@ export function termProblems(steps: readonly Followed[]): string[] {
 }
 
 /** What only a leader does. */
-const LEADS: ReadonlySet<string> = new Set(['propose', 'cutover.begin', 'transfer', 'members.add', 'race']);
+const LEADS: ReadonlySet<string> = new Set(['propose', 'cutover.begin', 'transfer', 'members.add', 'race', 'preempt']);
 
 /** What a node that leads, or follows, cannot be asked where no refusal is expected. */
 export function leaderProblems({ step, before, kinds, term }: Followed): string[] {
@@ -66,6 +67,9 @@ export function leaderProblems({ step, before, kinds, term }: Followed): string[
   const takes = step.op === 'append' || step.op === 'replicate';
   if (takes && before.role === 'leader') return [`expected ${step.on} to follow, since it gets the entries of another leader, got the leader of term ${before.term}: first add a step "role"`];
   if (!isLeaderOp(step.op) && !isAdminOp(step.op)) return [];
+  if (step.op === 'preempt' && eventsOf(step).includes('rotation') && step.rotation === undefined) {
+    return ['rotation: expected the payload of the event "rotation", got none'];
+  }
   if (LEADS.has(step.op) && before.role === 'follower') return [`expected ${step.on} to lead, got a follower: first add a step "role"`];
   if (step.op === 'role' && step.is === 'leader' && term !== null && term <= before.term) return [`term: expected one above ${before.term}, which ${step.on} has led, got ${term}. If this is on purpose, expect a refusal`];
   return [];

@@ -75,6 +75,8 @@ const namesOf = (made: MadeNames, wanted: MadeName['what']): string => [...made]
 /** Whether a scenario has a step of level L2. */
 export const leads = (steps: readonly WrittenStep[]): boolean => steps.some((step) => 'op' in step && isLeaderOp(step.op));
 
+const RACES: ReadonlySet<string> = new Set(['race', 'preempt']);
+
 /** A race takes another course in each run, so only its own checks judge it, and no invariant does. */
 export const hasRace = ({ steps }: { readonly steps: readonly WrittenStep[] }): boolean =>
-  steps.some((step) => 'op' in step && step.op === 'race');
+  steps.some((step) => 'op' in step && RACES.has(step.op));

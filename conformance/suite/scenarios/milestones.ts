@@ -93,7 +93,7 @@ function stageOfStep(step: WrittenStep, { entries }: Scenario, profile: Profile)
     case 'cutover.step':
       if (step.until === undefined || BARRIER_PHASES.has(step.until)) return '6E-2';
       return step.if !== undefined && step.checks === undefined ? '6E-1' : acceptedCall;
-    case 'race': case 'cutover.drop':
+    case 'race': case 'preempt': case 'cutover.drop':
       return '6E-2';
     case 'admin':
       return step.rpc === 'EnableRaftEnvelope' ? acceptedCall : '6E-1';

@@ -1,0 +1,70 @@
+/**
+ * The operation `preempt` plays one schedule: a goroutine is parked at a yield point of the store, other calls and Raft
+ * take some steps, and it is released. The runner enumerates the schedules, and judges each like a race.
+ */
+import { z } from 'zod';
+import { raceObservations } from './race-operations.js';
+import { logEntry } from './shared.js';
+import { hex, positiveU64, u64 } from './values.js';
+
+const event = z.enum(['write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election'])
+  .describe('The first four start a call. `cancel`: the caller of `first` leaves. `raft`: Raft applies and appends all '
+    + 'that it can, admin entries before writes. `step-down`: the log stays, and all callers leave. `election`: the '
+    + 'node leads again.')
+  .meta({ id: 'PreemptEvent' });
+export type PreemptEvent = z.infer<typeof event>;
+
+/** Two things that overlap. A scenario's step has the same fields. */
+export const preemptPair = {
+  before: z.array(event).max(4).optional().describe('These happen first, without a preemption.'),
+  first: event.describe('After this event, Raft works until a goroutine is parked.'),
+  meanwhile: z.array(event).min(1).max(6).describe('These happen while it is parked, as far as they can.'),
+  released: z.array(event).max(4).optional().describe('These happen right after its release, before Raft goes on.'),
+};
+
+/** All events of a pair, in their order. */
+export const eventsOf = (pair: z.infer<z.ZodObject<typeof preemptPair>>): PreemptEvent[] =>
+  [...pair.before ?? [], pair.first, ...pair.meanwhile, ...pair.released ?? []];
+
+export const schedule = z.object({
+  point: z.string().min(1).describe('The yield point at which to park, as `points` has named it.'),
+  steps: z.int().min(1).describe('Release the goroutine after this many events, appends and applies.'),
+}).meta({ id: 'PreemptSchedule' });
+export type Schedule = z.infer<typeof schedule>;
+
+export const preemptArgs = z.object({
+  ...preemptPair,
+  schedule: schedule.optional().describe('Without it, park nowhere, and list the yield points.'),
+  writes: z.array(hex).describe('A plaintext payload for each event `write`, in their order.'),
+  last_write: hex.describe('The payload of the write that ends the schedule.'),
+  rotation: hex.optional().describe('The payload of the event `rotation`.'),
+}).meta({ id: 'PreemptArgs' });
+export type PreemptArgs = z.infer<typeof preemptArgs>;
+
+export const preemptReply = z.object({
+  points: z.array(z.string()).describe('Without a schedule: the yield points that were passed, each with its callers.'),
+  parked: z.boolean().describe('A goroutine has reached the yield point.'),
+  steps: z.array(z.string()).describe('What happened while it was parked, in words.'),
+  more: z.boolean().describe('Another step was possible before the release.'),
+  random: z.boolean().describe('It was released into a `select` in which several cases may have been ready.'),
+  entries: z.array(logEntry).describe('The entries that were appended, in log order.'),
+  halted: z.object({ reasons: z.array(z.string().min(1)).min(1), index: positiveU64 }).meta({ id: 'PreemptHalted' })
+    .optional().describe('The replica halted before the entry at `index`.'),
+  acknowledged: z.array(hex).describe('The writes whose callers were told that they are applied.'),
+  refused: z.array(hex).describe('The writes whose callers were told that they will never be applied.'),
+  cutover_indexes: z.array(u64).describe('The answer of each cutover call that has succeeded.'),
+  ...raceObservations,
+  timed_out: z.boolean().describe('A deadline on the real clock has ended a call.'),
+  deadlocked: z.boolean().describe('A function that Raft calls, such as `Apply`, has not returned.'),
+  gate_closed: z.boolean().describe('The gate was closed for users at the end.'),
+  in_flight: z.int().describe('The number of writes that the store counted at the end.'),
+}).meta({ id: 'PreemptReply' });
+export type PreemptReply = z.infer<typeof preemptReply>;
+
+export const preemptOperations = {
+  'preempt': {
+    args: preemptArgs, ok: preemptReply, needs: 'preempt',
+    about: 'Play one schedule with one preemption on a copy of an idle leader. The node itself does not change. '
+      + 'When all calls have returned, make a cutover call and a last write, which show damage that outlasts the race.',
+  },
+} as const;
