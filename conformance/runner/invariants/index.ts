@@ -37,13 +37,16 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     const { node, op } = moment;
     const step = steps.get(`${moment.step} ${node}`);
     if (step === undefined) continue;
-    const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, edited: false, restored: null };
+    const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, edited: false, hasEditedSidecar: false, restored: null };
     nodes.set(node, watched);
     const found: Found = (invariant, expected, got, about) => {
       if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got, ...about && { about } });
     };
     // What may lie behind the recorded cutover again: a file that was put back, or taken away.
-    if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) Object.assign(watched, { cutover: 0n, edited: true });
+    if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) {
+      Object.assign(watched, { cutover: 0n, edited: true });
+      watched.hasEditedSidecar ||= step.file === 'sidecar';
+    }
     if ('file' in step && step.file === 'fsm') {
       if ('keep' in step.edit) kept.set(step.edit.keep, BigInt(watched.last?.applied ?? 0));
       else if ('restore' in step.edit) watched.restored = kept.get(step.edit.restore) ?? null;

@@ -30,6 +30,8 @@ export class ReplicaWatch implements Watcher {
   }
 
   #state(state: StateMessage, earlier: string | undefined, watched: Watched, log: readonly Standing[] | null, found: Found): void {
+    // A node may halt on a sidecar that the suite has edited. What it then reports is the suite's own edit.
+    if (watched.hasEditedSidecar && (state.halted ?? null) !== null) return;
     const applied = BigInt(state.applied);
     const cutover = state.cutover === undefined ? null : BigInt(state.cutover);
     const inFile = state.sidecar?.cutover === undefined ? null : BigInt(state.sidecar.cutover);

@@ -19,6 +19,8 @@ export interface Watched {
   installed: bigint;
   /** Its files were edited: what it is, the suite has made of it. */
   edited: boolean;
+  /** The sidecar is one of those files. */
+  hasEditedSidecar: boolean;
   /** The applied index of an older state that was put back, until it has applied more; null: none was. */
   restored: bigint | null;
 }
