@@ -194,7 +194,7 @@ export const reasons = {
     'Call the leader. The message names it if it is known'),
   'proposal-dropped': row(null, '6E-2/intake', 'Raft dropped the proposal, although the node leads', 'Repeat the call'),
   'term-old': row(null, 'base/leader-role', 'a term that is not above those that the node knows'),
-  'leader-not-ready': row(null, 'repair/fresh-epoch', 'the leader has not applied the first entry of its own term yet', REPEAT),
+  'leader-not-ready': row(null, 'base/leader-role', 'the leader has not applied the first entry of its own term yet', REPEAT),
   'form-not-due': row(
     null, 'repair/append-rule', 'a payload in the wrong form: plaintext after the cutover, wrapped before it, or wrapped under an old key',
     'Repeat the write'),

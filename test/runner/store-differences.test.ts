@@ -108,7 +108,7 @@ test.serial('a halt that is a SHOULD is demanded only from a store that declares
 test.serial('a check is not run if no write waits when the leader halts', async (t) => {
   t.deepEqual((await verdictsIn('intake/halt', {})).notRun, []);
   const { failed, notRun, passed } = await verdictsIn('intake/halt', variant('repaired', {}, waitsForItsNoOp));
-  t.deepEqual({ failed, notRun }, { failed: [], notRun: ['halt-resolves-none'] });
+  t.deepEqual({ failed, notRun }, { failed: [], notRun: ['halt-resolves-none', 'halt-ends-the-call'] });
   t.true(passed.includes('halted-takes-nothing'));
 });
 

@@ -4,20 +4,28 @@ import type { StateMessage } from '../../conformance/protocol/operations.js';
 import { deriveNodeId } from '../../src/base/ids.js';
 import { differing, handled, type Design } from './other-designs.js';
 
-/** It accepts no proposal before it has applied the no-op of its term, as a store with ReadIndex does. */
+/** It accepts no proposal or call before it has applied the no-op of its term, as a store with ReadIndex does. */
 export const waitsForItsNoOp: Design = (adapter) => {
   const noOps = new Map<string, bigint>();
+  async function checkReady(node: string): Promise<void> {
+    const { applied, role, halted } = await handled(adapter, 'state')({}, node) as StateMessage;
+    const leads = role?.is === 'leader' && halted === null;
+    if (leads && BigInt(applied) < (noOps.get(node) ?? 0n)) throw new Refused(['leader-not-ready']);
+  }
+  const onceReady = <Args, Answer>(handler: (args: Args, node: string) => Answer | Promise<Answer>) =>
+    async (args: Args, node: string): Promise<Answer> => {
+      await checkReady(node);
+      return handler(args, node);
+    };
   return differing(adapter, {
     'role': async (args, node) => {
       const answer = await handled(adapter, 'role')(args, node);
       if ('entry' in answer && answer.entry !== undefined) noOps.set(node, BigInt(answer.entry.index));
       return answer;
     },
-    'propose': async (args, node) => {
-      const { applied } = await handled(adapter, 'state')({}, node) as StateMessage;
-      if (BigInt(applied) < (noOps.get(node) ?? 0n)) throw new Refused(['leader-not-ready']);
-      return handled(adapter, 'propose')(args, node);
-    },
+    'propose': onceReady(handled(adapter, 'propose')),
+    'cutover.begin': onceReady(handled(adapter, 'cutover.begin')),
+    'transfer': onceReady(handled(adapter, 'transfer')),
   });
 };
 

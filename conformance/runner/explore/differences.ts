@@ -44,6 +44,8 @@ export interface Difference {
   readonly repaired?: boolean;
   /** The node's own rotation has written its registry row under the active raft key, with its epoch. */
   readonly hasRotationRow?: boolean;
+  /** The store has put the request off, until its no-op is applied or an earlier write has returned. */
+  readonly delayed?: boolean;
   /** Of a call of the service. */
   readonly rpc?: string;
   /** The members that lead to it; none: the outcome is another one. */
@@ -75,6 +77,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
   const bootstraps = new Set<string>();
   for (const { number, step } of due.followed) {
+    // The store cannot be brought into this situation, so it was not asked for the rest.
+    if (number === came.played.over) return;
     const { on } = step;
     const [mine, other] = [expected.at(number, on), got.at(number, on)];
     copies.take(step, mine);
@@ -115,7 +119,11 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         epoch: there.latest?.epochs?.raft ?? one.latest?.epochs?.raft ?? 0,
         inRepairedBarrier: due.hello.profile === 'repaired' && one.latest?.gate?.users === 'closed',
         hasRotationRow: past.hasRotationRow,
+        delayed: there.moment.delay !== undefined,
       };
+      if (context.delayed && there.moment.op !== op) {
+        yield { ...place, ...context, of: 'answer', path: [], expected: op, got: there.moment.op };
+      }
       // For an admin call, the reference first registers again. The store may append the call's own entry at once.
       if (past.hasRotationRow && appendsRegistration(one) && 'ok' in there.answer && !appendsRegistration(there)) {
         yield { ...place, ...context, of: 'answer', path: ['registration'], expected: true, got: false };

@@ -6,6 +6,7 @@ import type { Invariant } from '../../suite/scenarios/schema.js';
 import { differences, type Difference } from './differences.js';
 import { isFree, partsBehind } from './freedoms.js';
 import type { Told } from './player.js';
+import { firstIllegalStep } from './raft-safety.js';
 
 export interface Finding {
   /** Findings of one kind are taken for the same mistake. */
@@ -16,8 +17,9 @@ export interface Finding {
 
 /** Null: the history shows no mistake of the store. */
 export function findingOf(due: Told, came: Told): Finding | null {
-  const difference = firstDifference(due, came);
-  const [broken] = [...came.broken].filter(([invariant, { op, step }]) => !due.broken.has(invariant) && !(op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true))).sort(([, one], [, other]) => one.step - other.step);
+  const end = firstIllegalStep(came.played);
+  const difference = firstDifference(due, came, end);
+  const [broken] = [...came.broken].filter(([, { step }]) => step < end).filter(([invariant, { op, step }]) => !due.broken.has(invariant) && !(op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true))).sort(([, one], [, other]) => one.step - other.step);
   if (broken !== undefined) return { kind: `breaks ${broken[0]}`, breaks: { invariant: broken[0], ...broken[1] }, difference };
   return difference === null ? null : { kind: kindOf(difference), breaks: null, difference };
 }
@@ -33,9 +35,11 @@ export function sharesAnswer(due: Told, other: Told, came: Told, difference: Dif
   return departsAlike && answersAlike;
 }
 
-function firstDifference(due: Told, came: Told): Difference | null {
+/** @param end the first step that Raft forbids for the store's own logs */
+function firstDifference(due: Told, came: Told, end: number): Difference | null {
   let parted = false;
   for (const difference of differences(due, came)) {
+    if (parted && difference.step >= end) break;
     // A process that breaks down is wrong in every history.
     if (parted ? brokeDown(came.played) && difference.step === came.played.stopped?.step : !partsBehind(difference) && !isFree(difference)) return difference;
     parted ||= partsBehind(difference);

@@ -3,6 +3,7 @@ import { shrink, shrinkBudget } from '../../shared/faults/shrink.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { findingOf, type Finding } from './findings.js';
 import type { Player, Told } from './player.js';
+import { firstIllegalStep } from './raft-safety.js';
 import { isSound } from './written.js';
 
 /** So many shorter histories are tried: on real processes each takes long. */
@@ -21,7 +22,7 @@ export async function shorten(
     if (steps.length === 0 || isOverBudget()) return false;
     const due = await reference.play({ ...first.due.history, steps });
     // A history with rejected entries is wrong from the start, on purpose.
-    if (due.played.stopped !== null || !isLegal(due) || (due.wrong && !first.due.wrong)) return false;
+    if (due.played.stopped !== null || firstIllegalStep(due.played) < Infinity || (due.wrong && !first.due.wrong)) return false;
     const finding = findingOf(due, await tested.play(due.history));
     if (finding?.kind !== first.finding.kind || !isSound(due, finding)) return false;
     shortest = { due, finding };
@@ -54,21 +55,4 @@ const without = (name: string, moves: bigint | null, step: Step): readonly Step[
 function plain(step: Step): Step {
   const { may: _may, if: _if, ...rest } = step as Step & { may?: unknown; if?: unknown };
   return rest as Step;
-}
-
-/** A correct group could have had this history: no leader was given entries of another, and no two logs have committed different entries at an index. */
-function isLegal({ played: { moments } }: Told): boolean {
-  const [committed, leaders] = [new Map<bigint, string>(), new Set<string>()];
-  return moments.every(({ node, op, outcome, log, commit }) => {
-    if (op === 'append' && leaders.has(node)) return false;
-    if (op === 'role' && (outcome['ok'] as { readonly entry?: object } | undefined)?.entry !== undefined) leaders.add(node);
-    else if (op === 'role' || op === 'open') leaders.delete(node);
-    return (log ?? []).every(({ index, term, data }) => {
-      if (index > commit) return true;
-      const entry = `${term} ${data}`;
-      const first = committed.get(index) ?? entry;
-      committed.set(index, first);
-      return first === entry;
-    });
-  });
 }

@@ -20,9 +20,11 @@ import { written } from '../../suite/scenarios/standing.js';
 import { Acting } from './acting.js';
 import { refusalOfCall } from './administering.js';
 import { Cluster, type ClusterOptions } from './cluster.js';
+import { Delays } from './delays.js';
 import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from './nodes.js';
 import { opOf, type Done, type Moment, type Played, type StepRemarks } from './played.js';
 import { Verdicts } from './verdicts.js';
+import { withAnyReason } from './waits.js';
 
 /** What is done about a node that dies within a step. */
 export interface Recovery {
@@ -64,6 +66,7 @@ const MOST_REASONS = 20;
 export class Play {
   readonly #cluster: Cluster;
   readonly #acting: Acting;
+  readonly #delays: Delays;
   readonly #moments: Moment[] = [];
   readonly #expanded: ExpandedScenario;
   readonly #followed: readonly Followed[];
@@ -78,11 +81,14 @@ export class Play {
   readonly #skipped = new Map<string, string>();
   /** By the name of a follower's append, its refusal, if that has no excuse. */
   readonly #wrongRefusals = new Map<string, NonNullable<Played['stopped']>>();
+  /** The refusals with which a leader has put a request off until its no-op is applied. */
+  readonly #notReady = new Set<Outcome>();
   #lastJudged: Followed | null = null;
 
   constructor(nodes: Nodes, expanded: ExpandedScenario, followed: readonly Followed[], options: PlayOptions = {}) {
     this.#cluster = new Cluster(nodes, expanded, options);
     this.#acting = new Acting(this.#cluster);
+    this.#delays = new Delays(this.#cluster, this.#acting, followed);
     this.#expanded = expanded;
     this.#followed = followed;
     this.#options = options;
@@ -156,13 +162,13 @@ export class Play {
       return null;
     }
     if (recovery?.needsTheDead(cluster, followed) === true) return 'over';
-    let done = await acting.perform(followed);
+    let done = await this.#delays.perform(followed);
     let again = false;
     while ('crashed' in done && recovery !== undefined) {
       const stop = await recovery.died(cluster, followed);
       if (stop !== null && stop !== 'done') return stop;
       again = true;
-      done = stop === 'done' ? acting.finished(followed) : await acting.perform(followed);
+      done = stop === 'done' ? acting.finished(followed) : await this.#delays.perform(followed);
     }
     if ('impossible' in done) {
       this.#skipRest(followed, done.impossible);
@@ -174,7 +180,9 @@ export class Play {
     if (late !== null) return late;
     const { outcome } = done;
     const shown = recovery?.shown(outcome, followed, again) ?? outcome;
-    if ('refused' in shown) for (const name of namesGivenBy(step)) this.#refusals.set(name, shown);
+    this.#noteDelay(followed, shown, done.parts);
+    const isRefused = 'refused' in shown && done.unjudged === undefined;
+    if (isRefused) for (const name of namesGivenBy(step)) this.#refusals.set(name, shown);
     if ('refused' in shown && checks.length === 0) this.#noteRefusedEntry(followed, shown);
     const ofCall = refusalOfCall(shown);
     if (ofCall !== null && 'call' in step) this.#refusals.set(step.call, ofCall);
@@ -186,6 +194,16 @@ export class Play {
     const may: readonly string[] | null = 'may' in step && step.may !== undefined ? step.may : checks.length === 0 ? ['ok'] : null;
     if (may === null || may.includes(kindOf(outcome))) return null;
     return { kind: 'setup', got: `${step.on}.${opOf(step)} returned ${outcomeText(outcome)} instead of ${may.join(' or ')}` };
+  }
+
+  #noteDelay(followed: Followed, outcome: Outcome, parts: readonly Done[]): void {
+    if ('refused' in outcome && parts.at(-1)?.delay === 'no-op' && parts.length === 1) this.#notReady.add(outcome);
+    // A proposal that was made again has a new ticket.
+    const again = parts.slice(0, -1).find(({ op }) => op === 'propose');
+    const proposal = again && this.#delays.proposalOf(followed)?.step;
+    if (proposal !== undefined && 'save' in proposal && proposal.save !== undefined) {
+      this.#saved.set(proposal.save, again?.outcome['ok']);
+    }
   }
 
   #exists(name: string, step: Step): boolean {
@@ -277,7 +295,11 @@ export class Play {
         this.#miss(check, check.if);
         continue;
       }
-      const mismatch = judgeExpected(check, outcome, context);
+      if (remarks.unjudged !== undefined) {
+        this.#verdicts.skip(check.check, remarks.unjudged);
+        continue;
+      }
+      const mismatch = judgeExpected(this.#notReady.has(outcome) ? withAnyReason(check) : check, outcome, context);
       if (mismatch === null) {
         if (inconclusive === undefined) this.#verdicts.add(check, null, 'refused' in outcome);
         else this.#verdicts.skip(check.check, inconclusive);

@@ -1,8 +1,9 @@
 /** What a scenario makes of a call that waits in the store: at a gate, for a lock, or in a queue. */
-import { QUEUED } from '../../protocol/leader-operations.js';
+import { QUEUED, type Caller } from '../../protocol/leader-operations.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
+import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 import { reasonsOf } from './nodes.js';
 
 export const IN_ORDER = 'its situation did not arise: the store proposes in order, so no call overtakes another';
@@ -13,6 +14,9 @@ const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
   ['Go kit', 'raise "Polls"'],
 ]);
 
+export const isUser = (caller: Caller): boolean =>
+  caller === 'client-write' || caller === 'forwarded-write' || caller === 'lease-renewal';
+
 export function isQueued(outcome: Outcome): boolean {
   const ok = outcome['ok'] as { readonly waits?: string } | undefined;
   return ok?.waits === QUEUED || reasonsOf(outcome).includes(QUEUED);
@@ -21,14 +25,21 @@ export function isQueued(outcome: Outcome): boolean {
 /** May the store turn the caller of this step away, whatever the profile? */
 export function allowsRefusal({ step, kinds }: Followed): boolean {
   const checks = 'checks' in step ? step.checks ?? [] : [];
-  const alternatives = checks.map(({ expect = {}, any_of: anyOf = [] }) => [expect, ...anyOf]);
-  return kinds.has('refused') && alternatives.every((allowed) => allowed.some((one) => 'refused' in one));
+  return kinds.has('refused') && checks.every(acceptsRefusal);
 }
 
+const acceptsRefusal = ({ expect, any_of: anyOf = [] }: ScenarioCheckSpec): boolean =>
+  [expect ?? {}, ...anyOf].some((one) => 'refused' in one);
+
+/** Until its no-op is applied, a leader may give `leader-not-ready` in place of any other reason. */
+export const withAnyReason = (check: ScenarioCheckSpec): ScenarioCheckSpec =>
+  acceptsRefusal(check) ? { ...check, expect: { refused: 'any' }, any_of: undefined } : check;
+
 /** Checks accept a wait wherever they accept the refusal that it stands for. Messages print `wait` instead. */
-export function waitOutcome(waits: string, { kit }: HelloReply): Outcome {
+export function waitOutcome(waits: string, { kit }: HelloReply, isWrite: boolean): Outcome {
   const advice = ADVICE.get(kit?.name);
   const hint = advice === undefined ? '' : ` (if it is only slow, ${advice})`;
-  const reason = waits === QUEUED ? 'cutover-in-progress' : waits;
+  // The kit cannot tell an admin's queue from a lock that admin calls share.
+  const reason = waits === QUEUED && !isWrite ? 'cutover-in-progress' : waits;
   return { refused: { reasons: [reason], wait: `a call that still waits${hint}` } };
 }

@@ -85,7 +85,8 @@ const DESIGNS = `These optional declarations describe a node that differs from w
 - **Start-up replays applied entries.** Return these entries in \`results\` of \`open\`. Entries above the
   highest index that was ever applied wait for \`apply\`. If the start halts, return \`halted\` from the next \`apply\`.
 - **It blocks a call instead of refusing it.** Return \`waits\` from \`propose\` or \`cutover.begin\`. The suite cancels
-  the call at once (\`cancel\`, \`cutover.expire\`), and treats the reason as a refusal.
+  the call at once (\`cancel\`, \`cutover.expire\`), and treats the reason as a refusal. Only the scenarios
+  \`gate/waiting-*\` let the caller wait until the gate opens.
 
 The others are declared in \`caps\`:
 `;
