@@ -7,6 +7,9 @@ import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Stop, Told } from './nodes.js';
 import type { Searched } from '../invariants/violation.js';
 
+/** What a leader may put a request off for: the apply of its no-op, or an earlier proposal in its queue. */
+export type Delay = 'no-op' | 'queue';
+
 /** One step as it went on one node; one that appends, commits and applies is a moment for each. */
 export interface Moment {
   /** Number of the step, from 1. */
@@ -27,6 +30,8 @@ export interface Moment {
   readonly proposed: string | null;
   /** The schedules that the step has forced. */
   readonly schedules?: ScheduleCounts;
+  /** The leader has put the step's request off. A `commit` or `apply` with this field is the suite's addition. */
+  readonly delay?: Delay;
 }
 
 /** A part of a step that was done, before it is known what the node says afterwards. */
@@ -38,6 +43,8 @@ export interface StepRemarks {
   readonly inconclusive?: string;
   /** What went wrong in a race, in place of the difference that a failing check would print. */
   readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
+  /** Why its checks are not run, whether they would pass or fail. */
+  readonly unjudged?: string;
 }
 
 /** The result of a step: the outcome that the checks see, and its parts. */

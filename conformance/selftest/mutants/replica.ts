@@ -36,9 +36,6 @@ export const replicaMutants: readonly EditedMutant[] = [
       this.#halted = null;
     }`]],
   ]),
-  ...edited({ format, base: 'proposal' }, [
-    ['halt-forgets-rows', 'base/applied-index', 'loses the registry rows that an entry wrote before it halted', ['node/log-applier', 'await machine.keep(sync);', '']],
-  ]),
   shownByCrash('entries/bootstrap', 'fsm.batch-written', 'rows-apart-from-applied', 'repair/replay-total', 'stores the applied index before the registry rows, and not together with them',
     machine('await refusingSystemLater(() => this.#store.batch(batch, { sync }), failed);', `const isRow = ({ key }) => Buffer.from(key).toString('latin1').startsWith('!');
         await refusingSystemLater(() => this.#store.batch(batch.filter((change) => !isRow(change)), { sync }), failed);

@@ -4,8 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 const EMPTY = '00'.repeat(32);
+/** In place of a chain, after the install of a snapshot that the kit has not seen taken. */
+const UNKNOWN = '?';
 
 export class Past {
   readonly #file: string;
@@ -29,8 +32,23 @@ export class Past {
   }
 
   /** The chain over all payloads that the state machine got, when the entry at this index was the last one applied. */
-  chain(applied: bigint): string {
-    return this.#known.get(`chain ${applied}`) ?? EMPTY;
+  chain(applied: bigint): string | undefined {
+    const chain = this.#known.get(`chain ${applied}`) ?? EMPTY;
+    return chain === UNKNOWN ? undefined : chain;
+  }
+
+  /** Leaves the chain of a snapshot where the other nodes of the scenario find it. */
+  taken(index: bigint, term: bigint): void {
+    this.#snapshots().#put(`term-${term} ${index}`, this.chain(index) ?? UNKNOWN);
+  }
+
+  /** A snapshot is about to be installed. It brings the chain of the node that has taken it. */
+  installing(index: bigint, term: bigint): void {
+    this.#put(`chain ${index}`, this.#snapshots().#known.get(`term-${term} ${index}`) ?? UNKNOWN);
+  }
+
+  #snapshots(): Past {
+    return new Past(join(dirname(this.#file), 'snapshots.chains'));
   }
 
   /** The highest index that was ever applied. */
@@ -45,6 +63,7 @@ export class Past {
   /** An entry is about to be applied. The state machine gets `payload`, or nothing. */
   applying(index: bigint, payload: Uint8Array | null): void {
     const before = this.chain(index - 1n);
+    if (before === undefined) return this.#put(`chain ${index}`, UNKNOWN);
     const place = Buffer.alloc(8);
     place.writeBigUInt64BE(index);
     this.#put(`chain ${index}`, payload === null ? before : createHash('sha256').update(before, 'hex').update(place).update(payload).digest('hex'));

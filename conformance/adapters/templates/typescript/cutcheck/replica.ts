@@ -158,7 +158,7 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
     },
     ...crashes.handlers,
     ...Object.fromEntries(Object.entries(operations).map(([name, operation]): [string, Handler] =>
-      [name, (args, node) => replica(node).delegate(name, (store) => operation(store, args))])),
+      [name, (args, node) => replica(node).delegate(name, args, (store) => operation(store, args))])),
   };
   return { handlers, replica };
 }
@@ -261,9 +261,16 @@ export class Replica<Of extends Store> {
   }
 
   /** Runs one of the adapter's `operations`. */
-  async delegate(name: string, operation: (store: Of) => object | Promise<object>): Promise<object> {
+  async delegate(name: string, args: Members, operation: (store: Of) => object | Promise<object>): Promise<object> {
     if (REFUSED_WHEN_HALTED.includes(name)) this.refuseIfHalted();
+    if (name === 'snapshot.install') {
+      // This comes first, since the process may crash inside the install. An old snapshot changes nothing.
+      const [index, term] = positionOf(args);
+      const { applied } = await this.store.state();
+      if (index > applied) this.#past.installing(index, term);
+    }
     const reply = await refusing(this.#reasons, () => operation(this.store));
+    if (name === 'snapshot.take') this.#past.taken(...positionOf(reply));
     if (name === 'snapshot.install') {
       // What a snapshot stands for is committed.
       const { applied } = await this.store.state();
@@ -361,5 +368,8 @@ export class Replica<Of extends Store> {
     return found;
   }
 }
+
+const positionOf = ({ index, term }: { readonly index?: unknown; readonly term?: unknown }): [bigint, bigint] =>
+  [BigInt(String(index)), BigInt(String(term))];
 
 const asText = ({ term, type, data }: Entry): string => `${term}:${type}:${Buffer.from(data).toString('hex')}`;

@@ -27,7 +27,7 @@ export interface State {
   readonly in_flight?: number | undefined;
   /** Only if the store decides halts: its reasons, or null. */
   readonly halted?: readonly string[] | null | undefined;
-  /** Only if the store installs snapshots: bytes or hex, as docs/operations.md defines them. */
+  /** The kit computes it. A store that keeps it in its state, as bytes or hex, gets its snapshots checked too. */
   readonly chain?: Uint8Array | string | undefined;
   readonly [more: string]: unknown;
 }

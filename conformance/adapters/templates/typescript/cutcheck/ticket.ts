@@ -44,10 +44,7 @@ export class Ticket {
     if (!isUser(caller)) return isGatedForAdmins ? 'cutover-in-progress' : QUEUED;
     const { gate, in_flight: inFlight } = await this.#core.store.state();
     if (inFlight !== undefined && inFlight > inFlightBefore) return undefined;
-    if (gate?.users === 'closed') return 'cutover-in-progress';
-    if (inFlight === undefined) return QUEUED;
-    // The queue is in front of the gate, so the store never has two accepted writes.
-    throw new Refused([QUEUED]);
+    return gate?.users === 'closed' ? 'cutover-in-progress' : QUEUED;
   }
 
   /** Waits until a queued or retried proposal reaches Raft. @throws Refused if it would have to overtake another */
@@ -67,6 +64,8 @@ export class Ticket {
 
   async admit(): Promise<object> {
     await this.#waitForTurn();
+    // A write that has waited at the gate may still be on its way to Raft.
+    if (this.#invocation.entry === null) await this.#core.grace(() => this.#invocation.isWaiting);
     const wasProposed = this.#invocation.proposal !== null;
     const entry = await this.#core.admit(this.#invocation);
     if (entry !== null) return { index: entry.index, term: entry.term, data: entry.data };
