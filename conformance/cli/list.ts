@@ -7,7 +7,6 @@ import { withCells } from '../suite/tables/cells.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
 import { columns, printJson, printLines } from '../shared/print.js';
-import { safetyCases } from '../runner/safety/cases/cases.js';
 
 /** One line of the list. */
 export interface Listed {
@@ -40,8 +39,9 @@ export function register(program: Command): void {
     .option('--scenarios <dir>', 'add scenarios of your own', directoryOf('--scenarios'))
     .addOption(new Option('--profile <profile>', 'list the cases of the profile safety instead').choices(['safety']))
     .description('list all checks, and the vector groups that no check uses')
-    .action(({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
+    .action(async ({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
       if (profile === 'safety') {
+        const { safetyCases } = await import('../runner/safety/cases/cases.js');
         const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
         return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
       }

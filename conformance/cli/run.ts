@@ -9,9 +9,7 @@ import { exitCodeOf, stage6EExitCode } from '../runner/report/report-json.js';
 import { tally } from '../runner/report/tally.js';
 import { CELL_CHOICES, MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
 import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
-import { safetyExitCode } from '../runner/safety/report/report.js';
 import { withSignals } from '../shared/processes.js';
-import { TracedSyncs } from '../runner/process/traced-syncs.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
 import { type ReferenceFlags } from '../runner/process/bundled.js';
@@ -22,7 +20,6 @@ import { knownFaults } from './known-faults.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, crashStateProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
-import { printSafety, watchFailures } from './safety.js';
 import { nearest } from '../shared/nearest.js';
 
 interface Flags extends ReferenceFlags {
@@ -78,6 +75,13 @@ const timeOf = (text: string): number => {
   const ms = Number(number) * (UNITS[unit] ?? 0);
   if (ms === 0) throw new UsageError(`--crash-time: expected a time such as 90s, 5m or 1h, got "${text}"`);
   return ms;
+};
+
+/** Only a run that needs them loads these modules. */
+const load = {
+  safety: () => import('./safety.js'),
+  safetyReport: () => import('../runner/safety/report/report.js'),
+  tracedSyncs: () => import('../runner/process/traced-syncs.js'),
 };
 
 const also = (text: string, before: readonly string[]): readonly string[] => [...before, text];
@@ -147,14 +151,15 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     checkOutputFile('--baseline', baseline);
   }
   const events: RunEvent[] = [];
-  const traced = flags.strace === true ? new TracedSyncs() : null;
+  const traced = flags.strace === true ? new (await load.tracedSyncs()).TracedSyncs() : null;
   const progress = progressBar();
   const ended = new AbortController();
   const hangs = watchForHangs(tell, patienceFor(flags.slow));
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
-      record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop), watch: watchFailures(flags.json === true, ended.signal),
+      record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop),
+      watch: async () => (await load.safety()).watchFailures(flags.json === true, ended.signal),
       ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
       ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {
@@ -166,9 +171,11 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
     progress.stop();
     if (report.problem !== null) tell(report.problem);
     if (flags.json === true) printJson(report);
-    else if (report.profile === 'safety') printSafety(report, flags.out, record);
+    else if (report.profile === 'safety') (await load.safety()).printSafety(report, flags.out, record);
     else printText(consoleOf(tally(events), report, flags.out, palette(), { known: knownFaults, records: record, figures: flags.figures === true }));
-    if (!record) return report.profile === 'safety' ? safetyExitCode(report) : stage6EExitCode(report);
+    if (!record) {
+      return report.profile === 'safety' ? (await load.safetyReport()).safetyExitCode(report) : stage6EExitCode(report);
+    }
     tell(isRecordable(report) ? recordedWords(report.baseline) : `${baseline} was not written, since the run has no verdict.`);
     if (!isRecordable(report)) return exitCodeOf(report.verdict);
     if (report.profile !== 'safety') return report.milestone_untested === true ? exitCodeOf('nothing-ran') : 0;

@@ -4,27 +4,15 @@
  * Coverage nearly doubles the time of a search, and so does the JIT setting that starts fastest. Both suit a small
  * question only. So a question that may be large runs without them, and again for its coverage if it was small.
  */
+import { withinBounds } from './bounds.js';
 import { covers, runConfiguration, type RunOptions } from './check.js';
 import type { Configuration } from './configuration.js';
 import { configurations } from './configurations.js';
-import { models, type BoundName, type Bounds, type ModelName } from './models.js';
 import type { TlcResult } from './tlc/result.js';
 import { runTlc } from './tlc/run.js';
 
 /** Up to this many distinct states, a second run takes seconds. */
 export const SMALL_STATES = 20_000;
-
-type Bound = Bounds[BoundName] | undefined;
-const atMost = (one: Bound, limit: Bound): boolean => typeof one === 'object'
-  ? one.every((word) => typeof limit === 'object' && limit.includes(word))
-  : Number(one ?? 1) <= Number(limit ?? 1);
-
-/** The first bounds are nowhere wider than the second. Both fall back on the defaults of the model. */
-export function withinBounds(model: ModelName, bounds: Partial<Bounds>, limits: Partial<Bounds>): boolean {
-  const asked = { ...models[model].bounds, ...bounds };
-  const allowed = { ...models[model].bounds, ...limits };
-  return (Object.keys(asked) as BoundName[]).every((name) => atMost(asked[name], allowed[name]));
-}
 
 /** A quick configuration of the same model searches all states within bounds at least as wide. */
 export function knownSmall({ model, bounds }: Configuration): boolean {

@@ -28,6 +28,7 @@ import { runCrashes } from './crashes/runs.js';
 import { blamableChecks } from './diagnosis/blame.js';
 import { diagnose } from './diagnosis/diagnosis.js';
 import { PartWatch } from './design-parts.js';
+import { historiesFor } from './explore/count.js';
 import { Directories } from './scenarios/directories.js';
 import { HandshakeError, kekOf, openSession } from './process/handshake.js';
 import { libraryUpTo, planFor, type Judged, type Plan } from './plan.js';
@@ -37,7 +38,9 @@ import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
 import type { Recorder } from './scenarios/run.js';
 import { NotDriven, Sessions, type SessionsOptions } from './process/sessions.js';
 import { Interrupted } from '../shared/processes.js';
-import { InOrder, runSideBySide, shares, weightOfGroup, weightOfScenario } from './side-by-side.js';
+import {
+  followedBy, InOrder, runSideBySide, shares, WEIGHT_OF_HISTORIES, weightOfGroup, weightOfScenario,
+} from './side-by-side.js';
 import { planSyncChecks, syncVerdicts } from './process/sync-checks.js';
 import type { TracedSyncs } from './process/traced-syncs.js';
 import { impliedChecks, selectionOf, type Selection } from './selection.js';
@@ -70,6 +73,8 @@ export interface RunOptions {
   readonly onCrashProgress?: (progress: CrashProgress) => void;
   /** Directory below which the nodes have theirs; null or absent: a temporary one. */
   readonly data?: string | null;
+  /** Where the temporary one is made, in place of the system's directory. */
+  readonly temporaryRoot?: string | undefined;
   /** Directory of the report; null: nothing is written. */
   readonly out: string | null;
   readonly seed: string;
@@ -84,8 +89,8 @@ export interface RunOptions {
   readonly again?: { readonly options: readonly string[]; readonly command: readonly string[] | null };
   /** The failures that are known: what differs from them is in the report. */
   readonly baseline?: EventOf<'run'>['baseline'];
-  /** Done behind all checks, unless the run has stopped before: what it tells belongs to the run. */
-  readonly last?: (tell: (event: RunEvent) => void) => Promise<void>;
+  /** Plays the random histories, while other workers still play scenarios. Its events belong to the run. */
+  readonly histories?: (emit: (event: RunEvent) => void, stopped: AbortSignal) => Promise<void>;
   /** Ends all groups, and the run throws Interrupted. */
   readonly signal?: AbortSignal;
   readonly onEvent?: (event: RunEvent) => void;
@@ -102,7 +107,7 @@ export async function run(options: RunOptions): Promise<Report> {
   const selection = selectionOf(options.library, options.run, options.skip);
   const library = options.narrow?.(selection.selected) ?? options.library;
   if (crash !== 'all' && crash !== 'none') await throwUnlessDeclared(crash, options);
-  const directories = Directories.below(options.data ?? null, out);
+  const directories = Directories.below(options.data ?? null, out, options.temporaryRoot);
   try {
     const session = {
       command: options.command, profile, seed, slow, out, dataRoot: directories.root, digest: library.digest,
@@ -142,7 +147,6 @@ export async function run(options: RunOptions): Promise<Report> {
       try {
         const stopped = await judging.all();
         if (options.traced !== undefined) await judging.syncs(options.traced);
-        if (!stopped) await options.last?.(log.add);
         end(null, stopped ? 'fail-fast' : null);
       } catch (error) {
         await judging.end();
@@ -313,7 +317,9 @@ class Judging {
   async #pieces(plan: Plan, hello: HelloReply, emit: (event: RunEvent) => void): Promise<boolean> {
     const scenarios = plan.scenarios.filter(({ checks, invariants }) => checks.length + invariants.length > 0);
     const pieces: Piece[] = [...plan.batches.map((group) => ({ group })), ...scenarios.map((scenario) => ({ scenario }))];
-    const of = shares([...plan.batches.map(weightOfGroup), ...scenarios.map(weightOfScenario)], this.#options.jobs ?? 1);
+    const weights = [...plan.batches.map(weightOfGroup), ...scenarios.map(weightOfScenario)];
+    const histories = historiesFor(hello) > 0 ? this.#options.histories : undefined;
+    const of = shares(weights, this.#options.jobs ?? 1, histories === undefined ? 0 : WEIGHT_OF_HISTORIES);
     const order = new InOrder(emit);
     const syncs = this.#options.traced !== undefined;
     const { library: { invariantChecks: invariants = [] }, profile, milestone, brief = false } = this.#options;
@@ -325,8 +331,10 @@ class Judging {
       account: brief ? undefined : rule.account.bind(rule),
     };
     this.#workers = Array.from({ length: Math.max(0, ...of) + 1 }, (_, at) => new AdapterWorker(work, Math.max(0, of.indexOf(at)), at === 0 ? this.#givenFirst : (onEvent, signal) => this.#sessionsOf(at + 1, onEvent, signal, hello), order.tell));
+    const workers = this.#workers.map((worker, number) => number > 0 || histories === undefined ? worker
+      : followedBy(worker, (at, stopped) => histories((event) => order.tell(event, at), stopped)));
     return await runSideBySide({
-      shares: of, workers: this.#workers, order,
+      shares: of, workers, order,
       enough: () => {
         this.#log.throwIfBroken();
         return this.#options.failFast === true && this.#failed;

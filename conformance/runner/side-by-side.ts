@@ -38,15 +38,41 @@ export const weightOfScenario = ({ loaded: { scenario } }: ScenarioBatch): numbe
   return sum + [step.on].flat().length * (op === 'open' ? EACH_OPEN : op === 'crash.now' ? START : EACH_STEP);
 }, 0);
 
-/** The worker of each piece: in their order, always the one that has least to do until then. There are as many as are worth it, and at most `most`. */
-export function shares(weights: readonly number[], most: number): number[] {
+/** What the random histories of a run cost: about 2,000 steps, each on the adapter and on the reference. */
+export const WEIGHT_OF_HISTORIES = 2 * 2_000 * EACH_STEP;
+
+/**
+ * The worker of each piece: in their order, always the one that has least to do until then. There are as many as are
+ * worth it, and at most `most`.
+ *
+ * @param extra the weight of what the first worker does after its pieces. It stops taking pieces in time for that
+ */
+export function shares(weights: readonly number[], most: number, extra = 0): number[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const load = Array.from({ length: Math.max(1, Math.min(most, weights.length, Math.floor(total / START))) }, () => 0);
+  const quota = extra > 0 && load.length > 1 ? (total + extra) / load.length - extra : Infinity;
   return weights.map((weight) => {
+    if ((load[0] ?? 0) >= quota) load[0] = Infinity;
     const worker = load.indexOf(Math.min(...load));
     load[worker] = (load[worker] ?? 0) + weight;
     return worker;
   });
+}
+
+/** A worker that does more once its process has ended, so that the number of processes stays within `--jobs`. */
+export function followedBy(worker: Worker, work: (at: number, stopped: AbortSignal) => Promise<void>): Worker {
+  const stopping = new AbortController();
+  return {
+    run: (at) => worker.run(at),
+    async leave(at) {
+      await worker.leave(at);
+      await work(at, stopping.signal);
+    },
+    stop() {
+      worker.stop();
+      stopping.abort();
+    },
+  };
 }
 
 export interface SideBySide {

@@ -20,7 +20,7 @@ import { shellQuote } from '../../spec/common/text.js';
 import { requiredClauses } from '../../conformance/runner/plan.js';
 import { manyCommands } from '../support/many-commands.js';
 import { declares, home } from '../support/puppet-run.js';
-import { trackProgress } from '../../conformance/runner/progress.js';
+import { ProgressCounter } from '../../conformance/runner/progress.js';
 
 // ── Reports ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -162,10 +162,10 @@ test('progress shows on a terminal only, and only when it takes long', async (t)
     const stream = Object.assign(new PassThrough(), { isTTY, columns: 80 });
     const progress = progressBar(stream as unknown as NodeJS.WriteStream);
     const [plan] = told([['a/g/c', '1', 'passed']]).filter(({ type }) => type === 'plan');
-    const onEvent = trackProgress(progress.onProgress);
-    if (plan !== undefined) onEvent(plan);
+    const counter = new ProgressCounter(progress.onProgress);
+    if (plan !== undefined) counter.see(plan);
     await after(ms);
-    onEvent({ type: 'request', process: 1, id: 1, op: 'vec', args: {}, case: 'g/1' });
+    counter.see({ type: 'request', process: 1, id: 1, op: 'vec', args: {}, case: 'g/1' });
     progress.stop();
     return readAll(stream.end());
   };

@@ -2,15 +2,17 @@
  * Several processes side by side: who gets what, that the log reads as if one process had run it all, and that one that dies or
  * hangs costs what it costs alone.
  */
+import { once } from 'node:events';
+import { setImmediate as setImmediatePromise } from 'node:timers/promises';
 import test from 'ava';
 import fc from 'fast-check';
 import type { RunEvent } from '../../conformance/runner/report/events.js';
 import type { Report } from '../../conformance/runner/report/schema.js';
 import { NotDriven } from '../../conformance/runner/process/sessions.js';
 import { Interrupted } from '../../conformance/shared/processes.js';
-import { InOrder, runSideBySide, shares, type Worker } from '../../conformance/runner/side-by-side.js';
+import { followedBy, InOrder, runSideBySide, shares, type Worker } from '../../conformance/runner/side-by-side.js';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
-import { judged, kinds, libraryOf, puppet, replica, suiteOf, type Small } from '../support/puppet-run.js';
+import { alive, judged, kinds, libraryOf, marker, puppet, replica, suiteOf, type Small } from '../support/puppet-run.js';
 import { boot as entries, keys } from '../support/small-scenarios.js';
 
 const weights = fc.array(fc.integer({ min: 0, max: 500 }), { maxLength: 60 });
@@ -26,6 +28,13 @@ test('pieces are shared out evenly, the same way each time, and to no more worke
   }));
   t.deepEqual(shares([100, 100, 100], 2), [0, 0, 0], 'there is too little to do');
   t.deepEqual(shares([500, 300, 300, 100], 2), [0, 1, 1, 0]);
+});
+
+test('the first worker leaves the last pieces to the others if it also plays the histories', (t) => {
+  const pieces = Array<number>(8).fill(400);
+  t.deepEqual(shares(pieces, 2, 1_600), [0, 1, 0, 1, 1, 1, 1, 1]);
+  t.deepEqual(shares(pieces, 3, 1_600), [1, 2, 1, 2, 1, 2, 1, 2]);
+  t.deepEqual(shares(pieces, 1, 1_600), Array(8).fill(0));
 });
 
 const event = (text: string): RunEvent => ({ type: 'adapter-event', process: 1, event: text });
@@ -113,6 +122,36 @@ const many = (applies: number): Small[] => Array.from({ length: 9 }, (_, at): Sm
 const timeless = ({ started: _, duration_ms: __, notes, ...report }: Report): unknown => ({ ...report, notes: notes.filter((note) => !note.includes('took longer than')) });
 /** The events without what differs from run to run, and without that of which process it was. */
 const told = (events: readonly RunEvent[]): unknown[] => events.flatMap((one): unknown[] => one.type === 'request' && one.case !== undefined ? [`${one.case} ${one.op}`] : one.type === 'verdict' ? [one] : []);
+
+for (const jobs of [1, 2]) {
+  test.serial(`the histories take the place of one of ${jobs} processes, and their events follow the scenarios`, async (t) => {
+    const mark = marker();
+    const command = puppet('well', { level: 'L1', formats: {} }, mark);
+    let others = -1;
+    const { events } = await judged(command, suiteOf(...many(4)), {
+      jobs,
+      async histories(emit) {
+        others = alive(mark).length;
+        emit({ type: 'explored', notes: ['played'] });
+      },
+    });
+    t.is(others, jobs - 1);
+    const types = events.map(({ type }) => type);
+    t.true(types.indexOf('explored') > types.lastIndexOf('verdict'));
+  });
+}
+
+test('the histories are stopped when another worker cannot go on', async (t) => {
+  const idle = { run: async () => {}, leave: async () => {}, stop: () => {} };
+  const playing = followedBy(idle, async (_at, stopped) => {
+    await once(stopped, 'abort');
+    throw new Interrupted('stopped');
+  });
+  const problem = new NotDriven('no start');
+  const failing = { ...idle, run: () => setImmediatePromise().then(() => Promise.reject(problem)) };
+  const order = new InOrder(() => {});
+  await t.throwsAsync(runSideBySide({ shares: [0, 1], workers: [playing, failing], order, enough: () => false }), { is: problem });
+});
 
 for (const faults of ['well', 'apply-exits', 'node-hangs', 'apply-odd']) {
   test.serial(`two processes give the report of one (${faults})`, async (t) => {

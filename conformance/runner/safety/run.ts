@@ -24,6 +24,8 @@ import type { SafetyFailure, SafetyReport } from './report/report.js';
 export interface SafetyRun extends JudgeOptions, CounterexampleOptions, ScenarioFileOptions {
   readonly target: AdapterOfAnyKind | readonly string[];
   readonly data?: string | undefined;
+  /** Without `data`: where to make a temporary directory, in place of the system's. */
+  readonly temporaryRoot?: string | undefined;
   readonly strict?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Gets what was judged until the signal. */
@@ -36,7 +38,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
   const command = 'open' in target ? null : [...target];
   if (run.crashStates !== undefined) requireCrashTools(command);
   const [started, begun] = [new Date().toISOString(), performance.now()];
-  const directories = Directories.below(run.data ?? null, out);
+  const directories = Directories.below(run.data ?? null, out, run.temporaryRoot);
   const endWatch = run.data === undefined ? removeAtExit(directories.root) : undefined;
   const connections: Connection[] = [];
   let log: RunLog | undefined;

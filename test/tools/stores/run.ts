@@ -52,7 +52,7 @@ export async function play(store: Store, run: Run, command: readonly string[], o
     crash: run.crash && only.length === 0 ? 'all' : 'none',
     baseline: record || existsSync(list) ? list : undefined,
   }, {
-    record, crashBudget: CRASH_BUDGET, watch: { onStatus: onProgress },
+    record, crashBudget: CRASH_BUDGET, watch: async () => ({ onStatus: onProgress }),
     onCrashStates: ({ done, total, phase }) => onProgress(`${done} of ${total} ${phase}`),
   });
   const after = clocks();

@@ -7,7 +7,7 @@ import type { Step } from '../../../suite/safety/scenario.js';
 import { safetyScenarios } from '../../../suite/safety/scenarios.js';
 import type { Control } from './control.js';
 import type { Script } from './play.js';
-import { CONTROL_CASE, LONG_CONTROL_CASE } from './positive-control.js';
+import { CONTROL_CASE, LONG_CONTROL_CASE } from './control-cases.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { atProposal } from '../cluster/proposals.js';
 import { drawSchedule, endingOf, generationOf } from './schedule.js';

@@ -6,7 +6,8 @@ import type { Cluster } from '../cluster/cluster.js';
 import { commitProposals } from '../cluster/proposals.js';
 import { batchingControl, type BatchingWindow } from './batching.js';
 import type { Player } from './play.js';
-import { PositiveControl, START, valueFinder, type Visibility } from './positive-control.js';
+import { START } from './control-cases.js';
+import { PositiveControl, valueFinder, type Visibility } from './positive-control.js';
 import { snapshotControl, type SnapshotSchedule } from './snapshot-schedule.js';
 
 export interface Control extends Visibility {

@@ -4,7 +4,6 @@
  */
 import { deflateRawSync } from 'node:zlib';
 import type { SafetyDeclaration } from '../../../protocol/safety.js';
-import { stepsOf } from '../../../suite/safety/notation.js';
 import type { Step } from '../../../suite/safety/scenario.js';
 import { complete } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -14,6 +13,7 @@ import type { Place } from '../oracle/coverage.js';
 import { LONG_VALUE, VALUE_LENGTH, type Write, type WriteOptions } from '../oracle/history.js';
 import { hasRoomForValues, type Sample } from '../oracle/search.js';
 import { ValueIndex } from '../oracle/value-index.js';
+import { BEFORE_THE_CONSTANT, FLUSH, START, WRITES } from './control-cases.js';
 import type { Player, Script } from './play.js';
 import type { SnapshotSchedule } from './snapshot-schedule.js';
 
@@ -37,24 +37,6 @@ export function earlyEndOf({ visible, visibleLong, violations }: Visibility, pla
   const violation = visible.has(place) ? violations.visibleLong : violations.visible;
   return violation === undefined ? null : `the positive control ended early: ${violation}`;
 }
-
-export const START = stepsOf('n1 elect, n1 write!');
-/** Makes the store write all that it ever writes: snapshots, checkpoints of timers, and what a start rewrites. */
-const FLUSH = stepsOf(`n1 compact, ${'n1 tick, n2 tick, n3 tick, n1 sync, '.repeat(3)}n2 compact, n2 restart`
-  + ', n3 restart, n1 sync');
-const WRITES = [...START, ...stepsOf('n1 write!, n1 write! long, n1 write!'), ...FLUSH];
-
-/** The steps of the positive control as a case, so that a violation in them is reported. */
-export const CONTROL_CASE: Script =
-  { title: 'Timers, snapshots and restarts come before the cutover', since: '0.5.0', steps: [], draw: () => WRITES };
-
-const BEFORE_THE_CONSTANT = [...START, ...stepsOf('n1 cutover!'), ...FLUSH];
-
-/** The same for the run that weighs a long constant value. */
-export const LONG_CONTROL_CASE: Script = {
-  title: 'Timers, snapshots and restarts come before and after a long encrypted value', since: '0.7.0', steps: [],
-  draw: () => [...BEFORE_THE_CONSTANT, ...stepsOf('n1 write! constant'), ...FLUSH],
-};
 
 /** Together, so many short values are as long as the least that counts as room for values in a file. */
 const SHORT_VALUES = 64;
