@@ -15,7 +15,7 @@ const paths = Object.keys(released);
 test('no pattern of the exports reaches a source folder', async (t) => {
   t.deepEqual(JSON.parse(read('package.json')).exports, {
     '.': './dist/conformance/index.js',
-    './reference': './dist/src/index.js',
+    './reference': './dist/conformance/compat/reference.js',
     './schemas/*': './schemas/*',
     './package.json': './package.json',
     './*': './dist/frozen/*.js',
@@ -54,7 +54,9 @@ test('every value that 9314957 and later releases export is there, and functions
 
 test('the entry points name each export, and the guide has them all', (t) => {
   const guide = read('docs/api.md');
-  for (const file of ['conformance/index.ts', 'src/index.ts']) t.notRegex(read(file), /^export (type )?\*/m);
+  for (const file of ['conformance/index.ts', 'conformance/compat/reference.ts']) {
+    t.notRegex(read(file), /^export (type )?\*/m);
+  }
   const names = exportsOf(entryPoints(root)).flatMap((one) => [...one.keys()]);
   t.true(names.includes('runSuite') && names.includes('StartUp'));
   t.deepEqual(names.filter((name) => !guide.includes(`\`${name}\``)), []);

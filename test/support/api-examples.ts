@@ -18,7 +18,7 @@ export function exportsOf(files: readonly string[]): readonly ReadonlyMap<string
 }
 
 export const entryPoints =
-  (root: string) => ['conformance', 'src'].map((folder) => join(root, 'dist', folder, 'index.d.ts'));
+  (root: string) => ['index', 'compat/reference'].map((name) => join(root, 'dist/conformance', `${name}.d.ts`));
 
 /** The program of every `@example` of the two entry points. */
 export function apiExamples(root: string): string[] {
