@@ -15,7 +15,7 @@ import { mutantCommand, SCENARIOS, type ListedMutant } from './listed-mutants.js
 import { baseCommand } from '../runner/process/bundled.js';
 import { inParallel } from './parallel.js';
 import { Reach } from './reach.js';
-import { claimedTrials, oneByOne, trialsOf, withoutRaces, type JudgedSuite, type Trial } from './judged.js';
+import { claimedTrials, oneByOne, trialsOf, withoutPreemptions, type JudgedSuite, type Trial } from './judged.js';
 import { withTried } from './tried.js';
 
 /** The result of one trial on one adapter. */
@@ -61,7 +61,7 @@ const profileOf = (base: Composition): Profile => (base === 'repaired' || base =
 const WHOLE: readonly Composition[] = ['proposal', 'repaired'];
 
 export async function killMatrix({ mutants, only, suite: given, recorded, claimed = false, drive, reach = new Reach(), jobs = 2, onMutant }: KillMatrixOptions): Promise<KillMatrix> {
-  const suite = withoutRaces(given);
+  const suite = withoutPreemptions(given);
   const findings: Finding[] = [];
   const find = (subject: string, says: string): void => { findings.push({ part: 'mutants', subject, says }); };
   const checks = new Map([...suite.checks, ...suite.scenarioChecks, ...suite.invariantChecks].map((check) => [check.id, check]));

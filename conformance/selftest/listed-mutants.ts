@@ -21,6 +21,8 @@ export type Claim = z.infer<typeof claim>;
 
 /** In the place of a format: the mutant is judged by the scenarios. */
 export const SCENARIOS = 'scenarios';
+/** In the place of a format: the mutant is judged by the scenarios with a race, which judge no other mutant. */
+export const RACES = 'races';
 
 /** A mutant without its replacement, as `conformance/selftest/mutants/main.js --list` prints it. */
 export const listedMutant = z.object({

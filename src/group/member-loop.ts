@@ -48,6 +48,7 @@ export interface MemberLoopParts extends MemberCoreParts {
  * The loop of one member.
  *
  * @clause 6E-2/intake 6E-2/proposal-resolved-once repair/honest-outcomes base/leader-role base/log-append base/applied-index
+ *   6E-2/liveness
  */
 export class MemberLoop implements LogWatcher, CoreLoop {
   readonly core: MemberCore;

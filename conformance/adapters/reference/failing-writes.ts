@@ -13,6 +13,8 @@ type Written = OperationArgs<'disk.fail'>['what'];
 export class FailingWrites {
   /** By what is written, how many more writes are done. */
   readonly #left = new Map<Written, number>();
+  /** What each write of a store waits for. A race sets it, since a virtual disk would answer before anything else runs. */
+  latency: (() => Promise<void>) | null = null;
 
   fail(what: Written, from: number): void {
     this.#left.set(what, from - 1);
@@ -59,6 +61,7 @@ export function failingDisk(disk: Disk, writes: FailingWrites): Disk {
         rows: (from, to) => store.rows(from, to),
         async batch(changes, options) {
           writes.write(what);
+          if (writes.latency !== null) await writes.latency();
           await store.batch(changes, options);
         },
         close: () => store.close(),

@@ -33,6 +33,7 @@ import { milestoneMutants } from './milestones.js';
 import type { EditedMutant } from './edit.js';
 import type { Mutant } from './mutant.js';
 import { proposalEnvelopeMutants } from './proposal-envelope.js';
+import { raceMutants } from './races.js';
 import { raftDispatchMutants } from './raft-dispatch.js';
 import { raftEnvelopeMutants } from './raft-envelope.js';
 import { replayMutants } from './replay.js';
@@ -105,4 +106,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...groupMutants,
   ...catchUpMutants,
   ...logDecidesMutants,
+  ...raceMutants,
 ]);
