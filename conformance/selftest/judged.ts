@@ -1,11 +1,11 @@
 /**
- * What a mutant is judged by: the vectors of its format, all scenarios, and one scenario more for every crash that it claims.
+ * What a mutant is judged by: the vectors of its format, the scenarios, or the races; and one scenario more for every crash that it claims.
  * Each is a trial, a run with a part of the suite.
  */
 import type { Suite } from '../suite/scenarios/library.js';
 import { hasRace } from '../suite/scenarios/made-names.js';
 import type { KillRecord } from './kills.js';
-import { SCENARIOS, type ListedMutant } from './listed-mutants.js';
+import { RACES, SCENARIOS, type ListedMutant } from './listed-mutants.js';
 
 /** The part of a suite that trials are made from. */
 export type JudgedSuite = Pick<Suite, 'checks' | 'scenarios' | 'scenarioChecks' | 'invariantChecks'>;
@@ -27,10 +27,11 @@ const trial = (name: string, suite: JudgedSuite, crash: string | null = null): T
 
 /** The trials of a mutant: those of its format, all scenarios when they judge it too or it claims one of their checks, and its crashes. */
 export function trialsOf({ format, scenarios: both = false, claims }: Pick<ListedMutant, 'format' | 'scenarios' | 'claims'>, suite: JudgedSuite): Trial[] {
+  if (format === RACES) return [trial(RACES, scenarioPart(suite, 'races'))];
   const vectors = format === SCENARIOS ? []
     : [trial(format, { checks: suite.checks.filter((check) => check.format === format), scenarios: [], scenarioChecks: [], invariantChecks: [] })];
   const claimed = new Set(claims.map(({ check }) => check));
-  const scenarios = both || format === SCENARIOS || [...suite.scenarioChecks, ...suite.invariantChecks].some(({ id }) => claimed.has(id)) ? [trial(SCENARIOS, { ...suite, checks: [] })] : [];
+  const scenarios = both || format === SCENARIOS || [...suite.scenarioChecks, ...suite.invariantChecks].some(({ id }) => claimed.has(id)) ? [trial(SCENARIOS, scenarioPart(suite, 'steps'))] : [];
   const crashes = new Map(claims.flatMap(({ crash }) => crash === undefined ? [] : [[`${crash.scenario}@${crash.point}`, crash] as const]));
   return [...vectors, ...scenarios, ...[...crashes].map(([name, { scenario, point }]) => trial(name, scenarioAlone(suite, scenario), point))];
 }
@@ -64,14 +65,16 @@ export const scenariosOf = ({ name, suite, crash }: Trial, which: (id: string) =
   invariantChecks: suite.invariantChecks.map((check) => ({ ...check, scenarios: check.scenarios.filter(which) })).filter(({ scenarios }) => scenarios.length > 0),
 }, crash);
 
-/** The reference is not raced, so no mutant can test a race. Edited copies of the example stores do. */
-export function withoutRaces(suite: JudgedSuite): JudgedSuite {
+/** The scenarios with a race, which run the server's loop, or all others, which do not. */
+function scenarioPart(suite: JudgedSuite, part: 'races' | 'steps'): JudgedSuite {
   const races = new Set(suite.scenarios.filter(({ scenario }) => hasRace(scenario)).map(({ scenario }) => scenario.id));
-  return {
-    ...suite,
-    scenarios: suite.scenarios.filter(({ scenario }) => !races.has(scenario.id)),
-    scenarioChecks: suite.scenarioChecks.filter(({ scenario }) => !races.has(scenario)),
-  };
+  return scenariosOf(trial(part, { ...suite, checks: [] }), (id) => races.has(id) === (part === 'races')).suite;
+}
+
+/** Preemptions need the Go kit's instrumentation, so edited copies of the Go store test them, and no mutant does. */
+export function withoutPreemptions(suite: JudgedSuite): JudgedSuite {
+  const preempted = new Set(suite.scenarioChecks.filter(({ needs }) => needs.includes('preempt')).map((one) => one.scenario));
+  return scenariosOf(trial('', suite), (id) => !preempted.has(id)).suite;
 }
 
 /** Each scenario of a trial in a trial of its own. */

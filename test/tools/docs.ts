@@ -20,7 +20,7 @@ const app = await Application.bootstrapWithPlugins({
   name: `cutcheck ${packageVersion()}`,
   readme: 'none',
   tsconfig: join(root, 'tsconfig.package.json'),
-  entryPoints: ['conformance/index.ts', 'src/index.ts', 'src/*/**/*.ts', 'conformance/protocol/**/*.ts', 'conformance/adapters/serve.ts', 'spec/reasons.ts', 'spec/clauses.ts']
+  entryPoints: ['conformance/index.ts', 'conformance/compat/reference.ts', 'src/*/**/*.ts', 'conformance/protocol/**/*.ts', 'conformance/adapters/serve.ts', 'spec/reasons.ts', 'spec/clauses.ts']
     .map((pattern) => join(root, pattern)),
   exclude: [join(root, 'src/server/**')],
   basePath: root,
