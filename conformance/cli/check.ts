@@ -14,7 +14,7 @@ import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from 
 import { OTHER_BUILD } from '../models/tlc/read.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
-import { annotation, traceDiagram, traceLines, verdictLine } from '../models/tlc/told.js';
+import { annotation, checkedText, traceDiagram, traceLines, verdictLine } from '../models/tlc/told.js';
 import { tell } from '../shared/exit.js';
 import { checkOutputFile } from './output-file.js';
 import { columns, printJson, printLines, printText } from '../shared/print.js';
@@ -99,7 +99,7 @@ async function runner({ lib, with: modules, jar: file, tlc, workers, for: time, 
     const run = { module, config: path, libraries, ...jar !== undefined && { jar } };
     const result = await withSignals((signal) => distributed === undefined
       ? runTlc({ ...run, signal, workers: workers === 'auto' ? workers : Number(workers ?? 1), ...simulation })
-      : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1) }));
+      : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1), onLostWorker: tell }));
     if (result.problem?.startsWith(OTHER_BUILD) === true) tell(!preRelease ? 'try --tlc 1.8, or name another build with --jar' : 'name another build with --jar');
     return result;
   };
@@ -113,11 +113,21 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
   if (flags.itf !== undefined && trace !== null) writeFileSync(flags.itf, `${JSON.stringify(toItf(trace, basename(module)), null, 1)}\n`);
   if (flags.junit !== undefined) writeJunit(flags.junit, [{ name: basename(configOf(module, flags.config)), result, problem: verdict === 'holds' || verdict === 'nothing-found' ? null : verdictLine(module, result) }]);
   if (flags.json === true) printJson(result);
-  else if (flags.mermaid === true && trace !== null) printText(traceDiagram(trace));
-  else printLines([...trace === null ? [] : traceLines(trace), ...result.warnings.map((warning) => `warning: ${warning}`), verdictLine(module, result)]);
+  else if (flags.mermaid === true && trace !== null) {
+    printText(traceDiagram(trace));
+    warningLines(result).forEach(tell);
+  } else {
+    const steps = trace === null ? [] : traceLines(trace);
+    printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result)]);
+  }
   annotate(flags, module, result);
   process.exitCode = !gaveResult(result) ? BROKEN : verdict === 'holds' || verdict === 'nothing-found' ? 0 : 1;
 }
+
+const warningLines = ({ warnings }: TlcResult): string[] => warnings.map((warning) => `warning: ${warning}`);
+
+const checkedLines = (result: TlcResult): string[] =>
+  result.verdict === 'broken' ? [] : [`checked: ${checkedText(result)}`];
 
 function annotate({ annotations = process.env['GITHUB_ACTIONS'] === 'true', json = false }: Flags, module: string, result: TlcResult): void {
   const line = annotations && !json ? annotation(module, result) : null;
@@ -164,7 +174,11 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
   if (json) printJson(judged);
   else {
     printLines([
-      ...columns(['configuration', 'result', 'states', 's'], judged.map(({ name, result }) => [name, gaveResult(result) ? wordsOfResult(result) : 'no result', result.distinct ?? '–', (result.milliseconds / 1000).toFixed(1)])),
+      ...columns(['configuration', 'result', 'states', 's', 'checked'], judged.map(({ name, result }) => [
+        name, gaveResult(result) ? wordsOfResult(result) : 'no result', result.distinct ?? '–',
+        (result.milliseconds / 1000).toFixed(1), result.verdict === 'broken' ? '–' : checkedText(result),
+      ])),
+      ...judged.flatMap(({ result }) => warningLines(result)),
       ...wrong.map(({ name, problem }) => `DIFFERS  ${name}: ${problem ?? ''}`),
       ...record ? judged.filter(({ result }) => !gaveResult(result)).map(({ name, result }) => `NOT RECORDED  ${name}: ${wordsOfResult(result)}`) : [],
       record ? `${judged.filter(({ result }) => gaveResult(result)).length} results written to ${file}` : `${judged.length} configurations: ${judged.length - wrong.length} as expected, ${wrong.length} not`,
@@ -180,6 +194,7 @@ function writeJunit(file: string, all: readonly Judged[]): void {
     const one = suite.testCase().className('TLC').name(name).time(result.milliseconds / 1_000);
     const text = [...result.trace === null ? [] : traceLines(result.trace), problem ?? ''].join('\n');
     if (problem !== null) one.failure(text, result.verdict).stacktrace(text);
+    one.standardOutput([...warningLines(result), ...checkedLines(result)].join('\n'));
   }
   writeFileSync(file, root.build());
 }

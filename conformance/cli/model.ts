@@ -214,7 +214,7 @@ async function ask(name: string, options: Options): Promise<void> {
   }
   const result = await withSignals((signal) => withCounts((onProgress) => {
     if (distributed !== undefined) {
-      const cluster = { hosts: listed(distributed), threads: workers ?? 1 };
+      const cluster = { hosts: listed(distributed), threads: workers ?? 1, onLostWorker: tell };
       return runConfiguration(question, { onProgress, signal }, (run) => runDistributed({ ...run, ...cluster }));
     }
     if (flags.length === 0 && workers === undefined && !coverage) return runQuestion(question, { onProgress, signal });

@@ -75,7 +75,9 @@ function endSetUp(error: unknown): void {
 async function verifyOwn(file: string, module: string, { config = module.replace(/\.tla$/, '.cfg'), json = false }: Flags): Promise<void> {
   const events = eventsOf(file, readText(file));
   try {
-    const { explained, differs, breaks, silent, problem } = await withSignals((signal) => explain(events, { module, config, small: true, signal }));
+    const { explained, differs, breaks, silent, problem, warnings = [] } = await withSignals((signal) =>
+      explain(events, { module, config, small: true, signal }));
+    for (const warning of warnings) tell(`warning: ${warning}`);
     const refused = explained < events.length || breaks !== null;
     if (json) printJson({ events: events.length, explained, differs, breaks, problem });
     else if (problem === null) {

@@ -33,7 +33,7 @@ async function run(t: ExecutionContext, cwd: string, args: readonly string[], co
 withTlc('a counterexample shows what each step changed, and the verdict is one line', async (t, folder) => {
   write(folder, SPECS);
   const told = await run(t, folder, ['check', 'Logs.tla', '--itf', 'trace.itf.json', '--junit', 'junit.xml'], 1, { GITHUB_ACTIONS: 'true' });
-  t.regex(told, /^ {2}3\. Put\n {5}log\.n2\.last: 1 → 2\n {5}log\.n2\.data: <<"n1">> → <<"n1", "n1">>\nLogs\.tla: breaks Small after 2 steps · 8 distinct states · [\d.]+ s\n::error file=Logs\.tla,line=9::breaks Small\n$/m);
+  t.regex(told, /^ {2}3\. Put\n {5}log\.n2\.last: 1 → 2\n {5}log\.n2\.data: <<"n1">> → <<"n1", "n1">>\nLogs\.tla: breaks Small after 2 steps · 8 distinct states · [\d.]+ s\nchecked: Small\n::error file=Logs\.tla,line=9::breaks Small\n$/m);
   t.like(JSON.parse(readFileSync(join(folder, 'trace.itf.json'), 'utf8')), { vars: ['lead', 'log'] });
   t.regex(readFileSync(join(folder, 'junit.xml'), 'utf8'), /<testcase classname="TLC" name="Logs\.cfg".*\n.*<failure/);
   t.regex(await run(t, folder, ['check', 'Logs.tla', '--mermaid'], 1), /^flowchart TD\n(.*\n){3} {2}s1 -->\|"Put"\| s2\n/);

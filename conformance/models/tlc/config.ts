@@ -3,7 +3,7 @@
  *
  * Input: the text of a `.cfg`. Output: the words behind each directive, comments left out.
  */
-import { withoutComments } from './flatten.js';
+import { lexConfig } from './config-lexer.js';
 
 const DIRECTIVES = {
   SPECIFICATION: 'SPECIFICATION', INIT: 'INIT', NEXT: 'NEXT', SYMMETRY: 'SYMMETRY', VIEW: 'VIEW', ALIAS: 'ALIAS', POSTCONDITION: 'POSTCONDITION',
@@ -18,8 +18,7 @@ export type Config = ReadonlyMap<Directive, readonly string[]>;
 export function readConfig(text: string): Config {
   const config = new Map<Directive, string[]>();
   let words: string[] = [];
-  // What stands in quotes is no directive, and no comment begins there.
-  for (const [word] of withoutComments(text).matchAll(/"(?:[^"\\\n]|\\.)*"|[^\s"]+/g)) {
+  for (const word of lexConfig(text).words) {
     if (!Object.hasOwn(DIRECTIVES, word)) {
       words.push(word);
       continue;
@@ -33,6 +32,10 @@ export function readConfig(text: string): Config {
 
 /** The text of a configuration that says the same. */
 export const configText = (config: Config): string => [...config].filter(([, words]) => words.length > 0).map(([directive, words]) => `${directive} ${words.join(' ')}\n`).join('');
+
+/** The invariants and properties that it names. */
+export const checkedIn = (config: Config): string[] =>
+  [...config.get('INVARIANT') ?? [], ...config.get('PROPERTY') ?? []];
 
 /** TLC looks for deadlocks unless it is told not to. */
 export const looksForDeadlocks = (config: Config): boolean => config.get('CHECK_DEADLOCK')?.at(-1) !== 'FALSE';

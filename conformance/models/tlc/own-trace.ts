@@ -59,6 +59,7 @@ export interface Explained {
   /** The module has printed nothing of any event. */
   readonly silent: boolean;
   readonly problem: string | null;
+  readonly warnings?: readonly string[];
 }
 
 /** @throws SetUpError, InputError; the reason of the signal when that ended it */
@@ -68,7 +69,7 @@ export async function explain(events: readonly TlaValue[], run: TlcRun): Promise
     await writeFile(join(own, 'TraceData.tla'), `---- MODULE TraceData ----\nTrace == <<\n${events.map(tlaText).join(',\n')}\n>>\n====\n`);
     const explained = new Set<number>();
     const differs = new Map<string, { at: number; what: string; model: string }>();
-    const { verdict, problem, violated } = await runTlc({
+    const { verdict, problem, violated, warnings } = await runTlc({
       // A trace that ends is no deadlock, and another one may go on.
       ...run, flags: ['-deadlock', ...run.flags ?? []], libraries: [...run.libraries ?? [], own],
       onPrinted: printedReader(({ kind, at, what, model }) => {
@@ -78,7 +79,7 @@ export async function explain(events: readonly TlaValue[], run: TlcRun): Promise
     });
     const next = events.findIndex((_, at) => !explained.has(at + 1));
     const until = next < 0 ? events.length : next;
-    return { explained: until, differs: [...differs.values()].filter(({ at }) => at === until + 1), breaks: verdict === 'violated' ? violated?.name ?? 'a property' : null, silent: explained.size + differs.size === 0, problem: verdict === 'broken' ? problem : null };
+    return { explained: until, differs: [...differs.values()].filter(({ at }) => at === until + 1), breaks: verdict === 'violated' ? violated?.name ?? 'a property' : null, silent: explained.size + differs.size === 0, problem: verdict === 'broken' ? problem : null, warnings };
   } finally {
     await rm(own, { recursive: true, force: true });
   }

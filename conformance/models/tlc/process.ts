@@ -14,6 +14,9 @@ export interface Lines {
   readonly cwd?: string;
   /** A file that the process gets to read; nothing otherwise. */
   readonly input?: string;
+  /** Its stdin stays open after that file, until it ends or is killed. */
+  readonly keepsInputOpen?: boolean;
+  readonly onErrorLine?: (line: string) => void;
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -21,7 +24,8 @@ export interface Lines {
 export interface End { readonly exitCode: number | null; readonly milliseconds: number; readonly late: boolean; readonly stderr: string }
 
 /** Runs to its end, or to the deadline. @throws the reason of the signal when that ended it */
-export async function runLines(command: string, { args, onLine, cwd, input, deadlineMs, signal }: Lines): Promise<End> {
+export async function runLines(command: string, options: Lines): Promise<End> {
+  const { args, onLine, onErrorLine, cwd, input, keepsInputOpen = false, deadlineMs, signal } = options;
   signal?.throwIfAborted();
   const started = performance.now();
   const owned = Child.single(command, args, { cwd });
@@ -36,7 +40,8 @@ export async function runLines(command: string, { args, onLine, cwd, input, dead
     // It may end before it has read everything.
     child.stdin.on('error', () => undefined);
     if (input === undefined) child.stdin.end();
-    else createReadStream(input).on('error', kill).pipe(child.stdin);
+    else createReadStream(input).on('error', kill).pipe(child.stdin, { end: !keepsInputOpen });
+    if (onErrorLine !== undefined) createInterface({ input: child.stderr, crlfDelay: Infinity }).on('line', onErrorLine);
     const lines = createInterface({ input: child.stdout, crlfDelay: Infinity }).on('line', onLine);
     const [exitCode] = await Promise.all([
       new Promise<number | null>((resolve, reject) => { child.once('error', reject).once('close', resolve); }),

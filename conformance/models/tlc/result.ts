@@ -33,7 +33,7 @@ export type Trace = z.infer<typeof trace>;
 export const tlcResult = z.object({
   verdict,
   problem: z.string().nullable().describe('Why the run is broken, in one sentence.'),
-  exitCode: z.int().nullable().describe('Of TLC. Null if it was killed.'),
+  exitCode: z.int().nullable().describe('Of TLC. Null if it was killed, or not started.'),
   violated: violated.nullable(),
   trace: trace.nullable(),
   generated: count.nullable(),
@@ -46,6 +46,8 @@ export const tlcResult = z.object({
   branches: z.array(z.object({ action: z.string(), module: z.string(), line: z.int().min(1), lastLine: z.int().min(1), reached: count }))
     .describe('With `coverage`: how often TLC reached each condition and change of an action, by its lines in the module.'),
   warnings: z.array(z.string()),
+  checked: z.array(z.string()).optional()
+    .describe('The invariants and properties of the configuration. Empty if the run is broken.'),
 });
 export type TlcResult = z.infer<typeof tlcResult>;
 

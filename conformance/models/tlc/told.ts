@@ -22,6 +22,9 @@ export function verdictLine(name: string, result: TlcResult): string {
   return [`${name}: ${wordsOfResult(result)}${steps}${why}`, ...states, `${(milliseconds / 1000).toFixed(1)} s`].join(' · ');
 }
 
+/** The invariants and properties of a result, in words. */
+export const checkedText = ({ checked = [] }: TlcResult): string => checked.join(', ') || 'no invariant or property';
+
 const shown = (text: string): string => text.replace(/[&<>"#;`]/g, (sign) => `#${sign.charCodeAt(0)};`);
 
 /** The trace as a diagram for Mermaid: a box for each state, with what changed in it. */

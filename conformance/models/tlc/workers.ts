@@ -1,14 +1,17 @@
 /**
  * The workers of TLC's distributed mode: on this machine, or on another by a remote shell.
  *
- * Another host needs Java and a POSIX shell for the one who logs in, and nothing else: the jar comes with the call, and goes with the worker.
+ * Another host needs Java and a POSIX shell, and nothing else: the jar comes with the call, and goes with the worker.
  * With libraries, both machines also need tar.
  */
+import { lookup } from 'node:dns/promises';
 import { cp, mkdir, mkdtemp, readdir, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { collectorOf } from './java.js';
 import { runLines, type End } from './process.js';
+import { remoteCommand } from './remote-worker.js';
+import { LOG_CALLS, WorkerMonitor, type WorkerStage } from './worker-monitor.js';
 
 export const SERVER = 'tlc2.tool.distributed.TLCServer';
 const WORKER = 'tlc2.tool.distributed.TLCWorker';
@@ -27,18 +30,25 @@ export interface Workplace {
   /** Program and arguments, behind which host and command line are put. */
   readonly shell: readonly [string, ...string[]];
   readonly signal: AbortSignal;
+  /** The time for the login, and again for registering with the server. Unlimited by default. */
+  readonly patienceMs?: number;
 }
 
 export const isHere = (host: string): boolean => ['localhost', '127.0.0.1', '::1', hostname()].includes(host);
 
+const commonOptions = (port: number): string[] => [...collectorOf([]), `-D${SERVER}.port=${port}`];
+
 /** What server and workers have in common: how each is reached, and by which port the server is. */
-export const reached = (host: string, port: number): string[] => [...collectorOf([]), `-Djava.rmi.server.hostname=${host}`, `-D${SERVER}.port=${port}`];
+export const reached = (host: string, port: number): string[] =>
+  [`-Djava.rmi.server.hostname=${host}`, ...commonOptions(port)];
 
 export interface WorkEnd {
   /** The server sent it home. */
   readonly done: boolean;
-  /** Its host, and the last that it told. */
+  /** Its host, and why it ended. */
   readonly told: string;
+  /** How far it got. */
+  readonly stage?: WorkerStage;
 }
 
 /** What a remote worker reads from stdin, the command that unpacks it into `$d`, and its class path there. */
@@ -63,27 +73,46 @@ async function uploadOf(jar: string, libraries: readonly string[], own: string):
 }
 
 /** Runs until the server needs it no more, or it is lost; that is no error. */
-export async function work(host: string, { java, jar, libraries = [], folder, server, port, threads, shell, signal }: Workplace): Promise<WorkEnd> {
-  const args = (temporary: string, path: string): string[] =>
-    [...reached(host.replace(/^.*@/, ''), port), `-D${WORKER}.threadCount=${threads}`, `-Djava.io.tmpdir=${temporary}`, '-cp', path, WORKER, server];
-  let [last, done] = ['it printed nothing', false];
-  const onLine = (line: string): void => {
-    if (line.trim() !== '') last = line.trim();
-    done ||= line.includes('work completed');
-  };
+export async function work(host: string, place: Workplace): Promise<WorkEnd> {
+  const monitor = new WorkerMonitor(`${place.server}:${place.port}`, place.patienceMs);
+  let reason: string;
   try {
-    const own = await mkdtemp(join(folder, 'worker-'));
-    const remote = ({ input, unpack, classPath }: Upload): Promise<End> => {
-      const [program, ...before] = shell;
-      const quoted = args('$d', classPath).map((arg) => `"${arg}"`).join(' ');
-      const line = `d=$(mktemp -d) && trap 'rm -rf "$d"' EXIT && ${unpack} && java ${quoted}`;
-      return runLines(program, { args: [...before, host, line], input, onLine, signal });
-    };
-    const { stderr } = isHere(host)
-      ? await runLines(java, { args: args(own, [jar, ...libraries].join(delimiter)), onLine, signal })
-      : await remote(await uploadOf(jar, libraries, own));
-    return { done, told: `${host}: ${stderr.trim().split('\n').at(-1) || last}` };
+    const signal = AbortSignal.any([place.signal, monitor.lost]);
+    const own = await mkdtemp(join(place.folder, 'worker-'));
+    const start = isHere(host) ? runHere : runRemotely;
+    const { exitCode } = await start(host, { ...place, folder: own, signal }, monitor);
+    reason = monitor.reasonOfExit(exitCode);
   } catch (error) {
-    return { done, told: `${host}: ${error instanceof Error ? error.message : String(error)}` };
+    reason = error instanceof Error ? error.message : String(error);
+  } finally {
+    monitor.stop();
   }
+  return { done: monitor.stage === 'done', told: `${host}: ${reason}`, stage: monitor.stage };
+}
+
+const workerOptions = ({ threads }: Workplace): string[] => [LOG_CALLS, `-D${WORKER}.threadCount=${threads}`];
+
+function runHere(host: string, place: Workplace, monitor: WorkerMonitor): Promise<End> {
+  const { java, jar, libraries = [], folder, server, port, signal } = place;
+  const classPath = [jar, ...libraries].join(delimiter);
+  const options = [...reached(host, port), ...workerOptions(place), `-Djava.io.tmpdir=${folder}`];
+  const args = [...options, '-cp', classPath, WORKER, server];
+  monitor.enter('java');
+  return runLines(java, { args, onLine: monitor.onLine, onErrorLine: monitor.onLine, signal });
+}
+
+async function runRemotely(host: string, place: Workplace, monitor: WorkerMonitor): Promise<End> {
+  const { jar, libraries = [], folder, server, port, shell: [program, ...options], signal } = place;
+  const { input, unpack, classPath } = await uploadOf(jar, libraries, folder);
+  const name = host.replace(/^.*@/, '');
+  const command = remoteCommand({
+    uploadBytes: (await stat(input)).size, unpack, classPath, name, server,
+    nameResolves: await lookup(name).then(() => true, () => false),
+    options: [...commonOptions(port), ...workerOptions(place)], mainClass: WORKER,
+  });
+  monitor.enter('login');
+  return await runLines(program, {
+    args: [...options, host, command], input, keepsInputOpen: true,
+    onLine: monitor.onLine, onErrorLine: monitor.onLine, signal,
+  });
 }
