@@ -4,13 +4,14 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
-import { clauses } from '../../spec/clauses.js';
-import { InputError } from '../../spec/common/errors.js';
+import { clauses, type ClauseId } from '../../spec/clauses.js';
+import { InputError, UsageError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { milestoneNamed } from '../../spec/milestones.js';
 import { clauseNamed } from './explain.js';
 import { tell } from '../shared/exit.js';
 import { MOVED_PAGES } from '../shared/manual.js';
+import { didYouMean } from '../shared/nearest.js';
 import { printLines } from '../shared/print.js';
 
 /** `npm ci` in a clone leaves this to the first reader. @throws InputError where there is nothing to build it with */
@@ -21,11 +22,14 @@ function build(book: string): void {
   for (const step of steps) execFileSync(process.execPath, [step], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
+const pagesIn = (book: string): string[] =>
+  readdirSync(book, { recursive: true, encoding: 'utf8' }).filter((page) => page.endsWith('.html'));
+
 /** The pages with exactly this name, or else those whose names contain it, ignoring case and hyphens. */
 function pagesNamed(name: string, book: string): string[] {
   const folded = (text: string): string => text.toLowerCase().replaceAll(/[-_ ]/g, '');
   if (folded(name) === '') return [];
-  const pages = readdirSync(book, { recursive: true, encoding: 'utf8' }).filter((page) => page.endsWith('.html'));
+  const pages = pagesIn(book);
   // The name of a TLA+ module begins with a capital letter.
   const file = /^[A-Z]/.test(name) ? `model-${name.toLowerCase()}.html` : `${name}.html`;
   const exact = pages.filter((page) => basename(page) === file);
@@ -53,8 +57,21 @@ export function placesOf(given: string | undefined, book: string): string[] {
   if (finding) return [`spec/findings/${finding}`];
   const pages = pagesNamed(name, book);
   if (pages.length > 0) return pages;
-  const id = clauseNamed(name);
+  const id = clauseMeant(name, book);
   return [`spec/${clauses[id].page.replace(/\.md$/, '.html')}#${id.toLowerCase().replace('/', '')}`];
+}
+
+/** @throws UsageError with the nearest pages and clauses */
+function clauseMeant(name: string, book: string): ClauseId {
+  try {
+    return clauseNamed(name);
+  } catch (error) {
+    // The error for an unknown milestone lists the milestones.
+    if (!(error instanceof UsageError) || /^6e[^/]*$/i.test(name)) throw error;
+    const pages = pagesIn(book).map((page) => basename(page, '.html'));
+    const hint = didYouMean(name, [...pages, ...MOVED_PAGES.keys(), ...Object.keys(clauses)]);
+    throw new UsageError(`expected a clause, a milestone, a finding or a page of the book, got "${name}"${hint}`);
+  }
 }
 
 function addressOf(place: string, book: string): string {

@@ -9,6 +9,7 @@ import picomatch from 'picomatch';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
 import { readText } from '../shared/read-text.js';
+import { findingPage } from './report/finding-pages.js';
 
 /** Before the ids of vectors and scenarios that were added. */
 const ADDED = 'extra/';
@@ -69,7 +70,19 @@ function hintOf(ids: readonly string[], { text, from }: Pattern, clauses: Clause
   const names = text.startsWith(OF_CLAUSE) ? [...clauses.values()].map((clause) => OF_CLAUSE + clause)
     : ids.map((id) => id.replace(/\/steps\/all$/, ''));
   const list = ids[0]?.startsWith('safety/') === true ? 'cutcheck list --profile safety' : 'cutcheck list';
+  const ofFinding = patternsOfFinding(text, ids, clauses);
+  if (ofFinding.length > 0) return `(it names a finding); nearest: ${ofFinding.join(', ')}`;
   return `(\`${list}\` shows them all)${didYouMean(text.replace(/[/*]+$/, ''), names.flatMap(prefixesOf))}`;
+}
+
+/** The scenarios that were written for a finding, and the clause that repairs it. Empty if `name` is no finding. */
+function patternsOfFinding(name: string, ids: readonly string[], clauses: Clauses): string[] {
+  const finding = findingPage(name);
+  if (finding === undefined) return [];
+  const own = new RegExp(`^holes/${finding.id}(-[^/]*)?(?=/)`);
+  const scenarios = new Set(ids.flatMap((id) => own.exec(id)?.[0] ?? []));
+  const { fix = '' } = finding;
+  return [...[...scenarios].sort(), ...[...clauses.values()].includes(fix) ? [OF_CLAUSE + fix] : []];
 }
 
 function matcher(text: string, from: string): (id: string) => boolean {

@@ -8,6 +8,9 @@ import { nameIn, nearest } from './nearest.js';
 /** A command that has one of these options accepts the other too. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([['composition', 'design'], ['design', 'composition']]);
 
+/** A command that lacks the first option, and has the second, suggests that one. */
+const COUNTERPARTS: ReadonlyMap<string, string> = new Map([['--profile', '--design']]);
+
 class UnknownOption extends Error {
   readonly flag: string;
   readonly command: Command;
@@ -95,6 +98,7 @@ function optionHint({ flag, command }: UnknownOption, program: Command): string 
   const meant = subcommands.find((one) => command.args.includes(one.name())) ?? subcommands[0];
   if (meant !== undefined) return `put it after the command: ${pathOf(meant)} ${flag}`;
   const owners = ownersBelow(program).slice(0, 3).map((one) => `"${pathOf(one)}"`);
-  const spelling = `nearest: ${nearest(flag, [...flagsOf(command), '--help'], 1).join()}`;
+  const counterpart = flagsOf(command).find((one) => one === COUNTERPARTS.get(flag));
+  const spelling = `nearest: ${counterpart ?? nearest(flag, [...flagsOf(command), '--help'], 1).join()}`;
   return owners.length === 0 ? spelling : `it belongs to ${owners.join(', ')}; ${spelling}`;
 }

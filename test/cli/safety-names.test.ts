@@ -58,6 +58,7 @@ test('book finds a page by its name, and all pages by a part of it', (t) => {
   t.deepEqual(placesOf('QuiescenceBarrier', book), pages.slice(0, 1));
   t.deepEqual(placesOf('barrier', book), pages);
   for (const name of ['nowhere', '-']) t.throws(() => placesOf(name, book), { message: /expected a clause/ });
+  t.throws(() => placesOf('quiescence-barier', book), { message: /nearest: quiescence-barrier,/ });
 });
 
 test('the help has an example of the profile safety', (t) => {
