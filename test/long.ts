@@ -102,6 +102,8 @@ export const FULL_ONLY: TestFiles = {
   'player-page': 'the player in a browser: mouse, keyboard, phone, light and dark',
   'sharded-store': 'a store with several Raft groups is rehearsed, and each group is judged by itself',
   'questions': 'the questions to the models, as their page shows them',
+  'tlc-config': 'configurations that TLC reads only in part',
+  'tlc-workers': 'remote workers of distributed TLC',
   'tlc-modes': 'the many ways to run TLC',
   'suspends': 'scenarios suspend the invariants that they break',
   'book-pages': 'the pages of the book in a browser: phone, dark colours, no barrier, search',
