@@ -84,19 +84,24 @@ for (const kit of KITS) {
   });
 }
 
-/** With the number of checks that passed in that release. */
-const EXAMPLES = [{ release: 'f4d7b6f', passed: 29 }, { release: '0c71452', passed: 31 }];
+/** With the numbers of checks that passed and failed in that release. */
+const EXAMPLES = [
+  { release: 'f4d7b6f', passed: 29, failed: 2 }, { release: '0c71452', passed: 31, failed: 2 },
+  { release: '17c0591', passed: 31, failed: 5 },
+];
 const EXAMPLE_CHECKS = ['barrier/six-steps', 'admin/whole-cutover', 'holes/h1', 'guards/other-kek']
   .flatMap((scenario) => ['--run', `${scenario}/*`]);
 
 test('the reports with milestones, and their events, are read', (t) => {
-  for (const { release, passed } of EXAMPLES) {
-    t.like(report.parse(json(`${release}/stage-6e/report/report.json`)).summary, { passed, failed: 2 });
+  for (const { release, passed, failed } of EXAMPLES) {
+    t.like(report.parse(json(`${release}/stage-6e/report/report.json`)).summary, { passed, failed });
     t.notThrows(() => lines(`${release}/stage-6e/report/events.ndjson`).map((event) => events.parse(event)));
   }
 });
 
-for (const { release, passed, kit } of KITS.flatMap((one) => EXAMPLES.map((example) => ({ ...example, kit: one })))) {
+const EXAMPLE_KITS = KITS.flatMap((kit) => EXAMPLES.map((example) => ({ ...example, kit })));
+
+for (const { release, passed, failed, kit } of EXAMPLE_KITS) {
   test.serial(`the example of ${release} compiles with the ${kit} kit, and meets its list`, async (t) => {
     const example = `${release}/stage-6e`;
     const project = await projectWith(t, kit, `${example}/typescript`);
@@ -110,11 +115,39 @@ for (const { release, passed, kit } of KITS.flatMap((one) => EXAMPLES.map((examp
     t.is(code, 0, stdout + stderr);
     const today = json(`${kit}/report.json`);
     const { summary } = report.parse(today);
-    t.like(summary, { failed: 2, unsupported: 0 });
+    t.like(summary, { failed, unsupported: 0 });
     t.true(summary.passed >= passed, 'a scenario may gain checks, and loses none');
 
     const schema = json(`${example}/report.schema.json`) as object;
     const asReleased = new Ajv2020({ removeAdditional: true, strict: false }).compile(schema);
     t.true(asReleased(today), JSON.stringify(asReleased.errors));
+  });
+}
+
+const RACES = ['race/write-first-0', 'race/write-x-cutover', 'preempt/write-x-cutover']
+  .flatMap((scenario) => ['--run', `${scenario}/*`]);
+
+/** Runs some races of each kind, and returns the operations with which they were played. */
+async function racesOf(t: ExecutionContext, ...command: string[]): Promise<string[]> {
+  const options = ['--profile', 'proposal', '--jobs', '1', '--slow', '10', '--out', 'races'];
+  const { code, stdout, stderr } = await cutcheck('run', ...RACES, ...options, '--', ...command);
+  t.is(code, 0, stdout + stderr);
+  const sent = lines('races/events.ndjson').map((line) => events.parse(line)).filter((one) => one.type === 'request');
+  return ['race', 'interleave', 'preempt'].filter((op) => sent.some((request) => request.op === op));
+}
+
+for (const kit of KITS) {
+  test.serial(`the example of 17c0591 gets only the races that the ${kit} kit knows`, async (t) => {
+    const project = await projectWith(t, kit, '17c0591/stage-6e/typescript');
+    linkPackages(project);
+    await node(join(project, 'node_modules/.bin/tsc'), '--project', project, '--noCheck');
+    const known = kit === 'released' ? ['race'] : ['race', 'interleave'];
+    t.deepEqual(await racesOf(t, process.execPath, join(project, 'dist/adapter.js')), known);
+  });
+
+  withProgram('go', `the Go projects of 17c0591 build as before with the ${kit} kit, and are raced`, async (t) => {
+    buildGo(await projectWith(t, kit, '17c0591/stage-6e/go-template'));
+    const project = await projectWith(t, kit, '17c0591/stage-6e/go', 'go-kit');
+    t.deepEqual(await racesOf(t, buildGo(join(project, 'go-store'))), ['race']);
   });
 }
