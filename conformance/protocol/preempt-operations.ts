@@ -1,21 +1,27 @@
 /**
  * The operation `preempt` plays one schedule: a goroutine is parked at a yield point of the store, other calls and Raft
  * take some steps, and it is released. The runner enumerates the schedules, and judges each like a race.
+ *
+ * Code with an event loop is preempted only where it waits for I/O. Such steps need the capability `interleave`.
  */
 import { z } from 'zod';
 import { raceObservations } from './race-operations.js';
 import { logEntry } from './shared.js';
 import { hex, positiveU64, u64 } from './values.js';
 
-const event = z.enum(['write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election'])
+const event = z
+  .enum(['write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install'])
   .describe('The first four start a call. `cancel`: the caller of `first` leaves. `raft`: Raft applies and appends all '
     + 'that it can, admin entries before writes. `step-down`: the log stays, and all callers leave. `election`: the '
-    + 'node leads again.')
+    + 'node leads again. Only with `at`: `append` appends one proposal, and `install` gives a follower `snapshot`.')
   .meta({ id: 'PreemptEvent' });
 export type PreemptEvent = z.infer<typeof event>;
 
 /** Two things that overlap. A scenario's step has the same fields. */
 export const preemptPair = {
+  at: z.literal('io').optional().describe('Park only where the store waits for real work, or for a step of Raft. '
+    + 'This needs the capability `interleave` in place of `preempt`.'),
+  before_append: z.literal(true).optional().describe('With `at`: park only before the cutover entry is appended.'),
   before: z.array(event).max(4).optional().describe('These happen first, without a preemption.'),
   first: event.describe('After this event, Raft works until a goroutine is parked.'),
   meanwhile: z.array(event).min(1).max(6).describe('These happen while it is parked, as far as they can.'),
@@ -38,6 +44,9 @@ export const preemptArgs = z.object({
   writes: z.array(hex).describe('A plaintext payload for each event `write`, in their order.'),
   last_write: hex.describe('The payload of the write that ends the schedule.'),
   rotation: hex.optional().describe('The payload of the event `rotation`.'),
+  snapshot: z.object({ index: u64, term: u64, data: hex }).meta({ id: 'PreemptSnapshot' }).optional()
+    .describe('The arguments of `snapshot.install` for the event `install`.'),
+  tail: z.array(logEntry).optional().describe('Raft appends and applies these as soon as that install has returned.'),
 }).meta({ id: 'PreemptArgs' });
 export type PreemptArgs = z.infer<typeof preemptArgs>;
 
@@ -58,6 +67,7 @@ export const preemptReply = z.object({
   deadlocked: z.boolean().describe('A function that Raft calls, such as `Apply`, has not returned.'),
   gate_closed: z.boolean().describe('The gate was closed for users at the end.'),
   in_flight: z.int().describe('The number of writes that the store counted at the end.'),
+  chain: hex.optional().describe('After `install`: the chain at the end, as `state` has it.'),
 }).meta({ id: 'PreemptReply' });
 export type PreemptReply = z.infer<typeof preemptReply>;
 
@@ -65,6 +75,7 @@ export const preemptOperations = {
   'preempt': {
     args: preemptArgs, ok: preemptReply, needs: 'preempt',
     about: 'Play one schedule with one preemption on a copy of an idle leader. The node itself does not change. '
-      + 'When all calls have returned, make a cutover call and a last write, which show damage that outlasts the race.',
+      + 'When all calls have returned, make a cutover call and a last write, which show damage that outlasts the race. '
+      + 'A follower that installs a snapshot makes neither.',
   },
 } as const;

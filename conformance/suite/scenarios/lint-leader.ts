@@ -70,6 +70,14 @@ export function leaderProblems({ step, before, kinds, term }: Followed): string[
   if (step.op === 'preempt' && eventsOf(step).includes('rotation') && step.rotation === undefined) {
     return ['rotation: expected the payload of the event "rotation", got none'];
   }
+  if (step.op === 'preempt') {
+    const ofEventLoop = eventsOf(step).find((event) => event === 'append' || event === 'install');
+    if (ofEventLoop !== undefined && step.at === undefined) return [`at: expected "io" for "${ofEventLoop}", got none`];
+    if (eventsOf(step).includes('install') !== (step.install !== undefined && step.first === 'install')) {
+      return ['install: expected this field together with "first": "install", got only one of them'];
+    }
+    if (step.install !== undefined) return [];
+  }
   if (LEADS.has(step.op) && before.role === 'follower') return [`expected ${step.on} to lead, got a follower: first add a step "role"`];
   if (step.op === 'role' && step.is === 'leader' && term !== null && term <= before.term) return [`term: expected one above ${before.term}, which ${step.on} has led, got ${term}. If this is on purpose, expect a refusal`];
   return [];

@@ -36,6 +36,7 @@ function uses(step: WrittenStep): Used[] {
     case 'cutover.step': case 'cutover.poll': case 'cutover.expire': case 'capability': case 'admin.poll': case 'admin.expire': return [{ what: 'call', name: step.call }];
     case 'sidecar.resync': return [{ what: 'call', name: step.from, anywhere: true }];
     case 'snapshot.install': return [{ what: 'snapshot', name: step.snapshot, anywhere: true }];
+    case 'preempt': return step.install ? [{ what: 'snapshot', name: step.install.snapshot, anywhere: true }] : [];
     default: return [];
   }
 }

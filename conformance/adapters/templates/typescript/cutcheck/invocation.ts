@@ -64,6 +64,11 @@ export class Invocation<Value> {
     );
   }
 
+  /** What the method has returned, if it has. */
+  get value(): Value | undefined {
+    return this.result !== null && 'value' in this.result ? this.result.value : undefined;
+  }
+
   /** What the method has thrown, if anything. */
   get error(): unknown {
     return this.result !== null && 'error' in this.result ? this.result.error : undefined;

@@ -33,7 +33,24 @@ interface Work {
   readonly type: string;
   readonly resource: Resource;
   readonly startMs: number;
+  /** A schedule goes on without it. */
+  isParked?: boolean;
 }
+
+/** A piece of work that the store has just started. */
+export interface StartedWork {
+  /** Such as `a timer`. */
+  readonly name: string;
+  readonly isThreadPoolJob: boolean;
+  isRunning(): boolean;
+  /** Delays its callback until `release` resolves. Returns false if that is impossible, or would change an order. */
+  withhold(release: Promise<void>): boolean;
+  setAwaited(isAwaited: boolean): void;
+}
+
+const WORK_NAMES: Readonly<Record<Work['kind'], string>> = {
+  immediate: 'setImmediate', timer: 'a timer', file: 'a file operation', crypto: 'a crypto job', addon: 'an addon',
+};
 
 /** By async id. */
 const pending = new Map<number, Work>();
@@ -41,7 +58,9 @@ const pending = new Map<number, Work>();
 const handleTypes = new Set<string>();
 const sleepers = new Set<() => void>();
 const callbackWaiters = new Set<() => void>();
+let observer: ((work: StartedWork) => void) | null = null;
 let isKitScheduling = false;
+let ticks = 0;
 let immediates = 0;
 let callbacks = 0;
 let webCryptoJobs = 0;
@@ -61,9 +80,16 @@ export function noteHiddenWork(): void {
 const hook = createHook({
   init(id: number, type: string, _trigger: number, resource: Resource) {
     if (type === 'PROMISE' || isKitScheduling) return;
+    if (type === 'TickObject') ticks += 1;
     const kind = kindOf(type, resource);
-    if (kind !== null) pending.set(id, { kind, type, resource, startMs: performance.now() });
-    else if (isHiddenWork(type)) noteHiddenWork();
+    if (kind !== null) {
+      const work = { kind, type, resource, startMs: performance.now() };
+      pending.set(id, work);
+      observer?.(startedWork(id, work));
+    } else if (isHiddenWork(type)) {
+      noteHiddenWork();
+      observer?.({ name: type, isThreadPoolJob: false, isRunning: () => true, withhold: () => false, setAwaited() {} });
+    }
   },
   before(id: number) {
     callbacks += 1;
@@ -72,6 +98,31 @@ const hook = createHook({
     for (const wake of sleepers) wake();
   },
 });
+
+/** Tells the observer of each piece of work that starts. Null ends that. */
+export function observeWork(next: typeof observer): void {
+  observer = next;
+}
+
+function startedWork(id: number, work: Work): StartedWork {
+  const isThreadPoolJob = work.kind === 'file' || work.kind === 'crypto';
+  return {
+    name: WORK_NAMES[work.kind],
+    isThreadPoolJob,
+    isRunning: () => pending.has(id) && isRunning(work),
+    withhold(release) {
+      const field = work.kind === 'file' ? 'oncomplete' : 'ondone';
+      const callback: unknown = Reflect.get(work.resource, field);
+      if (!isThreadPoolJob || typeof callback !== 'function') return false;
+      return Reflect.set(work.resource, field, (...args: unknown[]) => {
+        void release.then(() => Reflect.apply(callback, work.resource, args));
+      });
+    },
+    setAwaited(isAwaited) {
+      work.isParked = !isAwaited;
+    },
+  };
+}
 
 function kindOf(type: string, resource: Resource): Work['kind'] | null {
   if (type === 'Immediate') return countImmediate() ? 'immediate' : null;
@@ -130,6 +181,7 @@ function isRunning({ kind, resource, startMs }: Work): boolean {
 
 function isBusy(): boolean {
   for (const [id, work] of pending) {
+    if (work.isParked === true) continue;
     if (isRunning(work)) return true;
     if (work.kind === 'addon') handleTypes.add(work.type);
     pending.delete(id);
@@ -178,12 +230,37 @@ function sleepAmong(waiters: Set<() => void>, ms: number): Promise<void> {
   });
 }
 
+/** Resolves in the next turn of the event loop, after all promise callbacks and the immediates that wait now. */
+export const nextTurn = (): Promise<void> => new Promise((resolve) => untracked(() => setImmediate(resolve)));
+
+/** Resolves after all callbacks of promises and of `process.nextTick`, but within this turn of the event loop. */
+async function endOfTurn(): Promise<void> {
+  // A tick that a microtask schedules runs after all microtasks.
+  const afterMicrotasks = (): Promise<void> => new Promise((resolve) => untracked(() => process.nextTick(resolve)));
+  await afterMicrotasks();
+  for (;;) {
+    const ticksBefore = ticks;
+    await afterMicrotasks();
+    if (ticks === ticksBefore) return;
+  }
+}
+
+/** Like `settle`, but lets the event loop go on only while the store has work left. `onPause` is called before that. */
+export async function quiesce(onPause: () => void): Promise<void> {
+  for (;;) {
+    await endOfTurn();
+    onPause();
+    if (!isBusy()) break;
+    await sleep();
+  }
+  immediates = 0;
+}
+
 /** Resolves when the store has no work left, and has had none for `quietMs`. */
 export async function settle(quietMs: number): Promise<void> {
   let quietSince = performance.now();
   for (;;) {
-    // An immediate runs after all promise callbacks.
-    await new Promise((resolve) => untracked(() => setImmediate(resolve)));
+    await nextTurn();
     if (isBusy()) {
       await sleep();
       quietSince = performance.now();

@@ -2,8 +2,9 @@
  * Stack traces that point into the store's source. Node maps a stack only if it was started with
  * `--enable-source-maps`, and the kit is loaded too late to turn that on.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
+import { dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** A frame in a JavaScript file: what precedes the file, the file, the line and the column. */
@@ -17,6 +18,27 @@ export function traceOf(error: unknown): string {
   if (chain.size === 0) return String(error);
   const stacks = [...chain].map((link) => link.stack ?? String(link));
   return stacks.join('\nCaused by: ').replace(FRAME, mapFrame);
+}
+
+const PLACE = /^\s+at (?:async )?(?:.*? \()??((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
+/** By frame. Reading a source map takes long, and schedules pass the same frames again and again. */
+const storePlaces = new Map<string, string | null>();
+
+/** The frames of a stack in the store's own code, the innermost first, each as `file:line`. */
+export function storeFrames({ stack = '' }: Error): string[] {
+  return stack.split('\n').flatMap((frame) => {
+    if (!storePlaces.has(frame)) storePlaces.set(frame, storePlaceOf(frame));
+    return storePlaces.get(frame) ?? [];
+  });
+}
+
+function storePlaceOf(frame: string): string | null {
+  const [, name, line] = PLACE.exec(frame.replace(FRAME, mapFrame)) ?? [];
+  if (name === undefined || name.includes('/node_modules/')) return null;
+  const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  // The folder of the kit may have any name.
+  const isOfKit = existsSync(join(dirname(file), `wait-points${extname(file)}`));
+  return isOfKit ? null : `${relative('.', file)}:${line}`;
 }
 
 /** A frame without a readable source map stays as it is. */

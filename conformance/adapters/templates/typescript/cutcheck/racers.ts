@@ -1,0 +1,216 @@
+/**
+ * The calls of a race, which the kit does not pause, and what becomes of them: their proposals, their answers, and
+ * whether they return at all (spec/6E-2/liveness.md). The kit judges nothing here.
+ */
+import { endsWith } from './calls.ts';
+import { Invocation } from './invocation.ts';
+import type { Caller, CutoverResult, Phase } from './leader.ts';
+import { PATIENCE_MS, sleep } from './pending-work.ts';
+import type { RaftCore } from './raft-core.ts';
+import { reasonsOf } from './serve.ts';
+
+type Call = Invocation<unknown>;
+type RacePhase = Phase | 'idle' | 'proposed';
+type Condition = () => boolean | Promise<boolean>;
+
+/** The clock advances in short steps for a second, and then in longer ones up to the limit. */
+const CLOCK = { shortStepMs: 10, shortStepsEndMs: 1000, longStepMs: 100, limitMs: 60_000 };
+const EXPIRY_REASONS = ['call-expired', 'hold-expired', 'unknown'];
+
+/** The store has shown that its calls wait for the suite's clock, as a back-off does. */
+let backsOffOnClock = false;
+
+export const hasReturned = ({ result }: Call): boolean => result !== null;
+export const hasSucceeded = ({ result }: Call): boolean => result !== null && 'value' in result;
+
+export class Racers {
+  /** By payload in hex, the last attempt to write it. */
+  readonly writes = new Map<string, Call>();
+  readonly cutovers: Invocation<CutoverResult>[] = [];
+  /** The phase of the latest cutover call. */
+  phase: RacePhase = 'idle';
+  readonly #core: RaftCore;
+  readonly #admins: Call[] = [];
+  /** In the order of their append. A queue may lose a proposal's caller, so each has a stand-in. */
+  readonly #proposals: Call[] = [];
+  readonly #cutoverProposals = new Set<Call>();
+  /** By payload in hex. */
+  readonly #phases = new Map<string, { readonly started: RacePhase; proposed?: RacePhase }>();
+  /** The calls that still waited when the patience was over. */
+  readonly #overdue = new Set<Call>();
+  #patienceMs = PATIENCE_MS;
+
+  constructor(core: RaftCore) {
+    this.#core = core;
+    core.standIn = (data, signal) => this.#enqueue(data, signal);
+  }
+
+  /** Gives Raft back to the stepped requests. */
+  end(): void {
+    this.#core.standIn = null;
+    this.leave();
+  }
+
+  /** The callers that still wait cancel their calls. */
+  leave(): void {
+    for (const call of this.running) call.cancel();
+  }
+
+  get running(): Call[] {
+    return this.#calls.filter((call) => !hasReturned(call));
+  }
+
+  get #calls(): Call[] {
+    return [...this.cutovers, ...this.writes.values(), ...this.#admins];
+  }
+
+  write(source: Caller, payload: string): Call {
+    const call = new Invocation();
+    this.writes.set(payload, call);
+    this.#phases.set(payload, { started: this.phase });
+    return this.#start(call, (signal) => this.#core.store.propose(source, Buffer.from(payload, 'hex'), signal));
+  }
+
+  admin(source: Caller, payload: string | null): Call {
+    const call = new Invocation();
+    const bytes = payload === null ? null : Buffer.from(payload, 'hex');
+    this.#admins.push(call);
+    return this.#start(call, (signal) => this.#core.store.propose(source, bytes, signal));
+  }
+
+  cutover(onPhase: (phase: Phase) => void = () => {}): Call {
+    const call = new Invocation<CutoverResult>();
+    const reached = async (phase: Phase): Promise<void> => {
+      if (!call.isCancelled) this.phase = phase;
+      onPhase(phase);
+    };
+    this.cutovers.push(call);
+    return this.#start(call, (signal) => this.#core.store.cutover({ signal, reached }));
+  }
+
+  #start<Value>(call: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Call {
+    this.#core.calls.add(call);
+    call.start(method);
+    return call;
+  }
+
+  // ── Proposals ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Those that wait for their append, the next one first. */
+  get proposals(): Call[] {
+    return this.#proposals.filter(({ proposal }) => proposal !== null);
+  }
+
+  get isCutoverProposed(): boolean {
+    return this.#cutoverProposals.size > 0;
+  }
+
+  isCutoverEntry(proposal: Call): boolean {
+    return this.#cutoverProposals.has(proposal);
+  }
+
+  /** The first cutover entry of a term overtakes every write that the drain has not waited for. */
+  #enqueue(data: Uint8Array, signal: AbortSignal | undefined): Call {
+    const standIn = new Invocation();
+    const caller = Invocation.of(signal);
+    const plaintext = [...this.#phases].find(([payload]) => endsWith(data, Buffer.from(payload, 'hex')));
+    if (plaintext !== undefined) plaintext[1].proposed = this.phase;
+    const isOfCutover = plaintext === undefined && this.cutovers.some((call) => call === caller && !hasReturned(call));
+    const isFirst = [...this.#cutoverProposals].every(({ proposal, entry }) => proposal === null && entry === null);
+    if (isOfCutover) this.#cutoverProposals.add(standIn);
+    if (isOfCutover && isFirst) {
+      this.phase = 'drained';
+      this.#proposals.unshift(standIn);
+    } else {
+      this.#proposals.push(standIn);
+    }
+    return standIn;
+  }
+
+  // ── Liveness ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Have all calls returned, with no write counted and the gate open? */
+  async isAtRest(): Promise<boolean> {
+    if (this.running.length > 0) return false;
+    const { gate, in_flight: inFlight = 0 } = await this.#core.store.state();
+    return gate?.users !== 'closed' && inFlight === 0;
+  }
+
+  /**
+   * Waits for the store while Raft has nothing to do: first in real time, and then on the suite's clock.
+   * @returns false if the condition never holds
+   */
+  async waitUntil(condition: Condition): Promise<boolean> {
+    if (await condition()) return true;
+    if (backsOffOnClock && await this.#holdsOnClock(condition, CLOCK.shortStepsEndMs)) return true;
+    if (await this.#holdsInRealTime(condition)) return true;
+    for (const call of this.running) this.#overdue.add(call);
+    const holds = await this.#holdsOnClock(condition, CLOCK.limitMs);
+    if (holds && ![...this.#overdue].some((call) => this.#hasExpired(call))) backsOffOnClock = true;
+    return holds;
+  }
+
+  async #holdsInRealTime(condition: Condition): Promise<boolean> {
+    await this.#core.settle();
+    const deadline = performance.now() + this.#patienceMs;
+    while (performance.now() < deadline) {
+      if (await condition()) return true;
+      await sleep();
+    }
+    // A further wait must still fit into the time limit of the request.
+    this.#patienceMs /= 5;
+    await this.#core.settle();
+    return condition();
+  }
+
+  async #holdsOnClock(condition: Condition, limitMs: number): Promise<boolean> {
+    await this.#core.settle();
+    let passedMs = 0;
+    while (!await condition()) {
+      if (passedMs >= limitMs) return false;
+      const stepMs = passedMs < CLOCK.shortStepsEndMs ? CLOCK.shortStepMs : CLOCK.longStepMs;
+      await this.#core.advance(stepMs);
+      passedMs += stepMs;
+    }
+    return true;
+  }
+
+  // ── Answers ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+  reasonsOf({ error }: Call): string[] {
+    return reasonsOf(error, this.#core.reasons);
+  }
+
+  /** An error without reasons is no refusal: it is the abort of a signal, or `Unknown`. */
+  #hasExpired(call: Call): boolean {
+    if (call.error === undefined) return false;
+    const reasons = this.reasonsOf(call);
+    return reasons.length === 0 || reasons.some((reason) => EXPIRY_REASONS.includes(reason));
+  }
+
+  /** Has a call expired although its caller has not left, and before the patience was over? */
+  get hasTimedOut(): boolean {
+    return this.#calls.some((call) => !call.isCancelled && !this.#overdue.has(call) && this.#hasExpired(call));
+  }
+
+  /** The payloads whose callers were told that they will never be applied. */
+  get refused(): string[] {
+    return this.#payloads((call) => call.error !== undefined && !call.isCancelled && !this.#hasExpired(call));
+  }
+
+  /** The fields that the replies of all races have. See `race` in docs/protocol.md. */
+  get observations(): object {
+    const stalled = [...this.#overdue].filter((call) => !hasReturned(call) || this.#hasExpired(call)).map((call) => {
+      const [data] = this.#payloads((write) => write === call);
+      const kind = data !== undefined ? 'write' : this.#admins.includes(call) ? 'admin' : 'cutover';
+      return { call: kind, data, end: hasReturned(call) ? 'expired' : 'never' };
+    });
+    const phases = [...this.#phases].flatMap(([data, { started, proposed }]) =>
+      proposed === undefined ? [] : [{ data, started, proposed }]);
+    return { acknowledged: this.#payloads(hasSucceeded), stalled, phases };
+  }
+
+  #payloads(isChosen: (call: Call) => boolean): string[] {
+    return [...this.writes].filter(([, call]) => isChosen(call)).map(([payload]) => payload);
+  }
+}
