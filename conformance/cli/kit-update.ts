@@ -9,7 +9,10 @@ import { printable } from '../../spec/common/text.js';
 import { adapters, filesIn, filesOfKit, KIT_FOLDER, kitIn, type Kit } from './kits.js';
 
 /** No kit has these. A folder that has one is more than a kit, and moving it would break the project. */
-const PROJECT_FILES = ['.git', 'package.json', 'go.mod', 'main.go', 'adapter.ts', 'adapter.py'];
+const PROJECT_FILES = ['.git', 'package.json', 'go.mod'];
+
+const SOURCE_FILE = /\.([cm]?[jt]s|[jt]sx|go|py|pyi|rs|c|cc|cpp|h|s|proto)$/i;
+const MOST_NAMES = 20;
 
 const refusal = (message: string): InputError => new InputError(`--update: ${message}; nothing was changed`);
 
@@ -36,6 +39,19 @@ function checkIsCopy(folder: string): void {
     throw refusal(`expected a folder with only a kit, got "${folder}", which also has ${projectFile}. `
       + 'Move the kit to a folder of its own');
   }
+}
+
+/** Refuses a folder with source files that no release of the kit has: they would be moved away with it. */
+function checkHasOnlyKit(kit: Kit, folder: string): void {
+  const known = new Set([...filesOfKit(kit).keys(), ...kit.formerFiles ?? []]);
+  // Without an outDir, tsc writes its output beside each source file.
+  const isOfKit = (file: string): boolean => known.has(file) || known.has(file.replace(/\.(js|d\.ts)$/, '.ts'));
+  const foreign = [...filesIn(folder).keys()].filter((file) => SOURCE_FILE.test(file) && !isOfKit(file));
+  if (foreign.length === 0) return;
+  const names = foreign.slice(0, MOST_NAMES).map((file) => printable(file)).join(', ');
+  const more = foreign.length > MOST_NAMES ? ` and ${foreign.length - MOST_NAMES} more` : '';
+  throw refusal(`expected a folder with only a kit, got "${folder}", which also has ${names}${more}. `
+    + 'Move those files out, or the kit to a folder of its own');
 }
 
 /** An unused path beside a folder. Go, tsc and Python ignore it, since its name begins with a dot. */
@@ -91,6 +107,7 @@ export function updateKit(directory: string): string[] {
   const { kit, folder } = findKit(directory);
   checkIsCopy(folder);
   try {
+    checkHasOnlyKit(kit, folder);
     return update(kit, folder);
   } catch (error) {
     const { code, path = folder } = error as NodeJS.ErrnoException;

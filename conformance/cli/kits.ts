@@ -14,6 +14,8 @@ export interface Kit {
   readonly source: string;
   /** The files that it shares with the Go kit of Stage 6E. */
   readonly fromGoKit?: readonly string[];
+  /** The files that only its earlier releases have. */
+  readonly formerFiles?: readonly string[];
   /** Files that every release of this kit has, and that no other kit has all of. */
   readonly markers: readonly string[];
 }
@@ -38,18 +40,22 @@ export const KITS: readonly Kit[] = [
   },
   {
     name: 'Rust kit for safety', language: 'rust', isForSafety: true, source: 'safety/templates/rust/cutcheck',
+    formerFiles: ['src/node.rs'],
     markers: ['src/adapter.rs', 'src/cluster.rs', 'src/driver.rs', 'src/executor.rs', 'src/transport.rs'],
   },
 ];
 
 export const adapters = (): string => join(packageRoot(), 'conformance/adapters');
 
-const LEFT_BY_A_RUN = /\/(__pycache__|target|node_modules)(\/|$)/;
+const LEFT_BY_A_RUN = /\/(__pycache__|node_modules)(\/|$)/;
+const LEFT_BY_CARGO = /\/target(\/|$)/;
 
 /** The files below a folder, from their paths in it to their full paths. Build output is left out. */
 export function filesIn(folder: string): Map<string, string> {
+  const isCrate = existsSync(join(folder, 'Cargo.toml'));
+  const isOutput = (path: string): boolean => LEFT_BY_A_RUN.test(path) || (isCrate && LEFT_BY_CARGO.test(path));
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => !entry.isDirectory() && !LEFT_BY_A_RUN.test(entry.parentPath.slice(folder.length)))
+    .filter((entry) => !entry.isDirectory() && !isOutput(entry.parentPath.slice(folder.length)))
     .map((entry) => join(entry.parentPath, entry.name));
   return new Map(paths.sort().map((path) => [path.slice(folder.length + 1), path]));
 }

@@ -45,6 +45,27 @@ test.serial('an update finds a kit that was renamed', async (t) => {
   t.deepEqual(contents(join(project, 'kit')), expected);
 });
 
+test.serial('an update refuses a folder that the kit shares with other source files, and names them', async (t) => {
+  const project = await newProject('typescript');
+  renameSync(join(project, 'cutcheck'), join(project, 'src'));
+  renameSync(join(project, 'store.ts'), join(project, 'src/store.ts'));
+  mkdirSync(join(project, 'src/target'));
+  for (const file of ['target/own.TS', 'serve.ts', 'serve.js']) writeFileSync(join(project, 'src', file), '// edited');
+  const before = contents(project);
+  const { code, stderr } = await init(project, '--update', 'src');
+  t.is(code, 2);
+  t.regex(stderr, /also has store\.ts, target\/own\.TS\. Move/);
+  t.deepEqual(contents(project), before);
+});
+
+test.serial('an update drops a file of an earlier release, and ignores the output of cargo', async (t) => {
+  const project = await newProject('rust', '--profile', 'safety');
+  renameSync(join(project, 'cutcheck/src/replica.rs'), join(project, 'cutcheck/src/node.rs'));
+  mkdirSync(join(project, 'cutcheck/target'));
+  writeFileSync(join(project, 'cutcheck/target/generated.rs'), '');
+  t.regex((await init(project, '--update')).stdout, /only the old kit has src\/node\.rs;/);
+});
+
 test.serial('an update refuses what is no copy of a kit', async (t) => {
   const project = await newProject('python');
   renameSync(join(project, 'adapter.py'), join(project, 'cutcheck/adapter.py'));
