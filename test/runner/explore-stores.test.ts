@@ -17,6 +17,7 @@ import { baseCommand, servedInProcess } from '../../conformance/runner/process/b
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import { type Design, designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
+import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { beginsAtTwo, callsOutliveTerms, keepsMembers, replaysAtStart, writesPuts } from '../support/other-designs.js';
 import type { StateMessage } from '../../conformance/protocol/operations.js';
 
@@ -43,6 +44,7 @@ const FREE: Readonly<Record<string, () => AdapterHandlers>> = {
     }
     return await handlers.admin?.(args, node) ?? { call: 'none', next: { is: 'waits', for: 'turn' } };
   } }) }),
+  'waits for its no-op': () => waitsForItsNoOp(reference()),
   'makes one change at a time': () => elastickvAdapter(aead, compositions.repaired, { virtual: true }, ['applyCutoverEntry', 'startReplica', 'gateLeftClosed']),
 };
 const DESIGNS: Readonly<Record<string, () => AdapterHandlers>> = {

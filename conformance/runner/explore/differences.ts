@@ -28,7 +28,7 @@ export interface Difference {
   readonly older?: true;
   /** The node takes a snapshot directly after its start, and has applied more or less again than the reference. */
   readonly starting?: true;
-  /** The node has raised its raft epoch where the reference, which has led before in this run, keeps it. */
+  /** In a later term of one run, only one of the two has raised its raft epoch, and both may. */
   readonly raised?: true;
   /** The step is about a call that was still open when its node applied the cutover. */
   readonly afterCutover?: true;
@@ -110,8 +110,13 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         yield { ...place, starting: true, of: 'state', path: ['applied'], expected: one.state['applied'], got: there.state['applied'] };
       }
       const [kept, raised] = [raftEpochOf(one), raftEpochOf(there)];
-      if (past.hasLedAgain && one.state?.['cutover'] !== '0' && raised === kept + 1) {
+      const mayRaise = past.hasLedAgain && one.state?.['cutover'] !== '0' && raised === kept + 1;
+      const mayKeep = past.hasRaisedOverRotationRow && raised !== kept;
+      if (mayRaise || mayKeep) {
         yield { ...place, raised: true, of: 'state', path: ['epochs', 'raft'], expected: kept, got: raised };
+      }
+      if (op === 'open' && copies.isOlder(on) && lacksWatermark(one.latest, there.latest)) {
+        yield { ...place, of: 'state', path: ['watermark'], expected: true, got: false };
       }
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
       const context = {
@@ -190,6 +195,13 @@ function repeatedBootstrap(state: StateMessage | undefined): Pick<Difference, 'b
   const hasFirstKeys = active.every((id) => id === KEYS['storage-1'] || id === KEYS['raft-1']);
   const hasLaterEpoch = (state?.registry ?? []).some((row) => active.includes(row.dek_id) && row.last_seen > 0);
   return { bootstrap: hasFirstKeys && !hasLaterEpoch ? 'acceptable' : 'rejected' };
+}
+
+/** The reference's sidecar is at the beginning of its log, and the store's is below that. */
+function lacksWatermark(due: StateMessage | undefined, came: StateMessage | undefined): boolean {
+  if (!due?.sidecar || !came?.sidecar) return false;
+  const watermark = BigInt(due.sidecar.index);
+  return watermark + 1n === BigInt(due.log?.first ?? 0) && BigInt(came.sidecar.index) < watermark;
 }
 
 /** NaN if the node does not report its epochs. */

@@ -13,6 +13,9 @@ export class NodePast {
   /** The keys of the rotations that it has appended since its start. */
   readonly #ownRotations = new Set<number>();
   #hasRotationRow = false;
+  /** The raft epoch of its last state, if one of its own rotations has written a row with that epoch. */
+  #epochOfRotationRow: number | null = null;
+  #hasRaisedOverRotationRow = false;
   #applied = 0n;
   #cutoverEntry: CutoverEntry = 'none';
 
@@ -35,8 +38,12 @@ export class NodePast {
     const state = states.at(-1);
     if (state === undefined) return;
     const key = state.keys?.find(({ purpose, active }) => purpose === 'raft' && active)?.id ?? 0;
-    this.#hasRotationRow = this.#ownRotations.has(key) && (state.registry ?? []).some((row) =>
-      row.dek_id === key && row.last_seen === state.epochs?.raft && row.full_node_id === `${fullNodeId(node)}`);
+    const epoch = state.epochs?.raft ?? 0;
+    const rows = (state.registry ?? []).filter((row) =>
+      this.#ownRotations.has(row.dek_id) && row.last_seen === epoch && row.full_node_id === `${fullNodeId(node)}`);
+    this.#hasRotationRow = rows.some((row) => row.dek_id === key);
+    this.#hasRaisedOverRotationRow = op === 'apply' && epoch > (this.#epochOfRotationRow ?? Infinity);
+    this.#epochOfRotationRow = rows.length > 0 ? epoch : null;
   }
 
   #followCutoverEntry({ op, log, states }: Moment): void {
@@ -50,6 +57,11 @@ export class NodePast {
   /** This run has rotated to the active raft key, and its registry row under that key has its epoch. */
   get hasRotationRow(): boolean {
     return this.#hasRotationRow;
+  }
+
+  /** The last apply has raised its raft epoch above a row that its own rotation had written in this run. */
+  get hasRaisedOverRotationRow(): boolean {
+    return this.#hasRaisedOverRotationRow;
   }
 
   get cutoverEntry(): CutoverEntry {
