@@ -3,13 +3,8 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
-import { home, root, run, withTool } from './kits/tools.js';
-
-const KITS = join(root, 'dist/test/adapters/kits');
-const ADAPTERS: Readonly<Record<string, (...more: readonly string[]) => readonly string[]>> = {
-  typescript: (...more) => ['node', join(KITS, 'reference-adapter.js'), ...more],
-  python: (...more) => ['python3', join(root, 'test/adapters/kits/reference_adapter.py'), join(root, 'conformance/adapters/templates/python'), ...more, '--', 'node', join(KITS, 'reference-server.js'), ...more],
-};
+import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
+import { home, run, withTool } from './kits/tools.js';
 
 function judged(t: ExecutionContext, options: readonly string[], command: readonly string[]): Report {
   const { stdout, stderr } = run('cutcheck', ['run', '--json', '--slow', '10', '--out', mkdtempSync(join(home, 'report-')), ...options, '--', ...command]);
@@ -18,7 +13,7 @@ function judged(t: ExecutionContext, options: readonly string[], command: readon
   return report;
 }
 
-for (const [language, commandOf] of Object.entries(ADAPTERS)) {
+for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
   withTool(language, `with the kit in ${language} five functions are enough for level L1`, (t) => {
     const { summary: { passed, total }, partial } = judged(t, [], commandOf());
     t.is(partial, null);
@@ -98,7 +93,7 @@ for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJ
 }
 
 test('the kit in typescript ends the process at a crash point, and finds its way back', (t) => {
-  const { crashes } = judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], ADAPTERS['typescript']?.() ?? []);
+  const { crashes } = judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], REFERENCE_ADAPTERS['typescript']?.() ?? []);
   t.true(crashes.run > 0);
   t.is(crashes.survived, crashes.run);
 });

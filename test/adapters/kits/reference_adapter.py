@@ -4,6 +4,8 @@ KIT is the folder that has the kit. COMMAND starts reference-server.js, which ha
 layout, the one of own-layout.ts.
 """
 import json
+import os
+import shutil
 import subprocess
 import sys
 
@@ -11,7 +13,8 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, sys.argv[1])
 
 from cutcheck import replicas, serve  # noqa: E402
-from cutcheck.aes_gcm import encrypt  # noqa: E402
+from cutcheck.aes_gcm import decrypt, encrypt  # noqa: E402
+from cutcheck.key_entries import key_entry  # noqa: E402
 
 AAD = b"a log entry of another store"
 server = subprocess.Popen(sys.argv[sys.argv.index("--") + 1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
@@ -68,6 +71,31 @@ class ReferenceStore:
         return {**state, **{name: int(state[name]) for name in ("applied", "first", "last")}}
 
 
+class InMemoryStore(ReferenceStore):
+    """It loses its state machine at each start, and compares what `key_entry` reads with the keys that it then has."""
+
+    def __init__(self, place):
+        shutil.rmtree(os.path.join(place.directory, "fsm"), ignore_errors=True)
+        super().__init__(place)
+        self.place = place
+
+    def apply(self, index, give):
+        payloads = []
+
+        def note(payload):
+            payloads.append(payload)
+            give(payload)
+
+        refusal = super().apply(index, note)
+        entry = key_entry(payloads[0]) if payloads and refusal is None else None
+        if entry is not None and entry["is"] == "rotation":
+            key_id, wrapped = entry["key"]
+            assert key_id in [key["id"] for key in self.state()["keys"]], "key_entry has read an unknown key"
+            assert len(decrypt(self.place.kek, wrapped[:12], wrapped[12:])) == 32
+        self.place.passed("applied")
+        return refusal
+
+
 class Own:
     def write(self, index, content):
         payload = content.payload
@@ -77,9 +105,19 @@ class Own:
         return b"P" + payload + content.id.to_bytes(8, "little")
 
 
+FILES = {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**"}
+CHOICES = {"base/sidecar-json": "strict"}
+
+if "--in-memory" in sys.argv:
+    del ReferenceStore.again
+    declare = {"caps": ["disk.dir", "crash.points"], "crashPoints": ["applied"], "files": FILES, "choices": CHOICES}
+    store = {"open": InMemoryStore, "in_memory": True, "declare": declare}
+else:
+    declare = {"caps": ["disk.dir", "compact"], "files": {**FILES, "fsm": "fsm/**"}, "choices": CHOICES}
+    operations = {"compact": lambda store, args: call("compact", store.id)}
+    store = {"open": ReferenceStore, "operations": operations, "declare": declare}
+
 serve(replicas(
-    name="reference behind five functions", open=ReferenceStore, reasons=reasons, format=Own() if "--own" in sys.argv else None,
-    decides=["log", "halts"] if "--decides" in sys.argv else [],
-    operations={"compact": lambda store, args: call("compact", store.id)}, declare={"caps": ["disk.dir", "compact"], "files": {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**", "fsm": "fsm/**"},
-             "choices": {"base/sidecar-json": "strict"}},
+    name="reference behind five functions", reasons=reasons, format=Own() if "--own" in sys.argv else None,
+    decides=["log", "halts"] if "--decides" in sys.argv else [], **store,
 ))

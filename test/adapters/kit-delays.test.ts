@@ -1,0 +1,84 @@
+/** A store that lets a request wait passes, and the wait hides none of its mistakes. */
+import test from 'ava';
+import type { Report } from '../../conformance/runner/report/schema.js';
+import { buildExample, editedCopy, failuresOf, judge, runIn, type Edit } from './kits/edited-example.js';
+import {
+  LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE, REFUSES_EARLY_APPENDS, waitingAtTheGate,
+  WAITS_FOR_ITS_NO_OP, wrappedIn,
+} from './kits/example-variants.js';
+
+test.before(buildExample);
+
+const notRunIn = ({ not_run: notRun = [] }: Report): string[] => notRun.map(({ check }) => check);
+/** Required or not. The example breaks some invariants anyway, since it has the flaws of the published design. */
+const failedIn = ({ failures }: Report): string[] =>
+  [...new Set(failures.map(({ check }) => check))].filter((check) => !check.startsWith('invariants/')).sort();
+
+const MUTEXES = { after: MUTEX_AFTER_THE_GATE, before: wrappedIn(MUTEX_BEFORE_THE_GATE) };
+const WITHOUT_OVERTAKING = [
+  'barrier/drain-that-fails/*', 'intake/accept-and-append/*', 'intake/callers-above-the-cutover/*',
+  'intake/own-entry-in-order/*', 'intake/what-callers-are-told/*', 'intake/halt/halted-*', 'snapshot/tail/*',
+  'tables/waits/write-appended/forwarded-write/*',
+];
+const BY_THE_ID_ALONE: Edit = ['base/engine.js', 'entry.term !== this.leadership?.term', 'this.leadership === null'];
+
+for (const [place, mutex] of Object.entries(MUTEXES)) {
+  test.serial(`with a mutex ${place} the gate, the checks that need no overtaking run`, async (t) => {
+    const report = await judge([mutex], [...WITHOUT_OVERTAKING, 'intake/overtaking-write/first-in-the-log']);
+    t.deepEqual(failuresOf(report), []);
+    t.deepEqual(notRunIn(report), ['intake/overtaking-write/first-in-the-log']);
+  });
+
+  test.serial(`a mutex ${place} the gate does not hide a write that another term's entry resolves`, async (t) => {
+    const report = await judge([mutex, BY_THE_ID_ALONE], ['intake/own-entry*/*']);
+    t.regex(failuresOf(report).join(), /own-entry-in-order\/not-by-the-id-alone/);
+  });
+}
+
+for (const [where, variant] of Object.entries({ request: WAITS_FOR_ITS_NO_OP, append: REFUSES_EARLY_APPENDS })) {
+  test.serial(`set-up steps retry after leader-not-ready at the ${where}`, async (t) => {
+    const report = await judge([wrappedIn(variant)], ['intake/own-entry*/*', 'leader/elected-without-keys/no-key-*']);
+    t.deepEqual([...failuresOf(report), ...notRunIn(report)], []);
+  });
+}
+
+const AT_THE_GATE = ['gate/waiting-*/*'];
+const WAKE_UPS = {
+  'is woken': { afterCall: 'wake();' },
+  'polls every three seconds': { onWait: "place.timeout(3000).addEventListener('abort', wake);" },
+  'polls at each tick': { onTick: 'wake();' },
+};
+
+for (const [how, wakes] of Object.entries(WAKE_UPS)) {
+  test.serial(`a caller that waits at the gate and ${how} passes`, async (t) => {
+    const report = await judge([wrappedIn(waitingAtTheGate(wakes))], AT_THE_GATE);
+    t.deepEqual([...failedIn(report), ...notRunIn(report)], []);
+  });
+}
+
+const IMPATIENT: Edit = ['cutcheck/pending-work.js', 'PATIENCE_MS = 5000', 'PATIENCE_MS = 100'];
+const LOST_WAKE_UPS = {
+  'waits for good': {},
+  'only expires': { onWait: 'signal = AbortSignal.any([signal, place.timeout(5000)]);' },
+};
+
+for (const [how, wakes] of Object.entries(LOST_WAKE_UPS)) {
+  test.serial(`a caller at the gate that ${how} fails`, async (t) => {
+    const report = await judge([wrappedIn(waitingAtTheGate(wakes)), IMPATIENT], AT_THE_GATE);
+    t.deepEqual(failedIn(report), [
+      'gate/waiting-call/returns', 'gate/waiting-for-a-cancelled-call/call-goes-on',
+      'gate/waiting-for-a-cancelled-call/write-goes-on', 'gate/waiting-write/goes-on',
+    ]);
+  });
+}
+
+test.serial('the kit keeps the chain across an install, and so shows a write that is lost after it', async (t) => {
+  const selection = ['snapshot/below-the-cutover/*', 'snapshot/tail/*', 'holes/h3/no-write-is-lost'];
+  const withoutChain = wrappedIn(LEAVES_THE_CHAIN_TO_THE_KIT);
+  const correct = await judge([withoutChain], selection);
+  t.deepEqual(failuresOf(correct), []);
+  t.false(failedIn(correct).includes('holes/h3/no-write-is-lost'));
+  const adoptsNoCutover: Edit = ['base/snapshots.js', 'header.cutover !== 0n', 'false'];
+  const { stdout } = await runIn(editedCopy([withoutChain, adoptsNoCutover]), ['holes/h3/*']);
+  t.regex(stdout, /a\s+write\s+was\s+lost/);
+});

@@ -1,0 +1,55 @@
+/** Correct stores that together use every helper of the TypeScript and Python kits pass a whole run. */
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { runReference } from '../support/reference-run.js';
+import { waitsForItsNoOp } from '../support/leader-designs.js';
+import { variant } from '../support/scenario-verdicts.js';
+import { allCells, withCells } from '../../conformance/suite/tables/cells.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
+import {
+  FORWARDS_TO_THE_LEADER, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
+  REFUSES_EARLY_APPENDS, waitingAtTheGate, WAITS_FOR_ITS_NO_OP, wrappedIn,
+} from './kits/example-variants.js';
+import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
+import { home, run, withTool } from './kits/tools.js';
+
+test.before(buildExample);
+
+/** The example itself uses `timeout`, `reached`, `askMember`, `again`, `passed` and `operations`. */
+const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
+  'a mutex after its gate, ReadIndex, Forward and the chain of the kit': [
+    MUTEX_AFTER_THE_GATE, wrappedIn(WAITS_FOR_ITS_NO_OP, FORWARDS_TO_THE_LEADER, LEAVES_THE_CHAIN_TO_THE_KIT),
+  ],
+  'a mutex before a gate at which callers wait, tick, mayAppend, graceMs and quietMs': [
+    wrappedIn(REFUSES_EARLY_APPENDS, waitingAtTheGate({ afterCall: 'wake();', onTick: 'wake();' }), MUTEX_BEFORE_THE_GATE),
+    ['adapter.js', 'reasons: reasonsOf,', 'reasons: reasonsOf, graceMs: 30, quietMs: 1,'],
+  ],
+};
+
+for (const [features, edits] of Object.entries(LEADERS)) {
+  test.serial(`a leader with ${features} conforms`, async (t) => {
+    const report = await judge(edits, []);
+    t.deepEqual(failuresOf(report), []);
+    t.like(report, { verdict: 'conformant', partial: null });
+  });
+}
+
+test.serial('a leader that waits for its no-op conforms to the repaired design', async (t) => {
+  const library = withCells(loadSuite(), allCells().filter(({ isDefault }) => isDefault));
+  const { report } = await runReference([], { ...variant('repaired', {}, waitsForItsNoOp), library });
+  t.deepEqual(report.failures, []);
+  t.is(report.verdict, 'conformant');
+});
+
+for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
+  withTool(language, `a replica in ${language} that decides, has its own format and is in memory conforms`, (t) => {
+    const options = ['--json', '--slow', '10', '--jobs', '1', '--out', mkdtempSync(join(home, 'report-'))];
+    const { stdout } = run('cutcheck', ['run', ...options, '--', ...commandOf('--decides', '--own', '--in-memory')]);
+    const report = reportSchema.parse(JSON.parse(stdout));
+    t.deepEqual(failuresOf(report), []);
+    t.like(report, { verdict: 'conformant', partial: null });
+  });
+}
