@@ -28,10 +28,19 @@ export const scenariosDirectory = (): string => join(packageRoot(), 'conformance
 
 /** All scenarios, by id in the order of their files. @throws InputError */
 export function loadScenarios(options: { readonly extra?: string } = {}): ReadScenario[] {
-  const own = readDirectory(scenariosDirectory(), '');
-  const extra = options.extra === undefined ? [] : readDirectory(options.extra, 'extra/');
-  if (options.extra !== undefined && extra.length === 0) throw new InputError(`${options.extra}: expected scenario files (*.json, or in folders), got none`);
-  const all = [...own, ...extra];
+  const own = withUniqueIds(readDirectory(scenariosDirectory(), ''));
+  return options.extra === undefined ? own : [...own, ...loadAddedScenarios(options.extra)];
+}
+
+/** The scenarios of a directory that a user adds. @throws InputError */
+export function loadAddedScenarios(directory: string): ReadScenario[] {
+  const added = readDirectory(directory, 'extra/');
+  if (added.length === 0) throw new InputError(`${directory}: expected scenario files (*.json, or in folders), got none`);
+  return withUniqueIds(added);
+}
+
+/** @throws InputError if two have the same id */
+function withUniqueIds(all: ReadScenario[]): ReadScenario[] {
   const seen = new Map<string, string>();
   for (const { scenario: { id }, file } of all) {
     const earlier = seen.get(id);
