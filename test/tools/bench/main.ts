@@ -12,6 +12,7 @@ import { benchFirstFailure } from './first-failure.js';
 import { benchGroup } from './group.js';
 import { benchGroups } from './groups.js';
 import { benchNode } from './node.js';
+import { benchReleases } from './releases.js';
 import { benchRoundTrip } from './round-trip.js';
 import { benchSafety } from './safety.js';
 import { benchSizes } from './sizes.js';
@@ -30,7 +31,11 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   sizes: [benchSizes, 'start, compaction and a new member, with 26 MB and with ten times as much'],
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
-  safety: [benchSafety, 'the wall time of a default run of each suite'],
+  safety: [benchSafety, 'the wall time of a default run: on the reference, on the Go store, and under the profile safety'],
+  releases: [
+    () => benchReleases(command.opts<{ against: string }>().against),
+    'the CPU time of an install, of runs and of the tests, against an older commit',
+  ],
   'crash-states': [benchCrashStates, 'the profile safety on a store on bbolt, without and with --crash all'],
   'crash-memory': [benchCrashMemory, 'the memory of the runner under --crash all, with files of 64 MiB'],
   'first-failure': [benchFirstFailure, 'how often the first cause of a run names the clause of a mutant'],
@@ -38,8 +43,9 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   run: [benchRun, 'the whole run against the bundled reference, with ten times the vectors and scenarios, the crash points, `npm start`, and the self-test over its mutants'],
 };
 
-const command = new Command('npm run bench --')
+const command: Command = new Command('npm run bench --')
   .description('measure what the project aims at, on a machine that does nothing else')
+  .option('--against <commit>', 'the older commit of the part "releases"', '17c0591')
   .addArgument(new Argument('[part...]', 'only these; all of them by default').choices(Object.keys(PARTS)))
   .addHelpText('after', `\nParts:\n${Object.entries(PARTS).map(([name, [, says]]) => `  ${name.padEnd(14)}${says}`).join('\n')}`)
   .parse();
