@@ -1,4 +1,4 @@
-/** Key entries and sidecars across versions: rollbacks to 0c71452, and the upgrade table of docs/server.md. */
+/** Key entries and sidecars across versions: rollbacks to 0c71452, and the old logs of docs/upgrade.md. */
 import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
