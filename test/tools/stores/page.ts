@@ -102,7 +102,7 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
     bullets([
       ...stores.flatMap(({ title, caveat }) => caveat === undefined ? [] : [`**${plain(title)}.** ${plain(caveat)}`]),
       '**No real power loss was tried.** [Crash states](crash-states.md) come from traced system calls and a modelled '
-        + 'disk. No command of this repository repeats the "separate experiments" on this page.',
+        + 'disk. No command of this repository repeats what this page says of disk images.',
       '**This project has reported none of them to the maintainers.** The linked reports were filed by others. '
         + 'Where we know of no report, there may still be one.',
       '**In a counterexample,** the step "crashes and restarts" is a clean stop and start. A real crash names its '
@@ -163,8 +163,6 @@ const runBlocks = (stores: readonly Store[]): string[] => [
     'whose message fits both. The links say what each run has not tested.'),
   table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
-  paragraph('In a separate experiment, with adapters that this repository does not have, SQLCipher 4.19.0, SQLite3 Multiple',
-    'Ciphers 2.6.1 and hashicorp/raft-wal v0.4.2 passed their scenarios and a sample of crash states.'),
 ];
 
 const COMMANDS = [
