@@ -8,7 +8,6 @@ import test from 'ava';
 import { snapshotHeader } from '../../conformance/suite/oracle/chain.js';
 import { PURPOSES, request as requestPayload, rotation, SUB_TAGS } from '../../conformance/suite/oracle/entries.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { adminOperations } from '../../conformance/protocol/admin-operations.js';
 import { LeaderAnswers } from '../../conformance/protocol/coherence.js';
 import { CALLERS, leaderOperations } from '../../conformance/protocol/leader-operations.js';
 import { helloReply } from '../../conformance/protocol/messages.js';
@@ -88,8 +87,6 @@ test('so is the one about the calls of an operator', async (t) => {
   t.is(answers.problem('role', { is: 'leader', term: '2' }, { entry: { index: '2', term: '2', type: 'normal', data: '' } }), null);
   await hold(t, adapter, whole ?? [], answers);
   await adapter.leave();
-  const guide = readFileSync(join(packageRoot(), 'docs/operations.md'), 'utf8');
-  t.deepEqual(Object.keys(adminOperations).filter((name) => !guide.includes(`| \`${name}\` |`)), []);
 });
 
 test('the guide names every operation of the level, and every state of a ticket', (t) => {

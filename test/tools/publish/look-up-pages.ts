@@ -1,9 +1,9 @@
 /** The reference pages of vector groups and of reasons, `docs/formats.md` and `docs/reasons.md`, made from what the code itself uses. */
-import { reasons, type ReasonRow } from '../../../spec/reasons.js';
-import type { Group } from '../../../conformance/protocol/formats/format.js';
+import { reasons, RESTORE_BACKUP, THEN_REPLACE, type ReasonRow } from '../../../spec/reasons.js';
+import type { Format, Group } from '../../../conformance/protocol/formats/format.js';
 import { formats } from '../../../conformance/protocol/formats/index.js';
 import { sorting } from '../../../conformance/suite/vectors/sort/index.js';
-import { cell, schemaOf, typeBlock, typesOf, wrapped } from './type-text.js';
+import { cell, explainingOnce, schemaOf, typesOf, wrapped } from './type-text.js';
 
 /** Types that the protocol page declares. */
 const DECLARED = ['Hex', 'PositiveU64', 'U16', 'U32', 'U64'];
@@ -20,7 +20,8 @@ The *class* says what a group needs. An adapter declares the classes of each for
 | \`file\` | a directory that the suite prepares, and inspects afterwards |
 | \`machine\` | test doubles inside the node |
 
-[The protocol](protocol.md#notation) explains the notation. \`cutcheck show CHECK\` prints the vectors of a check.
+[The protocol](protocol.md#notation) explains the notation. Within a format, a field has its comment where it first occurs.
+\`cutcheck show CHECK\` prints the vectors of a check.
 Do not return the fields of \`looked_up_by_the_runner\`: the suite reads them from the directory. "Steps of the start" are
 those of [the start-up guards](../spec/6E-3/start-up-guards.md#6e-3start-up-order).
 
@@ -39,13 +40,24 @@ requires the recorded answer, and \`repaired\` also accepts the answer of the re
 A malformed key entry must halt the replica under both profiles. So must a fault of its own, such as a damaged registry row.
 `;
 
-const groupPart = (name: string, group: Group, kind: string | undefined): string[] => [
-  `### \`${name}\``, '', ...wrapped(`${kind === undefined ? '' : `Class \`${kind}\`. `}${group.about}`), '',
-  ...typeBlock([
-    ['input', schemaOf(group.input)], ['observed', schemaOf(group.observed)],
-    ...group.seen === undefined ? [] : [['looked_up_by_the_runner', schemaOf(group.seen)] as const],
-  ]),
-];
+/** A format with its groups. A group names an earlier one that has the same types, instead of repeating them. */
+function formatPart(format: Format): string[] {
+  const typeBlock = explainingOnce();
+  const firstWith = new Map<string, string>();
+  const groupPart = ([name, { about, input, observed, seen }]: [string, Group]): string[] => {
+    const types = Object.entries({ input, observed, ...seen && { looked_up_by_the_runner: seen } })
+      .map(([part, schema]) => [part, schemaOf(schema)] as const);
+    const key = JSON.stringify(types);
+    const like = firstWith.get(key);
+    firstWith.set(key, like ?? name);
+    const kind = sorting[format.name]?.[name]?.class;
+    const text = `${kind === undefined ? '' : `Class \`${kind}\`. `}${about}`;
+    const body = like === undefined ? [...wrapped(text), '', ...typeBlock(types)]
+      : [...wrapped(`${text} Types as in \`${like}\`.`), ''];
+    return [`### \`${name}\``, '', ...body];
+  };
+  return [`## ${format.name}`, '', ...wrapped(format.about), '', ...Object.entries<Group>(format.groups).flatMap(groupPart)];
+}
 
 /** `docs/formats.md` in Markdown. */
 export function formatsPage(): string {
@@ -53,11 +65,8 @@ export function formatsPage(): string {
   return [
     '<!-- Made by `npm run generate` from conformance/protocol/formats and test/tools/publish; change it there. -->',
     '# Formats', '', FORMATS,
-    ...Object.values(formats).flatMap((format) => [
-      `## ${format.name}`, '', ...wrapped(format.about), '',
-      ...Object.entries<Group>(format.groups).flatMap(([name, group]) => groupPart(name, group, sorting[format.name]?.[name]?.class)),
-    ]),
-    '## Types', '', ...typeBlock(typesOf(all.flatMap(({ input, observed, seen }) => [input, observed, ...seen ? [seen] : []])).filter(([name]) => !DECLARED.includes(name))),
+    ...Object.values(formats).flatMap(formatPart),
+    '## Types', '', ...explainingOnce()(typesOf(all.flatMap(({ input, observed, seen }) => [input, observed, ...seen ? [seen] : []])).filter(([name]) => !DECLARED.includes(name))),
   ].join('\n');
 }
 
@@ -69,8 +78,20 @@ your errors have names of their own, [map them once](adapter-guide.md#reasons) i
 ## Reasons by name
 
 The last column tells an operator or a client what to do. Where it is empty, only code sees the reason: correct that
-code or its input.
+code or its input. A number refers to [the shared remedies](#shared-remedies).
 `;
+
+/** Many remedies end with this procedure. Its last resort is to restore a backup. */
+const REPLACEMENT = THEN_REPLACE.slice('replace this member: '.length);
+
+/** A remedy with links in place of the two procedures. */
+const withLinks = (remedy: string): string => remedy
+  .replace(/(replace [^:.]+): (keep its directory.*)/i, (_, verb: string, steps: string) =>
+    `[${verb}](#replace-a-member)${steps === REPLACEMENT ? '' : ' under another raft id'}`)
+  .replace(RESTORE_BACKUP, '[restore a backup](#replace-a-member)');
+
+/** A remedy of up to this many words stays in its row, even if other reasons have it too. */
+const FEW_WORDS = 5;
 
 const IN_ELASTICKV = `## Errors in elastickv
 
@@ -79,13 +100,21 @@ This table gives the reason for each named error in elastickv's code.
 
 /** `docs/reasons.md` in Markdown. */
 export function reasonsPage(): string {
-  const all = Object.entries<ReasonRow>(reasons);
+  const all = Object.entries<ReasonRow>(reasons).toSorted(([one], [other]) => one < other ? -1 : 1);
+  const remedies = all.map(([, { remedy = '' }]) => remedy);
+  const repeated = remedies.filter((remedy, at) => remedies.indexOf(remedy) < at);
+  const shared = [...new Set(repeated)].filter((remedy) => remedy.split(' ').length > FEW_WORDS);
+  const inRow = (remedy: string): string =>
+    shared.includes(remedy) ? `[${shared.indexOf(remedy) + 1}](#shared-remedies)` : cell(withLinks(remedy));
   return [
     '<!-- Made by `npm run generate` from spec/reasons.ts and test/tools/publish; change it there. -->',
     '# Reasons', '', REASONS,
     '| reason | meaning | remedy |', '|---|---|---|',
-    ...all.toSorted(([one], [other]) => one < other ? -1 : 1).map(([slug, { clause, what, remedy = '' }]) =>
-      `| \`${slug}\` | ${cell(what)} (\`${clause}\`) | ${cell(remedy)} |`), '',
+    ...all.map(([slug, { clause, what, remedy = '' }]) =>
+      `| \`${slug}\` | ${cell(what)} (\`${clause}\`) | ${inRow(remedy)} |`), '',
+    '## Shared remedies', '',
+    ...shared.flatMap((remedy, at) => wrapped(`${withLinks(remedy)}.`, `${at + 1}. `, '    ')), '',
+    '### Replace a member', '', ...wrapped(`To replace a member, ${REPLACEMENT}.`), '',
     IN_ELASTICKV, '| error | reason |', '|---|---|',
     ...all.flatMap(([slug, { error }]) => error === null ? [] : [`| \`${error}\` | \`${slug}\` |`]).sort(), '',
   ].join('\n');

@@ -90,8 +90,36 @@ function membersOf(node: Node, indent: string): string[] {
   });
 }
 
+/** A type without the comments of fields that are in `explained`. It adds the others to that set. */
+function withoutRepeats(node: Node, explained: Set<string>): Node {
+  const visit = (inner: Node): Node => withoutRepeats(inner, explained);
+  const field = ([name, member]: [string, Node]): [string, Node] => {
+    const { description, ...bare } = member;
+    const key = `${name} ${description}`;
+    const isRepeat = explained.has(key);
+    explained.add(key);
+    return [name, visit(isRepeat ? bare : member)];
+  };
+  const { properties, items, anyOf, oneOf } = node;
+  return {
+    ...node,
+    ...properties && { properties: Object.fromEntries(Object.entries(properties).map(field)) },
+    ...items && { items: visit(items) },
+    ...anyOf && { anyOf: anyOf.map(visit) },
+    ...oneOf && { oneOf: oneOf.map(visit) },
+  };
+}
+
+export type TypeBlock = (types: readonly (readonly [string, Node])[]) => string[];
+
+/** Makes the blocks of one part of a page, which explain a field only where it first occurs. */
+export function explainingOnce(): TypeBlock {
+  const explained = new Set<string>();
+  return (types) => typeBlock(types.map(([name, node]) => [name, withoutRepeats(node, explained)]));
+}
+
 /** A block that declares types by name. */
-export const typeBlock = (types: readonly (readonly [string, Node])[]): string[] => types.length === 0 ? [] : [
+const typeBlock: TypeBlock = (types) => types.length === 0 ? [] : [
   '```ts', ...types.flatMap(([name, node]) => {
     const [first = '', ...rest] = long(node, '');
     const range = node.type === 'integer' && node.maximum !== undefined ? `  // ${node.minimum ?? 0} to ${node.maximum}` : '';
