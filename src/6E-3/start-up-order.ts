@@ -90,7 +90,7 @@ const ofStorageKey = (start: StartUp, check: (key: { readonly id: KeyId; readonl
 const epochOf = ({ nodeId: fullNodeId, rows }: StartUp, dekId: KeyId, epoch: LocalEpoch): EpochOfKey => ({ dekId, fullNodeId, epoch, rows });
 
 /**
- * All guards of a start, in their order.
+ * The numbered guards of a start, in their order. `startReplica` runs the checks of the repairs between them.
  *
  * @clause 6E-3/start-up-order
  */

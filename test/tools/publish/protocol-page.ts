@@ -4,7 +4,7 @@ import { adminOperations } from '../../../conformance/protocol/admin-operations.
 import { leaderOperations, REMEMBERED } from '../../../conformance/protocol/leader-operations.js';
 import { helloArgs, helloReply, level, MAX_DEPTH, MAX_LINE, MIN_LINE, outcomes, PROTOCOL, request, vecArgs, vecReply } from '../../../conformance/protocol/messages.js';
 import { CAPABILITIES, CRASH_STATUS, FILE_ROLES, operations, WAYS, type OperationName } from '../../../conformance/protocol/operations.js';
-import { cell, schemaOf, typeBlock, typesOf, wrapped, type Node } from './type-text.js';
+import { cell, explainingOnce, schemaOf, typesOf, wrapped, type Node, type TypeBlock } from './type-text.js';
 
 /** An answer without its crash on a virtual disk, which the page states once for all of them. */
 const living = (node: Node): Node => ({
@@ -19,7 +19,7 @@ const isOfLeaders = (name: string): boolean => Object.hasOwn(leaderOperations, n
 const isOfOperators = (name: string): boolean => Object.hasOwn(adminOperations, name);
 
 /** One operation: what it does, what it takes and what it answers. */
-const operationPart = (name: OperationName): string[] => {
+const operationPart = (name: OperationName, typeBlock: TypeBlock): string[] => {
   const { args, ok, needs, about } = operations[name];
   const types = [['args', schemaOf(args)], ['ok', name === 'crash.now' ? schemaOf(ok) : only(living(schemaOf(ok)))]] as const;
   return [
@@ -27,7 +27,8 @@ const operationPart = (name: OperationName): string[] => {
     ...typeBlock(types.filter(([, node]) => !isEmpty(node))),
   ];
 };
-const operationParts = (chosen: (name: string) => boolean): string[] => (Object.keys(operations) as OperationName[]).filter(chosen).flatMap(operationPart);
+const operationParts = (chosen: (name: string) => boolean, typeBlock: TypeBlock): string[] =>
+  (Object.keys(operations) as OperationName[]).filter(chosen).flatMap((name) => operationPart(name, typeBlock));
 
 /** Names and what they mean. */
 const nameTable = (first: string, names: Readonly<Record<string, string>>): string[] =>
@@ -58,6 +59,7 @@ The same types are in \`schemas/\` as JSON Schema.
 - **\`null\`** means "not there". It is not the same as an empty string, list or object.
 - \`name?\` is an optional field. \`[X]\` is a list of X. \`{name: X}\` is a map.
 - A name with a capital letter, such as \`LogEntry\`, is defined under [Types](#types).
+- A field that recurs with the same meaning has its comment where it first occurs.
 
 \`\`\`
 → {"id":0,"op":"hello","args":{"protocol":{"min":1,"max":1},…}}
@@ -91,31 +93,15 @@ const DESIGNS = `These optional declarations describe a node that differs from w
 The others are declared in \`caps\`:
 `;
 
-const NODES = `At level L1 an adapter runs replicas, and the suite replaces the consensus layer: it appends entries, sets the commit
-index and has the entries applied. \`node\` of the request names the replica by its raft id. [L1: a replica](operations.md#l1-a-replica)
-explains the operations by example.
+const NODES = `\`node\` of the request names the replica by its raft id. [L1: a replica](operations.md#l1-a-replica) has examples.
 
-- \`refused\`: rejected without effect.
 - \`halted\`: the replica stopped before an entry. From then on it answers only queries such as \`state\`, and \`close\`.
   Mutating requests get \`refused\` with \`replica-halted\`, or \`halted\` again.
 - \`fault\`: the request is invalid, such as one for a node that is not open.
 - \`unsupported\`: the operation belongs to a capability that the adapter has not declared.
-
-\`\`\`
-→ {"id":5,"op":"open","node":"n1","args":{"disk":"dir","directory":"/data/run/n1","sync":false}}
-← {"id":5,"ok":{}}
-→ {"id":6,"op":"append","node":"n1","args":{"entries":[{"index":"1","term":"1","type":"normal","data":""}]}}
-← {"id":6,"ok":{"last":"1"}}
-→ {"id":7,"op":"commit","node":"n1","args":{"to":"1"}}
-← {"id":7,"ok":{}}
-→ {"id":8,"op":"apply","node":"n1","args":{}}
-← {"id":8,"halted":{"reasons":["envelope-too-short","raft-unwrap-failed"],"index":"1","results":[]}}
-\`\`\`
 `;
 
-const LEADERS = `At level L2 the suite also decides who leads. It replicates a leader's entries to the other nodes with \`append\`, and sets
-their commit index. Accepting a proposal and appending it are two requests, and each step of the cutover is one, so the
-suite can inject events between any two. [L2: a leader](operations.md#l2-a-leader) explains the operations by example.
+const LEADERS = `[L2: a leader](operations.md#l2-a-leader) has examples.
 
 - The runner never asks for a ticket or a call that the open node has not given. Answer \`fault\` if it happens.
 - \`propose\`, \`admit\` and \`cutover.*\` may have the outcome \`unknown\`, if the result is indeterminate.
@@ -125,9 +111,7 @@ suite can inject events between any two. [L2: a leader](operations.md#l2-a-leade
   changes.
 `;
 
-const OPERATORS = `With the capability \`admin\` the suite makes the calls of [the admin service](../spec/6E-1/admin-service.md) on a node,
-without gRPC. The node answers each call with what it needs next, and the suite supplies it.
-[Calls of an operator](operations.md#calls-of-an-operator) shows one. Omitted fields of a request are 0 or empty.
+const OPERATORS = `[Calls of an operator](operations.md#calls-of-an-operator) has an example. Omitted fields of a request are 0 or empty.
 
 | call | fields of its response |
 |---|---|
@@ -148,8 +132,8 @@ const FILES = `With \`disk.dir\` the suite changes the files of a closed node: i
 \`**\` for any directories. Leave out a role that your node does not have.
 `;
 
-const CRASHES = `With \`crash.points\` a node crashes at a point that the suite names. Put a point after each effect that is visible on the
-disk. The suite arms a point for its first hit, then for its second, and so on, until \`crash.disarm\` says that it
+const CRASHES = `With \`crash.points\` a node crashes at [a point](operations.md#crash-points) that the suite names.
+The suite arms a point for its first hit, then for its second, and so on, until \`crash.disarm\` says that it
 was not reached. A crash disarms the point.
 
 - On real files the adapter process exits with status ${CRASH_STATUS} in the middle of the operation. It answers nothing
@@ -169,7 +153,9 @@ stay. An adapter without nodes answers \`ok\`. \`bye\` is the last request: answ
 `;
 
 /** The whole page in Markdown. */
-export const protocolPage = (): string => [
+export const protocolPage = (): string => pageWith(explainingOnce());
+
+const pageWith = (typeBlock: TypeBlock): string => [
   '<!-- Made by `npm run generate` from conformance/protocol and test/tools/publish; change it there. -->',
   '# The adapter protocol', '', HEAD,
   '## Request', '', ...typeBlock([['request', schemaOf(request)]]),
@@ -180,10 +166,10 @@ export const protocolPage = (): string => [
   '### Files', '', FILES, ...nameTable('role', FILE_ROLES),
   '## `vec`', '', 'One test vector. [Formats](formats.md) has the inputs and outputs of every group. A refusal of the code under test is data in `ok`, not an outcome.', '',
   ...typeBlock([['args', schemaOf(vecArgs)], ['ok', schemaOf(vecReply)]]),
-  '## The operations of a node', '', NODES, ...operationParts((name) => !isOfLeaders(name) && !isOfOperators(name)),
+  '## The operations of a node', '', NODES, ...operationParts((name) => !isOfLeaders(name) && !isOfOperators(name), typeBlock),
   '### Crashes', '', CRASHES,
-  '### A node that leads', '', LEADERS, ...operationParts(isOfLeaders),
-  '### Calls of an operator', '', OPERATORS, ...operationParts(isOfOperators),
+  '### A node that leads', '', LEADERS, ...operationParts(isOfLeaders, typeBlock),
+  '### Calls of an operator', '', OPERATORS, ...operationParts(isOfOperators, typeBlock),
   '## `reset`, `bye`', '', END,
   '## Types', '', ...typeBlock(typesOf(messages)),
 ].join('\n');
