@@ -116,6 +116,7 @@ export const FULL_ONLY: TestFiles = {
   'design-arguments': 'the commands of the design map show the damage',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
+  'kit-schedules': 'schedules with pending I/O catch mistakes in TypeScript stores, and accuse no correct one',
   'go-kit-vectors': 'the Go kit runs every group of vectors',
   'go-adapter': 'the adapter in Go conforms',
   'tlc-wrapper': 'tlc, sany and pcal with libraries and other builds',
@@ -150,7 +151,7 @@ export const LONG: TestFiles = { ...PRESUBMIT, ...FULL_ONLY };
 
 /** The tests of the TypeScript kit, which depends on how Node schedules work. Both tiers repeat them on Node 26. */
 export const TYPESCRIPT_KIT: readonly string[] = [
-  'kit-waits', 'kit-races', 'kit-interface', 'typescript-store', 'run-suite',
+  'kit-waits', 'kit-races', 'kit-schedules', 'kit-interface', 'typescript-store', 'run-suite',
 ];
 
 /** Test files that run code which no other test runs: they count for the coverage. The others take long under it, and add little. */

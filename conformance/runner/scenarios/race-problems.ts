@@ -75,7 +75,7 @@ function wrongForms(race: RaceRecord): RaceProblem[] {
     }
     if (text === undefined && !entry.encryptionEntry) {
       return [{
-        name: 'undecryptable', clause: '6E-2/wrap-switch', expected, found: `${named}, ${place}, does not decrypt`,
+        name: 'undecryptable', clause: '6E-2/wrap-switch', expected, found: `${named} does not decrypt, ${place}`,
         advice: race.appended.some((one) => one.encryptionEntry && one.form !== 'cutover')
           ? 'Read the key and its id in one step' : 'Concurrent writes must share no buffer',
       }];

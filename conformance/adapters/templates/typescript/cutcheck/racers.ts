@@ -60,6 +60,11 @@ export class Racers {
     return this.#calls.filter((call) => !hasReturned(call));
   }
 
+  /** A caller that has left waits for no answer, even if the store goes on with its call. */
+  get #awaited(): Call[] {
+    return this.running.filter(({ isCancelled }) => !isCancelled);
+  }
+
   get #calls(): Call[] {
     return [...this.cutovers, ...this.writes.values(), ...this.#admins];
   }
@@ -131,7 +136,7 @@ export class Racers {
 
   /** Have all calls returned, with no write counted and the gate open? */
   async isAtRest(): Promise<boolean> {
-    if (this.running.length > 0) return false;
+    if (this.#awaited.length > 0) return false;
     const { gate, in_flight: inFlight = 0 } = await this.#core.store.state();
     return gate?.users !== 'closed' && inFlight === 0;
   }
@@ -144,7 +149,7 @@ export class Racers {
     if (await condition()) return true;
     if (backsOffOnClock && await this.#holdsOnClock(condition, CLOCK.shortStepsEndMs)) return true;
     if (await this.#holdsInRealTime(condition)) return true;
-    for (const call of this.running) this.#overdue.add(call);
+    for (const call of this.#awaited) this.#overdue.add(call);
     const holds = await this.#holdsOnClock(condition, CLOCK.limitMs);
     if (holds && ![...this.#overdue].some((call) => this.#hasExpired(call))) backsOffOnClock = true;
     return holds;
