@@ -33,12 +33,18 @@ export function storeFrames({ stack = '' }: Error): string[] {
 }
 
 function storePlaceOf(frame: string): string | null {
-  const [, name, line] = PLACE.exec(frame.replace(FRAME, mapFrame)) ?? [];
-  if (name === undefined || name.includes('/node_modules/')) return null;
-  const file = name.startsWith('file:') ? fileURLToPath(name) : name;
-  // The folder of the kit may have any name.
-  const isOfKit = existsSync(join(dirname(file), `wait-points${extname(file)}`));
-  return isOfKit ? null : `${relative('.', file)}:${line}`;
+  const script = placeIn(frame);
+  const source = placeIn(frame.replace(FRAME, mapFrame));
+  if (script === null || source === null || script.file.includes('/node_modules/')) return null;
+  // The folder of the kit may have any name. Its sources may be absent, or its scripts bundled.
+  const isOfKit = [script, source].some(({ file }) => existsSync(join(dirname(file), `wait-points${extname(file)}`)));
+  return isOfKit ? null : `${relative('.', source.file)}:${source.line}`;
+}
+
+function placeIn(frame: string): { readonly file: string; readonly line: string } | null {
+  const [, name, line = ''] = PLACE.exec(frame) ?? [];
+  if (name === undefined) return null;
+  return { file: name.startsWith('file:') ? fileURLToPath(name) : name, line };
 }
 
 /** A frame without a readable source map stays as it is. */
