@@ -2,7 +2,7 @@
  * A state store that is damaged. All of it was made from the log, so that a start makes it again, as far as the log still has the entries. What the log
  * has stands nowhere else: a start refuses one that is damaged.
  *
- * Implements the part of base/start, step 1, that is about damage (spec/base/replica.md).
+ * Implements the part of base/start, step 0, that is about damage (spec/base/replica.md).
  */
 import { basename, dirname, join } from 'node:path';
 import { Refusal } from '../base/errors.js';

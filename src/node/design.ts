@@ -12,7 +12,7 @@ import { checkEpochsLeft, checkRaftEpoch, checkStorageEpoch } from '../6E-3/loca
 import { checkMemberIds } from '../6E-3/node-id-collision.js';
 import { checkOneGroup } from '../6E-3/one-group.js';
 import { checkSidecarLag } from '../6E-3/sidecar-behind-log.js';
-import type { Guards } from '../6E-3/start-up-order.js';
+import type { Guards } from '../6E-3/guards.js';
 import { specFormats, type Formats } from '../base/formats.js';
 import { repairedRules, type Rules } from './rules.js';
 

@@ -12,7 +12,7 @@ import type { NonceFactory } from '../base/nonce.js';
 import { storageView, type StorageView } from '../base/applier.js';
 import { storeKey } from '../base/storage-envelope.js';
 import { systemRandom } from '../ports/random.js';
-import type { StoreChange } from '../ports/store.js';
+import { scanRows, type Store, type StoreChange } from '../ports/store.js';
 import type { Design } from './design.js';
 import type { RequestParts, Requests } from './requests.js';
 
@@ -22,6 +22,17 @@ const KEY_AT = 5; // tag, length of the key
 const PREFIX = new TextEncoder().encode('value|');
 const BEHIND = new TextEncoder().encode('value}');
 const ALWAYS = 0n as Millis;
+
+/**
+ * Every stored value, with the store key that its encryption authenticates.
+ *
+ * @clause base/store-key
+ */
+export async function* storedValues(store: Store): AsyncGenerator<KeyValue> {
+  for await (const page of scanRows(store, PREFIX, BEHIND)) {
+    for (const [key, value] of page) yield { key: key.subarray(PREFIX.length), value };
+  }
+}
 
 /** One key and its value. */
 export interface KeyValue {

@@ -18,6 +18,7 @@ import type { GroupCutover } from '../repair/groups.js';
 import { confirmUntilCaughtUp } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import type { EntrySidecar } from './entry-sidecar.js';
+import type { KeyCheckRecorder } from './key-check-recorder.js';
 import type { OtherGroup } from './replica-options.js';
 import type { Sealing } from './sealing.js';
 import type { ReplicaStateMachine } from './state-machine.js';
@@ -51,6 +52,8 @@ export interface LogApplierParts {
   readonly applier?: ApplierParts;
   /** True if the sidecar was ahead of the store at the start, so that the log has yet to confirm it. */
   readonly sidecarAhead?: boolean;
+  /** Left out in a design that keeps no key check values. */
+  readonly keyChecks?: KeyCheckRecorder | undefined;
   /** The replicas of the other Raft groups of this process. */
   readonly others: () => readonly OtherGroup[];
   readonly sync: boolean;
@@ -108,7 +111,7 @@ export class LogApplier {
     this.#lookAround();
     const results: EntryResult[] = [];
     try {
-      for await (const entries of this.#parts.log.entries(this.#next, last, step ? 1n : undefined)) {
+      applying: for await (const entries of this.#parts.log.entries(this.#next, last, step ? 1n : undefined)) {
         for (const entry of entries) {
           const result = await this.#one(entry);
           this.#next = entry.index + 1n as RaftIndex;
@@ -116,9 +119,11 @@ export class LogApplier {
           if (result.outcome === 'apply' || result.outcome === 'skip') this.#parts.applied(entry, result.refused ?? null);
           results.push(result);
           this.#confirmSidecar();
-          if (step) return results;
+          if (step) break applying;
         }
       }
+      const { keyChecks, sync } = this.#parts;
+      if (keyChecks?.isDue(this.#next)) await keyChecks.recordAll(sync);
     } catch (error) {
       // A log, a store or a disk that fails on the way stops the replica before the entry that comes next.
       this.#parts.halt(this.#next, refusalIn(error));

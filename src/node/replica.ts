@@ -17,6 +17,7 @@ import { withDefaults, type Complete } from '../base/optional-rules.js';
 import type { StoreChange, StoreRow } from '../ports/store.js';
 import type { Design } from './design.js';
 import { EntrySidecar } from './entry-sidecar.js';
+import { KeyCheckRecorder } from './key-check-recorder.js';
 import { LogApplier, type EntryResult, type LogWatcher } from './log-applier.js';
 import { movedCommit, refuseHalted } from './replica-checks.js';
 import type { ReplicaPorts, StartOptions } from './replica-options.js';
@@ -31,7 +32,6 @@ import type { ValuePages } from './value-rows.js';
 import type { ValuesAside } from './values-aside.js';
 import { withConfirmedReplay } from '../repair/log-decides.js';
 import { rejectedEntry } from '../repair/refuse-before-append.js';
-import { keyChecksOf } from '../repair/key-checks.js';
 
 export type { EntryResult, LogWatcher } from './log-applier.js';
 export type { ReplicaPorts } from './replica-options.js';
@@ -100,9 +100,9 @@ export class Replica<Of extends Requests = Requests> {
     const handlers = entryHandlers(design, applier);
     const entries = sidecarAhead ? withConfirmedReplay(handlers, applier) : handlers;
     machine.wire(entries, (payload, index) => rejectedEntry(design, applier, payload, index));
-    if (design.keepsKeyChecks()) machine.wireKeyChecks((state) => keyChecksOf(state, keys, sidecar.read()));
+    const keyChecks = design.keepsKeyChecks() ? new KeyCheckRecorder({ log, machine, keys, sidecar }) : undefined;
     this.#logApplier = new LogApplier(design, {
-      log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync, applier, sidecarAhead,
+      log, machine, keys, sealing, others, sidecar: entrySidecar, sync: ports.sync, applier, sidecarAhead, keyChecks,
       applied: (entry, refused) => this.#watcher?.applied(entry, refused), halt: (index, refusal) => this.#halt(index, refusal),
     }, cutover);
   }

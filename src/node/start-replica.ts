@@ -1,37 +1,347 @@
 /**
- * Starting a replica: what it reads from its directory, in which order it refuses, and what it makes durable before it takes
- * its first entry.
+ * The start of a replica, as one list: what it reads, in which order it refuses, and what it makes durable. The first
+ * step that refuses ends the start, and gives the reason. The replica applies no entry until the list is done.
  *
- * Implements base/start and base/start-raises-epochs (spec/base/replica.md); the numbers are those of its steps.
+ * Implements base/start (spec/base/replica.md), and quotes the table of 6E-3/start-up-order
+ * (spec/6E-3/start-up-guards.md). The *sidecar* is the file with the node's keys, its epochs and the cutover index.
  */
+import { checkCutoverKey } from '../6E-2/start-up.js';
+import type { Guard, Guards, StartUp } from '../6E-3/guards.js';
+import { checkWriterRegistration, type EpochOfKey } from '../6E-3/local-epoch.js';
+import { withRemedy } from '../6E-3/remedies.js';
 import type { SidecarAtPath } from '../base/applier.js';
-import { quietly, Refusal, refusalIn, refuse, refusingSystem, refusingSystemLater } from '../base/errors.js';
+import { refusalIn, refuse } from '../base/errors.js';
 import { greater, type KeyId, type LocalEpoch, type RaftIndex } from '../base/ids.js';
 import type { Kek } from '../base/kek.js';
 import { KeyStore } from '../base/key-store.js';
-import { ReplicaLog } from '../base/replica-log.js';
-import { hydrateKeyStore } from '../base/sidecar-hydrate.js';
-import { sidecarAtPath } from '../base/sidecar-file.js';
-import type { Purpose } from '../base/sidecar.js';
 import { withDefaults, type Complete } from '../base/optional-rules.js';
-import { withRemedy } from '../6E-3/remedies.js';
-import { runGuards } from '../6E-3/start-up-order.js';
-import type { Files } from '../ports/files.js';
-import { DamagedStore, type Store } from '../ports/store.js';
-import type { Design } from './design.js';
-import { openState, refusalOfDamage } from './damaged-state.js';
-import { raiseEpochs } from './load-epochs.js';
-import { replicaPaths } from './replica-paths.js';
-import type { StartOptions, ReplicaPorts } from './replica-options.js';
-import { finishInstall, unfinishedInstall } from './snapshots.js';
-import { logEvidence, openedGroup, startFacts } from './start-facts.js';
-import { ReplicaStateMachine } from './state-machine.js';
-import { adoptIdentity, findIdentity, publishIdentity } from '../repair/log-identity-places.js';
+import type { ReplicaLog } from '../base/replica-log.js';
+import { hydrateKeyStore } from '../base/sidecar-hydrate.js';
+import type { Purpose, SidecarState } from '../base/sidecar.js';
+import type { Store } from '../ports/store.js';
+import { confirmKeyChecks, keyChecksOf } from '../repair/key-checks.js';
+import { restoreWatermark } from '../repair/keys-first.js';
 import { checkAdoption, confirmSidecar } from '../repair/log-decides.js';
+import { adoptIdentity, findIdentity, publishIdentity } from '../repair/log-identity-places.js';
 import { sidecarInLog } from '../repair/log-identity.js';
 import { checkEarlyIndex } from '../repair/no-early-index.js';
-import { keyChecksOf } from '../repair/key-checks.js';
-import { restoreWatermark } from '../repair/keys-first.js';
+import { refusalOfDamage } from './damaged-state.js';
+import type { Design } from './design.js';
+import { hasNoEntries } from './key-check-recorder.js';
+import { isKeyProven } from './key-proof.js';
+import { raiseEpochs } from './load-epochs.js';
+import type { ReplicaPorts, StartOptions } from './replica-options.js';
+import { finishInstall, unfinishedInstall } from './snapshots.js';
+import { logEvidence, openedGroup } from './start-facts.js';
+import { closeAll, openStores, type Start } from './start-stores.js';
+import type { ReplicaStateMachine } from './state-machine.js';
+
+export { syncStoreNames } from './start-stores.js';
+
+/**
+ * Every step of a start, in order. A `guard` changes nothing, and runs only if encryption is on; `guardAlways` and the
+ * other steps run in any case. A step marked "Repair" does nothing in the design as published.
+ *
+ * @clause 6E-3/start-up-order base/start base/older-state base/start-raises-epochs 6E-2/start-up-sets-switch
+ *   repair/log-identity repair/sidecar-in-place repair/fresh-epoch-at-start repair/key-present repair/snapshot-adoption
+ *   repair/no-early-index
+ */
+export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
+  // 0. "Open the log and the state, and create what is missing."
+  openStores,
+
+  // Do the files fit together? Up to step 10d, nothing that exists is changed.
+
+  // 1. "The newest snapshot has no other cutover index than the sidecar."
+  guard(1, (design, facts) => design.checkNewestSnapshot(facts.newestSnapshot(), () => cutoverOf(facts.sidecar()))),
+
+  // 2. "The file of the key-encryption key (KEK) is usable."
+  guardAlways(2, (_, facts) => { facts.kek(); }),
+
+  // 3. "If there is a sidecar, encryption is on; if it is on, there is a KEK."
+  guardAlways(3, (design, facts) => {
+    const { encryption, kekConfigured } = facts;
+    design.checkEncryptionFlag({ encryption, kekConfigured, sidecarThere: facts.sidecarThere() });
+  }),
+
+  // 3a. "The sidecar is missing or readable, and so is a snapshot whose install a crash interrupted."
+  // The steps up to 10d judge the sidecar and the log that this install will leave.
+  (start) => {
+    start.onDisk = start.sidecarFile.read();
+    start.install = unfinishedInstall(start.design, start, start.onDisk);
+    start.sidecar = start.install === null ? start.onDisk : start.install.sidecar;
+    start.cutover = cutoverOf(start.sidecar);
+    start.facts = { ...start.facts, sidecar: () => start.sidecar };
+  },
+
+  // 3b. "The log has the identity that is stored beside the sidecar." Repair of H11.
+  (start) => {
+    const { design, identityPlaces, onDisk, machine } = start;
+    const sidecarDue = machine.sidecarMark > 0n;
+    start.identity = design.logIdentity({ ...findIdentity(identityPlaces), sidecar: onDisk, sidecarDue });
+  },
+
+  // 3c. "The log has lost no entries: it reaches the applied index, and begins where the newest snapshot ends."
+  ({ log, machine, install, damage, paths }) => {
+    const { first, last } = install ?? log;
+    if (last < machine.applied) refuseLog(`entries up to ${machine.applied}, which is applied`, `up to ${last}`);
+    const hasGap = install === null && log.base.index > machine.standsFor;
+    if (hasGap && damage !== null) {
+      const got = `${damage.got}, and a log that begins at ${first}: too late to build it again`;
+      throw refusalOfDamage(paths.fsm, { ...damage, got });
+    }
+    if (hasGap) refuseLog(`entries after ${machine.standsFor}, where the snapshot ends`, `from ${first} on`);
+  },
+
+  // 4. "Every wrapped key unwraps."
+  guard(4, (design, facts) => withSidecar(facts, (sidecar) => {
+    const kek = facts.kek();
+    if (kek !== null) design.checkWrappedKeys(kek, sidecar);
+  })),
+
+  // 5. "Each active key has an epoch left."
+  guard(5, (design, facts) => withSidecar(facts, (sidecar) => design.checkEpochsLeft(sidecar))),
+
+  // 6. "Fsync works on files and directories."
+  guard(6, (_, facts) => facts.probeFilesystem()),
+
+  // 7. "No two members share a 16-bit node id." It is part of each nonce.
+  guard(7, (design, facts) => withStorageKey(facts, () => design.checkMemberIds(facts.members))),
+
+  // 8. "The storage epoch is not below the one in the writer registry."
+  guard(8, (design, facts) => withStorageKey(facts, ({ id, epoch, isInUse }) => {
+    design.checkStorageEpoch('before-raise', epochOf(facts, id, epoch), isInUse);
+  })),
+
+  // 9. "If a cutover is recorded, there is an active raft key, and exactly one Raft group uses the sidecar."
+  guard(9, (design, facts) => withSidecar(facts, (sidecar) => {
+    checkCutoverKey(sidecar);
+    design.checkOneGroup(sidecar.raftEnvelopeCutover, facts.groups);
+  })),
+
+  // 9a. "The sidecar is neither behind the state nor beyond the end of the log." Repair of H11 and H13e.
+  ({ design, onDisk, machine, identity, install, log }) => {
+    const isThisLogs = identity === 'keep' || identity === 'finish';
+    design.checkSidecarPlace(onDisk, {
+      mark: machine.sidecarMark, cutover: machine.recordedCutover, last: isThisLogs ? (install ?? log).last : null,
+      storageCutover: machine.body.keys.storageCutover,
+    });
+  },
+
+  // 10a. "Load the keys, and choose the epochs to raise."
+  (start) => {
+    const { design, facts, sidecar } = start;
+    start.kek = facts.encryption ? facts.kek() : null;
+    if (start.kek === null) return;
+    start.keys = new KeyStore(start.kek.aead);
+    if (sidecar === null) return;
+    hydrateKeyStore(start.keys, start.kek, sidecar);
+    start.epochsToRaise = design.epochsRaisedAtStart(sidecar);
+  },
+
+  // 10b. "No plaintext proposal was applied above the cutover index." Repair of H25.
+  async ({ design, log, install, machine, cutover, keys }) => {
+    if (cutover === 0n) return;
+    const from = greater(cutover + 1n as RaftIndex, (install ?? log).first);
+    await checkEarlyIndex(design, log.entries(from, machine.applied), cutover, keys);
+  },
+
+  // 10c. "The log confirms the sidecar's cutover index and active keys." Repair.
+  (start) => {
+    const { design, sidecar, identity, install } = start;
+    if (sidecar === null || !design.confirmsSidecar()) return;
+    const evidence = logEvidence(design, start, install);
+    if (identity === 'adopt') checkAdoption(sidecar, evidence);
+    start.sidecarAhead = confirmSidecar(sidecar, evidence);
+  },
+
+  // 10d. "Each key has its recorded check value, or the stored data proves the key." Repair.
+  // The sidecar of another cluster may have other keys under the same ids.
+  async (start) => {
+    const { design, sidecar, kek, keys, machine } = start;
+    if (sidecar === null || kek === null || keys === null || !design.confirmsSidecar()) return;
+    const evidence = { ...start, kek, keys, applied: machine.applied };
+    start.keyChecks = await confirmKeyChecks(machine.keyChecks, keys, (id) => isKeyProven(evidence, id));
+  },
+
+  // The files fit. Each of the next three steps is durable, and stays if the start crashes or is refused later.
+
+  // 10e. "Give the log an identity if it has none." Repair of H11.
+  async ({ identity, identityPlaces, sidecar, sidecarFile, log, ports }) => {
+    if (identity === 'finish') publishIdentity(identityPlaces);
+    if (identity !== 'adopt') return;
+    // The sidecar comes first: a crash before the identity leaves a log that the next start adopts again.
+    const adopted = sidecar && sidecarInLog(sidecar, log.last);
+    if (adopted !== null) sidecarFile.write(adopted);
+    await adoptIdentity(identityPlaces, ports.random);
+  },
+
+  // 10f. "Finish the interrupted install."
+  async (start) => {
+    const { design, install, log, machine, sidecarFile, keys, epochs, ports } = start;
+    if (install === null) return;
+    const parts = { log, machine, sidecar: sidecarFile, keys, epochs, sync: ports.sync };
+    const { after } = await finishInstall(design, parts, install.snapshot, install.read);
+    start.sidecar = after;
+  },
+
+  // 10g. "Raise the epochs, durably." An epoch is part of each nonce, so this run repeats no nonce of an earlier one.
+  (start) => {
+    const { design, ports, paths, machine, facts, sidecar, sidecarFile, keys } = start;
+    const places = { files: ports.files, path: paths.sidecar, rows: machine, nodeId: facts.nodeId };
+    if (sidecar !== null) raiseEpochs(design, places, sidecar, start.epochsToRaise, start.epochs);
+    // The remaining guards see the sidecar as it is on disk now, and the log.
+    const group = openedGroup(design, start, cutoverOf(sidecar), keys);
+    start.facts = { ...facts, sidecar: () => sidecarFile.read(), group };
+  },
+
+  // Do the new epochs and the sidecar fit the registry and the log? A refusal here has used up an epoch.
+
+  // 11. "The raised storage epoch is above the one in the registry."
+  guard(11, (design, facts) => withStorageKey(facts, ({ id, isInUse }) => {
+    design.checkStorageEpoch('after-raise', epochOf(facts, id, facts.epochs.storage), isInUse);
+  })),
+
+  // 12. "The sidecar has missed no applied key change."
+  guard(12, async (design, facts) => {
+    if (facts.group === null) return;
+    const applied = facts.group.applied();
+    const seen = facts.sidecar()?.raftAppliedIndex ?? 0n as RaftIndex;
+    // An applied index of 0 means that it is unknown.
+    if (seen !== 0n) await design.checkSidecarLag({ seen, applied, scan: facts.group.scan });
+  }),
+
+  // 13. "The state machine has restored no other cutover index than the sidecar has."
+  guard(13, (design, facts) => withSidecar(facts, ({ raftEnvelopeCutover }) => {
+    if (facts.group !== null) design.checkRestoredCutover(facts.group.restored(), raftEnvelopeCutover);
+  })),
+
+  // 14. "After the cutover, the raised raft epoch is above the one in the registry."
+  guard(14, (design, facts) => withSidecar(facts, ({ active, raftEnvelopeCutover }) => {
+    if (raftEnvelopeCutover === 0n || active.raft === 0) return;
+    design.checkRaftEpoch(epochOf(facts, active.raft, facts.epochs.raft));
+  })),
+
+  // 15. "The node decides from its storage epoch whether it must register."
+  // It refuses if the registry has a later epoch, because this run could then never register.
+  guard(15, (_, facts) => withStorageKey(facts, ({ id, isInUse }) => {
+    if (isInUse) checkWriterRegistration(epochOf(facts, id, facts.epochs.storage));
+  })),
+
+  // All guards have passed.
+
+  // 16. "Store the proven key check values, and restore the watermark." Repair.
+  // Missing values wait until the replica has replayed its log, because wrong keys fail only there.
+  async ({ design, log, machine, keys, keyChecks, sidecar, sidecarFile, ports }) => {
+    if (design.keepsKeyChecks()) {
+      const values = hasNoEntries(log) ? keyChecksOf(machine.body, keys, sidecar) : keyChecks;
+      if (values !== null) await machine.keepKeyChecks(values, ports.sync);
+    }
+    // The watermark is the sidecar's applied index. A restored copy may be behind the compacted part of the log.
+    if (design.trustsKeyIndex()) restoreWatermark(sidecarFile, log.base.index);
+  },
+
+  // 17. "Turn the wrap switch on if a cutover is recorded."
+  (start) => { start.wrap = start.design.switchAtStart(start.cutover); },
+];
+
+const [, ...stepsAfterOpening] = startSteps;
+
+/**
+ * Starts a replica.
+ *
+ * @clause base/start
+ * @throws Refusal with a start-up reason; what was opened is closed again
+ */
+export async function startReplica(given: Design, ports: ReplicaPorts, options: StartOptions): Promise<Started> {
+  const design = withDefaults(given);
+  const opened: Store[] = [];
+  const close = (): Promise<void> => closeAll(opened.splice(0).reverse());
+  try {
+    return { ...await takeSteps(design, ports, options, opened), close };
+  } catch (error) {
+    // The caller gets the refusal of the start, also if closing fails.
+    await close().catch(() => {});
+    throw withRemedy(refusalIn(error));
+  }
+}
+
+async function takeSteps(
+  design: Complete<Design>, ports: ReplicaPorts, options: StartOptions, opened: Store[],
+): Promise<Omit<Started, 'close'>> {
+  const start = await startSteps[0](design, ports, options, opened);
+  for (const step of stepsAfterOpening) {
+    if (typeof step === 'function') await step(start);
+    else await runGuard(step, design, start.facts);
+  }
+  const { log, machine, kek, keys, sidecarFile, epochs, cutover, wrap, sidecarAhead } = start;
+  const raftKey = start.sidecar?.active.raft ?? 0 as KeyId;
+  return { log, machine, kek, keys, sidecar: sidecarFile, epochs, cutover, raftKey, wrap, sidecarAhead };
+}
+
+/**
+ * The numbered guards of the list. They need no directory, only facts.
+ *
+ * @clause 6E-3/start-up-order
+ */
+export const startUpGuards: readonly Guard[] = stepsAfterOpening.filter((step) => typeof step !== 'function');
+
+/**
+ * Runs the guards from one number to another, both included, without the other steps.
+ *
+ * @clause 6E-3/start-up-order
+ * @throws Refusal of the first that refuses
+ */
+export async function runGuards(guards: Guards, start: StartUp, from: number, to: number): Promise<void> {
+  for (const one of startUpGuards) {
+    if (one.step < from || one.step > to) continue;
+    await runGuard(one, guards, start);
+  }
+}
+
+async function runGuard({ always, check }: Guard, design: Guards, facts: StartUp): Promise<void> {
+  if (facts.encryption || always === true) await check(design, facts);
+}
+
+function guard(step: number, check: Guard['check']): Guard {
+  return { step, check };
+}
+
+function guardAlways(step: number, check: Guard['check']): Guard {
+  return { step, always: true, check };
+}
+
+/** A node without a sidecar passes. */
+function withSidecar(facts: StartUp, check: (sidecar: SidecarState) => void): void {
+  const sidecar = facts.sidecar();
+  if (sidecar !== null) check(sidecar);
+}
+
+/** A node without an active storage key passes. */
+function withStorageKey(facts: StartUp, check: (key: StorageKey) => void): void {
+  withSidecar(facts, ({ active: { storage: id }, keys, storageEnvelopeActive: isInUse }) => {
+    if (id !== 0) check({ id, epoch: keys?.get(`${id}`)?.localEpoch ?? 0 as LocalEpoch, isInUse });
+  });
+}
+
+const cutoverOf = (sidecar: SidecarState | null): RaftIndex => sidecar?.raftEnvelopeCutover ?? 0n as RaftIndex;
+
+const epochOf = ({ nodeId, rows }: StartUp, dekId: KeyId, epoch: LocalEpoch): EpochOfKey =>
+  ({ dekId, fullNodeId: nodeId, epoch, rows });
+
+const refuseLog = (expected: string, got: string): never =>
+  refuse('log-unreadable', { clause: 'base/start', field: 'log', expected, got });
+
+/** A step that is no numbered guard. It notes its results in `start`. */
+type Step = (start: Start) => void | Promise<void>;
+
+/** The active storage key, and its epoch in the sidecar. */
+interface StorageKey {
+  readonly id: KeyId;
+  readonly epoch: LocalEpoch;
+  /** True if values are encrypted under it. */
+  readonly isInUse: boolean;
+}
 
 /** A replica that has started, before it is told anything. */
 export interface Started {
@@ -50,131 +360,4 @@ export interface Started {
   readonly sidecarAhead?: boolean;
   /** Closes all that is open, also if one of them fails. @throws Refusal `store-failure`, the first failure */
   readonly close: () => Promise<void>;
-}
-
-/**
- * Starts a replica.
- *
- * @clause base/start base/older-state base/start-raises-epochs 6E-2/start-up-sets-switch repair/log-identity repair/sidecar-in-place repair/fresh-epoch-at-start repair/key-present
- *   repair/snapshot-adoption repair/no-early-index
- * @throws Refusal with a start-up reason; what was opened is closed again
- */
-export async function startReplica(given: Design, ports: ReplicaPorts, options: StartOptions): Promise<Started> {
-  const design = withDefaults(given);
-  const opened: Store[] = [];
-  const close = (): Promise<void> => closeAll(opened.splice(0).reverse());
-  try {
-    return { ...await start(design, ports, options, opened), close };
-  } catch (error) {
-    // The caller gets the refusal of the start, also if closing fails.
-    await close().catch(() => {});
-    throw withRemedy(refusalIn(error));
-  }
-}
-
-async function start(design: Complete<Design>, ports: ReplicaPorts, options: StartOptions, opened: Store[]): Promise<Omit<Started, 'close'>> {
-  const { files, random } = ports;
-  const paths = replicaPaths(options.directory);
-  // 1. The directories and the stores. What is not there is made, and its name is durable before anything is put into it.
-  refusingSystem(() => files.makeDirectory(paths.encryption),
-    (got) => new Refusal('write-failed', { clause: 'base/start', field: 'directory', expected: 'one that can be made', got }));
-  const logStore = await refusingUnopened(paths.log, () => ports.openStore(paths.log));
-  opened.push(logStore);
-  const log = await ReplicaLog.open(logStore);
-  const { store: stateStore, damage } = await refusingUnopened(paths.fsm, () => openState(ports, paths.fsm, log));
-  opened.push(stateStore);
-  const machine = await ReplicaStateMachine.open(design, stateStore, options.gathers);
-  syncStoreNames(files, options.directory);
-  // 2. Snapshot, KEK and flag.
-  const sidecar = sidecarAtPath(files, paths.sidecar);
-  const epochs: Record<Purpose, LocalEpoch> = { storage: 0 as LocalEpoch, raft: 0 as LocalEpoch };
-  const opening = { log, machine, epochs };
-  const asked = startFacts(design, ports, options, opening, () => sidecar.read());
-  await runGuards(design, asked, 1, 3);
-  const kek = asked.encryption ? asked.kek() : null;
-  // 3. The sidecar: none, or one that can be read. Where a crash cut the install of a snapshot short, the start looks at the directory that it leaves.
-  const found = sidecar.read();
-  const unfinished = unfinishedInstall(design, { log, machine }, found);
-  let state = unfinished === null ? found : unfinished.sidecar;
-  const { first, last } = unfinished ?? log;
-  // 4. The identity of the log.
-  const places = { files, path: paths.identity, log: logStore };
-  const identity = design.logIdentity({ ...findIdentity(places), sidecar: found, sidecarDue: machine.sidecarMark > 0n });
-  // 5. A log that ends before what was applied has lost entries, and so has one that begins after it.
-  if (last < machine.applied) {
-    refuse('log-unreadable', { clause: 'base/start', field: 'log', expected: `entries up to ${machine.applied}, which is applied`, got: `up to ${last}` });
-  }
-  if (unfinished === null && log.base.index > machine.standsFor) {
-    if (damage !== null) throw refusalOfDamage(paths.fsm, { ...damage, got: `${damage.got}, and a log that begins at ${first}: too late to build it again` });
-    refuse('log-unreadable', { clause: 'base/start', field: 'log', expected: `entries after ${machine.standsFor}, where the snapshot ends`, got: `from ${first} on` });
-  }
-  // 6. Keys, epochs, file system, members, and the recorded cutover.
-  await runGuards(design, { ...asked, sidecar: () => state }, 4, 9);
-  // 7. The sidecar stands between what the store has taken over and the end of the log.
-  design.checkSidecarPlace(found, {
-    mark: machine.sidecarMark, cutover: machine.recordedCutover, last: identity === 'keep' || identity === 'finish' ? last : null, storageCutover: machine.body.keys.storageCutover,
-  });
-  // 8. The keys.
-  const keys = kek === null ? null : new KeyStore(kek.aead);
-  if (kek !== null && keys !== null && state !== null) hydrateKeyStore(keys, kek, state);
-  const raised = kek === null || state === null ? [] : design.epochsRaisedAtStart(state);
-  // 9. What was applied above a recorded cutover, and whether the log confirms the sidecar. After this step, the
-  // directory is changed.
-  const cutover = state?.raftEnvelopeCutover ?? 0n as RaftIndex;
-  if (cutover !== 0n) await checkEarlyIndex(design, log.entries(greater<bigint>(cutover + 1n, first) as RaftIndex, machine.applied), cutover, keys);
-  let sidecarAhead = false;
-  if (state !== null && design.confirmsSidecar()) {
-    const evidence = logEvidence(design, opening, unfinished);
-    if (identity === 'adopt') checkAdoption(state, evidence);
-    sidecarAhead = confirmSidecar(state, keys, evidence);
-  }
-  // 10. The identity, where it is to be made or named.
-  if (identity === 'adopt') {
-    // The sidecar before the identity: a crash between them leaves a log that has none yet.
-    const adopted = state && sidecarInLog(state, log.last);
-    if (adopted !== null) sidecar.write(adopted);
-    await adoptIdentity(places, random);
-  }
-  if (identity === 'finish') publishIdentity(places);
-  // 11. The install that a crash cut short.
-  if (unfinished !== null) ({ after: state } = await finishInstall(design, { log, machine, sidecar, keys, epochs, sync: ports.sync }, unfinished.snapshot, unfinished.read));
-  // 12. The epochs of this load, raised before anything can be wrapped in them.
-  if (state !== null) raiseEpochs(design, { files, path: paths.sidecar, rows: machine, nodeId: asked.nodeId }, state, raised, epochs);
-  // 13. What was done, held against log and registry.
-  await runGuards(design, { ...asked, group: openedGroup(design, opening, state?.raftEnvelopeCutover ?? 0n as RaftIndex, keys) }, 11, 15);
-  // All guards have passed. An earlier version may have applied keys, and the sidecar may be a restored copy.
-  if (design.keepsKeyChecks()) await machine.keepKeyChecks(keyChecksOf(machine.body, keys, state), ports.sync);
-  if (design.trustsKeyIndex()) restoreWatermark(sidecar, log.base.index);
-  // 14. The recorded cutover and the wrap switch.
-  return { log, machine, kek, keys, sidecar, epochs, cutover, raftKey: state?.active.raft ?? 0 as KeyId, wrap: design.switchAtStart(cutover), sidecarAhead };
-}
-
-/**
- * The names of the stores are durable: what a store has synced is lost with its directory.
- *
- * @clause base/start
- * @throws Refusal `unsupported-filesystem`, `write-failed`
- */
-export function syncStoreNames(files: Files, directory: string): void {
-  const clause = 'base/start';
-  const opened = refusingSystem(() => files.openDirectory(directory),
-    (got) => new Refusal('write-failed', { clause, field: 'directory', expected: 'one that can be opened', got }));
-  try {
-    refusingSystem(() => opened.sync(), (got) => new Refusal('unsupported-filesystem', { clause, field: 'directory', expected: 'names that can be synced', got }));
-  } finally {
-    quietly(() => opened.close());
-  }
-}
-
-/** @throws Refusal `log-unreadable` for what the store throws */
-const refusingUnopened = <T>(path: string, open: () => Promise<T>): Promise<T> => refusingSystemLater(
-  () => open().catch((error: unknown) => { throw error instanceof DamagedStore ? refusalOfDamage(path, error.damage) : error; }),
-  (got) => new Refusal('log-unreadable', { clause: 'base/log-append', field: 'store', expected: 'one that opens', got }),
-);
-
-async function closeAll(stores: readonly Store[]): Promise<void> {
-  const closed = await Promise.allSettled(stores.map((store) => refusingSystemLater(() => store.close(),
-    (got) => new Refusal('store-failure', { clause: 'base/start', field: 'store', expected: 'one that closes', got }))));
-  const failed = closed.find((one) => one.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
 }

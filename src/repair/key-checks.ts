@@ -33,28 +33,41 @@ export function keyChecksOf(state: KeyState, keys: KeyStore | null, sidecar: Sid
   const durable = new Set([...sidecar?.keys?.keys() ?? []].map(sidecarKeyId));
   const records = [...durable].sort((left, right) => left - right).flatMap((id) => {
     const key = named?.get(id) ?? null;
-    return key === null ? [] : [concat(u32be(id), checkValue(key))];
+    return key === null ? [] : [recordOf(id, key)];
   });
   return join(records);
 }
 
 /**
- * Refuses a sidecar that lacks a key of the row, or has another key under its id. Further keys refuse nothing.
+ * Refuses a sidecar that lacks a key of the row, or has another key under its id that is not proven to be this log's.
+ * Further keys refuse nothing.
  *
  * @clause repair/log-decides
  * @param keys those of the sidecar
+ * @param isProven asked only about a key that differs from its recorded value
+ * @returns the row, with the values of the proven keys replaced
  * @throws Refusal `cutover-divergence`; `log-unreadable` for a malformed row
  */
-export function confirmKeyChecks(row: Uint8Array, keys: KeyStore): void {
+export async function confirmKeyChecks(
+  row: Uint8Array, keys: KeyStore, isProven: (id: KeyId) => Promise<boolean>,
+): Promise<Uint8Array> {
   if (row.length % RECORD_LENGTH !== 0) {
     const expected = `a multiple of ${RECORD_LENGTH} bytes`;
     refuse('log-unreadable', { clause, field: 'key check values', expected, got: `${row.length}` });
   }
+  const records: Uint8Array[] = [];
   for (let at = 0; at < row.length; at += RECORD_LENGTH) {
     const id = view(row).getUint32(at) as KeyId;
-    const key = keys.get(id);
-    if (key !== null && equal(checkValue(key), row.subarray(at + ID_LENGTH, at + RECORD_LENGTH))) continue;
-    const got = key === null ? 'none' : 'another key';
-    refuse('cutover-divergence', { clause, field: `key ${id} of the sidecar`, expected: 'the key of this log', got });
+    const key = keys.get(id) ?? refuseKey(id, 'none');
+    const record = recordOf(id, key);
+    const isRecorded = equal(record, row.subarray(at, at + RECORD_LENGTH));
+    if (!isRecorded && !await isProven(id)) refuseKey(id, 'another key');
+    records.push(record);
   }
+  return join(records);
 }
+
+const recordOf = (id: KeyId, key: Uint8Array): Uint8Array => concat(u32be(id), checkValue(key));
+
+const refuseKey = (id: KeyId, got: string): never =>
+  refuse('cutover-divergence', { clause, field: `key ${id} of the sidecar`, expected: 'the key of this log', got });

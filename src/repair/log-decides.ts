@@ -11,8 +11,6 @@ import { decodeRotation, SUB_TAG } from '../base/fsm-entries.js';
 import type { KeyId, RaftIndex } from '../base/ids.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
-import type { KeyStore } from '../base/key-store.js';
-import { confirmKeyChecks } from './key-checks.js';
 import { checkStorageEnvelope, sidecarInLog } from './log-identity.js';
 
 /** What the store has made of the log so far. */
@@ -29,8 +27,6 @@ export interface LogEvidence extends AppliedLog {
   readonly keyIndex: RaftIndex;
   /** The end of the log. */
   readonly last: RaftIndex;
-  /** The store's row of key check values. */
-  readonly keyChecks: Uint8Array;
   /** The payload of an entry, as the log has it; null if the log has no proposal there. */
   readonly payloadAt: (index: RaftIndex) => Uint8Array | null;
 }
@@ -39,11 +35,10 @@ export interface LogEvidence extends AppliedLog {
  * 1. to 3. Refuses the start of a node whose sidecar contradicts its log.
  *
  * @clause repair/log-decides
- * @param keys the unwrapped keys of the sidecar
  * @returns true if the sidecar is ahead, so that the replica must take steps 4 and 5
  * @throws Refusal `cutover-divergence`
  */
-export function confirmSidecar(found: SidecarState, keys: KeyStore | null, log: LogEvidence): boolean {
+export function confirmSidecar(found: SidecarState, log: LogEvidence): boolean {
   const sidecar = sidecarInLog(found, log.last) ?? found;
   // 1. The cutover index.
   const cutover = sidecar.raftEnvelopeCutover;
@@ -52,8 +47,6 @@ export function confirmSidecar(found: SidecarState, keys: KeyStore | null, log: 
   }
   // 2. and 3.
   confirmKeys(sidecar, log);
-  // Another log may use the same key ids, so the reference compares the keys too.
-  if (keys !== null) confirmKeyChecks(log.keyChecks, keys);
   return isAhead(sidecar, log);
 }
 

@@ -9,6 +9,7 @@ import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import picomatch from 'picomatch';
+import { mainModuleOf } from '../../spec/common/reference-files.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { placesOf } from '../../conformance/cli/book.js';
 import { MOVED_PAGES } from '../../conformance/shared/manual.js';
@@ -74,13 +75,14 @@ test('every page of the spec parses, has a title, and holds its clauses in the f
 
 test('a numbered sentence that a comment quotes is that of its step on the page of the spec', (t) => {
   const quoting = pages.flatMap((page) => {
-    const file = page.replace(/^spec(.+)md$/, 'src$1ts');
-    const quotes = existsSync(join(root, file)) ? [...read(file).replace(/\n *(\/\/|\*) /g, ' ').matchAll(/ (\d+\. )"([^"]+)"/g)] : [];
-    const steps = read(page).replace(/\[([^\]]+)\]\([^)]+\)/g, '$1').replace(/^Step (\d+) of [^:]+: /gm, '$1. ').replace(/\s+/g, ' ').toLowerCase();
+    const file = mainModuleOf(page);
+    const quotes = existsSync(join(root, file)) ? [...read(file).replace(/\n *(\/\/|\*) /g, ' ').matchAll(/ (\d+[a-z]?\. )"([^"]+)"/g)] : [];
+    const steps = read(page).replace(/\[([^\]]+)\]\([^)]+\)/g, '$1').replace(/^Step (\d+) of [^:]+: /gm, '$1. ')
+      .replace(/^\| (\d+[a-z]?) \| (.+?)(?: \(\*repair\*\))? \|/gm, '$1. $2.').replace(/\s+/g, ' ').toLowerCase();
     for (const [, number = '', sentence = ''] of quotes) t.true(steps.includes(` ${number}${sentence.toLowerCase()}`), `${file}: ${page} has no step ${number}${sentence}`);
     return quotes.length === 0 ? [] : [file];
   });
-  for (const file of ['6E-2/apply-hook', '6E-2/quiescence-barrier', 'repair/append-rule']) t.true(quoting.includes(`src/${file}.ts`), `${file} quotes no step`);
+  for (const file of ['6E-2/apply-hook', '6E-2/quiescence-barrier', 'repair/append-rule', 'node/start-replica']) t.true(quoting.includes(`src/${file}.ts`), `${file} quotes no step`);
 });
 
 test('a clause cites only sources that a reader can open', (t) => {

@@ -26,23 +26,23 @@ const NOT_EXPORTED = 'Reading material: this page shows the source, not an impor
 
 /** The modules with which to begin reading each milestone. */
 const FIRST_MODULES: Readonly<Record<Milestone, readonly string[]>> = {
-  '6E-1': ['enable-raft-envelope', 'apply-cutover-entry'],
-  '6E-2': ['apply-hook', 'wrap-on-propose', 'quiescence-barrier'],
-  '6E-3': ['start-up-order'],
+  '6E-1': ['6E-1/enable-raft-envelope', '6E-1/apply-cutover-entry'],
+  '6E-2': ['6E-2/apply-hook', '6E-2/wrap-on-propose', '6E-2/quiescence-barrier'],
+  '6E-3': ['node/start-replica'],
 };
 
 /** The text of the first page. */
 function introduction(modules: readonly Reflection[]): CommentDisplayPart[] {
-  const moduleLink = (milestone: Milestone, name: string): CommentDisplayPart => {
-    const target = modules.find((one) => one.name === `src/${milestone}/${name}`);
-    if (target === undefined) throw new Error(`FIRST_MODULES: expected a module src/${milestone}/${name}`);
-    return { kind: 'inline-tag', tag: '@link', text: name, target };
+  const moduleLink = (path: string): CommentDisplayPart => {
+    const target = modules.find((one) => one.name === `src/${path}`);
+    if (target === undefined) throw new Error(`FIRST_MODULES: expected a module src/${path}`);
+    return { kind: 'inline-tag', tag: '@link', text: path.slice(path.indexOf('/') + 1), target };
   };
   return [
     text('The reference implements Stage 6E in three milestones:\n'),
     ...MILESTONES.flatMap((milestone) => [
       text(`\n- **[${titleOf(milestone)}](book:${pageOfMilestone(milestone)}).** Begin with `),
-      ...FIRST_MODULES[milestone].flatMap((name) => [text(', '), moduleLink(milestone, name)]).slice(1), text('.'),
+      ...FIRST_MODULES[milestone].flatMap((path) => [text(', '), moduleLink(path)]).slice(1), text('.'),
     ]),
     text('\n\nPrograms import only the two entry points, which [the API guide](book:docs/api.html) explains.'),
   ];

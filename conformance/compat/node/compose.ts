@@ -70,7 +70,7 @@ import { repairedRules, type Rules } from './rules.js';
 import {
   checkSnapshot, compactLog, finishInstall, installSnapshot, readSnapshot, takeSnapshot, unfinishedInstall,
 } from '../../../src/node/snapshots.js';
-import { startReplica, syncStoreNames } from '../../../src/node/start-replica.js';
+import { runGuards, startReplica, startUpGuards, syncStoreNames } from '../../../src/node/start-replica.js';
 import type { Aead } from '../../../src/ports/aead.js';
 import type { Files } from '../../../src/ports/files.js';
 import type { RandomBytes } from '../../../src/ports/random.js';
@@ -93,7 +93,6 @@ import { memberIds } from '../../../src/6E-3/node-id-collision.js';
 import { refusalCode } from '../../../src/6E-1/admin-answers.js';
 import { rejectedEntry, tryEntry } from '../repair/refuse-before-append.js';
 import { resyncSidecar, sidecarState } from '../../../src/6E-1/admin-reads.js';
-import { runGuards, startUpGuards } from '../../../src/6E-3/start-up-order.js';
 import { sidecarInLog } from '../../../src/repair/log-identity.js';
 import { takeKeys } from '../repair/keys-first.js';
 import type { Wrapping } from '../6E-2/wrap-on-propose.js';

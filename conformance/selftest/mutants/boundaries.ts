@@ -18,7 +18,7 @@ const guards = edited({ format, base: 'proposal' }, [
   ['higher-sidecar-cutover-passes', '6E-3/cutover-divergence', "accepts a cutover index above the snapshot's",
     ['6E-3/cutover-divergence', 'named === recorded', 'named <= recorded']],
   ['snapshot-without-sidecar-passes', '6E-3/cutover-divergence', 'checks the snapshot only if there is a sidecar',
-    ['6E-3/start-up-order', 'start.newestSnapshot()', 'start.sidecarThere() ? start.newestSnapshot() : null']],
+    ['node/start-replica', 'facts.newestSnapshot()', 'facts.sidecarThere() ? facts.newestSnapshot() : null']],
   ['first-and-last-key-not-tried', '6E-3/kek-mismatch', 'does not try the first and the last of three keys',
     ['6E-3/kek-mismatch', 'of wrapped)', 'of wrapped.length === 3 ? wrapped.slice(1, -1) : wrapped)']],
   ['collision-in-one-order', '6E-3/node-id-collision', 'notices a collision only if the lower id comes first',
@@ -40,11 +40,13 @@ const guards = edited({ format, base: 'proposal' }, [
   ['lag-needs-a-compacted-entry', '6E-3/sidecar-behind-log', "refuses a log that begins after the sidecar's index",
     lag('after < log.base.index', 'after <= log.base.index')],
   ['lag-searched-from-0', '6E-3/sidecar-behind-log', "searches the whole log if the sidecar's applied index is 0",
-    ['6E-3/start-up-order', 'seen !== 0n', 'start.sidecar() !== null']],
+    ['node/start-replica', 'seen !== 0n', 'facts.sidecar() !== null']],
   ['refusal-raises-the-epoch', '6E-3/start-up-order', 'uses up a storage epoch when one of the guards 4 to 9 refuses',
-    ['node/start-replica', ', 4, 9);', `, 4, 9).catch((error) => {
-      const places = { files, path: paths.sidecar, rows: machine, nodeId: asked.nodeId };
-      if (state?.active.storage) raiseEpochs(design, places, state, ['storage'], {});
+    ['node/start-replica', 'runGuard(step, design, start.facts);', `runGuard(step, design, start.facts).catch((error) => {
+      const places = { files: ports.files, path: start.paths.sidecar, rows: start.machine, nodeId: start.facts.nodeId };
+      const { sidecar } = start;
+      const isEarly = step.step >= 4 && step.step <= 9;
+      if (isEarly && sidecar?.active.storage) raiseEpochs(design, places, sidecar, ['storage'], {});
       throw error;
     });`]],
 ]);

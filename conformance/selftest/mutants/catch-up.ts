@@ -14,16 +14,17 @@ const taken = (fields: string): Edit => ['node/replica', 'takeSnapshot(this.#des
 const installed = (after: string): Edit => ['node/snapshots', 'after: after && design.sidecarBeforeCut(after, body.applied)',
   `after: after && (body.sidecarMark === 0n ? ${after} : design.sidecarBeforeCut(after, body.applied))`];
 /** A start takes the last raft key in this order as the active one. */
-const lastKey = (order: string): Edit => ['node/start-replica', 'raftKey: state?.active.raft ?? 0 as KeyId',
-  `raftKey: Number([...state?.keys ?? []].filter(([, { purpose }]) => purpose === 'raft' && state.active.raft !== 0)
+const lastKey = (order: string): Edit => ['node/start-replica', 'start.sidecar?.active.raft ?? 0 as KeyId',
+  `Number([...start.sidecar?.keys ?? []].filter(([, { purpose }]) => purpose === 'raft' && start.sidecar.active.raft !== 0)
     .map(([id]) => id).sort(${order}).at(-1) ?? 0)`];
 /** A start writes the key with the greatest id into the sidecar as the active one. */
-const greatestAtStart = (purpose: string): Edit => ['node/start-replica', 'if (state !== null) raiseEpochs(',
-  `const greatest = Math.max(0, ...[...state?.keys ?? []].filter(([, key]) => key.purpose === '${purpose}').map(([id]) => Number(id)));
-  if (state?.active.${purpose} > 0 && state.active.${purpose} < greatest) {
-    sidecar.write(state = { ...state, active: { ...state.active, ${purpose}: greatest } });
+const greatestAtStart = (purpose: string): Edit => ['node/start-replica', 'if (sidecar !== null) raiseEpochs(design, places, sidecar,',
+  `const greatest = Math.max(0, ...[...sidecar?.keys ?? []].filter(([, key]) => key.purpose === '${purpose}').map(([id]) => Number(id)));
+  if (sidecar?.active.${purpose} > 0 && sidecar.active.${purpose} < greatest) {
+    start.sidecar = { ...sidecar, active: { ...sidecar.active, ${purpose}: greatest } };
+    sidecarFile.write(start.sidecar);
   }
-  if (state !== null) raiseEpochs(`];
+  if (sidecar !== null) raiseEpochs(design, places, start.sidecar,`];
 
 export const catchUpMutants = edited({ format: 'scenarios' }, [
   // A member has missed two or more rotations of one key.

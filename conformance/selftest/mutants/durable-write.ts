@@ -21,11 +21,12 @@ export const durableWriteMutants: readonly EditedMutant[] = [
   shownByCrash('cutover/recorded', 'sidecar.tmp-created', 'sidecar-old-removed-first', clause, 'removes the old sidecar before it writes the new one',
     write('clearTemporary(files, temporary);', "clearTemporary(files, temporary); quietly(() => files.remove(temporary.replace(/\\.tmp$/, '')));")),
   shownByCrash('identity/adopted-other-log', 'identity.written', 'identity-before-the-sidecar', clause, 'creates the identity of a new log before the sidecar belongs to that log',
-    start('if (adopted !== null) sidecar.write(adopted);', ''), start('await adoptIdentity(places, random);', 'await adoptIdentity(places, random); if (adopted !== null) sidecar.write(adopted);')),
+    start('if (adopted !== null) sidecarFile.write(adopted);', ''),
+    start('ports.random);', 'ports.random); if (adopted !== null) sidecarFile.write(adopted);')),
   shownByCrash('entries/bootstrap', 'identity.written', 'identity-not-synced', clause, 'does not sync the identity in the log',
     places('log.batch([{ key: KEY, value: identity }], { sync: true })', 'log.batch([{ key: KEY, value: identity }], { sync: false })')),
   // Only a second death shows it, which comes with the power.
   shownByCrash('cutover/recorded', 'sidecar.renamed', 'found-sidecar-taken-for-durable', clause, 'starts with a sidecar that was never synced, and does not sync it',
-    ['6E-3/start-up-order', 'start.probeFilesystem()', 'undefined'], start('design.epochsRaisedAtStart(state)', '[]'),
+    start('facts.probeFilesystem()', 'undefined'), start('design.epochsRaisedAtStart(sidecar)', '[]'),
     ['6E-3/local-epoch', 'const rollback = (expected', 'return; const rollback = (expected'], ['6E-3/local-epoch', 'if (epoch <= last)', 'if (false)']),
 ];

@@ -6,7 +6,7 @@ import { edited, type Edit } from './edit.js';
 
 const leader = (instead: string): Edit => ['node/leader', 'Leader.open(design, replica, prefix, end)', instead];
 /** A replica starts with something of another group. */
-const starting = (change: string): Edit => ['node/start-replica', 'return { ...await start(design, ports, options, opened), close };', `return $use.${change}(options, { ...await start(design, ports, options, opened), close });`];
+const starting = (change: string): Edit => ['node/start-replica', 'return { ...await takeSteps(design, ports, options, opened), close };', `return $use.${change}(options, { ...await takeSteps(design, ports, options, opened), close });`];
 
 export const groupMutants = edited({ format: 'scenarios' }, [
   ['one-cutover-entry-for-all-groups', 'repair/groups', 'answers that a Raft group is cut over when another one is',

@@ -3,7 +3,8 @@ import { edited, type EditedMutant } from './edit.js';
 
 const format = 'scenarios';
 /** In a start: has the log lost entries that the sidecar has not seen? */
-const BEFORE_THE_LOG = 'log.base.index > 0n && (sidecar.read()?.raftAppliedIndex ?? log.base.index) < log.base.index';
+const BEFORE_THE_LOG = `start.log.base.index > 0n
+  && (start.sidecarFile.read()?.raftAppliedIndex ?? start.log.base.index) < start.log.base.index`;
 
 export const incidentMutants: readonly EditedMutant[] = [
   ...edited({ format }, [
@@ -32,13 +33,14 @@ export const incidentMutants: readonly EditedMutant[] = [
       ['6E-1/admin-reads', 'leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: epochsOf(node, sidecar, caller),',
         'leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: $use.madeOnce(node.rows, node.applied, () => epochsOf(node, sidecar, caller)),']],
     ['starts-after-a-gap', 'base/older-state', 'starts with a state that is older than the beginning of its log, and continues there',
-      ['node/start-replica', 'if (unfinished === null && log.base.index > machine.standsFor) {', 'if (unfinished === null && log.base.index > machine.standsFor && damage !== null) {'],
+      ['node/start-replica', 'if (hasGap) refuseLog(', 'if (false) refuseLog('],
       ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
         'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
     ['trusts-a-sidecar-before-the-log', 'base/older-state', 'compares its sidecar with nothing if the log begins after it',
-      ['node/start-replica', 'await runGuards(design, asked, 1, 3);', `await runGuards(design, asked, ${BEFORE_THE_LOG} ? 2 : 1, 3);`],
-      ['node/start-replica', 'design.checkSidecarPlace(found, {', `if (!(${BEFORE_THE_LOG})) design.checkSidecarPlace(found, {`],
-      ['node/start-replica', 'await runGuards(design, { ...asked, group:', `if (!(${BEFORE_THE_LOG})) await runGuards(design, { ...asked, group:`]],
+      ['node/start-replica', 'else await runGuard(',
+        `else if (!((step.step === 1 || step.step >= 11) && ${BEFORE_THE_LOG})) await runGuard(`],
+      ['node/start-replica', 'design.checkSidecarPlace(onDisk, {',
+        'if ((onDisk?.raftAppliedIndex ?? log.base.index) >= log.base.index) design.checkSidecarPlace(onDisk, {']],
     // Four of these again, each in another form.
     ['refused-rotation-keeps-its-id', '6E-1/admin-entries', 'refuses a rotation to a key id that a refused one has named',
       ['6E-1/admin-entries', 'const named = checkRotation(request);', `const ids = $use.keptFor(node, () => new Set());
@@ -51,15 +53,14 @@ export const incidentMutants: readonly EditedMutant[] = [
         `leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: new Map([...epochsOf(node, sidecar, caller)].reduce(
       (kept, [id, epoch]) => kept.set(id, Math.max(epoch, kept.get(id) ?? 0)), $use.keptFor(node, () => new Map()))),`]],
     ['starts-empty-after-a-gap', 'base/older-state', 'starts without a state beside a log that was cut off, and continues where the log begins',
-      ['node/start-replica', 'if (unfinished === null && log.base.index > machine.standsFor) {',
-        'if (unfinished === null && log.base.index > machine.standsFor && (damage !== null || machine.applied > 0n)) {'],
+      ['node/start-replica', 'if (hasGap) refuseLog(', 'if (hasGap && machine.applied > 0n) refuseLog('],
       ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
         'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
     ['leaves-its-last-request', 'repair/nothing-readable', 'writes the last request into a file of its own when it stops',
       ['node/state-machine', 'this.#requested = this.#requests?.take(request) ?? [];',
         'this.last = Uint8Array.from(request); this.#requested = this.#requests?.take(request) ?? [];'],
-      ['node/start-replica', 'return { ...await start(design, ports, options, opened), close };',
-        'return $use.leavesLastRequest(ports, options, { ...await start(design, ports, options, opened), close });']],
+      ['node/start-replica', 'return { ...await takeSteps(design, ports, options, opened), close };',
+        'return $use.leavesLastRequest(ports, options, { ...await takeSteps(design, ports, options, opened), close });']],
     ['keeps-requests-readable', 'repair/nothing-readable', 'also writes each request of a client into its store as it came',
       ['node/state-machine', 'this.#requested = this.#requests?.take(request) ?? [];',
         "this.#requested = [...this.#requests?.take(request) ?? [], { key: new TextEncoder().encode(`trace|${this.#index}`), value: Uint8Array.from(request) }];"]],
@@ -70,7 +71,7 @@ export const incidentMutants: readonly EditedMutant[] = [
     ['stale-storage-cutover-succeeds', '6E-1/admin-entries', 'reports success for a storage cutover whose entry had no effect',
       ['6E-1/admin-entries', '!after.storageEnvelopeActive', 'false']],
     ['leftover-stops-the-next-install', 'repair/snapshot-adoption', 'refuses every snapshot after the install of one was interrupted',
-      ['node/start-replica', 'return { ...await start(design, ports, options, opened), close };', 'return $use.installsIn(ports, options, { ...await start(design, ports, options, opened), close });'],
+      ['node/start-replica', 'return { ...await takeSteps(design, ports, options, opened), close };', 'return $use.installsIn(ports, options, { ...await takeSteps(design, ports, options, opened), close });'],
       ['node/snapshots', 'return finishInstall(design, parts, await parts.machine.stage(snapshot, parts.sync), read);',
         'return await $use.installAlone(parts, async () => finishInstall(design, parts, await parts.machine.stage(snapshot, parts.sync), read));']],
   ]),

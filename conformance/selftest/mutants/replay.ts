@@ -39,7 +39,7 @@ export const replayMutants = [
     ['mode-not-index', '6E-2/dispatch-is-strict', 'unwraps every entry once a cutover is recorded, even those below it',
       ['6E-2/apply-hook', 'recorded === 0n ? NEVER : recorded', 'recorded === 0n ? NEVER : 0n']],
     ['boundary-only-when-applied', '6E-1/cutover-recorded', 'uses the recorded cutover only after it has applied the entry in this run',
-      ['node/start-replica', 'sidecar, epochs, cutover, raftKey', 'sidecar, epochs, cutover: machine.applied < cutover ? 0n : cutover, raftKey']],
+      ['node/start-replica', 'epochs, cutover, raftKey', 'epochs, cutover: machine.applied < cutover ? 0n : cutover, raftKey']],
   ]),
   ...edited({ format: 'scenarios', base: 'upstream' }, [
     ['recorded-cutover-registers-again', '6E-1/first-cutover-wins', 'registers the proposer again whenever it applies the recorded cutover entry again',

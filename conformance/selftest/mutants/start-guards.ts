@@ -12,10 +12,12 @@ const header = (when: string): Edit => ['6E-3/cutover-divergence', "if (cutover 
 const lag = (text: string, instead: string): Edit => ['6E-3/sidecar-behind-log', text, instead];
 
 const order: ClauseId = '6E-3/start-up-order';
-/** The guards, of which one runs directly before another. */
-const runsBefore = (step: number, other: number): Edit => ['6E-3/start-up-order', 'of startUpGuards',
-  `of startUpGuards.map((guard) => [guard.step === ${step} ? ${other - 0.5} : guard.step, guard]).sort(([one], [two]) => one - two).map(([, guard]) => guard)`];
-const swapped = (id: string, wrong: string, step: number, other: number): EditRow => [id, order, wrong, runsBefore(step, other)];
+/** One guard runs directly before another: in a start, and where the vectors run the guards alone. */
+const runsBefore = (step: number, other: number): readonly [Edit, Edit] => [
+  ['node/start-replica', 'of stepsAfterOpening', `of $use.movedBefore(stepsAfterOpening, ${step}, ${other})`],
+  ['node/start-replica', 'of startUpGuards', `of $use.movedBefore(startUpGuards, ${step}, ${other})`],
+];
+const swapped = (id: string, wrong: string, step: number, other: number): EditRow => [id, order, wrong, ...runsBefore(step, other)];
 
 export const startGuardMutants = [
   ...edited({ format, scenarios: true }, [
@@ -62,7 +64,7 @@ export const startGuardMutants = [
   ...edited({ format: 'scenarios', base: 'proposal' }, [
     ['refused-start-forgets-cutover', '6E-3/flag-and-sidecar', 'removes the cutover from its sidecar when it refuses to start because encryption is disabled',
       ['node/start-replica', 'await close().catch(() => {});', `await close().catch(() => {});
-    const sidecar = sidecarAtPath(ports.files, replicaPaths(options.directory).sidecar);
+    const sidecar = $use.sidecarAtPath(ports.files, $use.replicaPaths(options.directory).sidecar);
     const state = sidecar.read();
     if (state !== null) sidecar.write({ ...state, raftEnvelopeCutover: 0n });`]],
     ['cutover-entry-changes-no-keys', order, 'does not notice that the sidecar has missed a cutover entry', lag('KEY_CHANGES.has(', 'opened.payload[2] !== 0x05 && KEY_CHANGES.has(')],
@@ -75,11 +77,11 @@ export const startGuardMutants = [
     ['bootstrap-forgets-epochs', 'repair/fresh-epoch-at-start', 'applies a bootstrap again in full, and sets the epochs back',
       ['repair/replay', 'index <= mark', 'false'], ['repair/fresh-epoch', 'before ?? (0 as LocalEpoch)', '0']],
     ['members-apart-without-keys', '6E-3/node-id-collision', 'compares the ids of the members although there is no key yet',
-      ['6E-3/start-up-order', 'ofStorageKey(start, () => guards.checkMemberIds(start.members))', 'guards.checkMemberIds(start.members)']],
+      ['node/start-replica', 'withStorageKey(facts, () => design.checkMemberIds(facts.members))', 'design.checkMemberIds(facts.members)']],
     ['groups-counted-before-the-cutover', order, 'refuses several Raft groups even before the cutover', ['6E-3/one-group', 'recorded !== 0n && groups !== 1', 'groups !== 1']],
     // Two guards have changed places, so that of two faults the wrong one is told.
     swapped('flag-before-snapshot', 'checks the encryption flag before the newest snapshot', 3, 1),
-    ['sidecar-read-for-the-flag', order, 'reads the sidecar to check whether it exists', ['6E-3/start-up-order', 'guards.checkEncryptionFlag({', 'start.sidecar(); guards.checkEncryptionFlag({']],
+    ['sidecar-read-for-the-flag', order, 'reads the sidecar to check whether it exists', ['node/start-replica', 'design.checkEncryptionFlag({', 'facts.sidecar(); design.checkEncryptionFlag({']],
     swapped('members-before-epochs', 'compares the members before it checks the epochs', 7, 5),
     swapped('members-before-disk', 'compares the members before it checks the disk', 7, 6),
     swapped('disk-before-epochs', 'checks the disk before the epochs', 6, 5),

@@ -7,7 +7,7 @@ const start = (text: string, instead: string): Edit => ['node/start-replica', te
 const identity = (text: string, instead: string): Edit => ['repair/log-identity', text, instead];
 const places = (text: string, instead: string): Edit => ['repair/log-identity-places', text, instead];
 const begins = 'const opened: Store[] = [];';
-const startedAs = '{ ...await start(design, ports, options, opened), close }';
+const startedAs = '{ ...await takeSteps(design, ports, options, opened), close }';
 const started = `return ${startedAs};`;
 /** Does something more when it refuses a start. */
 const refusing = (besides: string): Edit => start('await close().catch(() => {});', `await close().catch(() => {}); ${besides}`);
@@ -16,11 +16,11 @@ const activeKeys: Edit = ['base/sidecar-hydrate', 'of keys ?? []', 'of [...keys 
 
 export const startUpMutants: readonly EditedMutant[] = [
   ...edited({ format }, [
-    ['cutover-not-loaded', '6E-1/cutover-recorded', 'ignores the recorded cutover when it starts', start('sidecar, epochs, cutover, raftKey', 'sidecar, epochs, cutover: 0n, raftKey')],
-    ['switch-always-on', '6E-2/start-up-sets-switch', 'always starts with the wrap switch on', start('design.switchAtStart(cutover)', 'true')],
+    ['cutover-not-loaded', '6E-1/cutover-recorded', 'ignores the recorded cutover when it starts', start('epochs, cutover, raftKey', 'epochs, cutover: 0n, raftKey')],
+    ['switch-always-on', '6E-2/start-up-sets-switch', 'always starts with the wrap switch on', start('start.design.switchAtStart(start.cutover)', 'true')],
     ['cutover-without-key-opens', '6E-2/start-up-sets-switch', 'starts with a recorded cutover and without a Raft key',
       ['6E-2/start-up', 'raftEnvelopeCutover !== 0n && active.raft === 0', 'false']],
-    ['keys-not-hydrated', 'base/sidecar-hydrate', 'loads no keys when it starts', start('if (kek !== null && keys !== null && state !== null) hydrateKeyStore(keys, kek, state);', ''),
+    ['keys-not-hydrated', 'base/sidecar-hydrate', 'loads no keys when it starts', start('hydrateKeyStore(start.keys, start.kek, sidecar);', ''),
       ['6E-3/kek-mismatch', 'if (bytes === null || bytes.length === 0) continue;', 'continue;']],
     ['active-keys-only', 'repair/key-present', 'loads only the active keys when it starts', activeKeys],
     ['epoch-not-durable', 'base/sidecar-bump-epoch', 'raises an epoch only in memory',
@@ -47,11 +47,11 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['identity-in-one-place', 'repair/log-identity', 'stores a new identity only next to the sidecar',
       ['repair/log-identity-places', 'log.batch([{ key: KEY, value: identity }], { sync: true })', 'Promise.resolve()']],
     ['refused-start-renames-log', 'base/sidecar-file-state', 'changes the identity in the log when it refuses to start',
-      refusing(`const store = await ports.openStore(replicaPaths(options.directory).log).catch(() => null);
+      refusing(`const store = await ports.openStore($use.replicaPaths(options.directory).log).catch(() => null);
     await store?.batch([{ key: Buffer.from('id'), value: Buffer.alloc(16, 0x5a) }], { sync: true });
     await store?.close();`)],
     ['refused-start-renames-file', 'repair/log-identity', 'changes the identity next to the sidecar when it refuses to start',
-      refusing(`const path = replicaPaths(options.directory).identity;
+      refusing(`const path = $use.replicaPaths(options.directory).identity;
     try { ports.files.remove(path); } catch {}
     try {
       const file = ports.files.create(path, 0o600);
@@ -67,7 +67,7 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['sidecar-beyond-log-opens', 'repair/sidecar-in-place', 'does not compare the sidecar with the end of the log', identity('last !== null && index > last', 'false')],
   ]),
   ...edited({ format, base: 'proposal' }, [
-    ['store-names-not-synced', 'base/start', 'does not sync the directory entries of its stores', start('syncStoreNames(files, options.directory);', '')],
+    ['store-names-not-synced', 'base/start', 'does not sync the directory entries of its stores', ['node/start-stores', 'syncStoreNames(files, options.directory);', '']],
     ['broken-store-made-anew', 'base/log-append', 'replaces a store that cannot be opened by an empty one',
       refusing(`if (refusalIn(error).reason === 'log-unreadable' && !ports.anew) {
       const { MemoryStores } = await import('../ports/store-memory.js');

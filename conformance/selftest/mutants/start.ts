@@ -8,28 +8,31 @@ const start = (text: string, instead: string): Edit => ['node/start-replica', te
 const refusing = (besides: string): Edit => start('await close().catch(() => {});', `await close().catch(() => {}); ${besides}`);
 /** Raises the epoch of the active storage key, where a sidecar has one. */
 const raiseOnceMore = `try {
-      const { sidecar } = replicaPaths(options.directory);
+      const { sidecar } = $use.replicaPaths(options.directory);
       $use.bumpSidecarEpoch(ports.files, sidecar, $use.readSidecarFile(ports.files, sidecar).active.storage);
     } catch {}`;
-const opened = 'return { ...await start(design, ports, options, opened), close };';
+const opened = 'return { ...await takeSteps(design, ports, options, opened), close };';
 
 export const startMutants: readonly EditedMutant[] = [
   ...edited({ format }, [
     // The file system
-    ['probe-left-out', 'base/filesystem-probe', 'does not check at its start whether the disk syncs', ['6E-3/start-up-order', 'start.probeFilesystem()', 'undefined']],
+    ['probe-left-out', 'base/filesystem-probe', 'does not check at its start whether the disk syncs', start('facts.probeFilesystem()', 'undefined')],
     ['probe-without-directory', 'base/filesystem-probe', 'checks whether a file can be synced, and not its directory',
       ['base/filesystem-probe', "closing(opened, () => orRefused(() => opened.sync(), 'unsupported-filesystem'));", 'opened.close();']],
     ['probe-before-the-files', 'base/start', 'checks the disk before it reads its files',
-      start('const logStore = await refusingUnopened(', '$use.probeFilesystem(files, paths.sidecar, random); const logStore = await refusingUnopened(')],
+      ['node/start-stores', 'const logStore =', '$use.probeFilesystem(files, paths.sidecar, ports.random); const logStore =']],
     // What is looked at, and in which order
     ['short-log-filled-up', 'base/start', 'replaces the missing end of a log by empty entries',
-      start('const { first, last } = unfinished ?? log;', `while (log.last < machine.applied) await log.append([{ index: log.last + 1n, term: 1n, type: 'normal', data: new Uint8Array() }], 0n, true);
-  const { first, last } = unfinished ?? log;`)],
+      start('const { first, last } = install ?? log;', `if (log.last < machine.applied) {
+    const empty = (_, at) => ({ index: log.last + BigInt(at + 1), term: 1n, type: 'normal', data: new Uint8Array() });
+    return log.append(Array.from({ length: Number(machine.applied - log.last) }, empty), 0n, true);
+  }
+  const { first, last } = install ?? log;`)],
     ['raft-key-before-log', 'base/start', 'checks for the Raft key of the cutover before it checks the log',
-      start('const found = sidecar.read();', 'const found = sidecar.read(); if (found !== null) $use.checkCutoverKey(found);')],
+      start('start.install = ', 'if (start.onDisk !== null) $use.checkCutoverKey(start.onDisk); start.install = ')],
     ['refused-start-raises-epoch', 'base/start', 'raises an epoch in a refused start', refusing(raiseOnceMore)],
     ['refused-start-empties-state', 'base/start', 'clears its state after a refused start',
-      refusing(`const store = await ports.openStore(replicaPaths(options.directory).fsm).catch(() => null);
+      refusing(`const store = await ports.openStore($use.replicaPaths(options.directory).fsm).catch(() => null);
     const rows = await store?.rows(Uint8Array.of(0), Uint8Array.of(0xff)) ?? [];
     await store?.batch(rows.map(([key]) => ({ key, value: null })), { sync: true });
     await store?.close();`)],
@@ -40,7 +43,7 @@ export const startMutants: readonly EditedMutant[] = [
       ['node/replica', 'const nodeId = deriveNodeId(raftId);', 'const nodeId = deriveNodeId(raftId); this.#commit = log.last;']],
     // The epochs of a load
     ['close-raises-epoch', 'base/start-raises-epochs', 'raises the epoch of the storage key when it closes too',
-      start(opened, `return { ...await start(design, ports, options, opened), close: () => {
+      start(opened, `return { ...await takeSteps(design, ports, options, opened), close: () => {
     ${raiseOnceMore}
       return close();
     } };`)],
@@ -50,10 +53,10 @@ export const startMutants: readonly EditedMutant[] = [
       const key = keys.get(String(active.storage));
       sidecar.write({ ...state, active, keys: new Map(keys).set(String(active.storage), { ...key, localEpoch: key.localEpoch + 1 }) });`]],
     ['idle-load-keeps-epoch', 'base/start-raises-epochs', 'lowers the epoch again when it closes after a run without entries',
-      start(opened, `const { sidecar } = replicaPaths(options.directory);
+      start(opened, `const { sidecar } = $use.replicaPaths(options.directory);
     let before = null;
     try { before = $use.readSidecarFile(ports.files, sidecar); } catch {}
-    const started = await start(design, ports, options, opened);
+    const started = await takeSteps(design, ports, options, opened);
     const { applied } = started.machine;
     return { ...started, close: () => {
       if (before !== null && started.machine.applied === applied) $use.writeSidecarFile(ports.files, sidecar, before);

@@ -1,6 +1,6 @@
 /** A node knows its own keys: "Key check values" in spec/repair/log-decides.md. */
 import test from 'ava';
-import { hex } from '../../../src/base/bytes.js';
+import { hex, u32be } from '../../../src/base/bytes.js';
 import { checkValue, kekCheckValue } from '../../../src/base/check-value.js';
 import { Refusal } from '../../../src/base/errors.js';
 import { keyId } from '../../../src/base/ids.js';
@@ -8,11 +8,14 @@ import { Kek } from '../../../src/base/kek.js';
 import { OPTIONAL_RULES_OFF } from '../../../src/base/optional-rules.js';
 import { sidecarAtPath } from '../../../src/base/sidecar-file.js';
 import type { Design } from '../../../src/node/design.js';
-import type { ReplicaPorts } from '../../../src/node/replica.js';
+import { keyChecksRow, readKeyChecks } from '../../../src/node/kept-state.js';
+import { encodePut, KeyValues } from '../../../src/node/key-values.js';
+import { Replica, type ReplicaPorts } from '../../../src/node/replica.js';
+import type { RequestParts } from '../../../src/node/requests.js';
 import { nobleAead } from '../../../src/ports/aead-noble.js';
 import {
-  applied, bootstrap, dataKey, kek, logOf, machine, NEXT, opened, operations, RAFT, random, registration, request,
-  rotation, sound, STORAGE, wrapped,
+  applied, bootstrap, cutover, dataKey, kek, logOf, machine, NEXT, opened, operations, RAFT, random, registration,
+  request, rotation, sound, STORAGE, wrapped,
 } from '../../support/replica-logs.js';
 
 const LOG = logOf([bootstrap(), rotation(0x01, NEXT, 1), request('a')]);
@@ -42,6 +45,15 @@ async function afterLog(design = sound): Promise<ReplicaPorts> {
 const startOf = (ports: ReplicaPorts, design = sound): Promise<string> => opened(ports, design).then(
   (replica) => replica.close().then(() => 'starts'), ({ field, got }: Refusal) => `${field}: ${got}`);
 
+/** Starts the node, and replays its whole log. */
+async function runOf(ports: ReplicaPorts): Promise<string> {
+  const replica = await opened(ports);
+  replica.commit(replica.last);
+  const { halted } = await replica.apply();
+  await replica.close();
+  return halted?.refusal.reason ?? 'runs';
+}
+
 test('a start refuses another key under any id of the log, and takes its own key back in any wrapping', async (t) => {
   for (const id of [STORAGE, RAFT, NEXT]) {
     const ports = await afterLog();
@@ -69,9 +81,114 @@ test('only a start that passes all guards fills in missing check values', async 
   const refusesLate = operations(undefined, { checkSidecarLag: () => Promise.reject(lateRefusal) });
   t.is(await startOf(ports, refusesLate), 'guard: late');
   setKey(ports, RAFT, wrapped(RAFT));
-  t.is(await startOf(ports), 'starts');
+  t.is(await runOf(ports), 'runs');
   setKey(ports, RAFT, wrapped(99));
   t.is(await startOf(ports), 'key 8 of the sidecar: another key');
+});
+
+const WRAPPED_LOG = logOf([bootstrap(), cutover(), { sealed: request('a') }]);
+const recorded = async (ports: ReplicaPorts): Promise<string> => {
+  const store = await ports.openStore('/n1/fsm');
+  const row = hex(readKeyChecks(store));
+  await store.close();
+  return row;
+};
+const rowOf = (...keys: [id: number, key: number][]) =>
+  keys.map(([id, key]) => hex(u32be(id)) + hex(checkValue(dataKey(key)))).join('');
+
+test('a start whose replay fails records nothing, also at the key entries that it replays', async (t) => {
+  for (const losesState of [false, true]) {
+    const { ports, stores } = machine();
+    const replica = await opened(ports, earlier);
+    await applied(replica, WRAPPED_LOG);
+    await replica.close();
+    if (losesState) stores.remove('/n1/fsm');
+    setKey(ports, RAFT, wrapped(99));
+    t.not(await runOf(ports), 'runs');
+    t.is(await recorded(ports), '');
+    setKey(ports, RAFT, wrapped(RAFT));
+    t.is(await runOf(ports), 'runs');
+    t.is(await recorded(ports), rowOf([STORAGE, STORAGE], [RAFT, RAFT]));
+    setKey(ports, RAFT, wrapped(99));
+    t.is(await startOf(ports), 'key 8 of the sidecar: another key');
+  }
+});
+
+test('the replay ends where a new leader has truncated the log, and later key entries are recorded', async (t) => {
+  const ports = await afterLog(earlier);
+  const before = await opened(ports, earlier);
+  await before.append(logOf([bootstrap(), rotation(0x01, NEXT, 1), request('a'), 'empty', 'empty', 'empty']));
+  await before.close();
+  const replica = await opened(ports);
+  const next = logOf([bootstrap(), rotation(0x01, NEXT, 1), request('a'), request('b'), rotation(0x01, EXTRA, 1)]);
+  await applied(replica, next.slice(0, 4));
+  await applied(replica, next);
+  await replica.close();
+  t.is(await recorded(ports), rowOf([STORAGE, STORAGE], [RAFT, RAFT], [NEXT, NEXT], [EXTRA, EXTRA]));
+});
+
+/** A node whose store has the check value of key 99 under this id, as version 0.9.0 could leave it. */
+async function withWrongValue(id: number, log: Parameters<typeof logOf>[0], compacts: boolean): Promise<ReplicaPorts> {
+  const { ports } = machine();
+  const requests = (parts: RequestParts) => new KeyValues(sound, parts);
+  const replica = await Replica.open(sound, ports, { directory: '/n1', kek, requests });
+  const entries = logOf(log);
+  await applied(replica, entries.slice(0, -1));
+  if (compacts) await replica.compact();
+  await applied(replica, entries);
+  await replica.close();
+  const row = (await recorded(ports)).replace(rowOf([id, id]), rowOf([id, 99]));
+  const store = await ports.openStore('/n1/fsm');
+  await store.batch([keyChecksRow(Buffer.from(row, 'hex'))], { sync: true });
+  await store.close();
+  return ports;
+}
+
+const put = encodePut({ key: Buffer.from('key'), value: Buffer.from('value') });
+const storageCutover = rotation(0x04, STORAGE, 1, 0, false);
+const PROOFS: [by: string, id: number, log: Parameters<typeof logOf>[0], compacts: boolean][] = [
+  ['the bootstrap entry', RAFT, [bootstrap(), 'empty'], false],
+  ['a wrapped rotation entry', NEXT, [bootstrap(), cutover(), { sealed: rotation(0x01, NEXT, 1) }], true],
+  ['a wrapped entry', RAFT, [bootstrap(), cutover(), { sealed: put }], true],
+  ['a stored value', STORAGE, [bootstrap(), storageCutover, put, 'empty'], true],
+];
+for (const [by, id, log, compacts] of PROOFS) {
+  test(`${by} proves the node's own key against a wrong check value, and no other key`, async (t) => {
+    const ports = await withWrongValue(id, log, compacts);
+    setKey(ports, id, wrapped(98));
+    t.is(await startOf(ports), `key ${id} of the sidecar: another key`);
+    setKey(ports, id, wrapped(id));
+    t.is(await startOf(ports), 'starts');
+    setKey(ports, id, wrapped(99));
+    t.is(await startOf(ports), `key ${id} of the sidecar: another key`);
+  });
+}
+
+test('without its key entry and without ciphertext, nothing proves a key', async (t) => {
+  const ports = await withWrongValue(STORAGE, [bootstrap(), cutover(), { sealed: put }], true);
+  t.is(await startOf(ports), 'key 7 of the sidecar: another key');
+});
+
+test('a key entry that is not applied proves nothing', async (t) => {
+  const ports = await withWrongValue(NEXT, [bootstrap(), rotation(0x01, NEXT, 1), 'empty'], true);
+  setKey(ports, NEXT, wrapped(99));
+  const replica = await opened(ports);
+  await replica.append(logOf(['empty', 'empty', 'empty', rotation(0x01, NEXT, 1)]).slice(3));
+  await replica.close();
+  setKey(ports, NEXT, wrapped(NEXT));
+  t.is(await startOf(ports), 'key 9 of the sidecar: another key');
+});
+
+test('ciphertext under two keys proves neither', async (t) => {
+  const ports = await withWrongValue(STORAGE, [bootstrap(), storageCutover, put, 'empty'], true);
+  setKey(ports, STORAGE, wrapped(99));
+  const requests = (parts: RequestParts) => new KeyValues(sound, parts);
+  const replica = await Replica.open(sound, ports, { directory: '/n1', kek, requests });
+  const other = encodePut({ key: Buffer.from('other'), value: Buffer.from('value') });
+  await applied(replica, logOf([bootstrap(), storageCutover, put, 'empty', other]));
+  await replica.close();
+  setKey(ports, STORAGE, wrapped(STORAGE));
+  t.is(await startOf(ports), 'key 7 of the sidecar: another key');
 });
 
 test('an install stores the check values of the keys that the snapshot names', async (t) => {

@@ -2,7 +2,10 @@
  * The guards of a start beyond what the suite shows: what a refusal tells the user who starts the node, when the KEK is read, and a log that is cut off
  * between any two durable effects.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'ava';
+import { packageRoot } from '../../../spec/common/package-root.js';
 import type { Reason } from '../../../spec/reasons.js';
 import fc from 'fast-check';
 import { hex } from '../../../src/base/bytes.js';
@@ -11,7 +14,7 @@ import { raftIndex } from '../../../src/base/ids.js';
 import { Kek } from '../../../src/base/kek.js';
 import { repairedRules } from '../../../src/node/rules.js';
 import { Replica, type ReplicaOptions } from '../../../src/node/replica.js';
-import { startUpGuards } from '../../../src/6E-3/start-up-order.js';
+import { startSteps, startUpGuards } from '../../../src/node/start-replica.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import type { FaultyDisk } from '../../../src/ports/files-faulty.js';
 import { anyLog, Cut, dying } from '../../support/dying-machine.js';
@@ -73,6 +76,14 @@ test('the KEK is read when the start comes to it: behind the snapshot, and befor
 
 test('the guards stand in the order of their table, each once', (t) => {
   t.deepEqual(startUpGuards.map(({ step }) => step), [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15]);
+});
+
+test('the list of a start has one step for each row of the spec, under the number of that row', (t) => {
+  const numbers = (file: string, pattern: RegExp) =>
+    [...readFileSync(join(packageRoot(), file), 'utf8').matchAll(pattern)].map(([, number]) => number);
+  const rows = numbers('spec/6E-3/start-up-guards.md', /^\| (\d+[a-z]?) \|/gm);
+  t.deepEqual(numbers('src/node/start-replica.ts', /^ {2}\/\/ (\d+[a-z]?)\. "/gm), rows);
+  t.deepEqual(startSteps.map((one, at) => typeof one === 'function' ? rows[at] : `${one.step}`), rows);
 });
 
 // ── Cutting the log off ─────────────────────────────────────────────────────────────────────────────────────
