@@ -1,6 +1,7 @@
 /** What `cutcheck explain` prints without `--all`: one screen. */
 import { readFileSync } from 'node:fs';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
+import { mainModuleOf } from '../../spec/common/reference-files.js';
 import { count } from '../../spec/common/text.js';
 import { designArguments } from '../../spec/design-arguments.js';
 import { rules } from '../../spec/rules.js';
@@ -45,13 +46,14 @@ function ruleLines(id: ClauseId, symbols: readonly SourceSymbol[], command: stri
   const { text, page } = clauses[id];
   const reason = reasonOf(id);
   // The module with the name of the page has the rule itself. The others mostly use it.
-  const own = symbols.filter(({ file }) => file === `src/${page.replace(/md$/, 'ts')}`);
+  const own = symbols.filter(({ file }) => file === mainModuleOf(`spec/${page}`));
   const shown = (own.length > 0 ? own : symbols).slice(0, MOST_SYMBOLS);
   return [
     ...paragraph(text), '', ...reason === undefined ? [] : [...paragraph(reason), ''],
     `Spec:      ${pagePath(`spec/${page}`)}`,
-    ...exampleSymbolsOf(id).slice(0, 1).map(({ symbol, file }) => `Example:   ${symbol} (${pagePath(file)})`),
     ...shown.map(({ name, file, line }) => `Reference: ${name} (${pagePath(file)}:${line})`),
+    ...exampleSymbolsOf(id).slice(0, 1)
+      .map(({ symbol, file }) => `Example:   ${symbol} (${pagePath(file)}), as published and unsafe`),
     command === null ? 'No check tests it.' : `Test it:   ${command} -- COMMAND`,
   ];
 }

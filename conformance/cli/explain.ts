@@ -147,7 +147,7 @@ function page(found: Explained): string[] {
     ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),
     ...list(`Implemented in ${packageRoot()}`, found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
-    ...list('In the example', found.example.map(({ symbol, file }) => `${symbol} (${file})`), 'no code of its own'),
+    ...list('In the example, which is the design as published, and unsafe', found.example.map(({ symbol, file }) => `${symbol} (${file})`), 'no code of its own'),
     ...list('Models', [...found.shortModels.map(withCommand), ...found.models].flatMap(modelLines), 'none covers it'),
     ...list('Reasons', found.reasons.map(({ reason, what }) => `${reason}: ${what}`), 'none'),
     ...list('Checks', found.checks.map((check) => `${check.id} (${casesOf(check)})`), 'none yet'),

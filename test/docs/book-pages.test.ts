@@ -27,9 +27,12 @@ withBrowser('pages of every kind open without an error or a barrier, and fit on 
 
 withBrowser('the code of the clause or step that is read is lit and in view, and the search finds clauses, findings and reasons', async (t, browser) => {
   const { page } = await open(browser, `${join(book, 'spec/6E-2/apply-hook.html')}#6e-2dispatch-is-strict`, { width: 1400 });
+  // The book opens on the reference.
+  const lit = page.locator('.source .lit', { hasText: /mustUnwrap = .*index > boundary/s });
+  await lit.waitFor();
+  await page.getByRole('button', { name: /^Example .*as published: unsafe/ }).click();
   await page.locator('.source .lit', { hasText: 'return index > cutover' }).waitFor();
   await page.getByRole('button', { name: 'Reference' }).click();
-  const lit = page.locator('.source .lit', { hasText: /mustUnwrap = .*index > boundary/s });
   await lit.waitFor();
   t.true(await lit.evaluate((line) => line.getBoundingClientRect().top > 0 && line.getBoundingClientRect().bottom < innerHeight));
   await page.getByRole('button', { name: 'Step 3' }).click();

@@ -37,7 +37,7 @@ export function sourceReader(root: string, paint: Paint): (file: string) => Sour
 function block({ lines, steps }: Source, { from, to }: Lines): string {
   const inside = lines.slice(from - 1, to).map((line, at) => {
     const done = steps[from - 1 + at] ?? [];
-    const saysStep = /^<i class=c> *\/\/ \d+\. /.test(line);
+    const saysStep = /^<i class=c> *\/\/ \d+[a-z]?\. /.test(line);
     // A line that wraps goes on below its own indentation.
     const indent = /^(?:<i class=.>)?( *)/.exec(line)?.[1]?.length ?? 0;
     return `<span${indent === 0 ? '' : ` style=--in:${indent}`}${saysStep ? ' class="says-step"' : ''}${done.length === 0 ? '' : ` data-steps="${done.join(' ')}"`}>${line}</span>`;

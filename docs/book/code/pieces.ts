@@ -76,6 +76,9 @@ function firstComment(source: SourceFile, node: Statement, read: number, from: n
 /** A comment like `// 3. The form.`, or `// 2. to 4.`: the steps of the spec that the lines below it do. One like `// 1. of repair/gate` is about another page. */
 const STEP = /^( *)\/\/ (?!\d+\.(?: (?:to|and) \d+\.)? of )(\d+)\.(?: (to|and) (\d+)\.)?/;
 
+/** A step such as `// 3a.` ends the one before it. */
+const LETTERED_STEP = /^ *\/\/ \d+[a-z]\. /;
+
 /** The comment of a declaration that is one step as a whole. */
 const WHOLE = /^(?:Step (\d+)[:,]|(\d+)\. )/;
 
@@ -100,7 +103,8 @@ function numberedLines(lines: readonly string[]): (readonly number[])[] {
     if (first !== undefined) {
       const [from, to] = [Number(first), Number(second ?? first)];
       now = { indent: indent.length, steps: joined === 'to' ? Array.from({ length: to - from + 1 }, (_, at) => from + at) : [...new Set([from, to])] };
-    } else if (now !== null && line.trim() !== '' && line.search(/\S/) < now.indent) now = null;
+    } else if (LETTERED_STEP.test(line)) now = null;
+    else if (now !== null && line.trim() !== '' && line.search(/\S/) < now.indent) now = null;
     return now?.steps ?? [];
   });
 }

@@ -8,6 +8,7 @@ import { shownCode } from '../code/shown.js';
 import type { Trace } from '../code/traceability.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { ClauseId } from '../../../spec/clauses.js';
+import { mainModuleOf } from '../../../spec/common/reference-files.js';
 import { anchorOf } from './anchors.js';
 import { modelHtml, moduleLink, modulesOf } from './clause-model.js';
 import { belowClause } from './clause.js';
@@ -22,9 +23,6 @@ export interface ChapterParts {
   readonly traces: ReadonlyMap<string, Trace>;
   readonly suite: Suite;
 }
-
-/** A page shows the module of the same name first. These pages have theirs under another name. */
-const MAIN_MODULES: Readonly<Record<string, string>> = { 'spec/6E-3/start-up-guards.md': '6E-3/start-up-order' };
 
 const CLAUSE = /^#{2,4} `([^`]+)`$/;
 
@@ -64,15 +62,15 @@ const placesAttribute = (name: string, listings: readonly Listing[]): string =>
 /** The page's script shows the switch, and one version at a time. */
 const withSwitch = (example: string, reference: string): string => [
   '<div class="switch" role="group" aria-label="Implementation" hidden>',
-  '<button value="example">Example <small>as designed</small></button>',
-  '<button value="reference">Reference <small>repaired</small></button></div>',
-  `<div data-version="example">${example}</div>`, `<div data-version="reference">${reference}</div>`,
+  '<button value="reference">Reference <small>repaired</small></button>',
+  '<button value="example">Example <small>the design as published: unsafe</small></button></div>',
+  `<div data-version="reference">${reference}</div>`, `<div data-version="example">${example}</div>`,
 ].join('');
 
 /** @returns the text and the code; the code is empty where the page has none */
 export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, traces, suite }: ChapterParts): { readonly text: string; readonly code: string } {
-  const name = MAIN_MODULES[env.source] ?? /^spec\/(.+)\.md$/.exec(env.source)?.[1];
-  const own = name !== undefined && existsSync(join(root, `src/${name}.ts`)) ? `src/${name}.ts` : null;
+  const main = mainModuleOf(env.source);
+  const own = main.startsWith('src/') && existsSync(join(root, main)) ? main : null;
   const ofExample: Listing[] = [];
   const ofReference: Listing[] = [];
   // The addresses of links stand at the end of the page and count for all of it.
@@ -83,7 +81,7 @@ export function chapterHtml(text: string, env: Env, { root, markdown, sourceOf, 
   const article = sectionsOf(text).map(({ clause, text: part }) => {
     const trace = clause === null ? undefined : traces.get(clause);
     if (clause === null || trace === undefined) return part.trim() === '' ? '' : `<section>${render(part)}</section>`;
-    const shown = shownCode(trace.operations, own, IS_STEP.test(clause) || /^1\. /m.test(part));
+    const shown = shownCode(trace.operations, own, IS_STEP.test(clause) || /^(1\.|\| 1 \|) /m.test(part));
     const steps = stepsNaming(introduction, clause);
     const example = exampleListings({ root, sourceOf }, clause, steps);
     const reference = referenceListings({ root, sourceOf }, shown.code, steps);

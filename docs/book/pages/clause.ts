@@ -35,8 +35,8 @@ function evidence({ checks, unjudged, mutants }: Trace, { named }: ClauseCode): 
 /** @param page the page that it stands on @param model the HTML of its TLA+ definitions */
 export function belowClause(page: string, trace: Trace, shown: ClauseCode, { happens, without }: RunsOfClause, model: string): string {
   return `<div class="below">${[
-    ...shown.example.slice(0, 1).map(({ symbol }) => fold('code example', `Example: ${code(symbol)}`, '')),
     ...shown.reference.slice(0, 1).map(({ symbol }) => fold('code', `Reference: ${code(symbol)}`, '')),
+    ...shown.example.slice(0, 1).map(({ symbol }) => fold('code example', `Unsafe example: ${code(symbol)}`, '')),
     model,
     happens === null ? '' : run(page, 'See it happen', '', happens),
     ...without.map((one) => run(page, without.length === 1 ? 'See it without this rule' : `See it without ${code(one.rule)}`, `<p>Without the rule, the reference ${escaped(one.wrong)}.</p>`, one.run)),

@@ -4,6 +4,7 @@ import { modelsOf, modelsOfAll } from '../../../conformance/models/clause-models
 import { models, type Model, type ModelName } from '../../../conformance/models/models.js';
 import { SHORT_MODELS, shortModelsOf } from '../../../conformance/models/short-models.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
+import { mainModuleOf } from '../../../spec/common/reference-files.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { count } from '../../../spec/common/text.js';
 import { scenariosOfTest } from '../../../spec/design-names.js';
@@ -50,8 +51,10 @@ function specCell(section: Section): string {
 function modulesCell(section: Section, tags: readonly ClauseTag[]): string {
   const files = (id: ClauseId): string[] =>
     tags.filter((tag) => tag.file.startsWith('src/') && tag.clauses.includes(id)).map(({ file }) => file);
+  const isHome = (id: ClauseId, file: string): boolean =>
+    file.split('/')[1] === id.split('/')[0] || file === mainModuleOf(`spec/${clauses[id].page}`);
   const home = (ids: readonly ClauseId[]): string[] =>
-    unique(ids.flatMap((id) => files(id).filter((file) => file.split('/')[1] === id.split('/')[0])));
+    unique(ids.flatMap((id) => files(id).filter((file) => isHome(id, file))));
   const [own, repairs] = [home(section.clauses), home(section.repairs ?? [])];
   const others = unique(clausesIn(section).flatMap(files)).filter((file) => ![...own, ...repairs].includes(file)).sort();
   const short = (file: string): string => link(basename(file), file);

@@ -50,7 +50,7 @@ function storage(): Storage | null {
     return null;
   }
 }
-let chosen = storage()?.getItem(CHOICE) ?? 'example';
+let chosen = storage()?.getItem(CHOICE) ?? 'reference';
 
 /** Shows the version that the reader has chosen, or the reference where the example has no code. */
 function showVersion(hasExample: boolean): 'example' | 'reference' {
