@@ -8,13 +8,14 @@ import type { OperationArgs } from '../../protocol/operations.js';
 import type { Disk } from './machine.js';
 
 type Written = OperationArgs<'disk.fail'>['what'];
+type Stored = Exclude<Written, 'sidecar'>;
 
 /** What of one node cannot be written, across its starts. */
 export class FailingWrites {
   /** By what is written, how many more writes are done. */
   readonly #left = new Map<Written, number>();
-  /** What each write of a store waits for. A race sets it, since a virtual disk would answer before anything else runs. */
-  latency: (() => Promise<void>) | null = null;
+  /** What each write of a store waits for. A race sets it: a virtual disk would answer at once. */
+  latency: ((store: Stored) => Promise<void>) | null = null;
 
   fail(what: Written, from: number): void {
     this.#left.set(what, from - 1);
@@ -34,7 +35,7 @@ export class FailingWrites {
 }
 
 const SIDECAR = `${basename(REPLICA_LAYOUT.sidecar)}.`;
-const STORES: Readonly<Record<string, Written>> = { [REPLICA_LAYOUT.log]: 'log', [REPLICA_LAYOUT.fsm]: 'fsm' };
+const STORES: Readonly<Record<string, Stored>> = { [REPLICA_LAYOUT.log]: 'log', [REPLICA_LAYOUT.fsm]: 'fsm' };
 
 /** The disk of a node, some writes to which fail. A sidecar is written under a temporary name first. */
 export function failingDisk(disk: Disk, writes: FailingWrites): Disk {
@@ -61,7 +62,7 @@ export function failingDisk(disk: Disk, writes: FailingWrites): Disk {
         rows: (from, to) => store.rows(from, to),
         async batch(changes, options) {
           writes.write(what);
-          if (writes.latency !== null) await writes.latency();
+          if (writes.latency !== null) await writes.latency(what);
           await store.batch(changes, options);
         },
         close: () => store.close(),

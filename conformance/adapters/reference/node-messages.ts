@@ -32,6 +32,9 @@ export const resultMessages = (results: ApplyOutcome['results']): AppliedMessage
 
 export const entryMessage = ({ index, term, type, data }: LogEntry): LogEntryMessage => ({ index: `${index}`, term: `${term}`, type, data: hex(data) });
 
+export const entryOf = ({ index, term, type, data }: LogEntryMessage): LogEntry =>
+  ({ index: raftIndex(BigInt(index)), term: BigInt(term), type, data: bytes(data) });
+
 /** What the node says of itself beyond its replica. */
 export const leaderStateMessage = ({ role, term, gate, inFlight, tickets }: LeaderState): Partial<StateMessage> => ({
   role: { is: role, term: `${term}` },

@@ -6,14 +6,14 @@
 import { hex } from '../../../src/base/bytes.js';
 import { raftIndex } from '../../../src/base/ids.js';
 import { Kek } from '../../../src/base/kek.js';
-import type { LogEntry } from '../../../src/base/log-entry.js';
 import { openAdmin } from '../../../src/node/admin-node.js';
 import { openLeader } from '../../../src/node/leader.js';
 import type { Design } from '../../../src/node/design.js';
 import { replicaPaths } from '../../../src/node/replica-paths.js';
 import type { Replica, ReplicaOptions, ReplicaPorts } from '../../../src/node/replica.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
-import type { LogEntryMessage, StartOptions } from '../../protocol/operations.js';
+import type { StartOptions } from '../../protocol/operations.js';
+import type { PreemptArgs, PreemptReply } from '../../protocol/preempt-operations.js';
 import { Halted, type OperationHandlers } from '../serve.js';
 import { adminHandlers } from './admins.js';
 import { CRASH_POINTS, isCrashPoint, Passages } from './crash-points.js';
@@ -23,9 +23,10 @@ import { FailingWrites, failingDisk } from './failing-writes.js';
 import { bytes } from './handlers.js';
 import { leaderHandlers } from './leaders.js';
 import { machinePorts, VirtualDisk } from './machine.js';
-import { leaderStateMessage, resultMessages, snapshotMessage, snapshotOf, stateMessage } from './node-messages.js';
+import { entryOf, leaderStateMessage, resultMessages, snapshotMessage, snapshotOf, stateMessage } from './node-messages.js';
 import { answered, died, lived, reasonsOf, type Machine, type Node, type OpenNode } from './node.js';
 import { directoryBelow, realDisk } from './real-disk.js';
+import { Schedule } from './schedule.js';
 import type { Aead } from '../../../src/ports/aead.js';
 
 /** What the nodes of a run have in common, from the handshake. */
@@ -194,6 +195,11 @@ export class Nodes {
     },
   };
 
+  /** The operation `preempt`. It uses the node up, so copies.ts calls it on a copy. */
+  playSchedule(args: PreemptArgs, id: string): Promise<PreemptReply> {
+    return new Schedule(this.#open('preempt', id), args).run();
+  }
+
   get #setting(): Setting {
     if (this.#begun === null) throw new Error('a node needs the key and the directory of the run, and hello was not asked yet');
     return this.#begun;
@@ -253,6 +259,3 @@ function virtualPath(id: string, path: string): string {
   if (parts.some((part) => part === '' || part === '.' || part === '..')) throw new Error('a path on the disk is a path below the directory of the node: no empty part, no "." and no ".."');
   return `${virtualDirectory(id)}/${path}`;
 }
-
-const entryOf = ({ index, term, type, data }: LogEntryMessage): LogEntry =>
-  ({ index: raftIndex(BigInt(index)), term: BigInt(term), type, data: bytes(data) });

@@ -1,9 +1,7 @@
-/**
- * A leader of the suite inside the server's own `MemberLoop`, for the time of one race. This file plays the followers,
- * and keeps track of the callers. Time is counted in turns of the event loop, so a race repeats exactly.
- */
-import { Refusal, refusalIn } from '../../../src/base/errors.js';
+/** A node of the suite inside the server's own `MemberLoop`, for one race: its callers, and what they are told. */
 import type { CallerClass } from '../../../src/6E-2/caller-classes.js';
+import { Refusal } from '../../../src/base/errors.js';
+import { FateUnknown } from '../../../src/group/fate-unknown.js';
 import { GroupLog } from '../../../src/group/group-log.js';
 import { LogSize } from '../../../src/group/log-size.js';
 import { LogTerms } from '../../../src/group/log-terms.js';
@@ -16,128 +14,138 @@ import { entryMessage } from './node-messages.js';
 import { reasonsOf, type OpenNode } from './node.js';
 import { StandInCore } from './stand-in-core.js';
 
-/** An entry commits this many turns after the one before. */
-const COMMIT_TURNS = 4;
-/** A write to a store takes this many turns: longer than the loop needs to begin its next one. */
-const DISK_TURNS = 4;
-/** The loop has no timer, so what has not happened after this many turns never will. */
-const PATIENCE_TURNS = 500;
-
-const nothing = (): void => {};
+/** All that the loop waits for: the other callers before it takes a turn, and a write to one of its stores. */
+export type Wait = (what: 'callers' | 'log' | 'fsm') => Promise<void>;
 
 /** One turn of the event loop. The book's player runs in a browser, which has no `setImmediate`. */
-const turn = (): Promise<void> => new Promise((resolve) => {
+export const nextTurn = (): Promise<void> => new Promise((resolve) => {
   if (typeof setImmediate === 'function') setImmediate(resolve);
   else setTimeout(resolve);
 });
 
-async function diskLatency(): Promise<void> {
-  for (let turns = 0; turns < DISK_TURNS; turns += 1) await turn();
+export interface Caller extends Omit<StalledCall, 'end'> {
+  /** `unknown`: it was told so, or has left. A success carries the index of the entry. */
+  outcome: 'waits' | 'unknown' | Refusal | bigint;
+  readonly leave: () => void;
 }
 
-type Caller = Omit<StalledCall, 'end'>;
+const nothing = (): void => {};
 
 export class RacedMember {
+  readonly core: StandInCore;
+  readonly loop: MemberLoop;
+  readonly callers: Caller[] = [];
   readonly #node: OpenNode;
-  readonly #core: StandInCore;
-  readonly #loop: MemberLoop;
-  readonly #waiting = new Set<Caller>();
-  readonly #callersLeave = new AbortController();
   readonly #results: RaceReply['results'] = [];
-  readonly #acknowledged: string[] = [];
-  #succeeded = false;
   #halt: Refusal | null = null;
-  /** What a caller got that is no refusal. It is a defect, and fails the request. */
-  #defect: { readonly error: unknown } | null = null;
+  /** What callers got that is no answer of the spec. It fails the request. */
+  readonly #defects: unknown[] = [];
 
   /** Takes the node over, until `close`. */
-  constructor(node: OpenNode) {
+  constructor(node: OpenNode, wait: Wait) {
     const { replica, leader } = node;
-    const core = new StandInCore(replica.last);
+    const { role, term } = leader.state();
+    const core = new StandInCore(replica.last, { leads: role === 'leader', term });
     this.#node = node;
-    this.#core = core;
-    this.#loop = new MemberLoop({
-      node: { replica, leader }, core, others: turn, random: systemRandom, say: nothing, fetchKeys: async () => {},
-      network: { send: nothing, sendSnapshot: async () => false }, log: new GroupLog('', nothing),
+    this.core = core;
+    this.loop = new MemberLoop({
+      node: { replica, leader }, core, others: () => wait('callers'), random: systemRandom, say: nothing,
+      network: { send: nothing, sendSnapshot: async () => false }, fetchKeys: async () => {},
       membership: new Membership(core, { index: replica.last, members: new Uint8Array() }, [], 1, nothing),
-      size: new LogSize(replica.last, null), terms: new LogTerms(replica, []),
+      log: new GroupLog('', nothing), size: new LogSize(replica.last, null), terms: new LogTerms(replica, []),
       applied: ({ index }) => this.#results.push({ index: `${index}`, outcome: 'apply' }),
       // As in the server, a turn that throws ends the node.
       whyEnded: (error) => new Refusal('replica-halted', {
         clause: '6E-2/intake', field: 'turn of the loop', expected: 'one that ends', got: String(error),
       }),
     });
-    void this.#loop.ended.then((why) => { this.#halt = why; });
+    void this.loop.ended.then((why) => { this.#halt = why; });
     node.logEnd.core = core;
-    node.node.machine.writes.latency = diskLatency;
+    node.node.machine.writes.latency = wait;
   }
 
-  /** True if a cutover call has succeeded, and the replica still runs. */
-  get hasCutOver(): boolean {
-    return this.#succeeded && this.#halt === null;
+  get hasHalted(): boolean {
+    return this.#halt !== null;
   }
 
-  /** Does a caller of this kind still wait? */
-  awaits(kind: Caller['call']): boolean {
-    return [...this.#waiting].some(({ call }) => call === kind);
+  get waiting(): Caller[] {
+    return this.callers.filter(({ outcome }) => outcome === 'waits');
   }
 
-  /** Starts a write. */
-  write(source: CallerClass, data: string, onRefused = nothing): void {
-    const written = this.#loop.write(source, bytes(data), this.#callersLeave.signal);
-    this.#track({ call: 'write', data }, written.then(() => { this.#acknowledged.push(data); }, onRefused));
+  /** The answer of each cutover call that has succeeded. */
+  get cutoverIndexes(): bigint[] {
+    const outcomes = this.callers.filter(({ call }) => call === 'cutover').map(({ outcome }) => outcome);
+    return outcomes.filter((outcome) => typeof outcome === 'bigint');
   }
 
-  /** Starts a cutover call. Like `GroupAdmin`, the caller only waits: the loop takes the steps. */
-  cutOver(): void {
-    this.#track({ call: 'cutover' }, this.#cutOver().catch(refusalIn));
+  /** Changes the core, as a message from another member would. */
+  tellCore(change: (core: StandInCore) => void): void {
+    this.loop.core.tell(() => change(this.core));
   }
 
-  async #cutOver(): Promise<void> {
+  write(source: CallerClass, data: string): Caller {
+    return this.#start({ call: 'write', data }, (gone) => this.loop.write(source, bytes(data), gone));
+  }
+
+  /** @param data null: this node's own registration */
+  proposeAsAdmin(source: CallerClass, data: string | null): Caller {
+    return this.#start({ call: 'admin' }, (gone) => this.loop.write(source, data === null ? null : bytes(data), gone));
+  }
+
+  /** Like `GroupAdmin`, the caller only waits, and ends the call if it leaves. The loop takes the steps. */
+  cutOver(): Caller {
+    const { loop } = this;
     const { leader } = this.#node;
-    const { call } = await this.#loop.run(() => leader.begin());
-    this.#loop.wake();
-    await this.#loop.until(() => leader.report(call).answer !== null);
-    this.#succeeded ||= leader.report(call).answer?.is === 'applied';
+    return this.#start({ call: 'cutover' }, async (gone) => {
+      const { call } = await loop.run(() => leader.begin());
+      const expire = (): void => { void loop.run(() => leader.expire(call)).then(() => loop.wake()); };
+      gone.addEventListener('abort', expire);
+      if (gone.aborted) expire();
+      loop.wake();
+      await loop.until(() => leader.report(call).answer !== null);
+      const { answer } = leader.report(call);
+      if (answer?.is === 'not-appended') throw answer.refusal;
+      return answer?.is === 'applied' ? answer.index : 'unknown';
+    });
   }
 
-  #track(caller: Caller, returns: Promise<unknown>): void {
-    this.#waiting.add(caller);
-    returns.catch((error: unknown) => { this.#defect ??= { error }; }).finally(() => this.#waiting.delete(caller));
+  #start(what: Omit<StalledCall, 'end'>, call: (gone: AbortSignal) => Promise<bigint | 'unknown'>): Caller {
+    const gone = new AbortController();
+    const answer = (outcome: Caller['outcome']): void => {
+      if (caller.outcome === 'waits') caller.outcome = outcome;
+    };
+    const leave = (): void => {
+      if (caller.outcome !== 'waits') return;
+      answer('unknown');
+      gone.abort();
+    };
+    const caller: Caller = { ...what, outcome: 'waits', leave };
+    this.callers.push(caller);
+    call(gone.signal).then(answer, (error: unknown) => {
+      const isAnswer = error instanceof Refusal || error instanceof FateUnknown || gone.signal.aborted;
+      if (!isAnswer) this.#defects.push(error);
+      answer(error instanceof Refusal ? error : 'unknown');
+    });
+    return caller;
   }
 
-  /** Lets the loop turn, and commits what it stores, until the condition holds, the replica halts or nothing moves. */
-  async runUntil(isOver: (turns: number) => boolean, eachTurn = nothing): Promise<void> {
-    for (let turns = 0; turns < PATIENCE_TURNS && !isOver(turns) && this.#halt === null; turns += 1) {
-      eachTurn();
-      // Telling the core something wakes the loop. Without news that would hide a lost wake-up.
-      const commits = turns % COMMIT_TURNS === COMMIT_TURNS - 1 && this.#core.canCommit;
-      if (commits) this.#loop.core.tell(() => this.#core.commitOne());
-      await this.#betweenTurns();
-    }
+  /** What all races report. The loop has no back-off, so a caller that waits on an idle leader waits for ever. */
+  observations(): Pick<RaceReply, 'entries' | 'results' | 'acknowledged' | 'stalled' | 'halted'> {
+    if (this.#defects.length > 0) throw this.#defects[0];
+    const halted = this.#halt && { reasons: [...reasonsOf(this.#halt)], index: `${this.#node.replica.applied + 1n}` };
+    const stalled = this.hasHalted ? [] : this.waiting;
+    return {
+      entries: this.core.entries.map(entryMessage), results: this.#results, ...halted && { halted },
+      acknowledged: this.callers.flatMap(({ data, outcome }) => typeof outcome === 'bigint' ? data ?? [] : []),
+      stalled: stalled.map(({ call, data }) => ({ call, data, end: 'never' })),
+    };
   }
 
-  async #betweenTurns(): Promise<void> {
-    await turn();
-    await this.#loop.run(nothing);
-  }
-
-  /** Waits for all callers, gives the node back, and reports. The loop has no back-off, so no clock is advanced. */
-  async close(): Promise<RaceReply> {
+  /** Gives the node back to the suite's other requests. */
+  close(): void {
     const { replica, leader, logEnd, node } = this.#node;
-    await this.runUntil(() => this.#waiting.size === 0 && replica.applied === this.#core.status.last);
-    const stalled = [...this.#halt === null ? this.#waiting : []].map((one) => ({ ...one, end: 'never' as const }));
-    this.#callersLeave.abort();
-    await this.#betweenTurns();
     logEnd.core = null;
     node.machine.writes.latency = null;
     replica.watch(leader);
-    if (this.#defect !== null) throw this.#defect.error;
-
-    const halted = this.#halt && { reasons: [...reasonsOf(this.#halt)], index: `${replica.applied + 1n}` };
-    return {
-      entries: this.#core.entries.map(entryMessage), results: this.#results, acknowledged: this.#acknowledged,
-      succeeded: this.#succeeded, stalled, ...halted && { halted },
-    };
   }
 }

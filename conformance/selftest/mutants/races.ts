@@ -1,4 +1,4 @@
-/** Mistakes in the concurrent code of a running member. The suite's other requests never overlap, so only races show them. */
+/** Mistakes in the concurrent code of a running member. Only races run it. */
 import { edited } from './edit.js';
 
 export const raceMutants = edited({ format: 'races' }, [
@@ -9,4 +9,12 @@ export const raceMutants = edited({ format: 'races' }, [
       'this.#apply(replica, committed).catch((error) => this.end(error))']],
   ['stored-entries-not-reported', '6E-2/intake', 'does not tell its leader side which entries it has stored',
     ['group/member-loop', 'this.#parts.node.leader.appended(entries);', '']],
+  ['caller-not-woken', '6E-2/liveness',
+    'wakes waiting callers only when it stores entries, and not after a step of the barrier',
+    ['group/member-loop', 'this.changed();\n      if (step.phase', 'if (step.phase'],
+    ['group/member-loop', 'this.changed();\n    }\n    // A cutover',
+      'if (entries.length > 0) this.changed();\n    }\n    // A cutover']],
+  ['install-not-awaited', 'repair/snapshot-adoption', 'takes the entries after a snapshot while it still installs it',
+    ['group/member-loop', 'await replica.installSnapshot(arrived);',
+      'replica.installSnapshot(arrived).catch((error) => this.end(error));']],
 ]);
