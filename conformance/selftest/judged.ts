@@ -73,7 +73,8 @@ function scenarioPart(suite: JudgedSuite, part: 'races' | 'steps'): JudgedSuite 
 
 /** Preemptions need the Go kit's instrumentation, so edited copies of the Go store test them, and no mutant does. */
 export function withoutPreemptions(suite: JudgedSuite): JudgedSuite {
-  const preempted = new Set(suite.scenarioChecks.filter(({ needs }) => needs.includes('preempt')).map((one) => one.scenario));
+  const checks = suite.scenarioChecks.filter(({ needs }) => needs.includes('preempt'));
+  const preempted = new Set(checks.map(({ scenario }) => scenario));
   return scenariosOf(trial('', suite), (id) => !preempted.has(id)).suite;
 }
 
