@@ -1,6 +1,6 @@
 /** What a run says of a store: one cause for all that it has failed, and the capabilities that a scenario really needs. */
 import test from 'ava';
-import { CAPABILITIES, hasCapability, operations, type Capability } from '../../conformance/protocol/operations.js';
+import { CAPABILITIES, hasCapability, isOperation, operations, type Capability } from '../../conformance/protocol/operations.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import type { Failure } from '../../conformance/runner/report/events.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
@@ -106,7 +106,7 @@ test('a scenario needs the capability of every operation in its steps', (t) => {
   for (const { scenario } of loadScenarios()) {
     const needs = new Set<string>(needsOf(scenario));
     for (const step of scenario.steps) {
-      if (!('op' in step) || step.op === 'replicate') continue;
+      if (!('op' in step) || !isOperation(step.op)) continue;
       const { needs: need } = operations[step.op];
       if (!Object.hasOwn(CAPABILITIES, need)) continue;
       asked.add(step.op);

@@ -1,5 +1,6 @@
 /** Every cell of the tables, on the reference. */
 import test from 'ava';
+import { scenarioChecks } from '../../conformance/suite/scenarios/library.js';
 import { checksOf, lintScenario } from '../../conformance/suite/scenarios/lint.js';
 import { scenario as scenarioShape } from '../../conformance/suite/scenarios/schema.js';
 import { allCells } from '../../conformance/suite/tables/cells.js';
@@ -9,10 +10,10 @@ import { findFlaws, suiteOf } from '../tools/tables/find-flaws.js';
 
 const library = suiteOf(allCells());
 
-test.serial('every cell is a valid scenario with a title of its own, and ends with one of its three checks', (t) => {
+test.serial('every cell is a valid scenario with a title of its own, and ends with one of at most eight checks', (t) => {
   for (const { scenario } of library.scenarios) {
     t.deepEqual(lintScenario(scenarioShape.parse(scenario)), [], scenario.id);
-    t.true(scenario.steps.flatMap(checksOf).length <= 3, scenario.id);
+    t.true(scenarioChecks(scenario).length <= 8, scenario.id);
     t.is(scenario.steps.slice(-1).flatMap(checksOf).length, 1, scenario.id);
   }
   t.is(new Set(library.scenarios.map(({ scenario }) => scenario.title)).size, library.scenarios.length);

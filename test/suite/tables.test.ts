@@ -25,17 +25,38 @@ function cellOf(id: string): Cell {
   return cell;
 }
 
-test('the default subset has every row and column of every table', (t) => {
-  const namesIn = (some: Cell[]) =>
-    new Set(some.flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
+test('the default subset has every row and column of every table but the pairs', (t) => {
+  const namesIn = (some: Cell[]) => new Set(some.filter(({ path }) => path[0] !== 'pairs')
+    .flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
   t.deepEqual([...namesIn(subset)].sort(), [...namesIn(cells)].sort());
+  const played = (table: string): number => subset.filter(({ path }) => path[0] === table).length;
+  t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [56, 12, 12]);
+});
+
+test('the default subset has the cells in which elastickv has failed', (t) => {
+  const found = cells.filter((cell) => /membership\/\w+\/restart$|waits\/call-drained\/retry$/.test(idOf(cell)));
+  t.deepEqual(found.map(({ isDefault }) => isDefault), [true, true, true, true]);
+});
+
+test('the texts of a cell all differ, and are longer than the shortest envelope', (t) => {
+  for (const cell of subset) {
+    const texts = JSON.stringify(scenarioOf(cell, {})).match(/(?<="text":")[^"]*/g) ?? [];
+    t.deepEqual(texts, [...new Set(texts)].filter(({ length }) => length > 34), idOf(cell));
+  }
+});
+
+test('under proposal, a failed check of the audit excuses no later one', (t) => {
+  const id = 'tables/pairs/elect/storage-cutover';
+  t.deepEqual(readFlaws()[id], { checks: ['peer'] });
+  const excused = scenarioChecks(scenarioOf(cellOf(id), readFlaws())).filter(({ profile }) => profile !== 'both');
+  t.deepEqual(excused.map(({ spec }) => spec.check), ['peer', 'evidence']);
 });
 
 test('the table of waits uses every operation that can reach a leader', (t) => {
   const steps = cells.filter(({ path }) => path[0] === 'waits').flatMap((cell) => scenarioOf(cell, {}).steps);
   const used = new Set<string>(steps.flatMap((step) => 'op' in step ? step.op : []));
   // Files are edited while a node is closed, and a race brings its own callers.
-  t.deepEqual(Object.keys(stepShapes).filter((op) => !used.has(op)).sort(), ['file', 'find', 'race']);
+  t.deepEqual(Object.keys(stepShapes).filter((op) => !used.has(op)).sort(), ['file', 'find', 'preempt', 'race']);
 });
 
 test('a run plays the subset, and other cells only if it names them or asks for all', (t) => {
@@ -72,9 +93,10 @@ test('under proposal, a halt fails a cell only before the recorded step', async 
 });
 
 test('proposal requires nothing after a timeout during a call, although the reference passes there', (t) => {
-  const profilesOf = (id: string) => scenarioChecks(scenarioOf(cellOf(id), {})).map(({ profile }) => profile);
-  t.deepEqual(profilesOf('tables/waits/call-proposed/timeout'), ['repaired', 'repaired', 'repaired']);
-  t.deepEqual(profilesOf(OUTSIDE), ['both', 'both', 'both']);
+  const profilesOf = (id: string) =>
+    [...new Set(scenarioChecks(scenarioOf(cellOf(id), {})).map(({ profile }) => profile))];
+  t.deepEqual(profilesOf('tables/waits/call-proposed/timeout'), ['repaired']);
+  t.deepEqual(profilesOf(OUTSIDE), ['both']);
 });
 
 test('a misspelt choice and a contradictory requirement are refused', (t) => {
@@ -84,6 +106,11 @@ test('a misspelt choice and a contradictory requirement are refused', (t) => {
     'choices.6E-1/follower-call: expected "forward" or "refuse", got "refuses"');
   t.regex(lint({ choices: { '6E-1/follower': 'refuse' } }), /a clause with a choice \(.*6E-1\/follower-call.*\), got/);
   t.regex(lint({ suspends: ['I2'] }), /^requires: .* got I2$/);
+  const { steps } = scenarioOf(cellOf(OUTSIDE), {});
+  t.regex(lint({ steps: [...steps, { on: 'n7', op: 'open' }] }), /on: expected none of n7, n8, n9, which the audit/);
+  t.regex(lint({ steps: [...steps, { on: 'n1', op: 'compare' }] }), /checks: expected one, got none/);
+  const withoutFirstRelay = steps.toSpliced(steps.findIndex((step) => 'op' in step && step.op === 'relay'), 1);
+  t.regex(lint({ steps: withoutFirstRelay }), /continues: expected an earlier check "peer", got none/);
   t.regex(lint({ requires: undefined }), /^requires_through: /);
 });
 

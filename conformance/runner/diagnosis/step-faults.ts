@@ -107,10 +107,12 @@ function unwrapClause(entry: Standing, cutover: bigint | null, why: readonly str
 interface CutoverStep { readonly answer?: CutoverAnswerMessage; readonly waits?: string; readonly phase?: Phase }
 
 /** The call was to append its cutover entry in this step, and has ended or waits instead. */
-export function missingCutoverEntry({ node, made, outcome }: Moment, step: Step): StepFault | null {
+export function missingCutoverEntry({ node, made, outcome, log }: Moment, step: Step): StepFault | null {
   if (!('op' in step) || step.op !== 'cutover.step' || step.entry === undefined || made !== null) return null;
   if (step.until === undefined || step.if !== undefined || step.may?.includes('refused') === true) return null;
   const { answer, waits, phase } = (outcome['ok'] ?? {}) as CutoverStep;
+  // The call has found the cutover, so it owes no entry.
+  if (answer?.is === 'applied' && cutoverIn(log ?? []) !== null) return null;
   const expected = `${node} appends the cutover entry`;
   if (waits !== undefined && phase === 'drained') {
     const got = `the drain has finished, and the cutover entry waits (${waits})`;

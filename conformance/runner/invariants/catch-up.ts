@@ -17,7 +17,7 @@ interface Witness { readonly node: string; readonly state: StateMessage }
 interface Owed { readonly invariant: 'I16' | 'I17'; readonly since: string }
 
 const loadedIn = (state: StateMessage | null): number[] => (state?.keys ?? []).flatMap((key) => key.loaded ? [key.id] : []);
-const rowsOf = ({ registry = [] }: StateMessage): string[] => registry.map((row) =>
+export const rowsOf = ({ registry = [] }: StateMessage): string[] => registry.map((row) =>
   `the row of node ${row.full_node_id} under key ${row.dek_id} with epochs ${row.first_seen} to ${row.last_seen}`);
 
 export class CatchUpWatch implements Watcher {

@@ -1,4 +1,5 @@
 /** A violated invariant. */
+import type { Invariant } from '../../suite/scenarios/schema.js';
 
 /** Where an invariant is broken, and how. */
 export interface Broken {
@@ -9,7 +10,12 @@ export interface Broken {
   readonly got: string;
   /** `chain`: a wrong chain, which `chainDifference` can explain. */
   readonly about?: 'chain';
+  /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
+  readonly since?: string;
 }
+
+/** A violation that shows in no answer to `open` or `apply`: on a node of the audit, or behind a refusal. */
+export interface Violation { readonly invariant: Invariant; readonly expected: string; readonly got: string }
 
 /** The result of the search. If no text of a scenario has to be encrypted, its disks are not searched, and there is no result. */
 export interface Searched { readonly broken: Broken | null }

@@ -4,37 +4,54 @@
  * Input: a step with what is known before it. Output: the outcome that its checks see, and its parts; or the death or the
  * fault that came instead.
  */
-import type { StateMessage } from '../../protocol/operations.js';
+import { hasCapability, type Capability, type StateMessage } from '../../protocol/operations.js';
+import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
+import { needOf } from '../../suite/scenarios/library.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
-import { isAdminOp, isLeaderOp } from '../../suite/scenarios/schema.js';
+import { isAdminOp, isLeaderOp, type Step } from '../../suite/scenarios/schema.js';
+import { Auditor } from '../audit/auditor.js';
 import { Administering, type AdminStep } from './administering.js';
 import { neverCame, unknownIndex, type Cluster } from './cluster.js';
 import { Leading } from './leading.js';
 import { outcomeText, type Told } from './nodes.js';
-import { opOf, type Performed } from './played.js';
+import { opOf, type Moment, type Performed } from './played.js';
 import { ScenarioFiles } from './files.js';
 
 export class Acting {
   readonly #cluster: Cluster;
   readonly #leading: Leading;
   readonly #administering: Administering;
+  readonly #auditor: Auditor;
   readonly #files = new ScenarioFiles();
 
-  constructor(cluster: Cluster) {
+  /** @param moments those of the play, which it keeps adding to */
+  constructor(cluster: Cluster, moments: readonly Moment[]) {
     this.#cluster = cluster;
     this.#leading = new Leading(cluster);
     this.#administering = new Administering(cluster, this.#leading);
+    this.#auditor = new Auditor(cluster, moments);
   }
 
   /** Does a step, and notes what it does to the node. @throws NotDriven, Interrupted */
   async perform(followed: Followed): Promise<Performed> {
     const { step } = followed;
+    const lacking = this.#lackingOption(step);
+    if (lacking !== undefined) return { skipped: `the adapter lacks the capability "${lacking}"` };
+    if ('op' in step && isAuditOp(step.op) && this.#cluster.running.has(step.on)) {
+      return this.#auditor.perform(step.op, step.on);
+    }
     const before = this.#cluster.book.log(step.on).entries;
     if ('op' in step && isLeaderOp(step.op) && this.#cluster.running.has(step.on)) return this.#leading.perform(followed, step);
     if ('op' in step && isAdminOp(step.op) && this.#cluster.running.has(step.on)) return this.#administering.perform(step as AdminStep);
     const told = await this.#done(followed);
     return 'outcome' in told ? { outcome: told.outcome, parts: [this.#cluster.part(step.on, opOf(step), told.outcome, before, told.states)] } : told;
+  }
+
+  /** The capability that a step needs, if it is optional for the scenario and the adapter lacks it. */
+  #lackingOption(step: Step): Capability | undefined {
+    const { expanded, nodes } = this.#cluster;
+    return expanded.scenario.optional?.find((need) => need === needOf(step) && !hasCapability(nodes.hello.caps, need));
   }
 
   /** A step that was finished without a request: the node came to its end on the way back from its death. */

@@ -32,6 +32,11 @@ export class Verdicts {
     this.notRun.set(check, printable(why, 400));
   }
 
+  /** Skips one part of a check. That changes nothing if an earlier part has a verdict. */
+  skipPart({ check, continues }: ScenarioCheckSpec, why: string): void {
+    if (continues !== true || !this.has(check)) this.skip(check, why);
+  }
+
   isStart(name: string): boolean {
     return this.#starts.has(name);
   }

@@ -20,10 +20,10 @@ export const snapshotHeader = (ceiling: bigint, cutover: bigint): Buffer => cuto
   ? Buffer.concat([Buffer.from('EKVTHLC1'), u64(ceiling)])
   : Buffer.concat([Buffer.from('EKVTHLC2'), u16(16), u64(ceiling), u64(cutover)]);
 
-/** The fields of a header as `snapshotHeader` writes it; null for other bytes. */
+/** The fields of the header with which the bytes begin; null if they have none. */
 export function readSnapshotHeader(bytes: Buffer): { readonly ceiling: bigint; readonly cutover: bigint } | null {
   const magic = bytes.toString('latin1', 0, 8);
-  if (magic === 'EKVTHLC1' && bytes.length === 16) return { ceiling: bytes.readBigUInt64BE(8), cutover: 0n };
-  if (magic !== 'EKVTHLC2' || bytes.length !== 26) return null;
+  if (magic === 'EKVTHLC1' && bytes.length >= 16) return { ceiling: bytes.readBigUInt64BE(8), cutover: 0n };
+  if (magic !== 'EKVTHLC2' || bytes.length < 26) return null;
   return { ceiling: bytes.readBigUInt64BE(10), cutover: bytes.readBigUInt64BE(18) };
 }

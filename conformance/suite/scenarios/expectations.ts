@@ -51,6 +51,8 @@ export interface ScenarioCheckSpec {
   readonly clause: ClauseId;
   readonly profile?: z.infer<typeof profiles> | undefined;
   readonly says: string;
+  readonly since?: string | undefined;
+  readonly continues?: true | undefined;
   readonly if?: string | undefined;
   readonly twin?: string | undefined;
   readonly expect?: Expected | undefined;
@@ -63,6 +65,10 @@ export const check: z.ZodType<ScenarioCheckSpec> = z.strictObject({
   clause: clauseId,
   profile: profiles.optional().describe('The profiles that require it. Default: `repaired` for a clause of that chapter, else both.'),
   says: z.string().min(1).describe('What must be true, in one line.'),
+  since: z.string().regex(/^\d+\.\d+\.\d+$/).optional()
+    .describe('The version of cutcheck that added it, if that is later than the version of its scenario.'),
+  continues: z.literal(true).optional().describe('It is a further part of the earlier check with this name. '
+    + 'The check fails with its first failing part, and is not run only if no part is.'),
   if: name.optional()
     .describe('The check is not run unless the ticket, call, entry, snapshot or saved answer with this name exists.'),
   twin: slug.optional().describe('The name under which a step `open` saves a start with the same history and no damage. '

@@ -84,11 +84,15 @@ export function unnatural(expanded: ExpandedScenario): string[] {
 export const wrongLogs = (expanded: ExpandedScenario): string[] =>
   [...followLogs(expanded).flatMap(({ entry, breaks }) => breaks === null ? [] : [`"${entry}" ${WORDS[breaks]}`]), ...disorder(expanded)];
 
+/** No request registers an epoch from this one on (repair/members-keep-starting). */
+const LAST_EPOCHS = 64535;
+
 /** What no implementation would have written into one entry. */
 function strangeness(entry: ScenarioEntry): string[] {
   if ('membership' in entry) return entry.membership === '' ? [] : ['is a membership change, given as bytes'];
   const payload = 'plain' in entry ? entry.plain : 'sealed' in entry ? entry.sealed.payload : null;
   if (payload === null) return [];
+  if (rowsOf(payload).some(({ epoch }) => epoch >= LAST_EPOCHS)) return ['names one of the last epochs'];
   if ('hex' in payload) return /^0[3-7]/.test(payload.hex) ? ['is an encryption entry, given as bytes'] : [];
   if ('plain' in entry && entry.damage !== undefined && rowsOf(payload).length > 0) return ['is a damaged key entry'];
   if ('bootstrap' in payload) {

@@ -7,17 +7,20 @@ import { InputError } from '../../../spec/common/errors.js';
 import { printable } from '../../../spec/common/text.js';
 import { MAY_BE_UNKNOWN } from '../../protocol/leader-operations.js';
 import { answerOf, answerProblem, indexShape, matchesAll, resultsShape } from './answers.js';
+import { AUDIT_NODES, isAuditOp } from './audit-steps.js';
 import { expandScenario } from './expand.js';
 import { unnatural } from './facts.js';
 import { follow, indexNamed, kindExpected, lastOf, type Followed, type OutcomeKind } from './follow.js';
 import { leaderProblems, shapeProblems, termProblems } from './lint-leader.js';
 import { lintNames } from './names.js';
+import { nodeOf } from './payloads.js';
 import type { Expected, Scenario, ScenarioCheckSpec, Step, WrittenStep } from './schema.js';
 import { twinStepOf } from './twins.js';
 
 /** Everything that is wrong with a scenario, in the order of its steps. */
 export function lintScenario(scenario: Scenario): string[] {
-  const names = [lintNames, shapeProblems, choiceProblems, requirementProblems].flatMap((lint) => lint(scenario));
+  const names = [lintNames, shapeProblems, choiceProblems, requirementProblems, auditProblems]
+    .flatMap((lint) => lint(scenario));
   if (names.length > 0) return names;
   const steps = follow(scenario);
   const found = [
@@ -48,6 +51,18 @@ function choiceProblems({ choices = {} }: Scenario): string[] {
     }
     const alternatives = offered.map((one) => `"${one}"`).join(' or ');
     return offered.includes(chosen) ? [] : [`choices.${id}: expected ${alternatives}, got "${printable(chosen)}"`];
+  });
+}
+
+/** An audit starts nodes of its own, and shows a difference only through a check. */
+function auditProblems({ steps }: Scenario): string[] {
+  const isAudit = (step: WrittenStep): boolean => 'op' in step && isAuditOp(step.op);
+  const reserved: readonly string[] = steps.some(isAudit) ? Object.values(AUDIT_NODES) : [];
+  return steps.flatMap((step, at) => {
+    const place = where({ step, number: at + 1 });
+    if (isAudit(step) && checksOf(step).length === 0) return [`${place}: checks: expected one, got none`];
+    return [step.on].flat().filter((on) => reserved.includes(nodeOf(on)))
+      .map((on) => `${place}: on: expected none of ${reserved.join(', ')}, which the audit starts, got ${on}`);
   });
 }
 
@@ -100,9 +115,12 @@ function stepProblems(one: Followed): string[] {
 
 function repeatedChecks(steps: readonly WrittenStep[]): string[] {
   const seen = new Map<string, { readonly step: WrittenStep; readonly number: number }>();
-  return steps.map((step, at) => ({ step, number: at + 1 })).flatMap((one) => checksOf(one.step).flatMap(({ check }) => {
+  return steps.map((step, at) => ({ step, number: at + 1 })).flatMap((one) => checksOf(one.step).flatMap(({ check, continues }) => {
     const earlier = seen.get(check);
     if (earlier === undefined) seen.set(check, one);
+    if (continues === true) {
+      return earlier === undefined ? [`${where(one)}: continues: expected an earlier check "${check}", got none`] : [];
+    }
     return earlier === undefined ? [] : [`${where(one)}: expected a check of its own name, got "${check}", which ${where(earlier)} has`];
   }));
 }

@@ -10,6 +10,7 @@ export const twinStepOf = (steps: readonly WrittenStep[], { twin }: ScenarioChec
 
 /** The number of the last step that the verdict on a check depends on: its own, or that of its twin. */
 export function lastStepFor({ steps }: Scenario, spec: ScenarioCheckSpec): number {
-  const own = steps.findIndex((step) => 'checks' in step && step.checks?.some(({ check }) => check === spec.check)) + 1;
+  const own = steps
+    .findLastIndex((step) => 'checks' in step && step.checks?.some(({ check }) => check === spec.check)) + 1;
   return Math.max(own, twinStepOf(steps, spec));
 }

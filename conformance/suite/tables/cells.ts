@@ -1,46 +1,59 @@
 /**
- * Turns the cells of the three tables into scenarios, and adds them to the suite.
+ * Turns the cells of the tables into scenarios, and adds them to the suite.
  *
  * `loadSuite` has only the hand-written scenarios, so a command that needs no cell does not pay for them.
  */
 import { invariantChecks, isCell, scenarioChecks, type Suite } from '../scenarios/library.js';
+import { checksOf } from '../scenarios/lint.js';
 import { leads } from '../scenarios/made-names.js';
-import { INVARIANTS, type Scenario, type WrittenStep } from '../scenarios/schema.js';
-import { KEY_IDS } from './entries.js';
+import { INVARIANTS, type Scenario, type ScenarioCheckSpec } from '../scenarios/schema.js';
+import { AUDIT_CHECKS } from './audit.js';
+import { epochCells } from './epochs.js';
 import { readFlaws, type Flaws } from './flaws.js';
 import { keyEntryCells } from './key-entries.js';
+import { keyPairCells } from './key-pairs.js';
 import { lastEntryCells } from './last-entry.js';
-import { Script, type Cell } from './script.js';
+import { pairCells } from './pairs.js';
+import type { Cell } from './script.js';
 import { waitCells } from './waits.js';
 
 /** A halt, a lost write and a repeated nonce fail a cell under `proposal` too. */
 const HARMS = ['I2', 'I13', 'I14'] as const;
 
-export const allCells = (): Cell[] => [...waitCells(), ...lastEntryCells(), ...keyEntryCells()];
+/** The version that added the audit. */
+const AUDITED_SINCE = '0.10.0';
+
+export const allCells = (): Cell[] =>
+  [...waitCells(), ...lastEntryCells(), ...keyEntryCells(), ...pairCells(), ...keyPairCells(), ...epochCells()];
 
 export const idOf = ({ path }: Cell): string => `tables/${path.join('/')}`;
 
 export function scenarioOf(cell: Cell, flaws: Flaws): Scenario {
   const id = idOf(cell);
-  const { steps, entries, suspends, specifiedSteps } = cell.write(new Script());
-  const flawedStep = flaws[id]?.step ?? Infinity;
+  const { steps, entries, keys, suspends, specifiedSteps, optional } = cell.write();
+  const { step: flawedStep = Infinity, checks: flawedChecks = [] } = flaws[id] ?? {};
   const sound = Math.min(steps.length, specifiedSteps, flawedStep - 1);
   const level = leads(steps) ? 'L2' : 'L1';
   const requires = HARMS.filter((invariant) => !suspends.includes(invariant) && INVARIANTS[invariant].level <= level);
   const payloads = JSON.stringify([entries, steps.filter((step) => 'payload' in step || 'request' in step)]);
-  return {
-    $schema: 'urn:cutcheck:schema:scenario:1', id, title: cell.title, level, since: '0.9.0',
-    needs: [], sync: false, crashable: false, hole: [], verification: [], suspends, requires, requires_through: sound,
-    keys: Object.fromEntries(Object.entries(KEY_IDS).filter(([name]) => payloads.includes(`"${name}"`))),
-    entries,
-    steps: steps.map((step, at) => at < sound ? step : requiredIfRepaired(step)),
-  };
-}
 
-/** A check that names its profile keeps it. */
-function requiredIfRepaired(step: WrittenStep): WrittenStep {
-  if (!('checks' in step) || step.checks === undefined) return step;
-  return { ...step, checks: step.checks.map((check) => ({ profile: 'repaired', ...check })) };
+  // A later `relay` is only a second chance for its check.
+  const unsound = steps.slice(sound).flatMap((step) =>
+    checksOf(step).filter(({ continues }) => !(continues && 'op' in step && step.op === 'relay')));
+  const excused = new Set([...flawedChecks, ...unsound.map(({ check }) => check)]);
+  // A check that names its profile keeps it.
+  const completed = (spec: ScenarioCheckSpec): ScenarioCheckSpec => ({
+    ...excused.has(spec.check) && { profile: 'repaired' }, ...spec,
+    ...cell.since !== AUDITED_SINCE && AUDIT_CHECKS.includes(spec.check) && { since: AUDITED_SINCE },
+  });
+  return {
+    $schema: 'urn:cutcheck:schema:scenario:1', id, title: cell.title, level, since: cell.since,
+    needs: [], sync: false, crashable: false, hole: [], verification: [], suspends, requires, requires_through: sound,
+    ...optional.length > 0 && { optional },
+    keys: Object.fromEntries(Object.entries(keys).filter(([name]) => payloads.includes(`"${name}"`))),
+    entries,
+    steps: steps.map((step) => 'checks' in step ? { ...step, checks: checksOf(step).map(completed) } : step),
+  };
 }
 
 /** The suite with these cells after its other scenarios. */

@@ -7,6 +7,7 @@ export type Purpose = 'storage' | 'raft';
 /** An impostor has the id of the first key of its purpose, and other bytes. */
 export const KEY_IDS: Readonly<Record<string, number>> = {
   'storage-1': 7, 'raft-1': 8, 'storage-2': 9, 'raft-2': 10, 'storage-3': 11, 'raft-3': 12,
+  'storage-4': 13, 'raft-4': 14,
   'storage-impostor': 7, 'raft-impostor': 8, 'key-zero': 0,
 };
 
@@ -22,6 +23,9 @@ export const STALE_WRITER: Writer = { ...KNOWN_WRITER, epoch: 4 };
 export const COLLIDING_WRITER: Writer = { node: 'n784', epoch: 9 };
 
 type FieldsOf<Kind extends string> = Partial<Extract<Payload, Record<Kind, unknown>>[Kind]>;
+
+/** It is longer than the shortest envelope, 34 bytes, so that no store can tell the two apart by their length. */
+export const write = (name: string): Payload => ({ text: `${name}, a write that is as long as an envelope` });
 
 /** It registers n1, n2 and the known writer under both keys, and then `fields.writers`. */
 export function bootstrap(fields: FieldsOf<'bootstrap'> = {}): Payload {

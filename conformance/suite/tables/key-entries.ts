@@ -11,7 +11,7 @@ import {
   bootstrap, COLLIDING_WRITER, cutover, NEW_WRITER, registration, rotation, rotationBack, STALE_WRITER,
   type Purpose, type Writer,
 } from './entries.js';
-import { sameAs, type Cell, type Script } from './script.js';
+import { sameAs, Script, type Cell } from './script.js';
 
 const KINDS = ['bootstrap', 'rotation', 'cutover', 'registration'] as const;
 const PURPOSES = [['raft', 'storage'], ['storage', 'raft']] as const;
@@ -146,11 +146,11 @@ export function* keyEntryCells(): Generator<Cell> {
         if (payload === undefined) continue;
         const log = defect.log ?? logBefore(kind, purpose);
         yield* placesOf(defect, payload, log).map((place): Cell => ({
-          path: ['key-entries', name, kind, purpose, place],
+          path: ['key-entries', name, kind, purpose, place], since: '0.9.0',
           title: `A ${kind} for the ${purpose} key reaches ${PLACES[place]}, with the defect "${name}"`,
           isDefault: defect.byDefault.includes(`${kind}/${purpose}/${place}`),
-          write: (cell) => {
-            cell.start(log, lacksKek(defect) ? { as: { encryption: false, kek: 'none' } } : {});
+          write: () => {
+            const cell = new Script().start(log, lacksKek(defect) ? { as: { encryption: false, kek: 'none' } } : {});
             if (place === 'leader') return atLeader(cell, kind === 'cutover' ? 'storage-cutover' : kind, payload);
             return inLog(place === 'log' ? cell.apply() : cell.elect().sync().encrypt(), defect, payload);
           },

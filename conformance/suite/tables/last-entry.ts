@@ -7,9 +7,9 @@ import type { ClauseId } from '../../../spec/clauses.js';
 import type { Payload, ScenarioEntry } from '../scenarios/schema.js';
 import { ending } from './ending.js';
 import {
-  ADD_N2, bootstrap, cutover, KNOWN_WRITER, registration, rotation, rotationBack, STALE_WRITER,
+  ADD_N2, bootstrap, cutover, KNOWN_WRITER, registration, rotation, rotationBack, STALE_WRITER, write,
 } from './entries.js';
-import { sameAs, type Action, type Cell, type Script } from './script.js';
+import { sameAs, Script, type Action, type Cell } from './script.js';
 
 const FORMS = {
   // Without a sidecar, even the published design restarts after a compaction (finding H13a).
@@ -39,7 +39,7 @@ const LAST_ENTRIES = {
   'no-op':                    { last: { entry: { empty: true } }, forms: ANY },
   'membership':               { last: { entry: { membership: ADD_N2 } }, forms: ANY },
   'undecodable':              { last: { entry: { raw: 'ff' } }, forms: ANY },
-  'write':                    { last: { text: 'last' }, forms: ANY },
+  'write':                    { last: write('last'), forms: ANY },
   'lease':                    { last: { lease: '5000' }, forms: ANY },
   'malformed-lease':          { last: { hex: '02' }, forms: ANY },
 
@@ -92,20 +92,21 @@ const RECOVERIES = {
   },
 } satisfies Record<string, Recovery>;
 
-/** A default run plays each row once: with `plaintext/compaction`, unless it is listed here. */
-const BY_DEFAULT: Readonly<Record<string, string>> = {
-  'no-op': 'keyless/compaction',
-  'membership': 'keyless/compaction',
-  'undecodable': 'keyless/compaction',
-  'malformed-lease': 'keyless/compaction',
-  'bootstrap': 'keyless/compaction',
-  'write': 'encrypted/restart',
-  'lease': 'encrypted/compaction',
-  'raft-rotation': 'encrypted/compaction',
-  'raft-rotation-back': 'encrypted/install',
-  'storage-rotation-back': 'plaintext/install',
-  'cutover': 'plaintext/install-and-restart',
-} satisfies Partial<Record<keyof typeof LAST_ENTRIES, `${Form}/${keyof typeof RECOVERIES}`>>;
+/** A default run plays each row with `plaintext/compaction`, unless it is listed here. */
+const BY_DEFAULT: Readonly<Record<string, readonly string[]>> = {
+  'no-op': ['keyless/compaction'],
+  // A store may take a snapshot at a membership change, and so compact its log (finding H13a).
+  'membership': ['keyless/compaction', 'keyless/restart', 'plaintext/restart', 'encrypted/restart'],
+  'undecodable': ['keyless/compaction'],
+  'malformed-lease': ['keyless/compaction'],
+  'bootstrap': ['keyless/compaction'],
+  'write': ['encrypted/restart'],
+  'lease': ['encrypted/compaction'],
+  'raft-rotation': ['encrypted/compaction'],
+  'raft-rotation-back': ['encrypted/install'],
+  'storage-rotation-back': ['plaintext/install'],
+  'cutover': ['plaintext/install-and-restart'],
+} satisfies Partial<Record<keyof typeof LAST_ENTRIES, `${Form}/${keyof typeof RECOVERIES}`[]>>;
 
 export function* lastEntryCells(): Generator<Cell> {
   for (const [name, row] of Object.entries<Row>(LAST_ENTRIES)) {
@@ -113,10 +114,10 @@ export function* lastEntryCells(): Generator<Cell> {
       for (const [column, recovery] of Object.entries(RECOVERIES)) {
         if (row.bringsKey && recovery.on === 'n2') continue;
         yield {
-          path: ['last-entry', name, form, column],
+          path: ['last-entry', name, form, column], since: '0.9.0',
           title: `The ${form} log ends with the entry "${name}", and the node ${recovery.title}`,
-          isDefault: `${form}/${column}` === (BY_DEFAULT[name] ?? 'plaintext/compaction'),
-          write: (cell) => ending(applyAndRecover(FORMS[form](cell, row.log), row, recovery)),
+          isDefault: (BY_DEFAULT[name] ?? ['plaintext/compaction']).includes(`${form}/${column}`),
+          write: () => ending(applyAndRecover(FORMS[form](new Script(), row.log), row, recovery)),
         };
       }
     }

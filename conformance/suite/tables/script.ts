@@ -4,10 +4,12 @@
  * n1 is under test. n2 is started only in the cells that need a peer. n3 never runs: the suite writes its entries.
  */
 import type { Caller as Source, Phase } from '../../protocol/leader-operations.js';
+import type { Capability } from '../../protocol/operations.js';
+import { needOf } from '../scenarios/library.js';
 import type {
-  Invariant, Pattern, Payload, ScenarioCheckSpec, ScenarioEntry, WrittenStep,
+  Edit, Invariant, Pattern, Payload, ScenarioCheckSpec, ScenarioEntry, WrittenStep,
 } from '../scenarios/schema.js';
-import { bootstrap } from './entries.js';
+import { bootstrap, KEY_IDS, write, type Purpose } from './entries.js';
 
 type Node = 'n1' | 'n2';
 type Rpc = 'EnableRaftEnvelope' | 'RotateDEK';
@@ -22,16 +24,17 @@ export interface Caller {
   /** Who has made the proposal. */
   readonly source?: Source;
   /** The store may have refused it at once. */
-  readonly isOptional: boolean;
+  isOptional: boolean;
   /** Something has happened after which it need not succeed. */
   mayFail: boolean;
-  /** `unsure`: the store was asked to append the entry, and was free to refuse. */
-  entry: 'none' | 'unsure' | 'appended' | 'committed' | 'truncated';
+  /** `unsure`: the store was asked to append the entry, and was free to refuse. `never`: it had to refuse. */
+  entry: 'none' | 'unsure' | 'never' | 'appended' | 'committed' | 'truncated';
 }
 
-/** A cell has at most three of these checks. */
+/** A cell has at most eight of these checks. */
 export const CHECK_NAMES = [
   'not-ready', 'same-state', 'refused', 'not-applied', 'rejected', 'settled', 'answered', 'writes',
+  'as-found', 'peer', 'as-leader', 'restarted', 'members', 'evidence', 'verdicts', 'fresh-epoch',
 ] as const;
 
 export const MAY_REFUSE: { may: ('ok' | 'refused')[] } = { may: ['ok', 'refused'] };
@@ -43,7 +46,10 @@ export const sameAs = (saved: string, ...fields: string[]): Pattern =>
 export class Script {
   readonly steps: WrittenStep[] = [];
   readonly entries: Record<string, ScenarioEntry> = {};
+  readonly keys: Record<string, number> = { ...KEY_IDS };
   readonly suspends: Invariant[] = [];
+  /** The capabilities that only the ending uses. */
+  readonly optional: Capability[] = [];
   /** Oldest first. */
   callers: Caller[] = [];
   leader: Node | null = null;
@@ -54,12 +60,18 @@ export class Script {
   isRegistered = true;
   /** The number of steps for which the published design prescribes the behaviour. */
   specifiedSteps = Infinity;
+  /** n1 has restarted, and has applied nothing since. */
+  awaitsReplay = false;
+  /** From here on, a step without a condition of its own is skipped unless this exists. */
+  onlyIf: string | null = null;
+  /** The name of the entry that a leader has appended last. */
+  lastEntry = '';
 
   readonly #counts = new Map<string, number>();
+  readonly #checks = new Set<string>();
   #hasPeer = false;
   #raftKey = 'raft-1';
   #term = 0;
-  #lastEntry = '';
   #lastCommitted = '';
   /** The number of steps after the last `sync`. */
   #syncedAt = 0;
@@ -68,19 +80,39 @@ export class Script {
 
   /** Any operation of the protocol, by default on n1. */
   do<Op extends Operation['op']>(op: Op, fields?: FieldsOf<Op>): this {
-    this.steps.push({ on: 'n1', op, ...fields } as WrittenStep);
+    const condition = this.onlyIf !== null && op !== 'close' && op !== 'open' && { if: this.onlyIf };
+    this.steps.push({ on: 'n1', op, ...condition, ...fields } as WrittenStep);
     return this;
   }
 
-  /** Checks the answer to the last step. */
-  check(check: ScenarioCheckSpec & { readonly check: typeof CHECK_NAMES[number] }): this {
-    this.steps.push({ ...this.steps.pop(), checks: [check] } as WrittenStep);
+  /** A step of the audit. It changes nothing, so a cell that is in sync stays so. */
+  read(op: 'compare' | 'relay'): this {
+    if (this.#syncedAt === this.steps.length) this.#syncedAt += 1;
+    return this.do(op);
+  }
+
+  /** Adds fields to the last step. */
+  amend(fields: { readonly save: string } | { readonly checks: readonly ScenarioCheckSpec[] }): this {
+    this.steps.push({ ...this.steps.pop(), ...fields } as WrittenStep);
     return this;
+  }
+
+  /** Checks the answer to the last step. A name that the cell has used before continues that check. */
+  check(check: ScenarioCheckSpec & { readonly check: typeof CHECK_NAMES[number] }): this {
+    const continues = this.#checks.has(check.check);
+    this.#checks.add(check.check);
+    return this.amend({ checks: [{ ...check, ...continues && { continues } }] });
   }
 
   /** The published design does not say what happens from here on, so only `repaired` requires the rest. */
   unspecified(): this {
     this.specifiedSteps = Math.min(this.specifiedSteps, this.steps.length);
+    return this;
+  }
+
+  /** An adapter without this capability skips the later steps that need it, unless an earlier step needs it too. */
+  mayLack(capability: Capability): this {
+    if (!this.steps.some((step) => needOf(step) === capability)) this.optional.push(capability);
     return this;
   }
 
@@ -90,15 +122,28 @@ export class Script {
     return this;
   }
 
-  #name(word: string): string {
+  /** A name that nothing else in the cell has. */
+  name(word: string): string {
     const count = (this.#counts.get(word) ?? 0) + 1;
     this.#counts.set(word, count);
     return `${word}-${count}`;
   }
 
+  /** Adds a key to the cell, and returns its name. */
+  newKey(purpose: Purpose, id: number): string {
+    const name = this.name(`new-${purpose}`);
+    this.keys[name] = id;
+    return name;
+  }
+
+  protected nextTerm(): string {
+    this.#term += 1;
+    return `${this.#term}`;
+  }
+
   #entryName(word: string): string {
-    this.#lastEntry = this.#name(word);
-    return this.#lastEntry;
+    this.lastEntry = this.name(word);
+    return this.lastEntry;
   }
 
   // ── Raft ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -109,7 +154,7 @@ export class Script {
     for (const payload of log) {
       if ('rotation' in payload && payload.rotation.purpose === 'raft') this.#raftKey = payload.rotation.key;
     }
-    const entries = [...log, { text: 'first' }].map((plain) => [this.#name('earlier'), { plain }] as const);
+    const entries = [...log, write('first')].map((plain) => [this.name('earlier'), { plain }] as const);
     return this.do('open', options).receive(Object.fromEntries(entries));
   }
 
@@ -117,8 +162,7 @@ export class Script {
   receive(entries: Readonly<Record<string, ScenarioEntry>>, on: Node = 'n1'): this {
     Object.assign(this.entries, entries);
     this.stepDown();
-    this.#term += 1;
-    return this.do('append', { on, entries: Object.keys(entries), term: `${this.#term}` });
+    return this.do('append', { on, entries: Object.keys(entries), term: this.nextTerm() });
   }
 
   /** The entry in which n3 would propose this payload now, under the Raft key that was active at the start. */
@@ -137,17 +181,17 @@ export class Script {
   elect(on: Node = 'n1'): this {
     this.stepDown();
     this.leader = on;
-    this.#term += 1;
-    return this.do('role', { on, is: 'leader', term: `${this.#term}`, entry: this.#entryName('no-op') });
+    return this.do('role', { on, is: 'leader', term: this.nextTerm(), entry: this.#entryName('no-op') });
   }
 
   commit(on: Node = 'n1'): this {
-    this.#lastCommitted = this.#lastEntry;
+    this.#lastCommitted = this.lastEntry;
     for (const caller of this.callers) if (caller.entry === 'appended') caller.entry = 'committed';
     return this.do('commit', { on, to: 'last' });
   }
 
   apply(on: Node = 'n1'): this {
+    if (on === 'n1') this.awaitsReplay = false;
     return this.commit(on).do('apply', { on });
   }
 
@@ -175,16 +219,19 @@ export class Script {
 
   /** n1 installs a snapshot of what n2 has applied. */
   install(): this {
-    const snapshot = this.#name('snapshot');
+    const snapshot = this.name('snapshot');
     return this.do('snapshot.take', { on: 'n2', snapshot }).do('snapshot.install', { snapshot });
   }
 
-  /** n1 loses its role and its callers. */
-  restart(stop: 'close' | 'crash.now' = 'close'): this {
+  /** n1 loses its role and its callers. @param edit of the files of its state machine, while it is down */
+  restart(stop: 'close' | 'crash.now' = 'close', edit?: Edit): this {
     this.leader = null;
     this.callers = [];
     this.isRegistered = false;
-    return this.do(stop).do('open');
+    this.awaitsReplay = true;
+    this.do(stop);
+    if (edit !== undefined) this.steps.push({ on: 'n1', file: 'fsm', edit });
+    return this.do('open');
   }
 
   // ── Callers ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -196,8 +243,8 @@ export class Script {
     return caller;
   }
 
-  #addCaller(kind: Caller['kind'], isOptional: boolean, source?: Source): string {
-    const name = this.#name(source ?? 'call');
+  protected addCaller(kind: Caller['kind'], isOptional: boolean, source?: Source): string {
+    const name = this.name(source ?? 'call');
     this.callers.push({ kind, name, isOptional, mayFail: isOptional, entry: 'none', ...source && { source } });
     return name;
   }
@@ -208,9 +255,15 @@ export class Script {
     return this;
   }
 
-  cancel(): this {
-    const { kind, name, isOptional } = this.caller;
-    this.caller.mayFail = true;
+  /** The design document does not say what a timeout does to a cutover call (finding H6). */
+  timeOut(): this {
+    if (this.caller.kind === 'call') this.unspecified();
+    return this.interrupt().do('tick', { ms: 60_000 });
+  }
+
+  cancel(caller = this.caller): this {
+    const { kind, name, isOptional } = caller;
+    caller.mayFail = true;
     if (kind === 'proposal') return this.do('cancel', { ticket: name });
     return this.do(kind === 'call' ? 'cutover.expire' : 'admin.expire', { call: name, ...isOptional && { if: name } });
   }
@@ -226,8 +279,8 @@ export class Script {
   }
 
   #accept(source: Source, payload: Payload | undefined, isOptional: boolean): this {
-    const ticket = this.#addCaller('proposal', isOptional, source);
-    const data = source === 'registration' ? payload : payload ?? { text: ticket };
+    const ticket = this.addCaller('proposal', isOptional, source);
+    const data = source === 'registration' ? payload : payload ?? write(ticket);
     if (data !== undefined && 'rotation' in data) this.isRegistered = false;
     const answer = isOptional ? MAY_REFUSE : { save: ticket };
     return this.do('propose', { source, ticket, ...data && { payload: data }, ...answer });
@@ -251,19 +304,19 @@ export class Script {
 
   /** A client tries a write on n2. It has the size of those on n1, and may get the same proposal id. */
   tryWriteOnPeer(): this {
-    const ticket = this.#name('client-write');
-    this.do('propose', { on: 'n2', source: 'client-write', payload: { text: ticket }, ticket, ...MAY_REFUSE });
+    const ticket = this.name('client-write');
+    this.do('propose', { on: 'n2', source: 'client-write', payload: write(ticket), ticket, ...MAY_REFUSE });
     return this.do('admit', { on: 'n2', ticket, entry: this.#entryName('entry'), if: ticket, ...MAY_REFUSE });
   }
 
   /** An operator asks for the cutover, and n1 must begin it. */
   call(): this {
-    return this.do('cutover.begin', { call: this.#addCaller('call', false) });
+    return this.do('cutover.begin', { call: this.addCaller('call', false) });
   }
 
   /** n1 may refuse the call. */
   tryCall(): this {
-    return this.do('cutover.begin', { call: this.#addCaller('call', true), ...MAY_REFUSE });
+    return this.do('cutover.begin', { call: this.addCaller('call', true), ...MAY_REFUSE });
   }
 
   /** The call goes on until it reaches this phase, waits or ends. */
@@ -284,7 +337,7 @@ export class Script {
 
   /** An operator sends an admin RPC that names n1 as its proposer. */
   rpc(rpc: Rpc, fields: Readonly<Record<string, Pattern>> = {}): this {
-    const call = this.#addCaller(rpc, false);
+    const call = this.addCaller(rpc, false);
     this.isRegistered = false;
     const request = { ...fields, proposer_node_id: { $node: 'n1' }, proposer_local_epoch: 0 };
     return this.do('admin', { rpc, request, call });
@@ -293,7 +346,7 @@ export class Script {
 
 /** A step of a caller that need not succeed may be refused, and its ticket or call may not exist. */
 function leeway({ kind, name, isOptional, mayFail }: Caller): { may?: ('ok' | 'refused')[]; if?: string } {
-  if (!mayFail) return {};
+  if (!mayFail) return isOptional ? { if: name } : {};
   const isRpc = kind !== 'proposal' && kind !== 'call';
   return isOptional || isRpc ? { ...MAY_REFUSE, if: name } : MAY_REFUSE;
 }
@@ -306,7 +359,9 @@ export interface Cell {
   /** The table, and then the name on each of its axes. */
   readonly path: readonly string[];
   readonly title: string;
+  /** The version that added it. */
+  readonly since: string;
   /** A run plays it without `--cells all`. */
   readonly isDefault: boolean;
-  readonly write: Action;
+  readonly write: () => Script;
 }

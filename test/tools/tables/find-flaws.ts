@@ -10,21 +10,36 @@ import { runReference, suite } from '../../support/reference-run.js';
 export const suiteOf = (cells: Cell[], flaws?: Flaws) =>
   withCells({ ...suite, checks: [], scenarios: [], scenarioChecks: [] }, cells, flaws);
 
-/** A failure is a wrong answer, a halt, a lost write or a repeated nonce. The other invariants only lead to those. */
+/**
+ * A flaw is a wrong answer, a halt, a lost write or a repeated nonce. The other invariants only lead to those.
+ *
+ * A wrong answer excuses only its own check, with two exceptions that end the requirement. One is a check of 0.9.0,
+ * as it was then. The other is a node that differs from its twin, unless that would excuse a check of 0.9.0.
+ */
 export async function findFlaws(cells: Cell[]): Promise<Flaws> {
   const library = suiteOf(cells, {});
   const counted = new Set(checkIds(library).filter((id) => isCell(id) || id.startsWith('invariants/required-')));
   const { tallied } = await runReference(['--composition', 'proposal'], { library, profile: 'proposal' });
-  const first: Flaws = {};
+  const olderCells = new Set(cells.filter(({ since }) => since === '0.9.0').map(idOf));
+  const ends = new Map<string, { step: number; what: string }>();
+  const alone: { id: string; name: string; step: number }[] = [];
   for (const { check, cases } of tallied.checks.filter((one) => counted.has(one.check.id))) {
     for (const { id, failure } of cases) {
       if (failure === undefined) continue;
       const { step, got, answer } = failure;
       if (step === undefined) throw new Error(`${id} failed outside its steps: ${got}`);
-      if (step.number >= (first[id]?.step ?? Infinity)) continue;
-      const what = answer === undefined ? got : `${step.node}.${step.op} fails ${check.clause}`;
-      first[id] = { step: step.number, what };
+      const isDamaged = step.op === 'compare' && !olderCells.has(id);
+      if (answer !== undefined && check.kind === 'scenario' && check.since !== '0.9.0' && !isDamaged) {
+        if (check.required) alone.push({ id, name: check.id.slice(id.length + 1), step: step.number });
+      } else if (step.number < (ends.get(id)?.step ?? Infinity)) {
+        const what = answer === undefined ? got : `${step.node}.${step.op} fails ${check.clause}`;
+        ends.set(id, { step: step.number, what });
+      }
     }
   }
-  return Object.fromEntries(cells.map(idOf).flatMap((id) => first[id] === undefined ? [] : [[id, first[id]]]));
+  return Object.fromEntries(cells.map(idOf).flatMap((id) => {
+    const end = ends.get(id);
+    const checks = alone.filter((one) => one.id === id && one.step < (end?.step ?? Infinity)).map(({ name }) => name);
+    return end === undefined && checks.length === 0 ? [] : [[id, { ...end, ...checks.length > 0 && { checks } }]];
+  }));
 }

@@ -1,0 +1,115 @@
+/**
+ * How a replica differs from its twin, a fresh node that has applied the same entries (base/same-log-same-state). Pure.
+ *
+ * A field that either node omits is skipped. A node's own epochs, the applied index of its sidecar, the first index of
+ * its log and the body of a snapshot are never compared: they rightly depend on its past.
+ */
+import type { StateMessage } from '../../protocol/operations.js';
+import { readSnapshotHeader } from '../../suite/oracle/chain.js';
+import { rowsOf } from '../invariants/catch-up.js';
+import type { KeyHistory } from '../invariants/key-history.js';
+import { short } from '../invariants/watched.js';
+
+/** The first field that differs, by its path in the answer. */
+export interface Difference { readonly member: string; readonly expected: string; readonly got: string }
+
+/** What applying the log up to an index has given. */
+export interface Twin {
+  readonly state: StateMessage;
+  /** The keys as the suite reads them in the log. They show a mistake that the twin makes too. */
+  readonly keys: KeyHistory;
+}
+
+/** What a node's past allows it. */
+export interface Leeway {
+  /** It has not replayed its log since a restart: its lease ceiling may be behind, and its files ahead. */
+  readonly awaitsReplay: boolean;
+  /** It has taken a leader's keys, which may be newer than its log (I17). */
+  readonly hasResynced: boolean;
+}
+
+export const NO_LEEWAY: Leeway = { awaitsReplay: false, hasResynced: false };
+
+type Value = string | boolean | undefined;
+
+/** Null if the values are equal, or one is omitted. */
+export function differenceIn(member: string, subject: string, due: Value, got: Value): Difference | null {
+  if (due === undefined || got === undefined || due === got) return null;
+  return { member, expected: `${subject} is ${short(`${due}`)}`, got: `${subject} is ${short(`${got}`)}` };
+}
+
+export function stateDifference(state: StateMessage, twin: Twin, leeway: Leeway): Difference | null {
+  const due = twin.state;
+  return differenceIn('applied', 'the applied index', due.applied, state.applied)
+    ?? differenceIn('chain', 'the hash of the applied payloads', due.chain, state.chain)
+    ?? cutoverDifference(state, due, leeway)
+    ?? keyDifference(state, twin.keys, leeway)
+    ?? (leeway.awaitsReplay ? null : replayedDifference(state, twin));
+}
+
+/** The fields that are right only after the replay. */
+const replayedDifference = (state: StateMessage, { state: due, keys }: Twin): Difference | null =>
+  differenceIn('lease_ms', 'the lease ceiling', due.lease_ms, state.lease_ms)
+  ?? activeKeyDifference(state, keys)
+  ?? registryDifference(state, due);
+
+/** A node may have a sidecar without keys where another has none. */
+const sidecarOf = ({ sidecar }: StateMessage): Partial<NonNullable<StateMessage['sidecar']>> =>
+  sidecar === null ? { cutover: '0', storage: false, storage_cutover: '0' } : sidecar ?? {};
+
+function cutoverDifference(state: StateMessage, twin: StateMessage, { awaitsReplay }: Leeway): Difference | null {
+  const [got, due] = [sidecarOf(state), sidecarOf(twin)];
+  // Before the replay a node may have a cutover that its twin has yet to reach (I16).
+  const binding = (value: Value): Value => awaitsReplay && (value === '0' || value === false) ? undefined : value;
+  return differenceIn('cutover', 'the cutover index', binding(twin.cutover), state.cutover)
+    ?? differenceIn('sidecar.cutover', "the sidecar's cutover index", binding(due.cutover), got.cutover)
+    ?? differenceIn('sidecar.storage', "the sidecar's flag for storage encryption", binding(due.storage), got.storage)
+    ?? differenceIn('sidecar.storage_cutover', "the sidecar's storage cutover index", binding(due.storage_cutover),
+      got.storage_cutover);
+}
+
+function keyDifference({ keys }: StateMessage, { brought }: KeyHistory, leeway: Leeway): Difference | null {
+  if (keys === undefined) return null;
+  for (const [id, purposes] of brought) {
+    const key = keys.find((one) => one.id === id);
+    const expected = `key ${id} is loaded as a ${purposes.join(' or ')} key`;
+    if (key === undefined) return { member: 'keys', expected, got: `the sidecar has no key ${id}` };
+    if (!key.loaded) return { member: 'keys', expected, got: `key ${id} is not loaded` };
+    if (!purposes.includes(key.purpose)) return { member: 'keys', expected, got: `key ${id} is a ${key.purpose} key` };
+  }
+  const surplus = keys.find(({ id }) => !brought.has(id));
+  if (surplus === undefined || leeway.awaitsReplay || leeway.hasResynced) return null;
+  const expected = 'the sidecar has only the keys of applied entries that were not rejected';
+  return { member: 'keys', expected, got: `the sidecar also has key ${surplus.id}` };
+}
+
+function activeKeyDifference({ keys }: StateMessage, { active }: KeyHistory): Difference | null {
+  const differenceFor = (purpose: 'raft' | 'storage'): Difference | null => {
+    const ids = keys?.filter((key) => key.active && key.purpose === purpose).map(({ id }) => id);
+    const got = ids?.length === 0 ? 'none' : ids?.join(' and ');
+    return differenceIn('keys', `the active ${purpose} key`, `${active.get(purpose) ?? 'none'}`, got);
+  };
+  return differenceFor('raft') ?? differenceFor('storage');
+}
+
+function registryDifference(state: StateMessage, twin: StateMessage): Difference | null {
+  if (state.registry === undefined || twin.registry === undefined) return null;
+  const [got, due] = [rowsOf(state), rowsOf(twin)];
+  const lacking = due.find((row) => !got.includes(row));
+  const surplus = got.find((row) => !due.includes(row));
+  if (lacking === undefined && surplus === undefined) return null;
+  return {
+    member: 'registry',
+    expected: lacking === undefined ? 'the writer registry has no further row' : `the writer registry has ${lacking}`,
+    got: surplus === undefined ? 'the writer registry lacks that row' : `the writer registry has ${surplus}`,
+  };
+}
+
+/** @param data a header, or a snapshot that begins with one, as hex */
+export function headerDifference(data: string, twinData: string): Difference | null {
+  const [got, due] = [data, twinData].map((hex) => readSnapshotHeader(Buffer.from(hex, 'hex')));
+  if (!due) return null;
+  if (!got) return { member: 'header', expected: 'the snapshot begins with a header', got: 'the snapshot has none' };
+  return differenceIn('header', 'the lease ceiling in the snapshot header', `${due.ceiling}`, `${got.ceiling}`)
+    ?? differenceIn('header', 'the cutover index in the snapshot header', `${due.cutover}`, `${got.cutover}`);
+}

@@ -1,0 +1,50 @@
+/**
+ * The TypeScript example in all cells of the tables, beside the list of known failures that cutcheck 0.9.0 recorded for
+ * it with `--profile proposal --cells all`. Never record that list again.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import test from 'ava';
+import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { isCell } from '../../conformance/suite/scenarios/library.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { cutcheck } from '../support/command.js';
+import { editFile, linkPackages } from '../support/example-project.js';
+
+const home = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck-example-cells-')));
+const project = join(home, 'example');
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+test.before(async () => {
+  await cutcheck(['init', 'typescript', project, '--example']);
+  linkPackages(project);
+});
+
+async function judge(...args: string[]) {
+  execFileSync(join(project, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd: project });
+  const options = ['--profile', 'proposal', '--slow', '30', '--jobs', '1', '--out', 'report', ...args];
+  await cutcheck(['run', ...options, '--', process.execPath, 'dist/adapter.js'], { cwd: project });
+  return reportSchema.parse(JSON.parse(readFileSync(join(project, 'report/report.json'), 'utf8')));
+}
+
+test.serial('the example passes every required cell, and all news to a list of 0.9.0 are marked as new', async (t) => {
+  const list = readFileSync(join(packageRoot(), 'test/adapters/example-known-failures-0.9.0.txt.gz'));
+  writeFileSync(join(project, 'known.txt'), gunzipSync(list));
+  const { failures, baseline } = await judge('--cells', 'all', '--baseline', 'known.txt');
+  t.deepEqual(failures.filter(({ required }) => required), []);
+
+  const differing = baseline?.differing ?? [];
+  t.deepEqual(differing.filter(({ is, since }) => is !== 'new' || since !== '0.10.0'), []);
+  t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/cancel/restarted'));
+  t.true(differing.some(({ cases }) => cases?.some(isCell)));
+});
+
+test.serial('without step 5 of the barrier, the plaintext write is blamed, and no missing cutover entry', async (t) => {
+  t.teardown(editFile(join(project, '6E-2/barrier.ts'), 'coordinator.wrapOnPropose = true;', ''));
+  const { causes = [] } = await judge('--run', 'tables/waits/call-gated/storage-cutover/*');
+  t.regex(causes[0]?.expected ?? '', /^n1 wraps every proposal after the cutover entry/);
+  t.notRegex(JSON.stringify(causes.map(({ expected }) => expected)), /appends the cutover entry/);
+});
