@@ -128,7 +128,7 @@ export function register(program: Command): void {
     .option('--milestone <name>', 'run what a store must pass once it has shipped 6E-1, 6E-2 or 6E-3, '
       + 'including the earlier milestones', milestoneOf)
     .addOption(new Option('--cells <which>', 'the cells of the scenario tables to play; '
-      + 'default: a fixed subset with every row and column').choices(CELL_CHOICES))
+      + 'default: a fixed subset').choices(CELL_CHOICES))
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log and its sidecar before it answers (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)

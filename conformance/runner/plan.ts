@@ -170,6 +170,9 @@ export function planFor(
   const lacking = (scenario: string): string[] => [...lackingOf.get(scenario) ?? []].sort();
   // What a log of another layout cannot have.
   const leftOut = new Set(hello.wire === 'own' ? scenarioChecks.filter(({ spec, scenario }) => comparesWrapped(spec) && lacking(scenario).length === 0) : []);
+  // What a check needs although the rest of its scenario is played without it.
+  const lackingAlone = ({ alsoNeeds = [] }: ScenarioCheck): string[] =>
+    alsoNeeds.filter((need) => !hasCapability(hello.caps, need));
   const missed = [...leftOut].filter(({ id, profile: of }) => selected.has(id) && demanded(of)).map(({ id }) => id);
 
   const staged = new Map(scenarios.map(({ scenario }) => [scenario.id, { scenario, ...stagesOf(scenario, profile) }]));
@@ -177,19 +180,23 @@ export function planFor(
     const { scenario, checks: stages } = staged.get(check.scenario) ?? {};
     const undeclared = check.needs.filter((need) => !hasCapability(hello.caps, need));
     const missing = [...lacking(check.scenario), ...leftOut.has(check) ? [SUITE_LAYOUT] : []];
+    if (missing.length === 0) missing.push(...lackingAlone(check));
     return {
       id: check.id, clause: check.clause, kind: 'scenario', scenario: check.scenario, cases: 1,
       required: missing.length === 0 && demanded(check.profile), run: run(check.id, missing.length === 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stages?.get(check.spec.check) ?? stageOfClause(check.clause), undeclared),
       ...(isKitCheck(hello.kit, check.spec, scenario?.steps[check.step - 1], scenario?.steps) && { kit: true }),
-      ...(scenario !== undefined && hasRace(scenario) && { race: true }), since: scenario?.since,
+      ...(scenario !== undefined && hasRace(scenario) && { race: true }), since: check.spec.since ?? scenario?.since,
       ...(check.profile === 'proposal' && { proposal_only: true }),
     };
   });
-  const cannot = (check: InvariantCheck): string[] => [...lacks(hello, check.level, []), ...check.crashes ? unableToCrash(hello) : []];
+  const cannot = (check: InvariantCheck): string[] => check.crashes
+    ? [...lacks(hello, check.level, []), ...unableToCrash(hello)]
+    : lacks(hello, check.level, check.needs);
   const watched = new Map(invariantChecks.map((check) => [check, cannot(check).length > 0 ? [] : check.scenarios.filter((id) => lackingOf.has(id) && lacking(id).length === 0)]));
   const selectedIn = (scenario: string): ScenarioCheck[] =>
-    (checked.get(scenario) ?? []).filter((check) => selected.has(check.id) && !leftOut.has(check));
+    (checked.get(scenario) ?? []).filter((check) => selected.has(check.id) && !leftOut.has(check))
+      .filter((check) => lackingAlone(check).length === 0);
   const forInvariants = new Set([...watched].flatMap(([{ id }, where]) => selected.has(id) ? where : []));
   const isPlayed = (id: string): boolean =>
     forInvariants.has(id) || (checked.has(id) ? selectedIn(id).length > 0 : selected.has(wholeScenario(id)));
@@ -202,6 +209,7 @@ export function planFor(
       id: check.id, clause: check.clause, kind: 'invariant', cases: where.length,
       required: where.length > 0 && demanded(check.profile), run: run(check.id, where.length > 0), ...(missing.length > 0 && { lacks: missing }),
       ...rowOf(check.profile, stageOfClause(check.clause)), ...(isKitClause(hello.kit, check.clause) && { kit: true }),
+      ...(check.since !== undefined && { since: check.since }),
       ...(implied.has(check.id) && cases > 0 && { run: 'sent', implied: true, cases }),
     };
   });

@@ -12,10 +12,12 @@ import type { Invariant } from '../../suite/scenarios/schema.js';
 import { CatchUpWatch } from './catch-up.js';
 import { Chains } from './chain.js';
 import { effectiveLogOf } from './effective-log.js';
+import { hiddenHalt } from './hidden-halt.js';
 import { LeaderWatch } from './leader.js';
 import { LogWatch } from './log.js';
 import { ReplicaWatch } from './replica.js';
 import { ResultWatch } from './results.js';
+import { SnapshotPointWatch } from './snapshot-point.js';
 import type { Moment, Played } from '../scenarios/played.js';
 import { resultsOf, type Found, type Watched, type Watcher } from './watched.js';
 import type { Broken } from './violation.js';
@@ -25,6 +27,8 @@ export type BrokenInvariants = ReadonlyMap<Invariant, Broken>;
 /** The first break of each invariant. An invariant that the scenario suspends is watched too: who reads this decides. */
 export function brokenInvariants(followed: readonly Followed[], { moments, before = 0n, searched }: Played): BrokenInvariants {
   const broken = new Map<Invariant, Broken>();
+  /** They count only if nothing else breaks the invariant, so that they change no failure of an earlier version. */
+  const hidden: (readonly [Invariant, Broken])[] = [];
   const nodes = new Map<string, Watched>();
   /** Of each Raft group by itself. */
   const groups = new Map<string, readonly Watcher[]>();
@@ -42,6 +46,11 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     const found: Found = (invariant, expected, got, about) => {
       if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got, ...about && { about } });
     };
+    const violation = moment.violation ?? hiddenHalt(moment, watched, followed);
+    if (violation !== null) {
+      const { invariant, ...words } = violation;
+      hidden.push([invariant, { step: moment.step, node, op, ...words, since: '0.10.0' }]);
+    }
     // What may lie behind the recorded cutover again: a file that was put back, or taken away.
     if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) {
       Object.assign(watched, { cutover: 0n, edited: true });
@@ -58,7 +67,8 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     }
     if (op === 'snapshot.install' && 'ok' in moment.outcome) Object.assign(watched, { installed: installedIndex(moment), restored: null });
     const watchers = groups.get(groupOf(node))
-      ?? [new ReplicaWatch(), new ResultWatch(chains), new LogWatch(), new LeaderWatch(), new CatchUpWatch(chains)];
+      ?? [new ReplicaWatch(), new ResultWatch(chains), new LogWatch(), new LeaderWatch(), new CatchUpWatch(chains),
+        new SnapshotPointWatch()];
     groups.set(groupOf(node), watchers);
     const effective = effectiveLog(node, moment.log);
     for (const watcher of watchers) watcher.see({ moment, step, effective, watched, found });
@@ -68,6 +78,7 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
       if (BigInt(state.applied) > watched.applied) watched.applied = BigInt(state.applied);
     }
   }
+  for (const [invariant, where] of hidden) if (!broken.has(invariant)) broken.set(invariant, where);
   if (searched !== undefined && searched.broken !== null) broken.set('I15', searched.broken);
   return broken;
 }

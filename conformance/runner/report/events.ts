@@ -49,6 +49,7 @@ export const failure = z.object({
   /** Of a scenario. */
   step: z.object({ number: z.int().min(1).describe('From 1.'), node: z.string(), op: z.string() }).optional().describe('The step of the scenario at which it showed.'),
   holes: z.array(z.string()).optional().describe('The findings that it exposes where the profile does not demand the check.'),
+  since: z.string().optional().describe('The version that first looked at this place, if its check is older.'),
   wording: z.object({ expected: z.string(), got: z.string() }).optional()
     .describe('`expected` and `got` in words, with lookups resolved and only the difference shown.'),
   race: z.object({
@@ -123,7 +124,7 @@ const plannedCheck = z.object({
   kit: z.literal(true).optional().describe('The kit of the adapter answers it, not the store.'),
   proposal_only: z.literal(true).optional().describe('The profile `repaired` does not require it.'),
   race: z.literal(true).optional().describe('Its scenario races, so it can pass although the store has the bug.'),
-  since: z.string().optional().describe('The version that added its scenario.'),
+  since: z.string().optional().describe('The version that added it.'),
 });
 export type PlannedCheck = z.infer<typeof plannedCheck>;
 

@@ -98,8 +98,7 @@ function countSentences(tallied: Tally): string[] {
 
 function cellSentence({ cells }: Report): string {
   if (cells === undefined) return '';
-  return `Tables: a fixed subset of ${cells.played} of ${cells.total} cells, with every row and column; `
-    + '--cells all plays them all.';
+  return `Tables: a fixed subset of ${cells.played} of ${cells.total} cells; --cells all plays them all.`;
 }
 
 function crashSentence({ hello }: Tally, { crashes }: Report): string {

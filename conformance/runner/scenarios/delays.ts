@@ -179,7 +179,7 @@ function mayCommitEarly(leader: string, later: readonly Followed[]): boolean {
 }
 
 /** The steps whose answers are the same whether or not an earlier write is applied. */
-const BLIND_TO_APPLY: readonly string[] = ['propose', 'admit', 'replicate', 'commit'];
+const BLIND_TO_APPLY: readonly string[] = ['propose', 'admit', 'replicate', 'commit', 'compare', 'relay'];
 
 /** Is the leader's whole log applied before any step could tell that a write was applied sooner? */
 function mayApplyEarly(leader: string, later: readonly Followed[]): boolean {

@@ -87,7 +87,7 @@ export class Play {
 
   constructor(nodes: Nodes, expanded: ExpandedScenario, followed: readonly Followed[], options: PlayOptions = {}) {
     this.#cluster = new Cluster(nodes, expanded, options);
-    this.#acting = new Acting(this.#cluster);
+    this.#acting = new Acting(this.#cluster, this.#moments);
     this.#delays = new Delays(this.#cluster, this.#acting, followed);
     this.#expanded = expanded;
     this.#followed = followed;
@@ -137,6 +137,8 @@ export class Play {
 
   #reachNone(at: Followed, checks: readonly ScenarioCheckSpec[], stopped: NonNullable<Played['stopped']>): void {
     for (const check of checks) {
+      // A later `relay` is only a second chance for its check.
+      if (opOf(at.step) === 'relay' && this.#verdicts.has(check.check)) continue;
       // A check of several nodes has not passed until the last of them has answered.
       const isIncomplete = at !== this.#lastJudged && this.#verdicts.judged.get(check.check) === null;
       if (isIncomplete || !this.#verdicts.has(check.check)) this.#verdicts.add(check, this.#unreached(check, stopped));
@@ -158,7 +160,7 @@ export class Play {
       return null;
     }
     if ('unless' in step && step.unless !== undefined && this.#exists(step.unless, step)) {
-      for (const { check } of checks) this.#verdicts.skip(check, `its step was skipped, since "${step.unless}" exists`);
+      for (const check of checks) this.#verdicts.skipPart(check, `its step was skipped, since "${step.unless}" exists`);
       return null;
     }
     if (recovery?.needsTheDead(cluster, followed) === true) return 'over';
@@ -173,6 +175,10 @@ export class Play {
     if ('impossible' in done) {
       this.#skipRest(followed, done.impossible);
       return 'over';
+    }
+    if ('skipped' in done) {
+      for (const check of checks) this.#verdicts.skipPart(check, done.skipped);
+      return null;
     }
     if ('stop' in done) return this.#whyItLacks(done.stop);
     if ('crashed' in done) return { kind: 'setup', got: `the node crashed (${printable(done.crashed)}), which nobody had requested` };
@@ -251,7 +257,7 @@ export class Play {
     const refusal = this.#wrongRefusals.get(lacks);
     if (refusal !== undefined) return this.#verdicts.add(check, this.#unreached(check, refusal));
     const { got } = this.#whyItLacks({ kind: 'setup', got: `there is no "${lacks}"`, lacks });
-    this.#verdicts.skip(check.check, `its situation did not arise: ${got}`);
+    this.#verdicts.skipPart(check, `its situation did not arise: ${got}`);
   }
 
   /** What a step needs may be missing because the step that gives it was refused. */
@@ -315,6 +321,7 @@ export class Play {
         ...(member !== undefined && { member: printable(member) }), ...(kind === 'reasons' && { other_reasons: true }), step: { number, node: step.on, op: opOf(step) },
         answer: { result: kindOf(outcome), reasons: reasonsOf(outcome).slice(0, MOST_REASONS).map((name) => printable(name)) },
         ...(race && failureOfRace(race)),
+        ...(remarks.difference && differenceWords(remarks.difference)),
       }, 'refused' in outcome);
     }
   }
@@ -339,6 +346,11 @@ export class Play {
 function failureOfRace({ expected, got, ...race }: NonNullable<StepRemarks['race']>): Partial<Failure> {
   const wording = { expected, got: printable(got, 1200) };
   return { race, got: wording.got, wording };
+}
+
+function differenceWords({ member, expected, got }: NonNullable<StepRemarks['difference']>): Partial<Failure> {
+  const wording = { expected: printable(expected, 400), got: printable(got, 400) };
+  return { member, ...wording, wording };
 }
 
 /** The names of what a step makes, and of its saved answer. */

@@ -5,7 +5,7 @@ import type { Outcome } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Stop, Told } from './nodes.js';
-import type { Searched } from '../invariants/violation.js';
+import type { Searched, Violation } from '../invariants/violation.js';
 
 /** What a leader may put a request off for: the apply of its no-op, or an earlier proposal in its queue. */
 export type Delay = 'no-op' | 'queue';
@@ -32,6 +32,8 @@ export interface Moment {
   readonly schedules?: ScheduleCounts;
   /** The leader has put the step's request off. A `commit` or `apply` with this field is the suite's addition. */
   readonly delay?: Delay;
+  /** Of an audit: the invariant that one of its requests has broken. */
+  readonly violation?: Violation;
 }
 
 /** A part of a step that was done, before it is known what the node says afterwards. */
@@ -45,13 +47,17 @@ export interface StepRemarks {
   readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
   /** Why its checks are not run, whether they would pass or fail. */
   readonly unjudged?: string;
+  /** Of an audit: the field that differs, in place of the same. */
+  readonly difference?: { readonly member: string; readonly expected: string; readonly got: string };
 }
 
 /** The result of a step: the outcome that the checks see, and its parts. */
 export type Performed = Exclude<Told, { readonly outcome: Outcome }>
   | StepRemarks & { readonly outcome: Outcome; readonly parts: readonly Done[] }
   /** Why this store cannot be brought into the situation. The play ends, and its remaining checks are not run. */
-  | { readonly impossible: string };
+  | { readonly impossible: string }
+  /** Why this step is left out. Its checks are not run, and the play goes on. */
+  | { readonly skipped: string };
 
 /** How a scenario went. */
 export interface Played {

@@ -5,12 +5,14 @@
  * A scenario whose process broke down is played once more in a fresh one, only to tell whether it hangs on what came
  * before. An adapter that lost a scenario by a time-out is on probation, as it is after a group of vectors.
  */
+import { isAddedAudit, olderFailure, withAudits } from '../audit/older-checks.js';
 import { checksAnsweredByKit } from '../kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Excused, Failure, RunEvent } from '../report/events.js';
 import { totalSchedules } from '../report/schedules.js';
 import { ONCE_MORE } from '../report/transcripts.js';
+import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scenarios/expand.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import { needsOf } from '../../suite/scenarios/library.js';
@@ -86,17 +88,18 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const impatient = probation.on;
   const sync = scenario.sync || context.syncs === true;
   const once = { disk, sync, asked, impatient, ...brief && { play: { unwatched: true } } };
-  const { played } = await playOnce(ready, context, once);
+  const { played: whole } = await playOnce(ready, context, once);
 
   let orderDependent = false;
-  if (!brokeDown(played)) probation.on = false;
+  if (!brokeDown(whole)) probation.on = false;
   else if (!impatient) {
     await sessions.close();
     const again = await playOnce(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE), impatient: true });
     orderDependent = again.played.stopped === null && [...again.played.verdicts.values()].every((failure) => failure === null);
-    probation.on = played.stopped?.kind === 'timed-out' && again.played.stopped?.kind === 'timed-out';
+    probation.on = whole.stopped?.kind === 'timed-out' && again.played.stopped?.kind === 'timed-out';
     await sessions.close();
   }
+  const played = await withOlderVerdicts(ready, whole, context, once);
   const stepwise = context.brief === true || !hasWrongChain(ready, played) ? undefined
     : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
   const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
@@ -118,6 +121,25 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   ledger.settle(asked, verdicts);
 }
 
+/** If an added audit step may have made something older fail, a second play without those steps decides that. */
+async function withOlderVerdicts(
+  ready: Prepared, whole: Played, context: ScenarioContext, once: Once,
+): Promise<Played> {
+  const added = ready.followed.filter(isAddedAudit);
+  if (!added.some(({ number }) => number <= (whole.stopped?.step ?? Infinity))) return whole;
+  const failureIn = (played: Played) => olderFailure(ready.scenario, added, played, brokenIn(ready, played));
+  const failure = failureIn(whole);
+  if (failure === null) return whole;
+
+  if (brokeDown(whole)) await context.sessions.close();
+  const older = { ...ready, followed: ready.followed.filter((step) => !added.includes(step)) };
+  const asked = context.ledger.asked(ready.scenario.id + ONCE_MORE);
+  const impatient = once.impatient || brokeDown(whole);
+  const { played } = await playOnce(older, context, { ...once, asked, impatient, discarded: true });
+  if (brokeDown(played)) await context.sessions.close();
+  return withAudits(played, whole, added, failureIn(played) === null ? failure : null);
+}
+
 /** The selected checks that a play could not judge. They get no verdict. */
 export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: string; why: string }[] =>
   batch.checks.flatMap(({ id, spec }) => {
@@ -135,7 +157,7 @@ export function brokenIn({ followed }: Pick<Prepared, 'followed'>, played: Playe
 }
 
 const isAboutChain = (failure: Failure | null): boolean =>
-  failure?.kind === 'answer' && failure.member === 'chain';
+  failure?.kind === 'answer' && failure.member === 'chain' && !isAuditOp(failure.step?.op ?? '');
 
 /** Did a node report a wrong chain, in a process that still works? */
 export const hasWrongChain = (ready: Prepared, played: Played): boolean => !brokeDown(played) && (
@@ -260,8 +282,9 @@ export function verdictsOn(
   });
   const broken = brokenIn({ followed }, played);
   const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
-    const found = broken.get(invariant);
     const end = until?.[scenario.id];
+    // What a profile requires of an audit or of a refused step, the checks of the scenario say.
+    const found = end !== undefined && broken.get(invariant)?.since !== undefined ? undefined : broken.get(invariant);
     const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found?.about === 'chain') return [{ check: id, failure: explained(brokenFailure(found, scenario)) }];
@@ -273,8 +296,11 @@ export function verdictsOn(
 }
 
 /** A broken invariant as the failure of its check. */
-export const brokenFailure = ({ step, node, op, expected, got }: Broken, scenario: Scenario): Failure =>
-  withHoles({ kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] } }, scenario);
+export const brokenFailure = ({ step, node, op, expected, got, since }: Broken, scenario: Scenario): Failure =>
+  withHoles({
+    kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] },
+    ...since !== undefined && { since },
+  }, scenario);
 
 const withHoles = (failure: Failure, scenario: Scenario): Failure => {
   const own = ownFindings(scenario);

@@ -5,6 +5,7 @@ import { adminRequestMutants } from './admin-requests.js';
 import { aeadEnvelopeMutants } from './aead-envelope.js';
 import { appendRuleMutants } from './append-rule.js';
 import { applyHookMutants } from './apply-hook.js';
+import { auditMutants } from './audit.js';
 import { barrierMutants } from './barrier.js';
 import { boundaryMutants } from './boundaries.js';
 import { callerMutants } from './callers.js';
@@ -107,4 +108,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...catchUpMutants,
   ...logDecidesMutants,
   ...raceMutants,
+  ...auditMutants,
 ]);
