@@ -1,11 +1,12 @@
 /** The Go kit finds the races of a store, accuses no correct one, and has no data race of its own. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { runSuite, type Report } from '../../conformance/index.js';
-import { RACES, WINDOWS, withWindow } from '../support/go-races.js';
-import { buildGoStore, withGo, type Edit } from '../support/go-store.js';
+import { cutcheck } from '../support/command.js';
+import { ACCEPT, before, CUTOVER, RACES, SLEEP, withWindow } from '../support/go-races.js';
+import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-races-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -27,7 +28,7 @@ withGo('the barrier checks of the Go store pass under the race detector', async 
 
 for (const [race, edits] of Object.entries(RACES)) {
   withGo(`a store that ${race} fails`, async (t) => {
-    const { causes } = await judge(withWindow(WINDOWS.sleep, edits), 'race/**');
+    const { causes } = await judge(withWindow(SLEEP, edits), 'race/**');
     t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry|both use the nonce/);
   });
 }
@@ -38,17 +39,43 @@ withGo('a store that sleeps in place of a drain fails', async (t) => {
   t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry/);
 });
 
-const before = (file: string, text: string, code: string): Edit => [file, text, `${code}\n${text}`];
-const ACCEPT = 'p, err := n.accept(l, sourceOf(caller), payload)';
 const SUBMIT = 'var index uint64';
 
 withGo('a store with a blocking gate and harmless delays passes', async (t) => {
-  conforms(t, await judge(withWindow(WINDOWS.sleep, [
+  conforms(t, await judge(withWindow(SLEEP, [
     before('6e2_intake.go', ACCEPT, 'n.window()\nn.await(ctx, func() bool { return n.gateOpen(sourceOf(caller)) })'),
     before('base_leader.go', SUBMIT, 'n.window()'),
     before('6e2_barrier.go', '// 5. Switch.', 'n.window()'),
     before('6e2_barrier.go', '// 6. Open.', 'n.window()'),
   ]), 'race/**'));
+});
+
+withGo('a second call that nobody wakes fails, whether it waits for ever or expires', async (t) => {
+  const waits = 'if n.leader.blockedBy != nil { wait, stop := n.bounded(ctx, maxHold, errHoldExpired); defer stop();'
+    + ' return 0, n.await(wait, func() bool { return false }) }';
+  const command = [buildGoStore(home, [before('6e1_enable.go', CUTOVER, waits)])];
+  const [never, expires] = await Promise.all((['proposal', 'repaired'] as const)
+    .map((profile) => runSuite({ command, profile, run: ['race/two-calls/*'], slow: 10 })));
+  t.regex(never?.failures[0]?.got ?? '', /a cutover call never returns/);
+  t.regex(expires?.failures[0]?.got ?? '', /a cutover call returns only when it expires/);
+});
+
+withGo('a preemption finds a window without a delay, and its replay repeats that schedule', async (t) => {
+  const store = buildPreemptible(home, withWindow('', RACES['counts a write late']));
+  const run = ['run', '--profile', 'proposal', '--slow', '10', '--out', 'split', '--run', 'preempt/write-x-cutover/*'];
+  t.regex((await cutcheck([...run, '--', store], { cwd: home })).stdout, /\d\d forced schedules played, \d+ not reached/);
+
+  const transcript = 'split/fail/preempt_write-x-cutover.ndjson';
+  t.is(readFileSync(join(home, transcript), 'utf8').match(/"op":"preempt","args"/g)?.length, 1);
+  const { code, stdout } = await cutcheck(['replay', transcript, '--slow', '10', '--', store], { cwd: home });
+  t.is(code, 1);
+  t.regex(stdout.replace(/\s+/g, ' '),
+    /before n\.mu\.Lock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
+});
+
+withGo('a run without the overlay names the option', async (t) => {
+  const run = ['run', '--slow', '10', '--run', 'preempt/**', '--run', 'race/write-first-0/*', '--', buildGoStore(home)];
+  t.regex((await cutcheck(run, { cwd: home })).stdout, /Not tested: .*-overlay/s);
 });
 
 withGo('a panic in a racing write is named after its line', async (t) => {
@@ -63,7 +90,7 @@ const afterDrop = (code: string): Edit =>
 
 withGo('a store may hide the error of a dropped proposal, or propose again', async (t) => {
   conforms(t, await judge([afterDrop('err = errors.New("busy")')], DROPS));
-  conforms(t, await judge(withWindow(WINDOWS.sleep, [afterDrop('n.window(); return n.submit(ctx, p)')]), DROPS));
+  conforms(t, await judge(withWindow(SLEEP, [afterDrop('n.window(); return n.submit(ctx, p)')]), DROPS));
 });
 
 withGo('a store that keeps a dropped write counted, or its gate closed, fails', async (t) => {

@@ -62,13 +62,14 @@ withGo('a store leads under the kit, and conforms at level L2', async (t) => {
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   done(t, folder, 'go', 'vet', './...');
   done(t, folder, 'go', 'test', '-count=1', '.');
-  done(t, folder, 'go', 'build', '-o', 'adapter', '.');
+  const overlay = done(t, folder, 'go', 'run', 'cutcheck/overlay.go', '.').trim();
+  done(t, folder, 'go', 'build', '-overlay', overlay, '-o', 'adapter', '.');
   const whole = await judged(folder, []);
   t.is(whole.verdict, 'conformant', failures(whole));
   t.is(whole.partial, null);
   t.true(whole.summary.passed === whole.summary.total && whole.summary.total > 500, `${whole.summary.passed} of ${whole.summary.total} checks`);
   // The same with a layout of its own, which the kit translates both ways.
-  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**', 'race/**'], ['own']);
+  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**', 'race/**', 'preempt/write-x-rotation/*'], ['own']);
   t.is(own.verdict, 'conformant', failures(own));
   // And with the death of its process.
   const crashed = await judged(folder, ['cutover/stale-key/**'], [], ['--crash', 'state.renamed']);

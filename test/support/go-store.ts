@@ -1,7 +1,7 @@
 /** Typical mistakes as edits of the Go store, and what its tests need to build it. */
 import type { Edit } from './go-store-build.js';
 
-export { buildGoStore, GO_ENV, GO_STORE, type Edit } from './go-store-build.js';
+export { buildGoStore, buildPreemptible, GO_ENV, GO_STORE, type Edit } from './go-store-build.js';
 export { withGo } from './with-go.js';
 
 export interface Mistake {

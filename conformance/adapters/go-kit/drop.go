@@ -14,6 +14,9 @@ func (s *server) drop(n *node, args TicketArgs) (struct{}, error) {
 	}
 	t, err := l.ticket(args.Ticket)
 	if err == nil {
+		err = s.awaitTurn(n, t)
+	}
+	if err == nil {
 		s.dropProposal(n, t)
 	}
 	return struct{}{}, err

@@ -13,6 +13,7 @@ type obstacles struct {
 	gated, gatedForAdmins    bool
 	inFlight                 bool // another call has not returned, or the store counts a proposal as in flight
 	unapplied, noOpUnapplied bool
+	behindProposal           bool // another proposal waits for its append, or another write for its apply
 }
 
 // delayAdmin allows for a leader that runs cutovers and key changes one at a time.
@@ -31,9 +32,11 @@ func (s *server) obstaclesOf(n *node, c *caller) obstacles {
 	s.locked(func() {
 		for _, other := range n.leader.tickets {
 			o.inFlight = o.inFlight || other != c && !other.returned
+			o.behindProposal = o.behindProposal || other != c && other.holdsTurn()
 		}
 		for _, other := range n.leader.running() {
 			o.inFlight = o.inFlight || &other.caller != c
+			o.behindProposal = o.behindProposal || &other.caller != c && other.proposal != nil
 		}
 	})
 	if state.Gate == nil {
@@ -49,12 +52,53 @@ func isUser(source Caller) bool {
 }
 
 // awaitProposal waits until a write has proposed or returned, or has a reason to wait.
-func (s *server) awaitProposal(n *node, t *caller, source Caller) {
+func (s *server) awaitProposal(n *node, t *caller) {
 	explained := obstacles.delayAdmin
-	if isUser(source) {
-		explained = func(o obstacles) bool { return o.gated || o.noOpUnapplied }
+	if isUser(t.source) {
+		explained = func(o obstacles) bool { return o.gated || o.noOpUnapplied || o.behindProposal }
 	}
 	s.await(n, t, "Propose to call Raft.Propose or to return", func() bool { return false }, explained)
+}
+
+// queued tells the suite that the store proposes in order, as behind a mutex, so that no call overtakes another.
+const queued = "behind-earlier-proposal"
+
+// holdsTurn says whether a queue may be waiting for this ticket. It needs server.busy.
+func (t *caller) holdsTurn() bool {
+	return t.proposal != nil || isUser(t.source) && t.entry != nil && !t.returned
+}
+
+// waitOf says what a new ticket that has not proposed waits for; "": the store has counted it, and then queued it.
+func (s *server) waitOf(n *node, t *caller, inFlightBefore *int64) string {
+	o, state := s.obstaclesOf(n, t), n.store.State()
+	switch {
+	case !o.behindProposal || !isUser(t.source) && o.gatedForAdmins:
+		return "cutover-in-progress"
+	case !isUser(t.source):
+		return queued // the kit cannot tell a queue from a lock that admin calls share
+	case inFlightBefore != nil && OrZero(state.InFlight) > *inFlightBefore:
+		return ""
+	case OrZero(state.Gate).Users == "closed":
+		return "cutover-in-progress"
+	}
+	return queued
+}
+
+// awaitTurn gives a ticket that has waited the time to reach Raft. It fails if that one is still in the store's queue.
+func (s *server) awaitTurn(n *node, t *caller) error {
+	isWaiting := func() bool { return t.entry == nil && t.proposal == nil && !t.returned }
+	if t.state != "" || !s.holds(isWaiting) {
+		return nil
+	}
+	s.settle(func() bool { return !isWaiting() })
+	if t.isQueued {
+		s.awaitProposal(n, t)
+	}
+	if t.isQueued && s.holds(isWaiting) {
+		return Refuse(queued)
+	}
+	s.resolve(n)
+	return nil
 }
 
 // awaitStep waits until a cutover has paused, proposed, asked a member or returned, or has a reason to wait.

@@ -55,7 +55,7 @@ async function buildStep(cwd: string, command: string, ...args: string[]): Promi
 async function buildGoStore(folder: string): Promise<string[]> {
   const program = join(folder, 'adapter');
   const source = join(packageRoot(), 'conformance/adapters/go-store');
-  await buildStep(source, 'go', 'build', '-o', program);
+  await buildStep(source, 'sh', '-c', 'go build -overlay "$(go run ../go-kit/overlay.go .)" -o "$0"', program);
   return [program];
 }
 

@@ -3,6 +3,7 @@ package cutcheck
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -35,6 +36,7 @@ func openNode(t *testing.T) (start Start, send func(op, args string)) {
 	}
 }
 
+// In etcd's raft, stepLeader postpones MsgReadIndex until an entry of the term is committed, and not until it is applied.
 func TestReadIndex(t *testing.T) {
 	start, send := openNode(t)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -46,16 +48,41 @@ func TestReadIndex(t *testing.T) {
 	}
 	expect(false, 0, ErrNotLeader)
 	send("role", `{"is": "leader", "term": "1"}`)
-	send("commit", `{"to": "1"}`)
 	expect(true, 0, ErrLeaderNotReady)
-	send("apply", `{}`)
-	expect(true, 1, nil)
+	send("commit", `{"to": "1"}`)
+	expect(true, 1, nil) // nothing is applied yet
 	send("role", `{"is": "follower"}`)
 	expect(false, 0, ErrNotLeader)
 	send("role", `{"is": "leader", "term": "2"}`)
 	expect(true, 0, ErrLeaderNotReady)
 	cancel()
 	expect(true, 0, context.Canceled)
+}
+
+func TestTimersThatSetTimers(t *testing.T) {
+	start, send := openNode(t)
+	var fired atomic.Int64
+	var again func()
+	again = func() {
+		fired.Add(1)
+		start.AfterFunc(100*time.Millisecond, again)
+	}
+	start.AfterFunc(100*time.Millisecond, again)
+	var before atomic.Int64
+	start.AfterFunc(250*time.Millisecond, func() { before.Store(fired.Load()) })
+
+	send("tick", `{"ms": 1000}`)
+	if fired.Load() != 10 || before.Load() != 2 {
+		t.Errorf("got %d timers in a second, %d of them before 250 ms", fired.Load(), before.Load())
+	}
+	send("tick", `{"ms": 3600000}`)
+	if got := fired.Swap(0) - 10; got != mostTimersPerTick+1 {
+		t.Errorf("got %d timers in an hour", got)
+	}
+	send("tick", `{"ms": 100}`)
+	if fired.Load() != 1 {
+		t.Errorf("got %d timers after the coalesced ones", fired.Load())
+	}
 }
 
 func TestTimeout(t *testing.T) {

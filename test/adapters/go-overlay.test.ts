@@ -1,0 +1,49 @@
+/** overlay.go keeps the meaning of the code that it rewrites, names what it cannot rewrite, and breaks no build. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-overlay-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+function project(source: string): string {
+  const folder = mkdtempSync(join(home, 'with space-'));
+  cpSync(join(packageRoot(), source), folder, { recursive: true });
+  cpSync(join(GO_STORE, '../go-kit'), join(folder, 'cutcheck'), { recursive: true });
+  return folder;
+}
+
+const shell = (cwd: string, command: string) => spawnSync('sh', ['-ec', command], { cwd, env: GO_ENV, encoding: 'utf8' });
+
+withGo('it rewrites a test binary with tags and internal packages, and names the rest', (t) => {
+  const cwd = project('test/adapters/go-kit/overlay');
+  const { status, stdout, stderr } = shell(cwd, `go run cutcheck/overlay.go -tags tagged . > overlay
+    go test -c -tags tagged -overlay "$(cat overlay)" -o adapter .
+    echo '{"id": 1, "op": "hello", "args": {"dataRoot": "."}}' | ./adapter`);
+  t.is(status, 0, stderr);
+  t.regex(stdout, /"preempt".*"sum 21"/);
+  t.deepEqual(stderr.trim().split('\n').toSorted(), [
+    'cutcheck overlay: len(values) at internal/gate/gate.go:71 cannot be rewritten, so no goroutine is preempted there',
+    'cutcheck overlay: old.go cannot be rewritten, so no goroutine is preempted in it',
+  ]);
+
+  const { Replace: files } = JSON.parse(readFileSync(readFileSync(join(cwd, 'overlay'), 'utf8').trim(), 'utf8')) as
+    { Replace: Record<string, string> };
+  const rewritten = readFileSync(Object.entries(files).find(([path]) => path.endsWith('gate.go'))?.[1] ?? '', 'utf8');
+  const operations = ['p.Add', 'count.Store', 'group.Done', 'close(values)', 'values <-', 'range values', 'cancel', 'select'];
+  t.deepEqual(operations.filter((operation) => !rewritten.includes(`"${operation} at internal/gate/gate.go:`)), []);
+});
+
+withGo('neither a broken test nor a failure of its own breaks a build', (t) => {
+  const cwd = project('conformance/adapters/templates/go');
+  writeFileSync(join(cwd, 'broken_test.go'), 'package main\n\nfunc broken() { missing.Lock(');
+  t.like(shell(cwd, 'go build -overlay "$(go run cutcheck/overlay.go .)" -o adapter .'), { status: 0, stderr: '' });
+
+  const { status, stderr } = shell(cwd, 'go build -overlay "$(go run cutcheck/overlay.go fmt)" -o adapter .');
+  t.is(status, 0);
+  t.regex(stderr, /no yield points: expected a package that imports the kit/);
+});

@@ -1,0 +1,52 @@
+/** Forced preemptions find races that have no delay in their window, and accuse no correct store. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { runSuite } from '../../conformance/index.js';
+import { PAUSE_ON_THE_CLOCK, pollingDrain } from '../support/go-designs.js';
+import { before, FORCED_RACES, RACES, withGate, withWindow } from '../support/go-races.js';
+import { buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-preemptions-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const judge = (store: string, pairs: string, profile: 'proposal' | 'repaired' = 'proposal') => runSuite({
+  command: ['env', 'GORACE=halt_on_error=1 atexit_sleep_ms=0', store], run: [`preempt/${pairs}/*`], profile, slow: 10,
+});
+
+for (const [mistake, { edits, pair, says }] of Object.entries(FORCED_RACES)) {
+  withGo(`a store that ${mistake} fails`, async (t) => {
+    const { failures } = await judge(buildPreemptible(home, edits), pair);
+    t.regex(failures[0]?.got ?? '', says);
+  });
+}
+
+withGo('an admin entry that gets behind the cutover entry fails only a repair', async (t) => {
+  const store = buildPreemptible(home);
+  const { verdict, failures } = await judge(store, '{registration,rotation}-x-cutover');
+  t.not(verdict, 'nonconformant');
+  t.deepEqual(failures.map(({ required, problems }) => [required, problems]), [[false, ['plaintext']], [false, ['plaintext']]]);
+});
+
+withGo('the search goes on after a problem, and finds another', async (t) => {
+  const reusesNonce = before('6e2_wrap.go', 'nonce, err := n.nextNonce()', 'n.writeCount = 0');
+  const store = buildPreemptible(home, withWindow('', [...RACES['counts a write late'], reusesNonce]));
+  const { failures } = await judge(store, 'write-x-cutover');
+  t.deepEqual(failures[0]?.problems?.toSorted(), ['plaintext', 'repeated-nonce']);
+});
+
+const CORRECT: Record<string, [edits: Edit[], pairs: string, flags?: string[]]> = {
+  'has a gate of atomics, under the race detector': [withGate('atomics'), '*-x-{cutover,step-down}', ['-race']],
+  'has a gate of channels': [withGate('channels'), '{write-x-cutover,cutover-x-write,drain-x-write}'],
+  "polls its drain on the suite's clock": [pollingDrain(PAUSE_ON_THE_CLOCK), 'drain-x-write'],
+  'polls its drain in real time': [pollingDrain('time.Sleep(20 * time.Millisecond)'), 'drain-x-write'],
+};
+
+for (const [design, [edits, pairs, flags]] of Object.entries(CORRECT)) {
+  withGo(`a store that ${design} passes`, async (t) => {
+    const report = await judge(buildPreemptible(home, edits, flags), pairs, 'repaired');
+    t.deepEqual([report.verdict, report.failures, report.not_run], ['conformant', [], undefined]);
+    t.true((report.schedules?.played ?? 0) > 30);
+  });
+}
