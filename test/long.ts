@@ -60,6 +60,8 @@ export const PRESUBMIT: TestFiles = {
 /** Only `.ci/run --full` and `npm run test:all` run these. */
 export const FULL_ONLY: TestFiles = {
   'older-disk': 'simulated groups in which a member gets an older disk back',
+  'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass a whole run',
+  'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',
   'page-commands': 'the commands on the pages, as they stand there',
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
@@ -119,6 +121,7 @@ export const FULL_ONLY: TestFiles = {
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
   'kit-schedules': 'schedules with pending I/O catch mistakes in TypeScript stores, and accuse no correct one',
+  'go-overlay': 'overlay.go keeps the meaning of the code, and breaks no build',
   'go-kit-vectors': 'the Go kit runs every group of vectors',
   'go-adapter': 'the adapter in Go conforms',
   'tlc-wrapper': 'tlc, sany and pcal with libraries and other builds',
