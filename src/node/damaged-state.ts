@@ -33,7 +33,7 @@ export async function openState(ports: ReplicaPorts, path: string, log: Pick<Rep
     const { damage } = error;
     const [directory, name] = [dirname(path), basename(path)];
     if (damage.goBack !== undefined) {
-      // Only its latest batches. Whether the log begins early enough for them is step 5.
+      // Only its latest batches. Whether the log begins early enough for them is step 3c.
       await damage.goBack();
       tell(`${path}/${error.message}. What came after it is applied again from the log; the damaged file is kept as ${path}/${damage.file}.damaged`);
     } else if (log.first === 1n) {

@@ -39,8 +39,9 @@ import type { ReplicaStateMachine } from './state-machine.js';
 export { syncStoreNames } from './start-stores.js';
 
 /**
- * Every step of a start, in order. A `guard` changes nothing, and runs only if encryption is on; `guardAlways` and the
- * other steps run in any case. A step marked "Repair" does nothing in the design as published.
+ * Every step of a start, in order. A `guard` only checks, and runs only if encryption is on; `guardAlways` and the
+ * other steps run in any case. A step marked "Repair" does nothing in the design as published. The guards have the
+ * numbers of elastickv's start, whose step 10 is 10a to 10g here.
  *
  * @clause 6E-3/start-up-order base/start base/older-state base/start-raises-epochs 6E-2/start-up-sets-switch
  *   repair/log-identity repair/sidecar-in-place repair/fresh-epoch-at-start repair/key-present repair/snapshot-adoption
@@ -48,9 +49,10 @@ export { syncStoreNames } from './start-stores.js';
  */
 export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   // 0. "Open the log and the state, and create what is missing."
+  // A damaged state is rolled back or set aside, so that the replay builds it again.
   openStores,
 
-  // Do the files fit together? Up to step 10d, nothing that exists is changed.
+  // Do the files fit together? Steps 1 to 10d change no existing file.
 
   // 1. "The newest snapshot has no other cutover index than the sidecar."
   guard(1, (design, facts) => design.checkNewestSnapshot(facts.newestSnapshot(), () => cutoverOf(facts.sidecar()))),
@@ -65,7 +67,7 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   }),
 
   // 3a. "The sidecar is missing or readable, and so is a snapshot whose install a crash interrupted."
-  // The steps up to 10d judge the sidecar and the log that this install will leave.
+  // Later steps judge the sidecar and the log that this install will leave; only 3b and 9a judge the one on disk.
   (start) => {
     start.onDisk = start.sidecarFile.read();
     start.install = unfinishedInstall(start.design, start, start.onDisk);
@@ -75,6 +77,7 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   },
 
   // 3b. "The log has the identity that is stored beside the sidecar." Repair of H11.
+  // The result: `keep` it, `finish` a creation that a crash interrupted, or `adopt` a log that has none.
   (start) => {
     const { design, identityPlaces, onDisk, machine } = start;
     const sidecarDue = machine.sidecarMark > 0n;
@@ -102,7 +105,7 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   // 5. "Each active key has an epoch left."
   guard(5, (design, facts) => withSidecar(facts, (sidecar) => design.checkEpochsLeft(sidecar))),
 
-  // 6. "Fsync works on files and directories."
+  // 6. "Fsync works on files and directories." It tries both with a temporary file.
   guard(6, (_, facts) => facts.probeFilesystem()),
 
   // 7. "No two members share a 16-bit node id." It is part of each nonce.
@@ -207,7 +210,7 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
     if (facts.group === null) return;
     const applied = facts.group.applied();
     const seen = facts.sidecar()?.raftAppliedIndex ?? 0n as RaftIndex;
-    // An applied index of 0 means that it is unknown.
+    // A sidecar whose applied index is 0 does not say what it has seen.
     if (seen !== 0n) await design.checkSidecarLag({ seen, applied, scan: facts.group.scan });
   }),
 
@@ -231,13 +234,15 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   // All guards have passed.
 
   // 16. "Store the proven key check values, and restore the watermark." Repair.
-  // Missing values wait until the replica has replayed its log, because wrong keys fail only there.
+  // Missing values wait until the replica has replayed its log, because wrong keys fail only there
+  // (key-check-recorder.ts).
   async ({ design, log, machine, keys, keyChecks, sidecar, sidecarFile, ports }) => {
     if (design.keepsKeyChecks()) {
       const values = hasNoEntries(log) ? keyChecksOf(machine.body, keys, sidecar) : keyChecks;
       if (values !== null) await machine.keepKeyChecks(values, ports.sync);
     }
-    // The watermark is the sidecar's applied index. A restored copy may be behind the compacted part of the log.
+    // The watermark is the sidecar's applied index. That of a restored copy may lie before the start of the log.
+    // Raising it is safe, since 9a has shown that the copy misses no key entry.
     if (design.trustsKeyIndex()) restoreWatermark(sidecarFile, log.base.index);
   },
 
