@@ -4,7 +4,7 @@ import type { Report } from '../../conformance/runner/report/schema.js';
 import { buildExample, editedCopy, failuresOf, judge, runIn, type Edit } from './kits/edited-example.js';
 import {
   LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE, REFUSES_EARLY_APPENDS, waitingAtTheGate,
-  WAITS_FOR_ITS_NO_OP, wrappedIn,
+  WAITS_FOR_ITS_NO_OP, withReadIndex, wrappedIn,
 } from './kits/example-variants.js';
 
 test.before(buildExample);
@@ -41,6 +41,11 @@ for (const [where, variant] of Object.entries({ request: WAITS_FOR_ITS_NO_OP, ap
     t.deepEqual([...failuresOf(report), ...notRunIn(report)], []);
   });
 }
+
+test.serial('readIndex needs only the commit of the no-op, and so hides no entry of an earlier term', async (t) => {
+  const report = await judge([wrappedIn(withReadIndex('true')), BY_THE_ID_ALONE], ['intake/own-entry/*']);
+  t.regex(failuresOf(report).join(), /not-by-the-id-alone/);
+});
 
 const AT_THE_GATE = ['gate/waiting-*/*'];
 const WAKE_UPS = {

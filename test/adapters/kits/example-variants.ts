@@ -27,34 +27,25 @@ export const MUTEX_BEFORE_THE_GATE = `
     },
   };`;
 
-/** `checkReady` is the stand-in for ReadIndex that docs/adapter-guide.md describes. */
-const withReadIndex = (methods: string): string => `
-  let noOpIndex = 0n;
-  const checkReady = () => {
-    if (store.state().applied < noOpIndex) throw new Refused(['leader-not-ready']);
-  };
-  const onceReady = (method) => async (...args) => {
-    checkReady();
+/** It confirms its leadership before each request, and refuses unless `isReady` holds for the read index. */
+export const withReadIndex = (isReady: string): string => `
+  const confirmed = (method) => async (...args) => {
+    const index = place.readIndex();
+    if (!(${isReady})) throw new Refused(['leader-not-ready']);
     return method(...args);
   };
+  return { propose: confirmed(store.propose), cutover: confirmed(store.cutover), transfer: confirmed(store.transfer) };`;
+
+/** It also needs an entry of its own term to be applied. */
+export const WAITS_FOR_ITS_NO_OP =
+  withReadIndex('store.node.log.termAt(store.state().applied) === store.node.log.termAt(index)');
+
+export const REFUSES_EARLY_APPENDS = `
   return {
-    lead(term, index) {
-      noOpIndex = index;
-      store.lead(term, index);
+    mayAppend({ term }) {
+      if (store.node.log.termAt(store.state().applied) !== term) throw new Refused(['leader-not-ready']);
     },
-    follow(leader) {
-      noOpIndex = 0n;
-      store.follow(leader);
-    },
-    ${methods}
   };`;
-
-export const WAITS_FOR_ITS_NO_OP = withReadIndex(`
-  propose: onceReady(store.propose),
-  cutover: onceReady(store.cutover),
-  transfer: onceReady(store.transfer),`);
-
-export const REFUSES_EARLY_APPENDS = withReadIndex('mayAppend: checkReady,');
 
 /** A write or a second call waits while the gate is closed. `wakes` is the code that calls `wake`. */
 export const waitingAtTheGate = (wakes: { readonly afterCall?: string; readonly onWait?: string; readonly onTick?: string }): string => `
