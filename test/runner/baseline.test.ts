@@ -1,5 +1,5 @@
 /** Lists of known failures: how they are read and written, what differs from them, and the script for CI as its page has it. */
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -246,6 +246,10 @@ withProgram('git', 'the script for CI works as the page has it, from the first d
   t.is(green.code, 0, green.said);
   t.regex(green.said, /^nonconformant: .*\n\d+ checks selected: .*\nknown-failures\.txt: \d+ known failures, and nothing else$/m);
   t.true(existsSync(join(folder, 'report/junit.xml')), 'where the jobs look for it');
+
+  // This adapter is of level L0, so there is nothing to explore.
+  const explored = spawnSync('sh', ['cutcheck.sh', 'explore', '--histories', '50'], { cwd: folder, encoding: 'utf8' });
+  t.is(explored.status, 5, explored.stdout + explored.stderr);
 
   writeFileSync(list, known.slice(1).join('\n'));
   const red = await job();
