@@ -59,6 +59,9 @@ export const PRESUBMIT: TestFiles = {
 
 /** Only `.ci/run --full` and `npm run test:all` run these. */
 export const FULL_ONLY: TestFiles = {
+  'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass a whole run',
+  'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
+  'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass a whole run',
   'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',

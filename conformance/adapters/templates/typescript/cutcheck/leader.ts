@@ -26,6 +26,15 @@ export interface LeaderPlace extends Place {
   readonly timeout: (ms: number) => AbortSignal;
 }
 
+export interface ReadIndex {
+  /**
+   * Returns the commit index, which need not be applied yet: wait for that before you read. It throws `not-leader` on a
+   * follower, and `leader-not-ready` until the no-op is committed, where etcd's raft would postpone the request.
+   * See `Node.ReadIndex` at https://pkg.go.dev/go.etcd.io/raft/v3#Node.
+   */
+  readonly readIndex: () => bigint;
+}
+
 /** What holds after a step of the barrier. The kit sees the phase `proposed` by itself. */
 export type Phase = 'gated' | 'drained' | 'applied' | 'switched';
 
@@ -129,7 +138,7 @@ export class Forward extends Error {
 }
 
 export interface LeaderAdapter<Of extends Leader = Leader> extends Omit<Adapter<Of>, 'open'> {
-  readonly open: (place: LeaderPlace) => Of | Promise<Of>;
+  readonly open: (place: LeaderPlace & ReadIndex) => Of | Promise<Of>;
   /**
    * Lengthens the grace period: the milliseconds that a call gets before the kit reports that it waits. Set it if a
    * call awaits a slow socket, a worker or a timer of more than 250 ms.

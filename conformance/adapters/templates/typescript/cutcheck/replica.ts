@@ -224,6 +224,10 @@ export class Replica<Of extends Store> {
     return BigInt(this.#past.entry(last)?.split(':')[0] ?? 0);
   }
 
+  get commitIndex(): bigint {
+    return this.#commit;
+  }
+
   get isHalted(): boolean {
     return this.#halted !== null;
   }
