@@ -22,3 +22,12 @@ export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
   N2: 'A start takes an epoch above its row in the registry, instead of refusing',
   N5: 'A member reports that it is capable only if it has a KEK, and the leader asks before the bootstrap',
 };
+
+/** By clause, the repairs that the scenario of a finding checks besides the one that its page names. */
+export const FURTHER_REPAIRS: ReadonlyMap<string, string> = new Map([
+  ['repair/append-rule', REPAIRS.H2],
+  ['repair/derived-identity', 'The leader registers its own id and epoch, whatever the request names'],
+  ['repair/honest-outcomes', 'Report an unknown outcome, not a failure, while an appended entry may still commit'],
+  ['repair/ok-means-writable', REPAIRS.H12],
+  ['repair/sidecar-in-place', 'Refuse to start if the sidecar is ahead of the log, or behind the state machine store'],
+]);

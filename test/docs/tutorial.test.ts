@@ -34,6 +34,12 @@ test('each step shows its real failure, and passes with its solution', (t) => {
   }
 });
 
+test('a pass takes at most twelve lines', (t) => {
+  const passes = runs.filter(({ code, report }) => code === 0 && report.verdict === 'conformant');
+  t.true(passes.some(({ report }) => report.summary.passed > 500), 'one is a whole run');
+  t.deepEqual(passes.map(({ output }) => output.trimEnd()).filter((text) => text.split('\n').length > 12), []);
+});
+
 test('no gap takes more than 25 lines of code', (t) => {
   for (const { number } of GAPS) {
     const code = gapNumbered(`${number}`).solution.split('\n').filter((line) => !/^ *(\/\/|$)/.test(line));

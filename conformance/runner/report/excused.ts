@@ -5,9 +5,8 @@ import { isGuarded, newsOf } from './baseline.js';
 import { excuse as excuses, type Excuse, type Excused } from './events.js';
 import { shapeOf } from './symptoms.js';
 import { isFailing, type Tally } from './tally.js';
-import { wrap } from './wrap.js';
+import { labelled } from './wrap.js';
 
-const COLUMNS = 100;
 const SHOWN_ERRORS = 3;
 
 /** The failed verdicts that do not count, and what the rule of the verdict has excused. */
@@ -36,17 +35,32 @@ const WORDS: Readonly<Record<Excuse, string>> = {
   profile: 'the profile', known: 'the list', skip: '--skip', run: '--run', milestone: '--milestone',
 };
 
-/** One line for all invariants, one sentence for checks and steps, and a line for each error of the adapter. */
-export function excusedLines(excused: readonly Excused[], tallied: Tally): string[] {
-  const invariants = byExcuse(excused.filter(({ what }) => what === 'invariant'), invariantNames);
-  // The comparison with the list counts the known failures.
-  const others = byExcuse(withoutRepeatedStops(excused).filter(({ excuse }) => excuse !== 'known'), counts);
-  return [
-    ...others === '' ? [] : wrap(`Excused ${others}.`, COLUMNS),
-    ...invariants === '' ? [] : [`Broken invariants, excused ${invariants}.`],
-    ...errorLines(excused, tallied),
-  ];
+/** Counts what is excused. Empty if nothing is. */
+export function excusedSentence(excused: readonly Excused[]): string {
+  const text = byExcuse(unlisted(excused), counts);
+  return text === '' ? '' : `Excused ${text}.`;
 }
+
+/** Names the broken invariants by their numbers. */
+export function invariantLines(excused: readonly Excused[]): string[] {
+  const text = byExcuse(excused.filter(({ what }) => what === 'invariant'), invariantNames);
+  return text === '' ? [] : [`Broken invariants, excused ${text}.`];
+}
+
+/** Names all that `excusedSentence` counts. */
+export function excusedList(excused: readonly Excused[]): string[] {
+  const list = (heading: string, kind: Excused['what']): string[] => {
+    const namesOf = (some: readonly Excused[]): string =>
+      [...new Set(some.map((one) => kind === 'step' ? one.case : one.check))].join(' ');
+    const text = byExcuse(unlisted(excused).filter(({ what }) => what === kind), namesOf);
+    return text === '' ? [] : labelled('', `${heading}, excused ${text}.`);
+  };
+  return [...invariantLines(excused), ...list('Failed checks', 'check'), ...list('Stopped scenarios', 'step')];
+}
+
+/** The comparison with the list counts the known failures of checks. */
+const unlisted = (excused: readonly Excused[]): Excused[] =>
+  withoutRepeatedStops(excused).filter(({ what, excuse }) => excuse !== 'known' || what === 'invariant');
 
 /** A stop that has failed a check is counted as that check. */
 function withoutRepeatedStops(excused: readonly Excused[]): Excused[] {
@@ -67,16 +81,20 @@ function invariantNames(excused: readonly Excused[]): string {
 }
 
 function counts(excused: readonly Excused[]): string {
-  const checks = new Set(excused.filter(({ what }) => what === 'check').map(({ check }) => check)).size;
+  const distinct = (kind: Excused['what']): number =>
+    new Set(excused.filter(({ what }) => what === kind).map(({ check }) => check)).size;
+  const checks = distinct('check');
+  const invariants = distinct('invariant');
   const stops = excused.filter(({ what }) => what === 'step').length;
   return [
-    ...checks === 0 ? [] : [count(checks, 'failed check')],
+    ...checks === 0 ? [] : [count(checks, 'check')],
+    ...invariants === 0 ? [] : [count(invariants, 'invariant')],
     ...stops === 0 ? [] : [`${count(stops, 'scenario')} that stopped early`],
   ].join(', ');
 }
 
 /** An exception or a hang is a bug under any profile, so each is printed with its place. */
-function errorLines(excused: readonly Excused[], { faults }: Tally): string[] {
+export function errorLines(excused: readonly Excused[], { faults }: Tally): string[] {
   const errors = new Map<string, string[]>();
   for (const { case: id, what, kind, got, excuse } of excused) {
     const isError = what === 'step' ? kind !== 'setup' : kind === 'fault';

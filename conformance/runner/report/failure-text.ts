@@ -2,6 +2,7 @@
 import { count } from '../../../spec/common/text.js';
 import { fitLine } from '../../shared/fit-line.js';
 import type { Palette } from '../../shared/print.js';
+import { caseText, type Labelled } from './case-text.js';
 import type { Cause } from './causes.js';
 import { caseWords, causeReport } from './report-json.js';
 import { surplusNote } from './symptoms.js';
@@ -39,40 +40,30 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
 }
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
-  const {
-    check, case: id, clause, name = clause, rule, guard, title, story = [], step, says, expected, got, message,
-    exception, checks, finding, repair, note, again, replay,
-  } = causeReport(cause, tallied);
+  const { check, case: id, clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
+  const { title, story, place, difference, remarks, again, replay } = caseText(cause, tallied);
   const isUnsupported = cause.checks.every(({ verdict }) => verdict === 'unsupported');
   const head = `${colors.red(isUnsupported ? 'UNSUPPORTED' : 'FAIL')} ${check ?? id}   ${name}`;
-  // The story sums up steps, so the scenario's own number would contradict its numbers.
-  const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
-  const place = step === undefined ? `fails in ${scenario}` : `fails on ${step.node} in ${scenario}`;
-  const isFlaky = cause.shown.checks.some(({ cases }) =>
-    cases.some((one) => one.id === id && one.failure?.order_dependent === true));
-  const difference = [
-    ...says === undefined ? [] : labelled('       check    ', says),
-    ...labelled('       expected ', expected),
-    ...labelled('       got      ', isFlaky ? `${got} (passes in a fresh process)` : got),
-    ...message === undefined ? [] : labelled('       message  ', message),
-    ...exception?.stack.map((frame) => `       at       ${frame}`) ?? [],
-    ...exception?.stderr.map((line) => `       stderr   ${line}`) ?? [],
-  ];
   const heading = title === undefined ? [] : labelled('     ', title);
   const body = cause.symptom?.source === 'vector' ? vectorLines(cause)
-    : [...heading, ...numbered(story), ...labelled('     ', place), ...difference];
+    : [...heading, ...numbered(story), ...labelled('     ', place), ...difference.flatMap(differenceLines)];
   return [
     head,
     ...rule === undefined ? [] : labelled('     rule: ', rule),
     ...guard === undefined ? []
       : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
     ...cause.symptom === undefined ? ['     not run'] : body,
-    ...Object.entries({ finding, repair, note })
-      .flatMap(([label, text]) => text === undefined ? [] : labelled(`     ${label}: `, text)),
+    ...remarks.flatMap(([label, text]) => labelled(`     ${label}: `, text)),
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],
     ...checks.length > 1 ? [fitLine(`     accounts for ${checks.length} checks: `, checks.join(', '), '')] : [],
   ];
+}
+
+/** The lines of a stack trace are not wrapped. */
+function differenceLines([label, text]: Labelled): string[] {
+  const start = `       ${label.padEnd(8)} `;
+  return label === 'at' || label === 'stderr' ? [start + text] : labelled(start, text);
 }
 
 function numbered(story: readonly string[]): string[] {

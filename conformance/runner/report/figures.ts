@@ -1,5 +1,6 @@
 /** What `--figures` adds to the summary: how to close each gap, and the detailed counts. Pure. */
 import { count } from '../../../spec/common/text.js';
+import { excusedList } from './excused.js';
 import { gapsOf } from './gaps.js';
 import { declarationLine } from './headline.js';
 import type { Report } from './schema.js';
@@ -20,6 +21,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     ...missingClauses(tallied, report),
     ...unrequiredLines(tallied, report),
     ...scenarioLines(report, tallied.crashes),
+    ...excusedList(report.excused ?? []),
   ];
 }
 

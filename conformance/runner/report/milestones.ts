@@ -89,7 +89,11 @@ function withFoldedFormats(needs: readonly string[]): readonly string[] {
 export function milestoneTable(rows: readonly MilestoneRow[]): string[] {
   const cells = (name: string, ...numbers: readonly (string | number)[]): string =>
     `  ${name.padEnd(7)}${numbers.map((number) => String(number).padStart(9)).join('')}`;
+  const remarkOn = (row: MilestoneRow): string => {
+    if (isUntested(row)) return '   not tested';
+    return row.by_kit === 0 ? '' : `   the kit answered ${row.by_kit} in the store's place`;
+  };
   const lines = rows.filter((row) => row.required)
-    .map((row) => cells(row.name, row.passed, row.failed, row.not_run) + (isUntested(row) ? '   not tested' : ''));
+    .map((row) => cells(row.name, row.passed, row.failed, row.not_run) + remarkOn(row));
   return lines.length === 0 ? [] : [cells('', 'passed', 'failed', 'not run'), ...lines];
 }

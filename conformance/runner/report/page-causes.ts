@@ -1,6 +1,7 @@
 /** Parts of report.html: a section for each cause, and the verdict by milestone. All text is escaped. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { sentence, text } from '../../shared/html.js';
+import { caseText, shownIn } from './case-text.js';
 import type { Cause } from './causes.js';
 import type { FailedCase } from './failed-cases.js';
 import { gapsOf } from './gaps.js';
@@ -36,8 +37,8 @@ export function gapsHtml(tallied: Tally): string[] {
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
     const { clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
-    const others = cause.cases.filter((one) => one !== cause.shown).map((shown) =>
-      caseArticle({ ...cause, shown, symptom: shown.symptoms[0] }, tallied));
+    const others = cause.cases.filter((one) => one !== cause.shown)
+      .map((shown) => caseArticle(shownIn(cause, shown), tallied));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
     return [
       `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
@@ -57,23 +58,22 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
 
 /** The player puts itself after the header of an article that has `data-case`, at the step in `data-step`. */
 function caseArticle(cause: Cause, tallied: Tally): string {
-  const {
-    case: id, title, story = [], step, says, expected, got, message, exception, finding, repair, note, again, replay,
-  } = causeReport(cause, tallied);
-  const remarks = [finding, repair && `Repair: ${repair}`, note].filter((remark) => remark !== undefined);
-  const trace = [...exception?.stack.map((frame) => `at ${frame}`) ?? [], ...exception?.stderr ?? []];
+  const { shown: { id, exception }, symptom: { step } = {} } = cause;
+  const { title, story, place, difference, remarks, again, replay } = caseText(cause, tallied);
+  const { check = 'The first step that went wrong', expected = '', got = '', message } = Object.fromEntries(difference);
+  const trace = difference.flatMap(([label, line]) => label === 'at' ? `at ${line}` : label === 'stderr' ? line : []);
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
   const failures = failuresOf(cause.shown, tallied, isVector);
   return [
     `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,
     `<header><h3>${text(title ?? id)}</h3>`,
-    title === undefined ? '' : `<p class="facts">Scenario ${text(id)}</p>`,
+    isVector ? '' : `<p class="facts">It ${text(place)}</p>`,
     '</header><div>',
-    isVector && exception === undefined ? '' : differenceHtml(says ?? 'The first step that went wrong', expected, got),
+    isVector && exception === undefined ? '' : differenceHtml(check, expected, got),
     message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
-    ...remarks.map((remark) => `<p>${text(remark)}</p>`),
+    ...remarks.map(([label, remark]) => `<p>${label === 'repair' ? 'Repair: ' : ''}${text(remark)}</p>`),
     story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
     ...isVector ? failures : [
       `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',

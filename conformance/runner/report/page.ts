@@ -13,8 +13,8 @@ import { gunzipSync } from 'node:zlib';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { knownBy } from './baseline.js';
 import { causesOf, newCauses } from './causes.js';
-import { excusedLines } from './excused.js';
-import { flawSentence } from './findings.js';
+import { errorLines, excusedSentence, invariantLines } from './excused.js';
+import { flawSentence, harmSentence } from './findings.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Report } from './schema.js';
@@ -64,7 +64,10 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   const failing = tallied.checks.filter(({ check, verdict }) => check.required && (verdict === 'failed' || verdict === 'unsupported'));
   const news = causeSections(newCauses(tallied), tallied);
   const known = causeSections(causesOf(failing.filter(isKnown), tallied), tallied);
-  const remarks = [excusedLines(report.excused ?? [], tallied).join(' '), flawSentence(tallied, report)];
+  const { excused = [] } = report;
+  const excuses = [excusedSentence(excused), ...invariantLines(excused), ...errorLines(excused, tallied)];
+  const remarks = [excuses.join(' ').trim(), flawSentence(tallied, report)];
+  const harm = harmSentence(tallied);
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, composition: compositionOf(tallied), recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
@@ -74,6 +77,7 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     `<p class="facts">${summary.passed} of ${count(summary.total - summary.deselected, 'required check')} passed ${text(scopeOf(tallied, report))}</p>`,
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
     ...report.milestone_untested === true ? [`<p class="problem">${text(nextStep(tallied, report, 0))}</p>`] : [],
+    ...harm === '' ? [] : [`<p class="problem">${text(harm)}</p>`],
     ...news,
     ...milestoneHtml(report.milestones ?? [], tallied.run),
     ...gapsHtml(tallied),

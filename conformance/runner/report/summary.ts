@@ -2,7 +2,8 @@
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import type { Palette } from '../../shared/print.js';
 import { ageSentence, comparedLines, hasNews, listNotes } from './baseline.js';
-import { excusedLines } from './excused.js';
+import type { Excused } from './events.js';
+import { errorLines, excusedSentence } from './excused.js';
 import { figureLines } from './figures.js';
 import { flawSentence } from './findings.js';
 import { gapsOf } from './gaps.js';
@@ -14,7 +15,7 @@ import { isFailing, type Tally } from './tally.js';
 import { scheduleSentence } from './schedules.js';
 import { wrap } from './wrap.js';
 
-const COLUMNS = 100;
+export const SUMMARY_COLUMNS = 100;
 const SHORTEST_NAME = 12;
 
 export interface SummaryOptions {
@@ -31,9 +32,11 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const { out, records, figures, causes } = options;
   const baseline = records ? undefined : report.baseline;
   const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
-  const sentences = tallied.plan === null ? [] : [
-    ...countSentences(tallied), cellSentence(report), scheduleSentence(report), crashSentence(tallied, report),
-    ...gapSentences(tallied, figures),
+  const { excused = [] } = report;
+  const paragraphs = tallied.plan === null ? [] : [
+    [selectionSentence(tallied)],
+    [cellSentence(report), scheduleSentence(report), crashSentence(tallied, report)],
+    limitSentences(tallied, excused, figures),
   ];
   const advice = tallied.plan === null ? [] : [
     flawSentence(tallied, report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
@@ -42,9 +45,9 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   return [
     (isGreen ? colors.green : colors.red)(verdictLine(tallied, { ...report, baseline })),
     ...tallied.run.selection.run.length > 0 ? [] : milestoneTable(report.milestones ?? []),
-    ...sentences.flatMap((sentence) => wrap(sentence, COLUMNS)),
-    ...excusedLines(report.excused ?? [], tallied),
-    ...advice.flatMap((sentence) => wrap(sentence, COLUMNS)),
+    ...paragraphs.flatMap((sentences) => wrap(sentences.filter((one) => one !== '').join(' '), SUMMARY_COLUMNS)),
+    ...errorLines(excused, tallied),
+    ...advice.flatMap((sentence) => wrap(sentence, SUMMARY_COLUMNS)),
     ...baseline === undefined ? [] : comparedLines(baseline),
     ...figures && tallied.plan !== null ? ['', ...figureLines(tallied, report)] : [],
     ...warnings(tallied, report, options).map((note) => `note: ${note}`),
@@ -58,7 +61,7 @@ function verdictLine(tallied: Tally, report: Report): string {
   const start = `${report.verdict}: `;
   const end = hello === null ? '' : ` ${scopeOf(tallied, report)}`;
   const name = printable(hello?.implementation.name ?? shellWords(run.command), Infinity);
-  const room = Math.max(COLUMNS - start.length - end.length, SHORTEST_NAME);
+  const room = Math.max(SUMMARY_COLUMNS - start.length - end.length, SHORTEST_NAME);
   return start + (name.length <= room ? name : `${name.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`) + end;
 }
 
@@ -79,13 +82,11 @@ function earlyEnd({ end, run: { selection } }: Tally): string {
 }
 
 /** A selection has one line of counts in place of the table. */
-function countSentences(tallied: Tally): string[] {
+function selectionSentence(tallied: Tally): string {
+  if (tallied.run.selection.run.length === 0) return '';
   const checks = selectedChecks(tallied);
   const passed = checks.filter(({ verdict }) => verdict === 'passed');
   const byKit = passed.filter(({ check }) => check.kit === true).length;
-  if (tallied.run.selection.run.length === 0) {
-    return byKit === 0 ? [] : [`The adapter's kit answered ${byKit} of the passed checks in the store's place.`];
-  }
   const failed = checks.filter(isFailing).length;
   const notRun = checks.length - passed.length - failed;
   const parts = [
@@ -93,12 +94,11 @@ function countSentences(tallied: Tally): string[] {
     ...failed === 0 ? [] : [`${failed} failed`],
     ...notRun === 0 ? [] : [`${notRun} not run`],
   ];
-  return checks.length === 0 ? [] : [`${count(checks.length, 'check')} selected: ${parts.join(', ')}.`];
+  return checks.length === 0 ? '' : `${count(checks.length, 'check')} selected: ${parts.join(', ')}.`;
 }
 
 function cellSentence({ cells }: Report): string {
-  if (cells === undefined) return '';
-  return `Tables: a fixed subset of ${cells.played} of ${cells.total} cells; --cells all plays them all.`;
+  return cells === undefined ? '' : `Tables: ${cells.played} of ${cells.total} cells (see --cells).`;
 }
 
 function crashSentence({ hello }: Tally, { crashes }: Report): string {
@@ -108,14 +108,11 @@ function crashSentence({ hello }: Tally, { crashes }: Report): string {
   return `No crash was tested: ${hasPoints ? 'no crash point was reached' : 'the adapter declares no crash point'}.`;
 }
 
-function gapSentences(tallied: Tally, figures: boolean): string[] {
+/** What was not tested, and what is excused. */
+function limitSentences(tallied: Tally, excused: readonly Excused[], figures: boolean): string[] {
   const gaps = gapsOf(tallied).map(({ what }) => what);
-  if (gaps.length === 0) return [];
-  const list = wrap(`Not tested: ${gaps.join(', ')}.`, COLUMNS);
-  if (figures) return list;
-  const advice = '--figures says how to add them.';
-  const last = `${list.at(-1) ?? ''} ${advice}`;
-  return last.length <= COLUMNS ? list.with(-1, last) : [...list, advice];
+  const limits = [gaps.length === 0 ? '' : `Not tested: ${gaps.join(', ')}.`, excusedSentence(excused)];
+  return figures || limits.every((sentence) => sentence === '') ? limits : [...limits, 'See --figures.'];
 }
 
 /** What to do about a run that did not pass; empty otherwise. */

@@ -8,6 +8,9 @@ const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
   'garbage': 'output', 'line-too-long': 'output', 'stderr-flood': 'output',
 };
 
+/** The signature of every failure at a gate that neither a call nor the log should keep closed. */
+export const GATE_LEFT_CLOSED = 'gate left closed';
+
 /** The adapter threw, exited or broke the protocol. */
 export const lacksValidAnswer = ({ kind }: Failure): boolean =>
   kind === 'fault' || isDeath(kind) || kind in PROTOCOL_ERRORS;
@@ -61,6 +64,7 @@ export const shapeOf = (text: string): string =>
  */
 function signatureOf(check: PlannedCheck, failure: Failure): string {
   const { step, member = '', expected, got, kind, answer } = failure;
+  if (failure.race?.problems[0] === 'gate-left-closed') return GATE_LEFT_CLOSED;
   if (failure.race !== undefined) return `race ${failure.race.clause} ${failure.race.problems[0] ?? ''}`;
   const subject = `${step?.op ?? check.format ?? ''} ${kind} ${shapeOf(member)}`;
   if (kind !== 'answer' || isUnexpected('refused', failure) || isUnexpected('halted', failure)) {

@@ -2,7 +2,7 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
-import { groupOf } from '../../suite/scenarios/payloads.js';
+import { groupOf, type Payload } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import type { Moment, Played } from './played.js';
 
@@ -21,6 +21,8 @@ export interface Went {
   readonly asked: readonly string[];
   /** The step that made the snapshot or the copy that this one uses. */
   readonly origin: Moment | undefined;
+  /** The payloads that earlier steps have proposed. */
+  readonly proposed: readonly Payload[];
 }
 
 /** The steps of a play. */
@@ -50,6 +52,7 @@ export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] 
       followed, moments: own, nonceOf, name, isRunning,
       led: (last(followed.step.on, 'role', 'open')?.made ?? null) !== null,
       origin: moments.find(({ step }) => step === source?.number),
+      proposed: steps.flatMap(({ step, number }) => number < followed.number && 'payload' in step ? step.payload ?? [] : []),
       asked: askedBefore(followed.step, steps, earlier),
     };
   });

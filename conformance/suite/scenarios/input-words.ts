@@ -1,6 +1,7 @@
 /** What is unusual about the input of a step: start options, payloads, a member's report, an edited file. Pure. */
 import type { FileRole } from '../../protocol/operations.js';
 import { payloadDetail } from './entry-names.js';
+import { backupLabel, type LabelWords } from './label-words.js';
 import type { Edit, Payload, Step } from './schema.js';
 import { compact, operator } from './words.js';
 
@@ -48,12 +49,22 @@ export function reportWords({ says }: Op<'capability'>, isRunning: boolean): str
 }
 
 /** A sentence, and a note for a diagram. @param owner the node from which a restored copy was taken */
-export function editWords({ on, file, edit }: Extract<Step, { file: unknown }>, owner: string = on): [string, string] {
+export function editWords(
+  { on, file, edit }: Extract<Step, { file: unknown }>, name: LabelWords, owner: string = on,
+): [string, string] {
   const what = FILES[file];
+  // Only one of several backups has a letter.
+  const letterOf = (backup: string): string | undefined => / ([A-Z]|\d+)$/.exec(name(backupLabel(backup)))?.[1];
   if ('remove' in edit) return [`${on} loses its ${what}.`, `loses its ${what}`];
-  if ('keep' in edit) return [`The operator backs up the ${what} of ${on}.`, `its ${what} is backed up`];
+  if ('keep' in edit) {
+    const letter = letterOf(edit.keep);
+    const as = letter === undefined ? '' : ` as backup ${letter}`;
+    return [`The operator backs up the ${what} of ${on}${as}.`, `its ${what} is backed up${as}`];
+  }
   if ('restore' in edit) {
-    const backup = owner === on ? 'its backup' : `the backup of ${owner}`;
+    const letter = letterOf(edit.restore);
+    const only = owner === on ? 'its backup' : `the backup of ${owner}`;
+    const backup = letter === undefined ? only : `backup ${letter}${owner === on ? '' : ` of ${owner}`}`;
     return [`The operator restores the ${what} of ${on} from ${backup}.`, `its ${what} is restored from ${backup}`];
   }
   return [`${damageWords(edit, `the ${what} of ${on}`)}.`, `its ${what} is changed`];

@@ -1,4 +1,4 @@
-/** Names the proposals and calls of a scenario by their kind, since a reader does not know its labels. Pure. */
+/** Names the proposals, calls and backups of a scenario by their kind, since a reader does not know its labels. Pure. */
 import type { Caller } from '../../protocol/leader-operations.js';
 import type { Step, WrittenStep } from './schema.js';
 
@@ -15,7 +15,11 @@ const PROPOSALS: Readonly<Record<Caller, string>> = {
 
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
+/** Backups have names of their own, which may equal those of proposals. */
+export const backupLabel = (name: string): string => `backup ${name}`;
+
 function labelsOf(step: Step | WrittenStep): [label: string, noun: string][] {
+  if ('edit' in step && 'keep' in step.edit) return [[backupLabel(step.edit.keep), `${step.file} backup`]];
   if (!('op' in step)) return [];
   switch (step.op) {
     case 'propose': return [[step.ticket, PROPOSALS[step.source]]];

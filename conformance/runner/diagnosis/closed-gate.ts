@@ -1,0 +1,63 @@
+/**
+ * Recognises a failure whose cause is a gate that nothing should keep closed. It shows as a refused write, a wrong
+ * state or a broken invariant, under many clauses, and is still one bug. Pure.
+ */
+import type { AdminNextMessage } from '../../protocol/admin-operations.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Step } from '../../suite/scenarios/schema.js';
+import type { Symptom } from '../report/events.js';
+import type { Moment } from '../scenarios/played.js';
+import { CALLERS } from './narration.js';
+
+/** After these, no earlier call of the node is running. */
+const ENDS_ALL_CALLS = ['role', 'open', 'close', 'crash.now'];
+
+/** True if the symptom is about a closed gate, while no call runs and no cutover entry is unapplied. */
+export function isGateLeftClosed(symptom: Symptom, followed: readonly Followed[], moments: readonly Moment[]): boolean {
+  const { step } = symptom;
+  if (step === undefined) return false;
+  const own = moments.filter((moment) => moment.node === step.node && moment.step <= step.number);
+  const stepOf = (moment: Moment): Step | undefined =>
+    followed.find((one) => one.number === moment.step && one.step.on === moment.node)?.step;
+  const last = own.at(-1);
+  if (last?.step !== step.number || !showsClosedGate(symptom, own, stepOf(last))) return false;
+  return !hasRunningCall(own, stepOf) && !hasUnappliedCutover(own);
+}
+
+const lastState = (moments: readonly Moment[]) => moments.flatMap(({ states }) => states).at(-1);
+
+function showsClosedGate({ got }: Symptom, moments: readonly Moment[], step: Step | undefined): boolean {
+  const gate = lastState(moments)?.gate;
+  const isClosed = gate?.users === 'closed' || gate?.admins === 'closed';
+  const isRefused = JSON.stringify(moments.at(-1)?.outcome).includes('"cutover-in-progress"');
+  if (!isRefused) return isClosed && /\bgate\b/.test(got);
+  // Only the gate refuses a user's write for this reason. An admin call may have met another lock.
+  const isOfUser = step !== undefined && 'source' in step && ['client', 'timer'].includes(CALLERS[step.source][0]);
+  return isOfUser || isClosed;
+}
+
+function hasRunningCall(moments: readonly Moment[], stepOf: (moment: Moment) => Step | undefined): boolean {
+  const running = new Set<string>();
+  for (const moment of moments) {
+    const step = stepOf(moment);
+    if (ENDS_ALL_CALLS.includes(moment.op)) running.clear();
+    if (step === undefined || !('call' in step) || !/^(cutover|admin|capability)/.test(moment.op)) continue;
+    if (endsCall(moment)) running.delete(step.call);
+    else if (moment.op === 'cutover.begin' || moment.op === 'admin') running.add(step.call);
+  }
+  return running.size > 0;
+}
+
+function endsCall({ op, outcome }: Moment): boolean {
+  if (op.endsWith('.expire')) return true;
+  if (!('ok' in outcome)) return op === 'cutover.begin' || op === 'admin';
+  const { answer, next } = outcome['ok'] as { readonly answer?: unknown; readonly next?: AdminNextMessage };
+  return answer !== undefined || next?.is === 'answer' || next?.is === 'forward';
+}
+
+/** If the log or the applied index is unknown, there may be one. */
+function hasUnappliedCutover(moments: readonly Moment[]): boolean {
+  const log = moments.at(-1)?.log ?? null;
+  const applied = BigInt(lastState(moments)?.applied ?? 0);
+  return log === null || log.some(({ form, index }) => form === 'cutover' && index > applied);
+}

@@ -1,0 +1,53 @@
+/** The words for one failed case. The console, report.html and junit.xml only lay them out. Pure. */
+import type { Cause } from './causes.js';
+import { causeReport } from './report-json.js';
+import type { Tally } from './tally.js';
+
+export type Labelled = readonly [label: string, text: string];
+
+export interface CaseText {
+  readonly title: string | undefined;
+  /** Every output numbers these sentences from 1. */
+  readonly story: readonly string[];
+  /** The node that is to blame, and the scenario. */
+  readonly place: string;
+  /** `check`, `expected`, `got`, and what the store said or threw. */
+  readonly difference: readonly Labelled[];
+  /** `finding`, `repair` and `note`. */
+  readonly remarks: readonly Labelled[];
+  readonly again: string;
+  readonly replay: string | undefined;
+}
+
+const present = (rows: Readonly<Record<string, string | undefined>>): Labelled[] =>
+  Object.entries(rows).flatMap(([label, text]) => text === undefined ? [] : [[label, text] as const]);
+
+const bare = (sentence: string): string => sentence.toLowerCase().replace(/\.$/, '');
+
+/** About the case `cause.shown`. */
+export function caseText(cause: Cause, tallied: Tally): CaseText {
+  const {
+    case: id, title, story = [], step, says, expected, got, message, exception, finding, repair, note, again, replay,
+  } = causeReport(cause, tallied);
+  // The story sums up steps, so the scenario's own number would contradict its numbers.
+  const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
+  const isFlaky = cause.shown.checks.some(({ cases }) =>
+    cases.some((one) => one.id === id && one.failure?.order_dependent === true));
+  return {
+    title, story, again, replay,
+    place: step === undefined ? `fails in ${scenario}` : `fails on ${step.node} in ${scenario}`,
+    difference: [
+      ...present({
+        check: says === undefined || bare(says) === bare(expected) ? undefined : says,
+        expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message,
+      }),
+      ...exception?.stack.map((frame): Labelled => ['at', frame]) ?? [],
+      ...exception?.stderr.map((line): Labelled => ['stderr', line]) ?? [],
+    ],
+    remarks: present({ finding, repair, note }),
+  };
+}
+
+/** The same cause, shown in another of its cases. */
+export const shownIn = (cause: Cause, shown: Cause['shown']): Cause =>
+  shown === cause.shown ? cause : { ...cause, shown, symptom: shown.symptoms[0] };

@@ -1,0 +1,70 @@
+/** The console, report.html and junit.xml tell one story of a failure, and it has the facts that decide it. */
+import test from 'ava';
+import pc from 'picocolors';
+import { caseText } from '../../conformance/runner/report/case-text.js';
+import { newCauses } from '../../conformance/runner/report/causes.js';
+import { consoleOf } from '../../conformance/runner/report/console.js';
+import { junitOf } from '../../conformance/runner/report/junit.js';
+import { causeSections } from '../../conformance/runner/report/page-causes.js';
+import { allCells, idOf, withCells } from '../../conformance/suite/tables/cells.js';
+import { runReference, suite } from '../support/reference-run.js';
+
+const CELLS = /stale-epoch\/rotation\/raft\/l|call-draining\/re-election/;
+const library = withCells(suite, allCells().filter((cell) => CELLS.test(idOf(cell))));
+
+const asProposed = (...run: string[]) => runReference(['--composition', 'proposal'], { run });
+
+test('all three outputs blame the same node at the same step, and the harm comes first and last', async (t) => {
+  const { report, tallied } = await asProposed('holes/h1/*');
+  const printed = consoleOf(tallied, report, null, pc.createColors(false));
+  const html = causeSections(newCauses(tallied), tallied).join('');
+  const junit = /name="holes\/h1\/no-replica-halts"[^]*?<\/testcase>/.exec(junitOf(tallied))?.[0] ?? '';
+  const story = report.causes?.[0]?.story ?? [];
+  for (const text of [printed, html, junit]) {
+    t.true(text.includes('fails on n2 in holes/h1'), text);
+    t.true(text.includes('n2 wraps every proposal after the cutover entry at 3'), text);
+    t.notRegex(text, /halted: expected|step \d+, n1/);
+  }
+  for (const text of [printed, junit]) t.true(text.includes(`${story.length}. n1, n2 and n3 halt at entry 5`), text);
+  t.is(html.match(/<li>/g)?.length, story.length);
+  t.regex(printed, /^In the scenarios of known flaws, a replica halted \(H1\)\.\n\nFAIL [^]*\nnonconformant[^]*worst is H1: /);
+});
+
+test('the repair is that of the failed check', async (t) => {
+  const { report } = await asProposed('holes/{h13e,h6-answer}/*');
+  const repairIn = (id: string): string => report.causes?.find((cause) => cause.case === id)?.repair ?? '';
+  t.regex(repairIn('holes/h13e'), /sidecar is ahead of the log.*\(repair\/sidecar-in-place\)\.$/);
+  t.regex(repairIn('holes/h6-answer'), /unknown outcome.*\(repair\/honest-outcomes\)\.$/);
+});
+
+test('what the check requires is left out if it repeats what is expected', async (t) => {
+  const { tallied } = await asProposed('holes/h13e/*');
+  const labelsWith = (says: string): string[] => newCauses(tallied).flatMap((cause) => {
+    const symptom = cause.symptom && { ...cause.symptom, says, expected: 'it refuses' };
+    return caseText({ ...cause, symptom }, tallied).difference.map(([label]) => label);
+  });
+  t.deepEqual(labelsWith('It refuses.'), ['expected', 'got']);
+  t.deepEqual(labelsWith('The log is too short.'), ['check', 'expected', 'got']);
+});
+
+test('a gate that stays closed after its call is one cause, whichever check shows it', async (t) => {
+  const run = ['gate/ends-with-the-term/*', 'leader/during-the-hold/*', 'tables/waits/**'];
+  const { report } = await runReference(['--composition', 'upstream'], { library, run, profile: 'proposal' });
+  const [cause, ...others] = report.causes ?? [];
+  t.regex(cause?.finding ?? '', /^The gate is closed, .* H12: /);
+  t.is(new Set(cause?.checks.map((id) => id.split('/')[0])).size, 3);
+  t.deepEqual(others, []);
+});
+
+test('a story names the registry row, the epoch and the backup that decide it', async (t) => {
+  const storyOf = async (flags: string[], pattern: string): Promise<string> =>
+    (await runReference(flags, { library, run: [pattern] })).report.causes?.flatMap(({ story = [] }) => story).join(' ') ?? '';
+  const proposal = ['--composition', 'proposal'];
+  t.regex(await storyOf(proposal, 'admin/row-of-another-node/*'), /row for node \d+, which has the 16-bit id of n2, with epoch 9/);
+  for (const place of ['log', 'leader']) {
+    t.regex(await storyOf(proposal, `tables/key-entries/stale-epoch/rotation/raft/${place}/*`),
+      /it registers n498 with epoch 4; an earlier entry has registered n498 with epoch 5/);
+  }
+  t.regex(await storyOf(['--mutant', 'short-log-filled-up'], 'start/refused-starts/log-behind-what-is-applied'),
+    /log of n1 as backup A\..*log of n1 as backup B\..*restores the log of n1 from backup A\./);
+});
