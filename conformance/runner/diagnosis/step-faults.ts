@@ -153,14 +153,14 @@ export function wrongRefusal(
   };
 }
 
-/** A gate that stays closed after a lost term is another bug than one that stays closed after a cancelled call. */
+/** The clause that a refusal at the gate violates. Undefined if no call has closed it. */
 function closedGate(step: Step, earlier: readonly Moment[]): Pick<StepFault, 'clause' | 'signature'> | undefined {
   const begin = earlier.findLastIndex(({ op }) => op === 'cutover.begin' || op === 'admin');
   if (begin < 0) return undefined;
   const end = earlier.slice(begin).find(({ op }) => op === 'role' || op.endsWith('.expire'))?.op;
   const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
   if (isOfAdmin && end === undefined) return { clause: '6E-2/admin-exempt', signature: 'admin blocked' };
-  return { clause: '6E-2/barrier-6-open', signature: `gate closed after ${end?.replace(/.*\./, '') ?? 'the call'}` };
+  return { clause: '6E-2/barrier-6-open', signature: 'gate closed' };
 }
 
 /** What the step asks of the node, as an infinitive. */
