@@ -247,7 +247,7 @@ function expectNone(subject: Subject, found: Difference | null, invariant?: Viol
 }
 
 function expectAsTwin(subject: Subject, found: Difference | null): void {
-  expectNone(subject, found && { ...found, expected: `${found.expected}, as after applying the log on a fresh node` });
+  expectNone(subject, found && { ...found, expected: `${found.expected}, as applying the log gives` });
 }
 
 function endWithHalt(subject: Subject, halt: string): void {
