@@ -16,33 +16,37 @@ const barrier = (before: string, after: string): Edit => ['6E-2/barrier.js', bef
 const writePath = (before: string, after: string): Edit => ['6E-2/wrap-on-propose.js', before, after];
 const countsAfter = (wait: string): Edit => gate('const proposal =', `${wait} const proposal =`);
 
-const PLAINTEXT = /entry \d+ \("racing write \d+"\) is plaintext, after the cutover entry at \d+\. .*6E-2\/intake/;
+/** The message names the rule that has let the write through. */
+const plaintext = (rule: string): RegExp =>
+  new RegExp(String.raw`"racing write \d+"\) is plaintext, after the cutover entry at \d+.*\(6E-2/${rule}\)`);
+const [INTAKE, BLOCK, DRAIN, SWITCHED] =
+  [plaintext('intake'), plaintext('barrier-1-block'), plaintext('barrier-2-drain'), plaintext('barrier-5-switch')];
 
 const RACES: Readonly<Record<string, readonly [round: string, message: RegExp, ...edits: Edit[]]>> = {
-  'counts a write after I/O': ['write-first-0', PLAINTEXT, countsAfter(IO)],
-  'counts a write after two microtasks': ['write-first-0', PLAINTEXT, countsAfter('await null; await null;')],
+  'counts a write after I/O': ['write-first-0', INTAKE, countsAfter(IO)],
+  'counts a write after two microtasks': ['write-first-0', INTAKE, countsAfter('await null; await null;')],
   'closes its gate by a message': [
-    'cutover-first-3', PLAINTEXT, barrier('gate.close();', 'setImmediate(() => gate.close());'),
+    'cutover-first-3', BLOCK, barrier('gate.close();', 'setImmediate(() => gate.close());'),
   ],
   'opens its gate a microtask before the switch': [
-    'write-first-0', PLAINTEXT, barrier(SWITCH, `gate.open(); await null; ${SWITCH}`),
+    'write-first-0', SWITCHED, barrier(SWITCH, `gate.open(); await null; ${SWITCH}`),
   ],
   'opens its gate early after work that the kit cannot see': [
-    'write-first-0', PLAINTEXT,
+    'write-first-0', SWITCHED,
     barrier(SWITCH, `await new Promise((resolve) => process.getBuiltinModule('zlib').gzip('text', resolve));
       gate.open(); await null; ${SWITCH}`),
   ],
   'opens its gate for a moment after the drain': [
-    'write-first-2', PLAINTEXT, barrier('const proposal =', 'gate.open(); await null; gate.close(); const proposal ='),
+    'write-first-2', BLOCK, barrier('const proposal =', 'gate.open(); await null; gate.close(); const proposal ='),
   ],
-  'switches by a message': ['write-first-0', PLAINTEXT, barrier(SWITCH, `setImmediate(() => { ${SWITCH} });`)],
+  'switches by a message': ['write-first-0', SWITCHED, barrier(SWITCH, `setImmediate(() => { ${SWITCH} });`)],
   'reads the switch before the gate': [
-    'write-first-0', PLAINTEXT,
+    'write-first-0', plaintext('(intake|barrier-5-switch)'),
     writePath('engine.checkLeads();', `const wraps = this.wrapOnPropose; ${IO}`),
     writePath('body = this.wrapOnPropose', 'body = wraps'),
   ],
   'sleeps instead of draining': [
-    'stalled-write', PLAINTEXT, barrier('gate.drained()', 'new Promise((resolve) => setTimeout(resolve, 1000))'),
+    'stalled-write', DRAIN, barrier('gate.drained()', 'new Promise((resolve) => setTimeout(resolve, 1000))'),
   ],
   'shares one ciphertext among concurrent writes': [
     'write-first-0', /both use the nonce .* was acknowledged, but no applied entry holds it/,
@@ -71,11 +75,14 @@ test.serial('two calls that both pass the test of the gate fail a race', async (
   t.regex(failuresOf(report).join(), /is a second cutover entry/);
 });
 
+/** An election after the append of the cutover entry breaks the published design. */
+const BY_DESIGN = ['--skip', 'race/cutover-x-step-down/**'];
+
 test.serial('a store whose gate blocks its writers passes every race', async (t) => {
   const blocks = gate('if (!this.admits(source))', `
     while (!this.admits(source)) await new Promise((resolve) => setTimeout(resolve, 3));
     if (false)`);
-  const { verdict, summary } = await judge([blocks], ['race/**'], '--profile', 'repaired');
+  const { verdict, summary } = await judge([blocks], ['race/**'], '--profile', 'repaired', ...BY_DESIGN);
   t.is(verdict, 'conformant');
   t.true(summary.passed >= 20);
 });

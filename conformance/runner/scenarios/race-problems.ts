@@ -102,8 +102,9 @@ function causeOfPlaintext(race: RaceRecord, entry: Standing, cutover: Standing):
       + 'and turn the wrap switch on before the gate opens';
     return { clause: '6E-2/intake', advice };
   }
-  if (proposedBefore('drained')) {
-    const advice = 'The write was waiting in Raft when the drain ended. Wait for every accepted write';
+  if (proposedBefore('gated')) {
+    const advice = 'The write was waiting in Raft when the drain ended. '
+      + 'Count a write as it passes the gate, and wait for every counted write';
     return { clause: '6E-2/barrier-2-drain', advice };
   }
   if (startedBefore('gated')) {
