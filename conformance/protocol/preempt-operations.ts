@@ -9,8 +9,9 @@ import { raceObservations } from './race-operations.js';
 import { logEntry } from './shared.js';
 import { hex, positiveU64, u64 } from './values.js';
 
-const event = z
-  .enum(['write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install'])
+const event = z.enum([
+  'write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install',
+])
   .describe('The first four start a call. `cancel`: the caller of `first` leaves. `raft`: Raft applies and appends all '
     + 'that it can, admin entries before writes. `step-down`: the log stays, and all callers leave. `election`: the '
     + 'node leads again. Only with `at`: `append` appends one proposal, and `install` gives a follower `snapshot`.')

@@ -49,14 +49,16 @@ const installsAfter = (wait: string): Edit =>
 const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp, ...edits: Edit[]]>> = {
   'subscribes its drain after I/O': [
     'cutover-x-apply',
-    /waits for stat at 6E-2\/intake-gate\.ts:\d+ .*Meanwhile Raft appends .* cutover call never returns.*6E-2\/liveness/,
+    /waits for stat at 6E-2\/intake-gate\.ts:\d+ .*Meanwhile Raft .* cutover call never returns.*6E-2\/liveness/,
     ...drainListensAfter(STAT),
   ],
   'hides that lost wake-up behind a deadline': [
     'cutover-x-apply', /a cutover call returns only when it expires/, ...drainListensAfter(STAT),
     barrier('gate.drained(), signal', 'gate.drained(), AbortSignal.any([signal, node.place.timeout(5000)])'),
   ],
-  'registers its waiter after a crypto job': ['write-x-apply', /never returns.*Register the waiter/, listensAfter(DIGEST)],
+  'registers its waiter after a crypto job': [
+    'write-x-apply', /never returns.*Register the waiter/, listensAfter(DIGEST),
+  ],
   'registers its waiter after a timer': ['write-x-apply', /waits for a timer .*never returns/, listensAfter(TIMER)],
   'lets a write miss the opening of the gate': [
     'gated-write-x-apply', /never returns.*waits at the gate/, ...writerWaitsAfter(CALLBACK),

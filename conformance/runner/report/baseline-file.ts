@@ -165,7 +165,8 @@ export function withProblems(file: BaselineFile, check: string, problems: readon
   ];
   const added = problems
     .filter((problem) => !lines.some(({ ofProblem }) => ofProblem?.check === check && ofProblem.problem === problem))
-    .map((problem) => ({ text: `#problem ${check} ${problem}`, known: null, ofProblem: { check, problem }, remark: '' }));
+    .map((problem) => ({ check, problem }))
+    .map((ofProblem) => ({ text: `#problem ${check} ${ofProblem.problem}`, known: null, ofProblem, remark: '' }));
   const last = lines.findLastIndex(({ known, ofProblem }) => (known ?? ofProblem)?.check === check);
   return { ...file, lines: lines.toSpliced(last + 1, 0, ...added) };
 }

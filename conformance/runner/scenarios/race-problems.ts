@@ -86,7 +86,9 @@ function wrongForms(race: RaceRecord): RaceProblem[] {
 }
 
 /** The phases of the barrier in which a write started and reached Raft show which step has let it through. */
-function causeOfPlaintext(race: RaceRecord, entry: Standing, cutover: Standing): Pick<RaceProblem, 'clause' | 'advice'> {
+function causeOfPlaintext(
+  race: RaceRecord, entry: Standing, cutover: Standing,
+): Pick<RaceProblem, 'clause' | 'advice'> {
   const phases = race.phases?.find(({ data }) => data === entry.plain);
   const startedBefore = (phase: Phase): boolean => PHASES.indexOf(phases?.started ?? 'idle') < PHASES.indexOf(phase);
   const proposedBefore = (phase: Phase): boolean => PHASES.indexOf(phases?.proposed ?? 'idle') < PHASES.indexOf(phase);

@@ -35,5 +35,6 @@ export function raceVerdict(
   const [first] = problems;
   if (first === undefined) return { outcome, ...inconclusive !== null && { inconclusive } };
   const names = [...new Set(problems.map(({ name }) => name))];
-  return { outcome, race: { clause: first.clause, problems: names, expected: first.expected, got: sentences.join('; ') } };
+  const { clause, expected } = first;
+  return { outcome, race: { clause, problems: names, expected, got: sentences.join('; ') } };
 }

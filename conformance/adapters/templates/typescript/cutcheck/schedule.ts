@@ -147,7 +147,8 @@ export class Schedule {
   async #replicate(): Promise<boolean> {
     const hasStep = (): boolean => this.#next('raft') !== null;
     const isAtRest = async (): Promise<boolean> => !this.#core.leads || await this.#racers.isAtRest();
-    const canGoOn = async (): Promise<boolean> => hasStep() || this.#hasEnded || (!this.#isLoopBusy && await isAtRest());
+    const canGoOn = async (): Promise<boolean> =>
+      hasStep() || this.#hasEnded || (!this.#isLoopBusy && await isAtRest());
     while (await this.#racers.waitUntil(canGoOn)) {
       if (!hasStep()) return !this.#hasEnded;
       await this.#take(this.#next('raft'));
