@@ -98,13 +98,20 @@ function checkHtml(each: TalliedCheck, scenarios: Scenarios, link: Link): string
   return `<li>${what}${byKit}${outcome === 'passed' ? '' : ` <i class="${outcome.replace(' ', '-')}">${outcome}${why}</i>`}</li>`;
 }
 
+const folderOf = (scenario: string): string => scenario.slice(0, scenario.lastIndexOf('/'));
+
 /** Every scenario by its title, in folders. */
 function folders(checks: readonly TalliedCheck[], scenarios: Scenarios, link: Link): string[] {
   const by = new Map<string, string[]>();
   for (const [id] of scenarios) {
-    const folder = id.slice(0, id.lastIndexOf('/'));
+    const folder = folderOf(id);
     by.set(folder, [...by.get(folder) ?? [], id]);
   }
-  return [...by].map(([folder, ids]) => `<details><summary><b>${text(folder)}</b> ${sum(checks.filter(({ check }) => ids.includes(check.scenario ?? '')))}</summary><ul>${
+  const checksIn = new Map([...by.keys()].map((folder): [string, TalliedCheck[]] => [folder, []]));
+  for (const each of checks) {
+    const { scenario = '' } = each.check;
+    if (scenarios.has(scenario)) checksIn.get(folderOf(scenario))?.push(each);
+  }
+  return [...by].map(([folder, ids]) => `<details><summary><b>${text(folder)}</b> ${sum(checksIn.get(folder) ?? [])}</summary><ul>${
     ids.map((id) => `<li>${link(wordsIn(id, scenarios.get(id)?.title ?? id), id)}</li>`).join('')}</ul></details>`);
 }
