@@ -12,7 +12,8 @@ const FORMATS = `A *format* is a family of test vectors, such as \`raft-envelope
 names both. Each group has an \`input\`, and the \`observed\` outputs that an adapter answers. A refused input has no
 outputs, unless the group says so.
 
-The *class* says what a group needs. An adapter declares the classes of each format that it answers.
+The *class* says what a group needs. It is \`codec\` unless the group names another. An adapter declares the classes of each format
+that it answers.
 
 | class | needs |
 |---|---|
@@ -50,8 +51,8 @@ function formatPart(format: Format): string[] {
     const key = JSON.stringify(types);
     const like = firstWith.get(key);
     firstWith.set(key, like ?? name);
-    const kind = sorting[format.name]?.[name]?.class;
-    const text = `${kind === undefined ? '' : `Class \`${kind}\`. `}${about}`;
+    const kind = sorting[format.name]?.[name]?.class ?? 'codec';
+    const text = kind === 'codec' ? about : `Class \`${kind}\`. ${about}`;
     const body = like === undefined ? [...wrapped(text), '', ...typeBlock(types)]
       : [...wrapped(`${text} Types as in \`${like}\`.`), ''];
     return [`### \`${name}\``, '', ...body];
