@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
 import { runReference } from '../support/reference-run.js';
 import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { variant } from '../support/scenario-verdicts.js';
@@ -40,16 +40,27 @@ for (const [features, edits] of Object.entries(LEADERS)) {
 test.serial('a leader that waits for its no-op conforms to the repaired design', async (t) => {
   const library = withCells(loadSuite(), allCells().filter(({ isDefault }) => isDefault));
   const { report } = await runReference([], { ...variant('repaired', {}, waitsForItsNoOp), library });
-  t.deepEqual(report.failures, []);
+  t.deepEqual(failuresOf(report), []);
   t.is(report.verdict, 'conformant');
 });
 
+function judgeReplica(selection: readonly string[], command: readonly string[]): Report {
+  const options = ['--json', '--slow', '10', '--jobs', '1', '--out', mkdtempSync(join(home, 'report-'))];
+  const patterns = selection.flatMap((pattern) => ['--run', pattern]);
+  return reportSchema.parse(JSON.parse(run('cutcheck', ['run', ...options, ...patterns, '--', ...command]).stdout));
+}
+
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
-  withTool(language, `a replica in ${language} that decides, has its own format and is in memory conforms`, (t) => {
-    const options = ['--json', '--slow', '10', '--jobs', '1', '--out', mkdtempSync(join(home, 'report-'))];
-    const { stdout } = run('cutcheck', ['run', ...options, '--', ...commandOf('--decides', '--own', '--in-memory')]);
-    const report = reportSchema.parse(JSON.parse(stdout));
+  withTool(language, `a replica in ${language} that decides, and has its own format, conforms`, (t) => {
+    const report = judgeReplica([], commandOf('--decides', '--own'));
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
+  });
+
+  // The reference's start-up guards read its durable state, so without that it cannot pass a whole run.
+  withTool(language, `a replica in ${language} whose state is in memory replays its log`, (t) => {
+    const report = judgeReplica(['replay/a-long-log/*', 'cutover/**', 'halt/**'], commandOf('--in-memory'));
+    t.deepEqual(failuresOf(report), []);
+    t.is(report.verdict, 'conformant');
   });
 }

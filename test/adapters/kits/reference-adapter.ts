@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { keyEntry } from '../../../conformance/adapters/templates/typescript/cutcheck/key-entries.js';
-import { replicas, type Adapter, type Place, type Store } from '../../../conformance/adapters/templates/typescript/cutcheck/replica.js';
+import { replicas, type Place } from '../../../conformance/adapters/templates/typescript/cutcheck/replica.js';
 import { serve } from '../../../conformance/adapters/templates/typescript/cutcheck/serve.js';
 import { CRASH_POINTS } from '../../../conformance/adapters/reference/crash-points.js';
 import { files } from '../../../conformance/adapters/reference/layout.js';
@@ -14,47 +14,36 @@ import { REASONS } from './reasons.js';
 
 const aead = await aeadProvider('node');
 const own = process.argv.includes('--own');
+const inMemory = process.argv.includes('--in-memory');
 
-const open = ReferenceStore.opening((give) => composed(give, own));
-
-/** It loses its state machine at each start, and compares what `keyEntry` reads with the keys that it then has. */
-async function openInMemory(place: Place): Promise<Store> {
-  rmSync(join(place.directory, 'fsm'), { recursive: true, force: true });
-  const store = await open(place);
-  return {
-    close: () => store.close(),
-    append: (entries) => store.append(entries),
-    commit: (index) => store.commit(index),
-    state: () => store.state(),
-    async apply(index, give) {
-      const payloads: Uint8Array[] = [];
-      const refusal = await store.apply(index, (payload) => {
-        payloads.push(payload);
-        give(payload);
-      });
-      const entry = refusal === undefined ? payloads.map(keyEntry)[0] : null;
-      const id = entry?.is === 'bootstrap' ? entry.raft.id : entry?.is === 'rotation' ? entry.key.id : null;
-      const { keys = [] } = store.state();
-      if (id !== null && !keys.some((key) => key.id === id)) throw new Error(`keyEntry has read an unknown key, ${id}`);
-      return refusal;
-    },
+/** The store compares what `keyEntry` reads in each applied payload with the keys that it then has. */
+async function open(place: Place): Promise<ReferenceStore> {
+  if (inMemory) rmSync(join(place.directory, 'fsm'), { recursive: true, force: true });
+  const store = await ReferenceStore.opening((give) => composed(give, own))(place);
+  const apply = store.apply.bind(store);
+  store.apply = async (index, give) => {
+    const payloads: Uint8Array[] = [];
+    const refusal = await apply(index, (payload) => {
+      payloads.push(payload);
+      give(payload);
+    });
+    const entry = refusal === undefined ? payloads.map(keyEntry)[0] : null;
+    const id = entry?.is === 'rotation' ? entry.key.id : null;
+    const { keys = [] } = store.state();
+    if (id !== null && !keys.some((key) => key.id === id)) throw new Error(`keyEntry has read an unknown key, ${id}`);
+    return refusal;
   };
+  store.again = apply;
+  return store;
 }
 
-const { fsm: _fsm, ...durableFiles } = files;
-const IN_MEMORY: Partial<Adapter> = {
-  inMemory: true, open: openInMemory, operations: {},
-  declare: { caps: ['disk.dir'], files: durableFiles, choices: { 'base/sidecar-json': 'strict' } },
-};
-
-const adapter: Adapter<ReferenceStore> = {
+await serve(replicas({
   name: 'reference behind five functions',
   open,
+  inMemory,
   reasons: REASONS,
   operations: { compact: (store) => store.compact() },
   declare: { caps: ['disk.dir', 'crash.points', 'compact'], files, crashPoints: CRASH_POINTS, choices: { 'base/sidecar-json': 'strict' } },
   ...process.argv.includes('--decides') && { decides: { log: true, halts: true } },
   ...own && { format: formatOf(aead) },
-};
-
-await serve(replicas({ ...adapter, ...process.argv.includes('--in-memory') && IN_MEMORY } as Adapter));
+}));

@@ -17,6 +17,7 @@ from cutcheck.aes_gcm import decrypt, encrypt  # noqa: E402
 from cutcheck.key_entries import key_entry  # noqa: E402
 
 AAD = b"a log entry of another store"
+IN_MEMORY = "--in-memory" in sys.argv
 server = subprocess.Popen(sys.argv[sys.argv.index("--") + 1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
@@ -71,11 +72,12 @@ class ReferenceStore:
         return {**state, **{name: int(state[name]) for name in ("applied", "first", "last")}}
 
 
-class InMemoryStore(ReferenceStore):
-    """It loses its state machine at each start, and compares what `key_entry` reads with the keys that it then has."""
+class CheckingStore(ReferenceStore):
+    """It compares what `key_entry` reads in each applied payload with the keys that it then has."""
 
     def __init__(self, place):
-        shutil.rmtree(os.path.join(place.directory, "fsm"), ignore_errors=True)
+        if IN_MEMORY:
+            shutil.rmtree(os.path.join(place.directory, "fsm"), ignore_errors=True)
         super().__init__(place)
         self.place = place
 
@@ -105,19 +107,13 @@ class Own:
         return b"P" + payload + content.id.to_bytes(8, "little")
 
 
-FILES = {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**"}
-CHOICES = {"base/sidecar-json": "strict"}
-
-if "--in-memory" in sys.argv:
-    del ReferenceStore.again
-    declare = {"caps": ["disk.dir", "crash.points"], "crashPoints": ["applied"], "files": FILES, "choices": CHOICES}
-    store = {"open": InMemoryStore, "in_memory": True, "declare": declare}
-else:
-    declare = {"caps": ["disk.dir", "compact"], "files": {**FILES, "fsm": "fsm/**"}, "choices": CHOICES}
-    operations = {"compact": lambda store, args: call("compact", store.id)}
-    store = {"open": ReferenceStore, "operations": operations, "declare": declare}
-
 serve(replicas(
-    name="reference behind five functions", reasons=reasons, format=Own() if "--own" in sys.argv else None,
-    decides=["log", "halts"] if "--decides" in sys.argv else [], **store,
+    name="reference behind five functions", open=CheckingStore, reasons=reasons, in_memory=IN_MEMORY,
+    format=Own() if "--own" in sys.argv else None, decides=["log", "halts"] if "--decides" in sys.argv else [],
+    operations={"compact": lambda store, args: call("compact", store.id)},
+    declare={
+        "caps": ["disk.dir", "compact", "crash.points"], "crashPoints": ["applied"],
+        "files": {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**", "fsm": "fsm/**"},
+        "choices": {"base/sidecar-json": "strict"},
+    },
 ))
