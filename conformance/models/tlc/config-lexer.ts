@@ -27,6 +27,7 @@ const TOKEN = new RegExp([
   String.raw`(?<comment>\(\*)`,
   // In a string, a backquote begins a passage that only an apostrophe ends.
   String.raw`(?<string>"(?:[^"\\\r\n\x60]|\\["\\fnrt]|\x60[^']*')*")`,
+  String.raw`(?<badString>"(?:[^"\\\r\n]|\\.)*")`,
   // The backslash of /\ begins no comment, and a question mark is valid only in a pair.
   String.raw`(?<text>\w+|//|/\\|\\/|\?\?|[!#-/:<=>@[-^{-~])`,
   '(?<stray>.)',
@@ -34,7 +35,7 @@ const TOKEN = new RegExp([
 
 const WORD = /[\p{L}\p{N}_]+/u;
 
-type Kind = 'space' | 'string' | 'text' | 'stray' | 'unclosed-comment';
+type Kind = 'space' | 'string' | 'badString' | 'text' | 'stray' | 'unclosedComment';
 interface Token { readonly kind: Kind; readonly text: string; readonly offset: number }
 
 export function lexConfig(text: string): LexedConfig {
@@ -53,7 +54,7 @@ function* tokensOf(text: string): Generator<Token> {
 function tokenAt(text: string, offset: number): Token {
   TOKEN.lastIndex = offset;
   const groups = TOKEN.exec(text)?.groups ?? {};
-  for (const kind of ['space', 'string', 'text', 'stray'] as const) {
+  for (const kind of ['space', 'string', 'badString', 'text', 'stray'] as const) {
     const matched = groups[kind];
     if (matched !== undefined) return { kind, text: matched, offset };
   }
@@ -68,7 +69,7 @@ function commentAt(text: string, offset: number): Token {
     depth += bracket[0] === '(*' ? 1 : -1;
     if (depth === 0) return { kind: 'space', text: rest.slice(0, bracket.index + 2), offset };
   }
-  return { kind: 'unclosed-comment', text: rest, offset };
+  return { kind: 'unclosedComment', text: rest, offset };
 }
 
 function wordsOf(tokens: readonly Token[]): string[] {
@@ -82,13 +83,13 @@ function wordsOf(tokens: readonly Token[]): string[] {
       word = '';
     }
     if (kind === 'text') word += text;
-    else if (kind === 'string') words.push(text);
+    else if (kind === 'string' || kind === 'badString') words.push(text);
   }
   return [...words, word].filter((one) => one !== '');
 }
 
 function firstError(text: string, tokens: readonly Token[]): LexicalError | null {
-  const token = tokens.find(({ kind }) => kind === 'stray' || kind === 'unclosed-comment');
+  const token = tokens.find(({ kind }) => kind === 'stray' || kind === 'badString' || kind === 'unclosedComment');
   if (token === undefined) return null;
   const unread = tokens.slice(tokens.indexOf(token)).map((one) => one.kind === 'space' ? ' ' : one.text).join('');
   const lines = text.slice(0, token.offset).split(/\r\n?|\n/);
@@ -101,12 +102,9 @@ function firstError(text: string, tokens: readonly Token[]): LexicalError | null
 }
 
 function describe({ kind, text: character }: Token, text: string): Pick<LexicalError, 'found' | 'remedy'> {
-  if (kind === 'unclosed-comment') return { found: 'a comment that is not closed', remedy: 'close it with *)' };
-  if (character === '"') {
-    return {
-      found: 'a string that is not closed, or that has a backquote or an unknown escape', remedy: 'correct the string',
-    };
-  }
+  if (kind === 'unclosedComment') return { found: 'a comment that is not closed', remedy: 'close it with *)' };
+  if (kind === 'badString') return { found: 'a string with an unknown escape or a backquote', remedy: 'correct it' };
+  if (character === '"') return { found: 'a string that is not closed', remedy: 'close it on the same line' };
   if (character === '\ufffd' || text.includes('\0')) {
     return { found: 'a byte of another encoding', remedy: 'save the file as UTF-8' };
   }
