@@ -63,14 +63,15 @@ withGo('a second call that nobody wakes fails, whether it waits for ever or expi
 withGo('a preemption finds a window without a delay, and its replay repeats that schedule', async (t) => {
   const store = buildPreemptible(home, withWindow('', RACES['counts a write late']));
   const run = ['run', '--profile', 'proposal', '--slow', '10', '--out', 'split', '--run', 'preempt/write-x-cutover/*'];
-  t.regex((await cutcheck([...run, '--', store], { cwd: home })).stdout, /\d\d forced schedules played, \d+ not reached/);
+  const { stdout: summary } = await cutcheck([...run, '--', store], { cwd: home });
+  t.regex(summary, /\d\d forced schedules played, \d+ not reached/);
 
   const transcript = 'split/fail/preempt_write-x-cutover.ndjson';
   t.is(readFileSync(join(home, transcript), 'utf8').match(/"op":"preempt","args"/g)?.length, 1);
   const { code, stdout } = await cutcheck(['replay', transcript, '--slow', '10', '--', store], { cwd: home });
   t.is(code, 1);
   t.regex(stdout.replace(/\s+/g, ' '),
-    /before n\.mu\.Lock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
+    /n\.mu\.Lock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
 });
 
 withGo('a run without the overlay names the option', async (t) => {

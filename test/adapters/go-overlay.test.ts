@@ -17,7 +17,8 @@ function project(source: string): string {
   return folder;
 }
 
-const shell = (cwd: string, command: string) => spawnSync('sh', ['-ec', command], { cwd, env: GO_ENV, encoding: 'utf8' });
+const shell = (cwd: string, command: string) =>
+  spawnSync('sh', ['-ec', command], { cwd, env: GO_ENV, encoding: 'utf8' });
 
 withGo('it rewrites a test binary with tags and internal packages, and names the rest', (t) => {
   const cwd = project('test/adapters/go-kit/overlay');
@@ -34,7 +35,9 @@ withGo('it rewrites a test binary with tags and internal packages, and names the
   const { Replace: files } = JSON.parse(readFileSync(readFileSync(join(cwd, 'overlay'), 'utf8').trim(), 'utf8')) as
     { Replace: Record<string, string> };
   const rewritten = readFileSync(Object.entries(files).find(([path]) => path.endsWith('gate.go'))?.[1] ?? '', 'utf8');
-  const operations = ['p.Add', 'count.Store', 'group.Done', 'close(values)', 'values <-', 'range values', 'cancel', 'select'];
+  const operations = [
+    'p.Add', 'count.Store', 'group.Done', 'close(values)', 'values <-', 'range values', 'cancel', 'select',
+  ];
   t.deepEqual(operations.filter((operation) => !rewritten.includes(`"${operation} at internal/gate/gate.go:`)), []);
 });
 

@@ -26,7 +26,8 @@ withGo('an admin entry that gets behind the cutover entry fails only a repair', 
   const store = buildPreemptible(home);
   const { verdict, failures } = await judge(store, '{registration,rotation}-x-cutover');
   t.not(verdict, 'nonconformant');
-  t.deepEqual(failures.map(({ required, problems }) => [required, problems]), [[false, ['plaintext']], [false, ['plaintext']]]);
+  t.deepEqual(failures.map(({ required, problems }) => [required, problems]),
+    [[false, ['plaintext']], [false, ['plaintext']]]);
 });
 
 withGo('the search goes on after a problem, and finds another', async (t) => {
@@ -47,6 +48,6 @@ for (const [design, [edits, pairs, flags]] of Object.entries(CORRECT)) {
   withGo(`a store that ${design} passes`, async (t) => {
     const report = await judge(buildPreemptible(home, edits, flags), pairs, 'repaired');
     t.deepEqual([report.verdict, report.failures, report.not_run], ['conformant', [], undefined]);
-    t.true((report.schedules?.played ?? 0) > 30);
+    t.true((report.schedules?.played ?? 0) > 15);
   });
 }

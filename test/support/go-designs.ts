@@ -12,7 +12,8 @@ export const READS_INDEX: readonly Edit[] = [
       if err == nil && n.state.Applied < min(index, n.leader.noOp) { return errLeaderNotReady }
       return err
     }`],
-  before('6e2_intake.go', ACCEPT, 'if err := n.confirm(ctx); err != nil && n.gateOpen(sourceOf(caller)) { return err }'),
+  before('6e2_intake.go', ACCEPT,
+    'if err := n.confirm(ctx); err != nil && n.gateOpen(sourceOf(caller)) { return err }'),
 ];
 
 /** Takes a successful ReadIndex to mean that the entries of earlier terms are applied. They are only committed. */
@@ -82,6 +83,7 @@ export const USES_THE_OPTIONS: readonly Edit[] = [
     var err error
     fatal := cutcheck.Catch(func() { if payload, ok, err = n.plaintext(e); err != nil { log.Fatal(err) } })
     if errors.Is(fatal, cutcheck.ErrFatal) {`],
-  before('6e1_enable.go', 'case n.leader == nil: // 1', `case n.leader == nil && request.Leader != "" && !request.Forwarded:
+  before('6e1_enable.go', 'case n.leader == nil: // 1',
+    `case n.leader == nil && request.Leader != "" && !request.Forwarded:
     return response, cutcheck.Forward(request.Leader)`),
 ];

@@ -40,7 +40,7 @@ export const withWindow = (statement: string, edits: readonly Edit[]): Edit[] =>
   ...edits,
 ];
 
-/** Moves the block and the count of writes out of the node's mutex, into a correct gate of test/adapters/go-kit/gates. */
+/** Moves the block and the count of writes out of the node's mutex, into a gate of test/adapters/go-kit/gates. */
 export const withGate = (gate: 'atomics' | 'channels'): Edit[] => [
   ['gate.go', null, readFileSync(join(packageRoot(), `test/adapters/go-kit/gates/${gate}.go`), 'utf8')],
   before('base_leader.go', 'epochClaimed bool', 'gate *gate'),
@@ -100,7 +100,8 @@ export const FORCED_RACES: Readonly<Record<string, ForcedRace>> = {
   'takes two locks in both orders': {
     edits: [
       before('base_node.go', '// As on disk.', 'stats sync.Mutex'),
-      before('6e2_intake.go', ACCEPT, 'n.unlocked(func() { n.stats.Lock(); n.mu.Lock(); n.mu.Unlock(); n.stats.Unlock() })'),
+      before('6e2_intake.go', ACCEPT,
+        'n.unlocked(func() { n.stats.Lock(); n.mu.Lock(); n.mu.Unlock(); n.stats.Unlock() })'),
       before('6e2_barrier.go', '// 2. Drain.', 'n.stats.Lock(); n.stats.Unlock()'),
     ],
     pair: 'write-x-cutover', says: /preempted before n\.mu\.Lock.*State never returns/,

@@ -133,8 +133,8 @@ const mostTimersPerTick = 2000
 // fireTimers lets time pass, and fires each timer at its own time, also one that an earlier timer has set. It fires one
 // after the other: if the store waited for two of them, Go would choose one at random.
 //
-// Beyond mostTimersPerTick it coalesces them: the clock skips to the end, and each timer that is due fires once. So does
-// a time.Ticker, which will "drop ticks to make up for slow receivers" (https://pkg.go.dev/time#NewTicker).
+// Beyond mostTimersPerTick it coalesces them: the clock skips to the end, and each timer that is due fires once. So
+// does a time.Ticker, which will "drop ticks to make up for slow receivers" (https://pkg.go.dev/time#NewTicker).
 func (s *server) fireTimers(n *node, passed time.Duration) (fired int) {
 	end := n.clock.now + passed
 	for skip := false; n.clock.now < end; skip = fired >= mostTimersPerTick {

@@ -31,7 +31,7 @@ func Yield[T any](site string, value T) T {
 	return value
 }
 
-// YieldAtSelect is the yield point of a select with several cases. It gets each x of a case that receives from x.Done().
+// YieldAtSelect is the yield point of a select with several cases. It gets the x of each case <-x.Done().
 func YieldAtSelect[T any](site string, cases int, contexts []any, channel T) T {
 	if p := activeParking.Load(); p != nil && p.pass(site) {
 		for _, candidate := range contexts {
@@ -97,8 +97,8 @@ func (p *parking) passed() []string {
 	return append([]string{}, p.points...)
 }
 
-// callersOfYield lists the callers of the function with the yield point. isReporting says that the kit has called State,
-// which production does not.
+// callersOfYield lists the callers of the function with the yield point. isReporting says that the kit has called
+// State, which production does not.
 func callersOfYield() (callers string, isReporting bool) {
 	counters := make([]uintptr, 64)
 	frames := runtime.CallersFrames(counters[:runtime.Callers(4, counters)])

@@ -36,7 +36,7 @@ func openNode(t *testing.T) (start Start, send func(op, args string)) {
 	}
 }
 
-// In etcd's raft, stepLeader postpones MsgReadIndex until an entry of the term is committed, and not until it is applied.
+// In etcd's raft, stepLeader postpones MsgReadIndex until an entry of the term is committed, not until it is applied.
 func TestReadIndex(t *testing.T) {
 	start, send := openNode(t)
 	ctx, cancel := context.WithCancel(context.Background())
