@@ -24,7 +24,9 @@ const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
     MUTEX_AFTER_THE_GATE, wrappedIn(WAITS_FOR_ITS_NO_OP, FORWARDS_TO_THE_LEADER, LEAVES_THE_CHAIN_TO_THE_KIT),
   ],
   'a mutex before a gate at which callers wait, tick, mayAppend, graceMs and quietMs': [
-    wrappedIn(REFUSES_EARLY_APPENDS, waitingAtTheGate({ afterCall: 'wake();', onTick: 'wake();' }), MUTEX_BEFORE_THE_GATE),
+    wrappedIn(
+      REFUSES_EARLY_APPENDS, waitingAtTheGate({ afterCall: 'wake();', onTick: 'wake();' }), MUTEX_BEFORE_THE_GATE,
+    ),
     ['adapter.js', 'reasons: reasonsOf,', 'reasons: reasonsOf, graceMs: 30, quietMs: 1,'],
   ],
 };

@@ -62,7 +62,8 @@ const HISTORIES: Readonly<Record<string, Step[]>> = {
 
 withGo('a store that makes three permitted choices differs, and is not accused', async (t) => {
   const options = { profile: 'repaired', seed: '5e1f02', slow: 10 } as const;
-  const reference = new Player({ ...options, command: baseCommand('repaired'), start: startsInProcess(servedInProcess) });
+  const inProcess = startsInProcess(servedInProcess);
+  const reference = new Player({ ...options, command: baseCommand('repaired'), start: inProcess });
   const store = new Player({ ...options, command: [buildGoStore(home, CHOICES)] });
   t.teardown(() => Promise.all([reference.end(), store.end()]));
   for (const [name, steps] of Object.entries(HISTORIES)) {

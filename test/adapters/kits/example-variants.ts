@@ -34,7 +34,9 @@ export const withReadIndex = (isReady: string): string => `
     if (!(${isReady})) throw new Refused(['leader-not-ready']);
     return method(...args);
   };
-  return { propose: confirmed(store.propose), cutover: confirmed(store.cutover), transfer: confirmed(store.transfer) };`;
+  return {
+    propose: confirmed(store.propose), cutover: confirmed(store.cutover), transfer: confirmed(store.transfer),
+  };`;
 
 /** It also needs an entry of its own term to be applied. */
 export const WAITS_FOR_ITS_NO_OP =
@@ -48,7 +50,7 @@ export const REFUSES_EARLY_APPENDS = `
   };`;
 
 /** A write or a second call waits while the gate is closed. `wakes` is the code that calls `wake`. */
-export const waitingAtTheGate = (wakes: { readonly afterCall?: string; readonly onWait?: string; readonly onTick?: string }): string => `
+export const waitingAtTheGate = (wakes: Partial<Record<'afterCall' | 'onWait' | 'onTick', string>>): string => `
   const waiting = [];
   const wake = () => waiting.splice(0).forEach((resolve) => resolve());
   const atOpenGate = async (signal, pass) => {
