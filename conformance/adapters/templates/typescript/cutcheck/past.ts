@@ -7,7 +7,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const EMPTY = '00'.repeat(32);
-/** In place of a chain, after the install of a snapshot that the kit has not seen taken. */
+/** In place of a chain, for a state that the kit has not seen made, such as a copy from another node. */
 const UNKNOWN = '?';
 
 export class Past {
@@ -35,6 +35,11 @@ export class Past {
   chain(applied: bigint): string | undefined {
     const chain = this.#known.get(`chain ${applied}`) ?? EMPTY;
     return chain === UNKNOWN ? undefined : chain;
+  }
+
+  /** The node has started with this applied index. `first` is the index of a new log's first entry. */
+  started(applied: bigint, first: bigint): void {
+    if (applied >= first && !this.#known.has(`chain ${applied}`)) this.#put(`chain ${applied}`, UNKNOWN);
   }
 
   /** Leaves the chain of a snapshot where the other nodes of the scenario find it. */

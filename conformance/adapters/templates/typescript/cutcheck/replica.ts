@@ -142,7 +142,9 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
         throw new Error('"decides" needs the method commit(index) of the store');
       }
       const past = new Past(`${directory}.past`);
-      const opened = new Replica(store, await store.state(), past, reasons, translator, decides);
+      const state = await store.state();
+      past.started(state.applied, BigInt(String(declare['firstIndex'] ?? 1)));
+      const opened = new Replica(store, state, past, reasons, translator, decides);
       nodes.set(node, opened);
       return inMemory ? { results: await opened.replay() } : {};
     },
