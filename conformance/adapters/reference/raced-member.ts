@@ -17,12 +17,6 @@ import { StandInCore } from './stand-in-core.js';
 /** All that the loop waits for: the other callers before it takes a turn, and a write to one of its stores. */
 export type Wait = (what: 'callers' | 'log' | 'fsm') => Promise<void>;
 
-/** One turn of the event loop. The book's player runs in a browser, which has no `setImmediate`. */
-export const nextTurn = (): Promise<void> => new Promise((resolve) => {
-  if (typeof setImmediate === 'function') setImmediate(resolve);
-  else setTimeout(resolve);
-});
-
 export interface Caller extends Omit<StalledCall, 'end'> {
   /** `unknown`: it was told so, or has left. A success carries the index of the entry. */
   outcome: 'waits' | 'unknown' | Refusal | bigint;

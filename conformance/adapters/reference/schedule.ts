@@ -2,12 +2,13 @@
  * The operation `preempt` with `at`: one schedule on the server's loop. The loop is parked at one of its waits, and
  * calls arrive and Raft moves meanwhile. It learns of them in a later turn, as a running node would.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { hex } from '../../../src/base/bytes.js';
 import { Refusal } from '../../../src/base/errors.js';
 import type { PreemptArgs, PreemptEvent, PreemptReply } from '../../protocol/preempt-operations.js';
 import { entryOf, snapshotOf } from './node-messages.js';
 import type { OpenNode } from './node.js';
-import { nextTurn, RacedMember, type Caller, type Wait } from './raced-member.js';
+import { RacedMember, type Caller, type Wait } from './raced-member.js';
 
 const WAITS = { callers: 'a turn of its loop', log: 'a write of its log', fsm: 'a write of its state' };
 

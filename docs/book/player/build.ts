@@ -17,8 +17,12 @@ import { licenceNotices } from './notices.js';
 const root = packageRoot();
 const here = (path: string): string => join(root, 'dist/docs/book/player', path);
 
-/** A namespace import lets the bundler drop the unused parts of zod. Only the manual reads a schema's descriptions. */
+/**
+ * A namespace import lets the bundler drop the unused parts of zod. A page parses too little to need zod's compiler,
+ * and only the manual reads a schema's descriptions.
+ */
 const forBundle = (source: string): string => source.replace("import { z } from 'zod'", "import * as z from 'zod'")
+  .replace('z.compile(schema)', 'schema')
   .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '')
   .replace(/(?<=\.meta\(\{\s*id: '\w+'),\s*description: '(?:[^'\\]|\\.)*'/g, '');
 
@@ -37,6 +41,8 @@ const platform: Plugin = {
     onResolve({ filter: /^(node:|level$)/ }, ({ path }) => files[path] === undefined ? { path, namespace: 'absent' } : { path: files[path] });
     onResolve({ filter: /\/(real-disk|process|aead-node)\.js$/ }, ({ path, importer }) => importer.startsWith(join(root, 'dist')) ? { path, namespace: 'absent' } : undefined);
     onResolve({ filter: /\/package-root\.js$/ }, ({ path }) => ({ path, namespace: 'package' }));
+    // A page plays no race, so it needs neither the server's loop nor the runner's judgement of races.
+    onResolve({ filter: /^\.\/(race|schedule|preempt)\.js$/ }, ({ path }) => ({ path, namespace: 'absent' }));
     // A page answers no vectors.
     onResolve({ filter: /^\.\/vectors\.js$/ }, ({ path }) => ({ path, namespace: 'vectors' }));
     onLoad({ filter: /./, namespace: 'vectors' }, () => ({ contents: 'export const vectorAnswerer = () => ({ formats: {} });', loader: 'js' }));

@@ -4,6 +4,7 @@
  * `play.html#scenario=holes/h2&as=proposal&without=RULE&step=15`, or `#own=w1.c1&as=proposal` for a run of one's own.
  */
 import { rules, type RuleId, type RuleRow } from '../../../spec/rules.js';
+import { hasRace } from '../../../conformance/suite/scenarios/made-names.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
 import type { Frame } from './frames.js';
@@ -22,7 +23,7 @@ const option = (value: string, words: string): string => `<option value="${text(
 
 function scenarioOptions(): string {
   const folders = new Map<string, typeof content.scenarios[number][]>();
-  for (const scenario of content.scenarios) {
+  for (const scenario of content.scenarios.filter((one) => !hasRace(one))) {
     const folder = scenario.id.slice(0, scenario.id.indexOf('/'));
     folders.set(folder, [...folders.get(folder) ?? [], scenario]);
   }
