@@ -53,6 +53,7 @@ const SYMBOLS: Readonly<Partial<Record<ClauseId, readonly ExampleSymbol[]>>> = {
   '6E-2/proposal-resolved-once': [engine('Engine.resolveProposal'), engine('Engine.propose')],
   '6E-2/barrier-1-block': [barrier, gate('IntakeGate.close'), gate('IntakeGate.pass')],
   '6E-2/barrier-2-drain': [barrier, gate('IntakeGate.drained')],
+  '6E-2/liveness': [gate('IntakeGate.drained'), engine('Engine.resolveProposal')],
   '6E-2/barrier-3-propose': [barrier],
   '6E-2/barrier-4-wait': [barrier, entry('awaitCutover')],
   '6E-2/barrier-5-switch': [barrier],
