@@ -107,7 +107,7 @@ test('a scenario needs the capability of every operation in its steps', (t) => {
     const needs = new Set<string>(needsOf(scenario));
     for (const step of scenario.steps) {
       if (!('op' in step) || !isOperation(step.op)) continue;
-      const { needs: need } = operations[step.op];
+      const need = step.op === 'preempt' && step.at === 'io' ? 'interleave' : operations[step.op].needs;
       if (!Object.hasOwn(CAPABILITIES, need)) continue;
       asked.add(step.op);
       t.true(hasCapability([...needs], need as Capability), `${scenario.id} has ${step.op}, and does not need ${need}`);
