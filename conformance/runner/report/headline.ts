@@ -31,8 +31,9 @@ function scopeOf({ run, plan, checks }: Tally, hello: NonNullable<Tally['hello']
   const vectors = plan?.checks.filter(({ kind }) => kind === undefined) ?? [];
   const all = new Set(vectors.map(shelfOf)).size;
   const declared = [...new Set(vectors.filter(({ required }) => required).map(shelfOf))];
-  // Capabilities count from L1 on. A store with one Raft group lacks nothing.
-  const lacking = [...new Set(level === 'L0' ? [] : plan?.checks.flatMap(({ lacks }) => lacks ?? []))]
+  // Capabilities count from L1 on. Checks without a row are for other stores, such as those of another kit.
+  const counted = level === 'L0' ? [] : plan?.checks.filter(({ row }) => row !== undefined) ?? [];
+  const lacking = [...new Set(counted.flatMap(({ lacks }) => lacks ?? []))]
     .filter((what) => !what.startsWith('level ') && what !== 'groups');
   const synced = checks.filter(({ verdict }) => verdict === 'passed')
     .flatMap(({ check }) => SYNCED_ROLES.get(check.id) ?? []).join(' and the ');

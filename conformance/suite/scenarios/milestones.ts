@@ -52,7 +52,8 @@ export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
     const before = reached;
     for (const check of checksOf(step)) {
       const stage = latest([before, stageOfCheck(check, step, scenario)]);
-      checks.set(check.check, stage);
+      // A check that stands at several steps needs what each of them does.
+      checks.set(check.check, latest([stage, checks.get(check.check) ?? 'base']));
       // Later steps rely on a refusal or a halt that the profile demands.
       const isDemanded = ['both', profile].includes(profileOf(check));
       if (isDemanded && !allowsSuccess(check)) reached = latest([reached, stage]);
