@@ -38,7 +38,7 @@ test.serial('the example passes every required cell, and all news to a list of 0
 
   const differing = baseline?.differing ?? [];
   t.deepEqual(differing.filter(({ is, since }) => is !== 'new' || since !== '0.10.0'), []);
-  t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/cancel/restarted'));
+  t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/new-leader/restarted'));
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });
 
