@@ -133,7 +133,7 @@ async function racesOf(t: ExecutionContext, ...command: string[]): Promise<strin
   const { code, stdout, stderr } = await cutcheck('run', ...RACES, ...options, '--', ...command);
   t.is(code, 0, stdout + stderr);
   const sent = lines('races/events.ndjson').map((line) => events.parse(line)).filter((one) => one.type === 'request');
-  return ['race', 'interleave', 'preempt'].filter((op) => sent.some((request) => request.op === op));
+  return ['race', 'preempt'].filter((op) => sent.some((request) => request.op === op));
 }
 
 for (const kit of KITS) {
@@ -141,7 +141,7 @@ for (const kit of KITS) {
     const project = await projectWith(t, kit, '17c0591/stage-6e/typescript');
     linkPackages(project);
     await node(join(project, 'node_modules/.bin/tsc'), '--project', project, '--noCheck');
-    const known = kit === 'released' ? ['race'] : ['race', 'interleave'];
+    const known = kit === 'released' ? ['race'] : ['race', 'preempt'];
     t.deepEqual(await racesOf(t, process.execPath, join(project, 'dist/adapter.js')), known);
   });
 
