@@ -53,9 +53,9 @@ def reasons_of(error, reasons):
 WIDE = {
     "after", "applied", "applied_after", "applied_before", "applied_index", "ceiling_ms", "commit", "commit_ts",
     "committed", "compacted_through", "consumed_before", "cutover", "cutover_after", "cutover_index",
-    "dispatch_cutover", "durable_applied", "expire_at", "first", "firstIndex", "full_node_id", "full_node_ids",
-    "index", "last", "latest_applied_index", "leader_latest_applied_index", "lease_ms", "peer_node_id", "proposal_id",
-    "raft_applied_index", "raft_envelope_cutover_index", "raft_index", "read_ts", "request_id", "restored",
+    "cutover_indexes", "dispatch_cutover", "durable_applied", "expire_at", "first", "firstIndex", "full_node_id",
+    "full_node_ids", "index", "last", "latest_applied_index", "leader_latest_applied_index", "lease_ms", "peer_node_id",
+    "proposal_id", "raft_applied_index", "raft_envelope_cutover_index", "raft_index", "read_ts", "request_id", "restored",
     "restored_cutover", "set_index", "sidecar_cutover", "sidecar_index", "sidecar_index_after", "start_after",
     "start_ceiling_ms", "start_cutover", "start_lease_ms", "storage_cutover", "storage_envelope_cutover_index",
     "term", "through", "write_count",
