@@ -26,7 +26,14 @@ test('a member that differs stays stopped until its operator decides, and admin 
   const digest = leader?.digest;
   if (leader === undefined || !digest || node === undefined) return t.fail('there is a leader');
   await until('it has applied the same', () => node.node.standing.applied >= digest.index && node.node.standing.leader === leader.name);
-  node.node.compare(leader.name, { index: digest.index, digest: digest.digest.map((byte) => byte ^ 1) });
+  // A member drops a digest that it cannot compare yet while another waits, so a leader repeats it.
+  const wrong = { index: digest.index, digest: digest.digest.map((byte) => byte ^ 1) };
+  let hasHalted = false;
+  void node.halted.then(() => { hasHalted = true; });
+  await until('it has halted', () => {
+    if (!hasHalted) node.node.compare(leader.name, wrong);
+    return hasHalted;
+  });
 
   // The others know it before its process ends, and afterwards.
   const why = (await node.halted).message;
