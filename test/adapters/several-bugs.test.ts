@@ -60,8 +60,7 @@ withStrace('missing fsyncs of the log and of the sidecar are two causes', async 
 test('each departure of upstream is a cause of its own', async (t) => {
   const groups = [
     '6E-2/admin-exempt: barrier/rotation-inside-the-call',
-    '6E-2/barrier-6-open: barrier/caller-goes-behind-the-append',
-    '6E-2/barrier-6-open: gate/ends-with-the-term leader/during-the-hold',
+    '6E-2/barrier-6-open: barrier/caller-goes-behind-the-append gate/ends-with-the-term leader/during-the-hold',
     '6E-3/sidecar-behind-log: guards/order-of-the-registry',
     'base/applied-index: replay/from-below-the-cutover',
     'base/start: start/refused-starts',

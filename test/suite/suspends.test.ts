@@ -14,7 +14,11 @@ import { baseCommand, servedInProcess } from '../../conformance/runner/process/b
 const suite = loadSuite();
 
 /** The reference recovers here, but repair/log-decides also lets a store refuse its start. */
-const FOR_OTHER_STORES = ['damage/index-hides-a-snapshot I2', 'damage/index-too-high I2'];
+const FOR_OTHER_STORES = [
+  'damage/index-hides-a-snapshot I2', 'damage/index-too-high I2',
+  // A store breaks this one only if an older kit computes its chain.
+  'milestones/early-index-that-the-store-confirms I10',
+];
 
 /** The invariants that are broken, each with its scenario. */
 async function broken(composition: Composition, chosen: readonly LoadedScenario[]): Promise<Set<string>> {
