@@ -5,23 +5,29 @@ import { join } from 'node:path';
 import test from 'ava';
 import { runSuite } from '../../conformance/index.js';
 import {
-  CHAINS_TIMERS, MUTEX_AROUND_WRITES, PAUSE_ON_THE_CLOCK, pollingDrain, READS_INDEX, TAKES_COMMITTED_FOR_APPLIED,
-  USES_THE_CONTEXT, USES_THE_OPTIONS, WAITS_AT_THE_GATE,
+  CHAINS_TIMERS, CLASSIFIES_ERRORS, MUTEX_AROUND_WRITES, PAUSE_ON_THE_CLOCK, pollingDrain, POLLS_IN_REAL_TIME,
+  READS_INDEX, TAKES_COMMITTED_FOR_APPLIED, USES_THE_CONTEXT, USES_THE_OPTIONS, WAITS_AT_THE_GATE,
 } from '../support/go-designs.js';
-import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+import { buildGoStore, buildLeader, buildPreemptible, type Edit } from '../support/go-store-build.js';
+import { withGo } from '../support/with-go.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-helpers-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
+const goStoreWith = (...designs: (readonly Edit[])[]) => () => [buildPreemptible(home, designs.flat())];
+
 const STORES = {
   'waits for its no-op with ReadIndex, chains its timers and leaves the chain to the kit':
-    [...READS_INDEX, ...CHAINS_TIMERS, ...USES_THE_CONTEXT, ...USES_THE_OPTIONS],
-  'has a mutex around its writes, and lets callers wait at its gate': [...MUTEX_AROUND_WRITES, ...WAITS_AT_THE_GATE],
+    goStoreWith(READS_INDEX, CHAINS_TIMERS, USES_THE_CONTEXT, USES_THE_OPTIONS, CLASSIFIES_ERRORS),
+  'has a mutex around its writes, lets callers wait at its gate and polls its drain':
+    goStoreWith(MUTEX_AROUND_WRITES, WAITS_AT_THE_GATE, POLLS_IN_REAL_TIME),
+  'has its own layout and its state in memory, and exits when it refuses to start':
+    () => [buildLeader(home), 'own', 'in-memory'],
 };
 
-for (const [design, edits] of Object.entries(STORES)) {
+for (const [design, build] of Object.entries(STORES)) {
   withGo(`a store that ${design} passes a whole run`, async (t) => {
-    const command = [buildPreemptible(home, edits)];
+    const command = build();
     const { verdict, failures, partial } = await runSuite({ command, profile: 'repaired', slow: 10 });
     t.deepEqual(failures.filter(({ required }) => required).map(({ check, got }) => `${check}: ${got}`), []);
     t.deepEqual([verdict, partial], ['conformant', null]);
@@ -43,7 +49,7 @@ withGo('a drain that gives up after 30 polls fails', async (t) => {
 
 withGo('a write that is lost after an install is reported as one, although the kit keeps the chain', async (t) => {
   const forgetsCutover: Edit = ['base_snapshot.go', 'next.Cutover = cutover', ''];
-  const command = [buildGoStore(home, [...USES_THE_CONTEXT, forgetsCutover])];
-  const { causes } = await runSuite({ command, run: ['holes/h3/*', 'invariants/i13*'], profile: 'repaired', slow: 10 });
-  t.regex(JSON.stringify(causes), /chain|lost/);
+  const failures = await failuresOf([...USES_THE_CONTEXT, forgetsCutover], 'holes/h3/*', 'repaired');
+  // A kit that lost the chain at the install would report none here, and not another one.
+  t.regex(failures.find(({ check }) => check === 'holes/h3/no-write-is-lost')?.got ?? '', /^chain: "[0-9a-f]{16}/);
 });

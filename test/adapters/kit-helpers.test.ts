@@ -46,23 +46,21 @@ test.serial('a leader that waits for its no-op conforms to the repaired design',
   t.is(report.verdict, 'conformant');
 });
 
-function judgeReplica(selection: readonly string[], command: readonly string[]): Report {
+function judgeReplica(command: readonly string[]): Report {
   const options = ['--json', '--slow', '10', '--jobs', '1', '--out', mkdtempSync(join(home, 'report-'))];
-  const patterns = selection.flatMap((pattern) => ['--run', pattern]);
-  return reportSchema.parse(JSON.parse(run('cutcheck', ['run', ...options, ...patterns, '--', ...command]).stdout));
+  return reportSchema.parse(JSON.parse(run('cutcheck', ['run', ...options, '--', ...command]).stdout));
 }
 
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
   withTool(language, `a replica in ${language} that decides, and has its own format, conforms`, (t) => {
-    const report = judgeReplica([], commandOf('--decides', '--own'));
+    const report = judgeReplica(commandOf('--decides', '--own'));
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });
 
-  // The reference's start-up guards read its durable state, so without that it cannot pass a whole run.
-  withTool(language, `a replica in ${language} whose state is in memory replays its log`, (t) => {
-    const report = judgeReplica(['replay/a-long-log/*', 'cutover/**', 'halt/**'], commandOf('--in-memory'));
+  withTool(language, `a replica in ${language} whose state is in memory conforms`, (t) => {
+    const report = judgeReplica(commandOf('--in-memory'));
     t.deepEqual(failuresOf(report), []);
-    t.is(report.verdict, 'conformant');
+    t.like(report, { verdict: 'conformant', partial: null });
   });
 }

@@ -87,3 +87,22 @@ export const USES_THE_OPTIONS: readonly Edit[] = [
     `case n.leader == nil && request.Leader != "" && !request.Forwarded:
     return response, cutcheck.Forward(request.Leader)`),
 ];
+
+/** Names its errors with a function, and tells a member that is down from one that has failed. */
+export const CLASSIFIES_ERRORS: readonly Edit[] = [
+  ['main.go', 'Reasons: reasons,', 'ReasonsOf: reasonsOf,'],
+  before('errors.go', '// because returns', `func reasonsOf(err error) (names []string) {
+    for known, name := range reasons { if errors.Is(err, known) { names = append(names, name) } }
+    return names }`),
+  ['6e1_capability.go', '"context"', '"context"\n"errors"'],
+  ['6e1_capability.go', 'answers[i] = answered(cutcheck.AskMember(limited, member))', `
+    r, err := cutcheck.AskMember(limited, member)
+    if !errors.Is(err, cutcheck.ErrUnreachable) && limited.Err() == nil { answers[i] = &r }`],
+];
+
+/** Polls its drain in real time, and tells the kit how often. */
+export const POLLS_IN_REAL_TIME: readonly Edit[] = [
+  ...pollingDrain('time.Sleep(100 * time.Microsecond)'),
+  ['main.go', '"encoding/json"', '"encoding/json"\n"time"'],
+  before('main.go', 'Leads:   true,', 'Polls: 2 * time.Millisecond,'),
+];

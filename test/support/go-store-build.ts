@@ -22,6 +22,14 @@ export function buildPreemptible(home: string, edits: readonly Edit[] = [], flag
   return build(store, [...flags, '-overlay', overlay]);
 }
 
+/** The same for the small leader in test/adapters/go-kit/leader, which has the kit in its own module. */
+export function buildLeader(home: string): string {
+  const store = join(mkdtempSync(join(home, 'go-leader-')), 'leader');
+  cpSync(join(packageRoot(), 'test/adapters/go-kit/leader'), store, { recursive: true });
+  cpSync(join(GO_STORE, '../go-kit'), join(store, 'cutcheck'), { recursive: true });
+  return build(store, ['-overlay', go(store, 'run', 'cutcheck/overlay.go', '.').trim()]);
+}
+
 const go = (cwd: string, ...args: string[]): string => execFileSync('go', args, { cwd, env: GO_ENV, encoding: 'utf8' });
 
 function build(store: string, flags: readonly string[]): string {

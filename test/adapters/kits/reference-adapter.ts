@@ -1,6 +1,4 @@
 /** The reference behind the five functions of the TypeScript kit. With `--own` its log entries have another layout. */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { keyEntry } from '../../../conformance/adapters/templates/typescript/cutcheck/key-entries.js';
 import { replicas, type Place } from '../../../conformance/adapters/templates/typescript/cutcheck/replica.js';
 import { serve } from '../../../conformance/adapters/templates/typescript/cutcheck/serve.js';
@@ -9,17 +7,18 @@ import { files } from '../../../conformance/adapters/reference/layout.js';
 import { aeadProvider } from '../../../src/ports/aead-provider.js';
 import { formatOf } from '../../support/own-layout.js';
 import { composed } from './composed.js';
+import { withoutState } from './in-memory.js';
 import { ReferenceStore } from './reference-store.js';
 import { REASONS } from './reasons.js';
 
 const aead = await aeadProvider('node');
 const own = process.argv.includes('--own');
 const inMemory = process.argv.includes('--in-memory');
+const durable = ReferenceStore.opening((give) => composed(give, own));
 
 /** The store compares what `keyEntry` reads in each applied payload with the keys that it then has. */
 async function open(place: Place): Promise<ReferenceStore> {
-  if (inMemory) rmSync(join(place.directory, 'fsm'), { recursive: true, force: true });
-  const store = await ReferenceStore.opening((give) => composed(give, own))(place);
+  const store = await (inMemory ? withoutState(durable) : durable)(place);
   const apply = store.apply.bind(store);
   store.apply = async (index, give) => {
     const payloads: Uint8Array[] = [];
@@ -43,7 +42,13 @@ await serve(replicas({
   inMemory,
   reasons: REASONS,
   operations: { compact: (store) => store.compact() },
-  declare: { caps: ['disk.dir', 'crash.points', 'compact'], files, crashPoints: CRASH_POINTS, choices: { 'base/sidecar-json': 'strict' } },
+  declare: {
+    // A state machine in memory has no files, and needs the whole log.
+    caps: ['disk.dir', 'crash.points', ...inMemory ? [] : ['compact']],
+    files: inMemory ? { ...files, fsm: undefined } : files,
+    crashPoints: CRASH_POINTS,
+    choices: { 'base/sidecar-json': 'strict' },
+  },
   ...process.argv.includes('--decides') && { decides: { log: true, halts: true } },
   ...own && { format: formatOf(aead) },
 }));

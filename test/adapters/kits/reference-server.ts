@@ -6,10 +6,12 @@
 import { createInterface } from 'node:readline';
 import { reasonsOf } from '../../../conformance/adapters/templates/typescript/cutcheck/serve.js';
 import { composed } from './composed.js';
+import { withoutState } from './in-memory.js';
 import { REASONS } from './reasons.js';
 import { ReferenceStore } from './reference-store.js';
 
-const open = ReferenceStore.opening((give) => composed(give, process.argv.includes('--own')));
+const durable = ReferenceStore.opening((give) => composed(give, process.argv.includes('--own')));
+const open = process.argv.includes('--in-memory') ? withoutState(durable) : durable;
 const stores = new Map<string, ReferenceStore>();
 const bytes = (text: unknown): Buffer => Buffer.from(String(text), 'hex');
 

@@ -4,8 +4,6 @@ KIT is the folder that has the kit. COMMAND starts reference-server.js, which ha
 layout, the one of own-layout.ts.
 """
 import json
-import os
-import shutil
 import subprocess
 import sys
 
@@ -18,6 +16,7 @@ from cutcheck.key_entries import key_entry  # noqa: E402
 
 AAD = b"a log entry of another store"
 IN_MEMORY = "--in-memory" in sys.argv
+FILES = {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**"}
 server = subprocess.Popen(sys.argv[sys.argv.index("--") + 1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
@@ -76,8 +75,6 @@ class CheckingStore(ReferenceStore):
     """It compares what `key_entry` reads in each applied payload with the keys that it then has."""
 
     def __init__(self, place):
-        if IN_MEMORY:
-            shutil.rmtree(os.path.join(place.directory, "fsm"), ignore_errors=True)
         super().__init__(place)
         self.place = place
 
@@ -112,8 +109,8 @@ serve(replicas(
     format=Own() if "--own" in sys.argv else None, decides=["log", "halts"] if "--decides" in sys.argv else [],
     operations={"compact": lambda store, args: call("compact", store.id)},
     declare={
-        "caps": ["disk.dir", "compact", "crash.points"], "crashPoints": ["applied"],
-        "files": {"sidecar": "encryption/keys.json", "identity": "encryption/log-id", "log": "log/**", "fsm": "fsm/**"},
+        "caps": ["disk.dir", "crash.points"] + ([] if IN_MEMORY else ["compact"]), "crashPoints": ["applied"],
+        "files": FILES if IN_MEMORY else {**FILES, "fsm": "fsm/**"},
         "choices": {"base/sidecar-json": "strict"},
     },
 ))

@@ -32,6 +32,7 @@ type state struct {
 	Keys           map[uint32]key
 	Active         [3]uint32 // by purpose
 	Rows           map[uint32]map[uint16]row
+	Rejected       []rejection
 }
 
 type key struct {

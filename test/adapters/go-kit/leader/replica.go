@@ -18,6 +18,9 @@ type store struct {
 	keys   map[uint32][]byte // loaded
 	epochs [3]uint16         // of this run, by purpose
 	lease  uint64
+	// applied is below the applied index on disk while a store in memory replays its log.
+	applied uint64
+	sent    func(index uint64) []byte
 	leading
 }
 
@@ -29,6 +32,10 @@ func open(start cutcheck.Start) (cutcheck.Store, error) {
 	hash := fnv.New64a()
 	hash.Write([]byte(start.Node))
 	s := &store{disk: d, kek: start.KEK, id: hash.Sum64(), keys: map[uint32][]byte{}, leading: newLeading(start.Raft)}
+	s.sent = start.Sent
+	if !inMemory {
+		s.applied = d.state.Applied
+	}
 	next := d.state.copy()
 	for id, key := range next.Keys {
 		if s.keys[id], err = cutcheck.UnwrapKey(s.kek, key.Wrapped); err != nil {
@@ -71,6 +78,10 @@ func (s *store) Append(entries []cutcheck.LogEntry) error {
 func (s *store) Apply(index uint64, give cutcheck.Give) error {
 	s.mu.Lock()
 	defer s.changed()
+	if index <= s.disk.state.Applied {
+		return s.reapply(index, give)
+	}
+	defer func() { s.applied = s.disk.state.Applied }()
 	entry, next := s.disk.log[index-1], s.disk.state.copy()
 	next.Applied = index
 	_, payload, proposed := splitProposal(entry.Data)
@@ -96,6 +107,7 @@ func (s *store) Apply(index uint64, give cutcheck.Give) error {
 	if refused != nil {
 		next = s.disk.state.copy()
 		next.Applied = index
+		next.Rejected = append(next.Rejected, rejection{index, refused.(*cutcheck.Refusal)})
 	}
 	if err := s.disk.save(next); err != nil {
 		return err
@@ -157,7 +169,7 @@ func (s *store) State() cutcheck.StateReply {
 	if last == 0 {
 		first = 0
 	}
-	told := cutcheck.StateAt(now.Applied, first, last)
+	told := cutcheck.StateAt(s.applied, first, last)
 	told.Cutover, told.Wrap, told.LeaseMs = cutcheck.Some(cutcheck.U64(now.Cutover)), cutcheck.Some(now.Cutover != 0), cutcheck.Some(cutcheck.U64(s.lease))
 	told.Epochs = &cutcheck.StateEpochs{Storage: s.epochs[cutcheck.PurposeStorage], Raft: s.epochs[cutcheck.PurposeRaft]}
 	told.Sidecar = cutcheck.Null[cutcheck.StateSidecar]()
