@@ -100,6 +100,21 @@ const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp,
     'cutover-x-early-step-down', /has left the gate closed.*\(repair\/gate\)/,
     barrier('gate.open();', 'if (coordinator.wrapOnPropose) gate.open();'),
   ],
+  'opens its gate when the caller leaves, and again when the call ends': [
+    'cutover-x-cancel', /is plaintext/,
+    barrier('gate.close();', "gate.close(); signal.addEventListener('abort', () => gate.open());"),
+    barrier("await reached('drained');", `${STAT} await reached('drained');`),
+  ],
+  'takes an applied cutover entry for a recorded one': [
+    'cutover-x-rotation', /succeeded with the index 0/, ['6E-1/cutover-entry.js', 'if (index === 0n)', 'if (false)'],
+  ],
+  'forgets the writes of its last term': [
+    'write-x-step-down', /is plaintext/,
+    writePath('const proposal = await engine.propose(body, signal);',
+      `${STAT} const proposal = await engine.propose(body, new AbortController().signal);`),
+    store('state: () =>',
+      'follow(leader) { node.engine.follow(leader); coordinator.gate.inFlight.clear(); }, state: () =>'),
+  ],
   'does not await a part of its install': ['install-x-apply', /got other payloads/, installsAfter(STAT)],
   'finishes its install in an immediate': [
     'install-x-apply', /got other payloads/, installsAfter('await new Promise(setImmediate);'),
