@@ -1,5 +1,6 @@
 /** A progress bar on stderr: only on a terminal, and only when the run lasts longer than a second. */
-import { Presets, SingleBar } from 'cli-progress';
+import { createRequire } from 'node:module';
+import type * as CliProgress from 'cli-progress';
 import type { RunEvent } from '../runner/report/events.js';
 import { count } from '../../spec/common/text.js';
 import type { CrashProgress } from '../runner/crashes/clock.js';
@@ -56,6 +57,8 @@ export interface ProgressBar {
 
 export function progressBar(stream: NodeJS.WriteStream = process.stderr): ProgressBar {
   if (!stream.isTTY) return { onProgress: () => undefined, onEvent: () => undefined, stop: () => undefined };
+  // Only a terminal needs the library.
+  const { Presets, SingleBar } = createRequire(import.meta.url)('cli-progress') as typeof CliProgress;
   const bar = new SingleBar({ format: ' {bar} {value}/{total} cases · {group}', stream, clearOnComplete: true, hideCursor: null }, Presets.shades_grey);
   let [total, done, crashes, group, running] = [0, 0, 0, '', false];
   const begin = setTimeout(() => {

@@ -24,7 +24,6 @@ import type { About } from './report/transcripts.js';
 import { hasRace } from '../suite/scenarios/made-names.js';
 import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
-import { runCrashes } from './crashes/runs.js';
 import { blamableChecks } from './diagnosis/blame.js';
 import { diagnose } from './diagnosis/diagnosis.js';
 import { PartWatch } from './design-parts.js';
@@ -292,6 +291,7 @@ class Judging {
     if (points.length === 0) return false;
     let stopped = false;
     const scenarios = new ScenarioLedger(emit);
+    const { runCrashes } = await import('./crashes/runs.js');
     this.crashesLeft = await runCrashes({
       batches: plan.scenarios, hello, points, required, seed: this.#options.seed,
       context: { directories: this.#directories, kek: this.#kek(), ledger: scenarios, emit, record: this.#record },

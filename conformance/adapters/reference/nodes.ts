@@ -26,7 +26,6 @@ import { machinePorts, VirtualDisk } from './machine.js';
 import { entryOf, leaderStateMessage, resultMessages, snapshotMessage, snapshotOf, stateMessage } from './node-messages.js';
 import { answered, died, lived, reasonsOf, type Machine, type Node, type OpenNode } from './node.js';
 import { directoryBelow, realDisk } from './real-disk.js';
-import { Schedule } from './schedule.js';
 import type { Aead } from '../../../src/ports/aead.js';
 
 /** What the nodes of a run have in common, from the handshake. */
@@ -196,7 +195,8 @@ export class Nodes {
   };
 
   /** The operation `preempt`. It uses the node up, so copies.ts calls it on a copy. */
-  playSchedule(args: PreemptArgs, id: string): Promise<PreemptReply> {
+  async playSchedule(args: PreemptArgs, id: string): Promise<PreemptReply> {
+    const { Schedule } = await import('./schedule.js');
     return new Schedule(this.#open('preempt', id), args).run();
   }
 

@@ -34,6 +34,7 @@ const TASKS: readonly Task[] = [
     },
   },
   { name: 'a run of one check', rounds: 9, run: (clone) => runSuite(clone, '--run', 'holes/h1/no-replica-halts') },
+  { name: 'a default run of the reference', rounds: 1, run: (clone) => runSuite(clone) },
   {
     name: 'a default run of the Go store', rounds: 3,
     prepare: (clone) => buildGoStore(clone, `${clone}-go-store`),
