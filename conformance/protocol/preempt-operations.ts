@@ -5,9 +5,9 @@
  * Code with an event loop is preempted only where it waits for I/O. Such steps need the capability `interleave`.
  */
 import { z } from 'zod';
-import { raceObservations } from './race-operations.js';
+import { raceHalt, raceObservations } from './race-operations.js';
 import { logEntry } from './shared.js';
-import { hex, positiveU64, u64 } from './values.js';
+import { hex, u64 } from './values.js';
 
 const event = z.enum([
   'write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install',
@@ -58,8 +58,7 @@ export const preemptReply = z.object({
   more: z.boolean().describe('Another step was possible before the release.'),
   random: z.boolean().describe('It was released into a `select` in which several cases may have been ready.'),
   entries: z.array(logEntry).describe('The entries that were appended, in log order.'),
-  halted: z.object({ reasons: z.array(z.string().min(1)).min(1), index: positiveU64 }).meta({ id: 'PreemptHalted' })
-    .optional().describe('The replica halted before the entry at `index`.'),
+  halted: raceHalt.meta({ id: 'PreemptHalted' }).optional().describe('The replica halted before the entry at `index`.'),
   acknowledged: z.array(hex).describe('The writes whose callers were told that they are applied.'),
   refused: z.array(hex).describe('The writes whose callers were told that they will never be applied.'),
   cutover_indexes: z.array(u64).describe('The answer of each cutover call that has succeeded.'),

@@ -147,10 +147,12 @@ test('the README cites only bugs that are current, and from which the store does
 
 test('the README counts the current bugs that a restart does not heal as the page of results does', (t) => {
   const rows = [...resultsPage(readStores(), null).matchAll(/^\| \[[A-Z]\d\].*/gm)].map(([row]) => row.split(' | '));
-  const lasting = rows.filter(([, , version, recovers]) => !version!.endsWith('fixed') && recovers !== 'at the next start');
+  const lasting = rows.filter(([, , version, recovers]) =>
+    !version!.endsWith('fixed') && recovers !== 'at the next start');
   const modelled = lasting.filter(([, , , , needs]) => needs!.includes('modelled'));
   const words = 'no one two three four five six seven eight nine ten eleven twelve'.split(' ');
-  const claim = `found ${words[lasting.length]} bugs that a restart does not heal, ${words[modelled.length]} only on a modelled`;
+  const claim = `found ${words[lasting.length]} bugs that a restart does not heal, `
+    + `${words[modelled.length]} only on a modelled`;
   t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(claim), claim);
 });
 

@@ -218,7 +218,8 @@ withTlc('the proof fails when > becomes >=, and waits for no timer after its res
   const main = fileURLToPath(new URL('../tools/prove/main.js', import.meta.url));
   // A process that waits for Z3's timers to end emits this event.
   const watch = "process.on('beforeExit', () => console.log('it has waited'));";
-  const args = ['--import', `data:text/javascript,${encodeURIComponent(watch)}`, main, join(folder, 'DispatchSafety.tla')];
+  const preload = `data:text/javascript,${encodeURIComponent(watch)}`;
+  const args = ['--import', preload, main, join(folder, 'DispatchSafety.tla')];
   const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   t.is(status, 1);
   t.regex(stdout, /^FAIL {2}proved: Apply preserves Inv: expected unsat, got (sat|unknown)$/m);

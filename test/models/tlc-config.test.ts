@@ -28,7 +28,8 @@ const BASE = 'CONSTANT Name = "a"\nINIT Init\nNEXT Next';
 
 function run(cwd: string, program: string, ...args: string[]) {
   const path = fileURLToPath(new URL(`../../conformance/${program}.js`, import.meta.url));
-  return spawnSync(process.execPath, [path, ...args], { cwd, encoding: 'utf8', env: { ...process.env, GITHUB_ACTIONS: '' } });
+  const env = { ...process.env, GITHUB_ACTIONS: '' };
+  return spawnSync(process.execPath, [path, ...args], { cwd, encoding: 'utf8', env });
 }
 
 test('an early end is named with its line, its column and the first lost word', (t) => {
@@ -44,7 +45,8 @@ test('an early end is named with its line, its column and the first lost word', 
     t.regex(earlyEndOf('M.cfg', text)?.message ?? '', message);
     t.true(earlyEndOf('M.cfg', text)?.losesWords);
   }
-  for (const text of ['INVARIANT Small;', 'INVARIANT Small; \\* done\n', 'INVARIANT Small\n\x1a', 'INVARIANT Small (*']) {
+  const texts = ['INVARIANT Small;', 'INVARIANT Small; \\* done\n', 'INVARIANT Small\n\x1a', 'INVARIANT Small (*'];
+  for (const text of texts) {
     t.false(earlyEndOf('M.cfg', text)?.losesWords, text);
   }
   const module = '---- MODULE M ----\n====\nWhy? Because.\n---- CONFIG M ----\nINIT Init\n====\n';
@@ -77,17 +79,20 @@ class Lexer {
   }
 }`;
 
-withTlc('the lexer agrees with that of TLC on random texts and on the configurations of the models', async (t, folder) => {
+withTlc('the lexer agrees with that of TLC on random texts, and on the files of the models', async (t, folder) => {
   write(folder, { 'Lexer.java': LEXER });
   const pieces = [
-    '(*', '*)', '\\*', '"', '"', '`', "'", '\\', '/', '(', ')', '*', '.', '?', '\n', '\r', ' ', ' Word ', ' Word ', 'n', '1',
+    '(*', '*)', '\\*', '"', '"', '`', "'", '\\', '/', '(', ')', '*', '.', '?', '\n', '\r', ' ',
+    ' Word ', ' Word ', 'n', '1',
     '-', '=', '<', '>', '|', '{', '}', 'X', 'é', '\u00a0',
   ];
-  const piece = fc.oneof({ arbitrary: fc.constantFrom(...pieces), weight: 9 }, fc.string({ unit: 'binary-ascii', maxLength: 1 }));
+  const character = fc.string({ unit: 'binary-ascii', maxLength: 1 });
+  const piece = fc.oneof({ arbitrary: fc.constantFrom(...pieces), weight: 9 }, character);
   const models = join(packageRoot(), 'tla');
   const texts = [
     ...fc.sample(fc.array(piece, { maxLength: 10 }), { numRuns: 20_000, seed: 1 }).map((parts) => parts.join('')),
-    ...readdirSync(models).filter((name) => name.endsWith('.cfg')).map((name) => readFileSync(join(models, name), 'utf8')),
+    ...readdirSync(models).filter((name) => name.endsWith('.cfg'))
+      .map((name) => readFileSync(join(models, name), 'utf8')),
   // TLC's lexer also fails in a line comment that the end of the file ends, where nothing is lost.
   ].map((text) => `${text}\n`);
   const input = texts.map((text) => `${Buffer.from(text).toString('base64')}\n`).join('');
@@ -121,8 +126,9 @@ withTlc('every way to run TLC is broken by a lost word, and only npx tlc keeps t
   t.regex(plain.stderr, place);
 });
 
-withTlc('a valid file stays valid, a stray character at the end is a warning, and the result names what was checked', async (t, folder) => {
-  const valid = '\ufeff(* größer; (* "why?" *) *)\r\nCONSTANT Name = "é;\\"(*`x\'"\tINIT Init NEXT Next\r\nINVARIANTS Ok Small \\* end;';
+withTlc('a valid file passes, a stray last character warns, and the result names the checks', async (t, folder) => {
+  const valid = '\ufeff(* größer; (* "why?" *) *)\r\nCONSTANT Name = "é;\\"(*`x\'"\tINIT Init NEXT Next'
+    + '\r\nINVARIANTS Ok Small \\* end;';
   write(folder, { 'Count.tla': COUNT, 'valid.cfg': valid, 'Count.cfg': `${BASE}\nINVARIANT Ok;\n` });
   const result = await runTlc({ module: join(folder, 'Count.tla'), config: join(folder, 'valid.cfg'), small: true });
   t.like(result, { verdict: 'violated', violated: { name: 'Small' }, checked: ['Ok', 'Small'] });

@@ -11,7 +11,7 @@ import { ALONE } from '../support/only-loopback.js';
 import { withNamespace, withTlc, write } from '../support/with-tlc.js';
 import { COMMAND } from '../tools/kills/process.js';
 
-/** Like sshd, it runs the command in a session of its own, which only the end of its input tells of a closed connection. */
+/** Like sshd, it gives the command its own session, so only the end of its input signals a closed connection. */
 const SSH = `#!/bin/sh
 case $1 in
   nohost) echo "ssh: Could not resolve hostname nohost" >&2; exit 255;;
@@ -24,8 +24,10 @@ TMPDIR=$PWD/remote exec setsid --fork --wait sh -c "$2"
 
 function check(folder: string, next: string, ...args: string[]) {
   write(folder, {
-    'Count.tla': `---- MODULE Count ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = ${next}\nSmall == x < 2\n====\n`,
-    'Count.cfg': 'INIT Init NEXT Next', 'small.cfg': 'INIT Init NEXT Next INVARIANT Small', 'bin/ssh': SSH, 'remote/kept': '',
+    'Count.tla': `---- MODULE Count ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\n`
+      + `Next == x' = ${next}\nSmall == x < 2\n====\n`,
+    'Count.cfg': 'INIT Init NEXT Next', 'small.cfg': 'INIT Init NEXT Next INVARIANT Small',
+    'bin/ssh': SSH, 'remote/kept': '',
   });
   chmodSync(join(folder, 'bin/ssh'), 0o755);
   const env = { ...process.env, PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH'] ?? ''}` };
@@ -53,7 +55,7 @@ async function until(condition: () => boolean): Promise<boolean> {
   return condition();
 }
 
-withNamespace('an alias works, and a lost worker is reported at once and in the result, also with a counterexample', async (t, folder) => {
+withNamespace('an alias works, and a lost worker is reported at once and in the result', async (t, folder) => {
   const lost = 'lost the worker on nohost: ssh: Could not resolve hostname nohost';
   const holds = await resultOf(folder, '--distributed', 'alias,nohost');
   t.like(holds, { verdict: 'holds', distinct: 3, stderr: `cutcheck: ${lost}\n` });

@@ -199,7 +199,8 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
 
   const built = filesOf(join(repository, 'dist'));
   t.deepEqual(built.filter((name) => /\.test\.js$|^(test|docs)\/.*\.d\.ts$/.test(name)), []);
-  const cutcheck = (...args: readonly string[]) => says(t, repository, process.execPath, ['dist/conformance/cli/main.js', ...args]);
+  const cutcheck = (...args: readonly string[]) =>
+    says(t, repository, process.execPath, ['dist/conformance/cli/main.js', ...args]);
   t.regex(await cutcheck('selftest', '--mutant', 'proposal-version-ignored'), /^the suite works as expected /m);
 
   // The first reader builds the book. No browser opens for a page that does not exist.

@@ -27,7 +27,8 @@ test('all three outputs blame the same node at the same step, and the harm comes
   }
   for (const text of [printed, junit]) t.true(text.includes(`${story.length}. n1, n2 and n3 halt at entry 5`), text);
   t.is(html.match(/<li>/g)?.length, story.length);
-  t.regex(printed, /^In the scenarios of known flaws, a replica halted \(H1\)\.\n\nFAIL [^]*\nnonconformant[^]*worst is H1: /);
+  t.regex(printed,
+    /^In the scenarios of known flaws, a replica halted \(H1\)\.\n\nFAIL [^]*\nnonconformant[^]*worst is H1: /);
 });
 
 test('the repair is that of the failed check', async (t) => {
@@ -58,9 +59,11 @@ test('a gate that stays closed after its call is one cause, whichever check show
 
 test('a story names the registry row, the epoch and the backup that decide it', async (t) => {
   const storyOf = async (flags: string[], pattern: string): Promise<string> =>
-    (await runReference(flags, { library, run: [pattern] })).report.causes?.flatMap(({ story = [] }) => story).join(' ') ?? '';
+    (await runReference(flags, { library, run: [pattern] })).report.causes
+      ?.flatMap(({ story = [] }) => story).join(' ') ?? '';
   const proposal = ['--composition', 'proposal'];
-  t.regex(await storyOf(proposal, 'admin/row-of-another-node/*'), /row for node \d+, which has the 16-bit id of n2, with epoch 9/);
+  t.regex(await storyOf(proposal, 'admin/row-of-another-node/*'),
+    /row for node \d+, which has the 16-bit id of n2, with epoch 9/);
   for (const place of ['log', 'leader']) {
     t.regex(await storyOf(proposal, `tables/key-entries/stale-epoch/rotation/raft/${place}/*`),
       /it registers n498 with epoch 4; an earlier entry has registered n498 with epoch 5/);

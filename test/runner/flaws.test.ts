@@ -34,7 +34,8 @@ test('under proposal, a failing run names the harm, and an accepted deviation co
   const run = ['holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   const printed = consoleOf(tallied, report, null, pc.createColors(false)).replaceAll('\n', ' ');
-  t.regex(printed, /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. .* may be the cause\. +FAIL .* The worst is H2: /);
+  t.regex(printed,
+    /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. .* may be the cause\. +FAIL .* The worst is H2: /);
   const known = report.failures.map(({ check }) => ({ check, fails: '', remark: '' }));
   const listed = { ...tallied, run: { ...tallied.run, baseline: { file: 'known.txt', known } } };
   t.regex(harmSentence(listed), /a nonce repeated \(H24\)\.$/);

@@ -124,7 +124,7 @@ const timeless = ({ started: _, duration_ms: __, notes, ...report }: Report): un
 const told = (events: readonly RunEvent[]): unknown[] => events.flatMap((one): unknown[] => one.type === 'request' && one.case !== undefined ? [`${one.case} ${one.op}`] : one.type === 'verdict' ? [one] : []);
 
 for (const jobs of [1, 2]) {
-  test.serial(`the histories take the place of one of ${jobs} processes, and their events follow the scenarios`, async (t) => {
+  test.serial(`the histories take one of ${jobs} processes, and their events follow the scenarios`, async (t) => {
     const mark = marker();
     const command = puppet('well', { level: 'L1', formats: {} }, mark);
     let others = -1;
@@ -150,7 +150,8 @@ test('the histories are stopped when another worker cannot go on', async (t) => 
   const problem = new NotDriven('no start');
   const failing = { ...idle, run: () => setImmediatePromise().then(() => Promise.reject(problem)) };
   const order = new InOrder(() => {});
-  await t.throwsAsync(runSideBySide({ shares: [0, 1], workers: [playing, failing], order, enough: () => false }), { is: problem });
+  const running = runSideBySide({ shares: [0, 1], workers: [playing, failing], order, enough: () => false });
+  await t.throwsAsync(running, { is: problem });
 });
 
 for (const faults of ['well', 'apply-exits', 'node-hangs', 'apply-odd']) {

@@ -114,7 +114,8 @@ test('a refusal or halt after the last check fails, unless --run ends at that ch
   const leftOut = await run(repair, { apply: halts }, { run: ['extra/toy/repair/first'] });
   t.is(leftOut.code, 0);
   t.regex(leftOut.printed, /Excused by --run: 1 check, 1 invariant\./);
-  t.regex(leftOut.figures, /\nBroken invariants, excused by --run: I2\.\nFailed checks, .*: extra\/toy\/repair\/second\./);
+  t.regex(leftOut.figures,
+    /\nBroken invariants, excused by --run: I2\.\nFailed checks, .*: extra\/toy\/repair\/second\./);
   t.is((await run(repair, { close: refuses }, { profile: 'proposal' })).code, 0);
 });
 

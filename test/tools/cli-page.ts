@@ -21,7 +21,7 @@ with 129, 130, 131 or 143. The other exit codes follow each command.
 /** The lines of a help that the head of the page replaces. */
 const COMMON_EXIT_CODES = /^ {2}(2 +usage or input error|70 .*|129, 130, 131, 143 .*)$\n?/gm;
 
-/** The help of these commands defines a file format, or a list that no guide has. The guides cover that of the others. */
+/** The help of these commands defines a file format, or a list that no guide has. The guides cover the others. */
 const WHOLE_NOTES = ['init', 'audit'];
 
 /** What the help of a command has below its options: the exit codes, and for a few commands all of it. */

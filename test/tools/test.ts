@@ -102,7 +102,7 @@ async function runAll(): Promise<void> {
 
 const fewerCases = { ...process.env, CUTCHECK_FEWER_CASES: '1' };
 
-/** Repeats the TypeScript kit's tests, and for `--all` the short files. Ava and the adapters take `node` from the path. */
+/** Repeats the TypeScript kit's tests, and for `--all` the short files. Ava and adapters find `node` on the path. */
 async function runOnSecondNode(): Promise<void> {
   const node = process.env['CUTCHECK_SECOND_NODE'] ?? '';
   if (node === '') {

@@ -41,7 +41,9 @@ export async function runLines(command: string, options: Lines): Promise<End> {
     child.stdin.on('error', () => undefined);
     if (input === undefined) child.stdin.end();
     else createReadStream(input).on('error', kill).pipe(child.stdin, { end: !keepsInputOpen });
-    if (onErrorLine !== undefined) createInterface({ input: child.stderr, crlfDelay: Infinity }).on('line', onErrorLine);
+    if (onErrorLine !== undefined) {
+      createInterface({ input: child.stderr, crlfDelay: Infinity }).on('line', onErrorLine);
+    }
     const lines = createInterface({ input: child.stdout, crlfDelay: Infinity }).on('line', onLine);
     const [exitCode] = await Promise.all([
       new Promise<number | null>((resolve, reject) => { child.once('error', reject).once('close', resolve); }),

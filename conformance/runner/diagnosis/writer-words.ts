@@ -57,7 +57,9 @@ export function writerWords(payload: Payload | undefined, earlier: readonly Payl
   const conflicts = writers.flatMap((writer) => conflictOf(writer, earlier)).slice(0, 1);
   // The name of a registration has its writer already.
   const proposers = 'registration' in payload ? [] : writers.filter((one) => !isUsual(one) || conflicts.length > 0);
-  const own = 'bootstrap' in payload ? bootstrapRows(writers) : proposers.map((one) => `it registers ${writerText(one)}`);
+  const own = 'bootstrap' in payload
+    ? bootstrapRows(writers)
+    : proposers.map((one) => `it registers ${writerText(one)}`);
   const facts = [...own, ...conflicts];
   return facts.length === 0 ? '' : ` (${facts.join('; ')})`;
 }

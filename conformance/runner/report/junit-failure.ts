@@ -60,5 +60,6 @@ function ownLines({ check, failure }: FailedCheck): string[] {
   const { source, expected, got } = symptomOf(check, failure);
   if (source === 'unreached') return [`This check could not be judged: ${got}`];
   const difference: Labelled[] = [['expected', expected], ['got', got]];
-  return ['Fix that first. This check fails in the same case, perhaps as a consequence:', ...difference.map(differenceLine)];
+  const advice = 'Fix that first. This check fails in the same case, perhaps as a consequence:';
+  return [advice, ...difference.map(differenceLine)];
 }

@@ -5,6 +5,7 @@
  * with the problems that the list names for it.
  */
 import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from './events.js';
+import { isOlder } from './versions.js';
 
 /** A line of the list, with the check that it names. */
 export interface ListedRace { readonly check: PlannedCheck; readonly line: KnownFailure }
@@ -16,8 +17,7 @@ const FOUND_WITHOUT_NAMES: readonly RaceProblemName[] = [
   'shared-proposal-id', 'closed-gate',
 ];
 
-const isNewer = ({ since = UNNAMED_VERSION }: PlannedCheck): boolean =>
-  since.localeCompare(UNNAMED_VERSION, 'en', { numeric: true }) > 0;
+const isNewer = ({ since = UNNAMED_VERSION }: PlannedCheck): boolean => isOlder(UNNAMED_VERSION, since);
 
 /** The lines that can cover a failure of this race. */
 export function listedRaces(

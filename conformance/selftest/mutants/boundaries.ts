@@ -42,7 +42,8 @@ const guards = edited({ format, base: 'proposal' }, [
   ['lag-searched-from-0', '6E-3/sidecar-behind-log', "searches the whole log if the sidecar's applied index is 0",
     ['node/start-replica', 'seen !== 0n', 'facts.sidecar() !== null']],
   ['refusal-raises-the-epoch', '6E-3/start-up-order', 'uses up a storage epoch when one of the guards 4 to 9 refuses',
-    ['node/start-replica', 'runGuard(step, design, start.facts);', `runGuard(step, design, start.facts).catch((error) => {
+    ['node/start-replica', 'runGuard(step, design, start.facts);',
+      `runGuard(step, design, start.facts).catch((error) => {
       const places = { files: ports.files, path: start.paths.sidecar, rows: start.machine, nodeId: start.facts.nodeId };
       const { sidecar } = start;
       const isEarly = step.step >= 4 && step.step <= 9;

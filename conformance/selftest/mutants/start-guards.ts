@@ -77,7 +77,8 @@ export const startGuardMutants = [
     ['bootstrap-forgets-epochs', 'repair/fresh-epoch-at-start', 'applies a bootstrap again in full, and sets the epochs back',
       ['repair/replay', 'index <= mark', 'false'], ['repair/fresh-epoch', 'before ?? (0 as LocalEpoch)', '0']],
     ['members-apart-without-keys', '6E-3/node-id-collision', 'compares the ids of the members although there is no key yet',
-      ['node/start-replica', 'withStorageKey(facts, () => design.checkMemberIds(facts.members))', 'design.checkMemberIds(facts.members)']],
+      ['node/start-replica', 'withStorageKey(facts, () => design.checkMemberIds(facts.members))',
+        'design.checkMemberIds(facts.members)']],
     ['groups-counted-before-the-cutover', order, 'refuses several Raft groups even before the cutover', ['6E-3/one-group', 'recorded !== 0n && groups !== 1', 'groups !== 1']],
     // Two guards have changed places, so that of two faults the wrong one is told.
     swapped('flag-before-snapshot', 'checks the encryption flag before the newest snapshot', 3, 1),

@@ -63,14 +63,20 @@ export const messageOf = ({ index, term, type, data }: Standing): LogEntryMessag
 export const readings = ({ form, seal }: Standing): { readonly form: Form } & Partial<Seal> => ({ form, ...seal });
 
 /** What a prefix of a log has established: the active raft key, and the index of the cutover. */
-interface Established { readonly bootstrapped: boolean; readonly active: number | null; readonly cutover: bigint | null }
+interface Established {
+  readonly bootstrapped: boolean;
+  readonly active: number | null;
+  readonly cutover: bigint | null;
+}
 
 const NOTHING: Established = { bootstrapped: false, active: null, cutover: null };
 
 const established = new LogFold<Standing, Established>((before = NOTHING, { form, plain, index }) => {
   if (before.cutover !== null || plain === null || (form !== 'plain' && form !== 'cutover')) return before;
   const change = keyChange(bytesOf(plain));
-  if (change?.does === 'bootstrap' && !before.bootstrapped) return { ...before, bootstrapped: true, active: change.raft };
+  if (change?.does === 'bootstrap' && !before.bootstrapped) {
+    return { ...before, bootstrapped: true, active: change.raft };
+  }
   if (change?.does === 'rotation' && change.purpose === 2) return { ...before, active: change.key };
   if (change?.does === 'cutover' && change.sound && change.key === before.active) return { ...before, cutover: index };
   return before;

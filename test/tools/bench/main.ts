@@ -31,7 +31,7 @@ const PARTS: Readonly<Record<string, readonly [run: () => Promise<unknown>, says
   sizes: [benchSizes, 'start, compaction and a new member, with 26 MB and with ten times as much'],
   files: [benchFiles, 'exported logs with up to a million entries, and long scenarios'],
   'round-trip': [benchRoundTrip, 'a round trip of the protocol against a bare echo of lines'],
-  safety: [benchSafety, 'the wall time of a default run: on the reference, on the Go store, and under the profile safety'],
+  safety: [benchSafety, 'the wall time of a default run: the reference, the Go store, and the profile safety'],
   releases: [
     () => benchReleases(command.opts<{ against: string }>().against),
     'the CPU time of an install, of runs and of the tests, against an older commit',

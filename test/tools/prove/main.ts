@@ -45,5 +45,6 @@ await withSolver(async (solve) => {
     }
   }
 });
-// z3-solver sets a timer of ten minutes for each query. If a thread is ended before it clears its timer, Node would wait.
-process.stdout.write(`${count.passed} passed, ${count.failed} failed\n`, () => process.exit(count.failed === 0 ? 0 : 1));
+// z3-solver sets a timer of ten minutes for each query. If its thread ends before it clears that, Node waits.
+const exitCode = count.failed === 0 ? 0 : 1;
+process.stdout.write(`${count.passed} passed, ${count.failed} failed\n`, () => process.exit(exitCode));
