@@ -26,7 +26,9 @@ function checkCauses(t: ExecutionContext, { causes = [], failures }: Report, { c
     const { check, cases = [] } = checks.find((each) => each.check.id === cause.check) ?? {};
     const failure = cases.find(({ id }) => id === cause.case)?.failure;
     if (check === undefined || failure === undefined) return t.fail(`its check did not fail: ${where}`);
-    t.true([check.clause, NO_CLAUSE].includes(cause.clause) || REFINED.includes(check.clause), where);
+    // A race names the clause of its first problem.
+    t.true([failure.race?.clause ?? check.clause, NO_CLAUSE].includes(cause.clause)
+      || REFINED.includes(check.clause), where);
     const own = symptomOf(check, failure);
     if (cause.expected === own.expected && cause.got.includes(own.got)) continue;
     // Other words must be about the very step that the check has judged, or about the halt that it has seen.
