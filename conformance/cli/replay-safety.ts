@@ -168,7 +168,7 @@ export async function replaySafety(
     requests?.end();
     await Promise.all([connection.close(), player.recorder.close()]);
     stderr.end();
-    await directories.end();
+    directories.end();
     await endWatch();
   }
 }

@@ -165,7 +165,7 @@ export async function run(options: RunOptions): Promise<Report> {
       log.close();
     }
   } finally {
-    await directories.end();
+    directories.end();
   }
 }
 
@@ -208,7 +208,7 @@ async function throwUnlessDeclared(point: string, options: RunOptions): Promise<
     if (error instanceof HandshakeError || error instanceof SpawnError) return;
     throw error;
   } finally {
-    await directories.end();
+    directories.end();
   }
   const points = hello.caps.includes('crash.points') ? hello.crashPoints : [];
   if (points.includes(point)) return;

@@ -6,12 +6,13 @@
  */
 import type { Files, ReadHandle } from '../ports/files.js';
 import type { SidecarAtPath } from './applier.js';
-import { join } from './bytes.js';
+import { equal, join } from './bytes.js';
 import { Refusal, refuse, refusingSystem, systemCode } from './errors.js';
 import { writeSidecarFile } from './sidecar-write.js';
 import { readSidecar, type SidecarState } from './sidecar.js';
 
-const CHUNK = 65_536;
+/** Each read allocates this much, and most sidecars are smaller. */
+const CHUNK = 4_096;
 
 /**
  * The state that a sidecar file holds. Size, owner and permissions are not checked.
@@ -20,14 +21,16 @@ const CHUNK = 65_536;
  * @throws Refusal `not-found`, `unreadable`, or as the content is refused
  */
 export function readSidecarFile(files: Pick<Files, 'openToRead'>, path: string): SidecarState {
+  return readSidecar(contentAt(files, path));
+}
+
+function contentAt(files: Pick<Files, 'openToRead'>, path: string): Uint8Array {
   const file = orRefused(() => files.openToRead(path));
-  let content: Uint8Array;
   try {
-    content = orRefused(() => contentOf(file));
+    return orRefused(() => contentOf(file));
   } finally {
     file.close();
   }
-  return readSidecar(content);
 }
 
 /** The whole content. Refuses a directory, and everything else that is not a regular file. */
@@ -65,17 +68,23 @@ export function sidecarThere(files: Pick<Files, 'openToRead'>, path: string): bo
  *
  * @clause base/sidecar-file-state base/sidecar-durable-write
  */
-export const sidecarAtPath = (files: Files, path: string): SidecarAtPath => ({
-  read() {
-    try {
-      return readSidecarFile(files, path);
-    } catch (error) {
-      if (error instanceof Refusal && error.reason === 'not-found') return null;
-      throw error;
-    }
-  },
-  write: (state) => writeSidecarFile(files, path, state),
-});
+export function sidecarAtPath(files: Files, path: string): SidecarAtPath {
+  /** Parsing costs more than reading, so unchanged bytes are not parsed again. */
+  let last: { readonly content: Uint8Array; readonly state: SidecarState } | null = null;
+  return {
+    read() {
+      try {
+        const content = contentAt(files, path);
+        if (last === null || !equal(last.content, content)) last = { content, state: readSidecar(content) };
+        return last.state;
+      } catch (error) {
+        if (error instanceof Refusal && error.reason === 'not-found') return null;
+        throw error;
+      }
+    },
+    write: (state) => writeSidecarFile(files, path, state),
+  };
+}
 
 /**
  * The sidecar for a node that alone writes it. It is read from the file only once, and again after every write. So the copy in memory

@@ -47,7 +47,7 @@ async function playSession(): Promise<{ exchanges: Exchange[]; dataRoot: string 
     if (violation !== null) throw violation;
   } finally {
     await connection.close();
-    await directories.end();
+    directories.end();
   }
   return { exchanges, dataRoot: directories.root };
 }

@@ -113,7 +113,7 @@ export class Player {
 
   async end(): Promise<void> {
     await this.#sessions.close();
-    await this.#directories.end();
+    this.#directories.end();
   }
 
   #ready(scenario: Scenario): Prepared {

@@ -158,6 +158,6 @@ export async function withSessions(options: ReplayOptions, work: (sessions: Sess
     return replayed;
   } finally {
     await sessions.end();
-    await directories.end();
+    directories.end();
   }
 }

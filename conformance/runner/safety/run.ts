@@ -106,7 +106,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
   } finally {
     await Promise.all(connections.map((connection) => connection.close()));
     log?.close();
-    await directories.end();
+    directories.end();
     await endWatch?.();
   }
 }

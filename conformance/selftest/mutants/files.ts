@@ -11,7 +11,8 @@ const raised = 'writeSidecarFile(files, path, { ...state, keys: new Map(state.ke
 
 export const fileMutants: readonly EditedMutant[] = [
   ...edited({ format: 'scenarios' }, [
-    ['sidecar-read-once', 'base/sidecar-file-state', 'reads only the first 64 KiB of a sidecar', sidecarFile('chunks.at(-1)?.length === CHUNK', 'false')],
+    ['sidecar-read-once', 'base/sidecar-file-state', 'reads only the first 64 KiB of a sidecar',
+      sidecarFile('=== CHUNK', '=== CHUNK && chunks.length * CHUNK < 65_536')],
     ['unreadable-identity-missing', 'repair/log-identity', 'treats an identity file that cannot be read as missing',
       ['repair/log-identity-places', "code === 'ENOENT'", 'true']],
     ['identity-keeps-its-temporary-name', 'repair/log-identity', 'does not rename an identity file that still has its temporary name',

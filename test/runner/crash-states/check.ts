@@ -33,7 +33,7 @@ export async function withPlayer<Result>(
   } finally {
     await player.recorder.close();
     await player.connection.close();
-    await directories.end();
+    directories.end();
   }
 }
 

@@ -75,7 +75,7 @@ export class Trials {
 
   async end(): Promise<void> {
     await this.sessions.end();
-    await this.directories.end();
+    this.directories.end();
   }
 
   /** A scenario is a likely killer if it has killed neighbouring mutations, or is one of few that cover them. */
