@@ -10,7 +10,7 @@ import { allCells, withCells } from '../../conformance/suite/tables/cells.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
 import {
-  FORWARDS_TO_THE_LEADER, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
+  FORWARDS_TO_THE_LEADER, HAS_ITS_OWN_LAYOUT, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
   REFUSES_EARLY_APPENDS, waitingAtTheGate, WAITS_FOR_ITS_NO_OP, wrappedIn,
 } from './kits/example-variants.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
@@ -20,7 +20,8 @@ test.before(buildExample);
 
 /** The example itself uses `timeout`, `reached`, `askMember`, `again`, `passed` and `operations`. */
 const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
-  'a mutex after its gate, ReadIndex, Forward and the chain of the kit': [
+  'a mutex after its gate, ReadIndex, Forward, its own layout and the chain of the kit': [
+    ...HAS_ITS_OWN_LAYOUT,
     MUTEX_AFTER_THE_GATE, wrappedIn(WAITS_FOR_ITS_NO_OP, FORWARDS_TO_THE_LEADER, LEAVES_THE_CHAIN_TO_THE_KIT),
   ],
   'a mutex before a gate at which callers wait, tick, mayAppend, graceMs and quietMs': [

@@ -100,12 +100,21 @@ export function ownLayoutAdapter(aead: Aead, replaced: Partial<Design> = {}): Ad
       'append': ({ entries }, node) => asked('append')({ entries: entries.map((entry) => translated(entry, 'toStore')) }, node),
       'role': async (args, node) => withEntry(await asked('role')(args, node)),
       'cutover.step': async (args, node) => withEntry(await asked('cutover.step')(args, node)),
+      'race': async (args, node) => withEntries(await asked('race')(args, node)),
+      'preempt': async (args, node) => {
+        const tail = args.tail?.map((entry) => translated(entry, 'toStore'));
+        return withEntries(await asked('preempt')({ ...args, ...tail && { tail } }, node));
+      },
       'admit': async (args, node) => {
         const admitted = await asked('admit')(args, node);
         return 'data' in admitted ? { ...admitted, data: translated({ index: admitted.index, term: admitted.term, type: 'normal', data: admitted.data }, 'toSuite').data } : admitted;
       },
     },
   };
+
+  function withEntries<Answer extends { readonly entries: readonly LogEntryMessage[] }>(answer: Answer): Answer {
+    return { ...answer, entries: answer.entries.map((entry) => translated(entry, 'toSuite')) };
+  }
 
   function withEntry<Answer extends object>(answer: Answer): Answer {
     const { entry } = answer as { readonly entry?: LogEntryMessage };

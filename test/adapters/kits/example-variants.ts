@@ -100,3 +100,18 @@ export const FORWARDS_TO_THE_LEADER = `
       },
     }),
   };`;
+
+const OWN_LAYOUT = JSON.stringify(new URL('../../support/own-layout.js', import.meta.url).href);
+
+/** Its entries and envelopes have another layout, which the kit translates both ways. */
+export const HAS_ITS_OWN_LAYOUT: readonly Edit[] = [
+  ['base/formats.js', 'export const DEFAULTS', `import { ownLayout } from ${OWN_LAYOUT};\nexport const DEFAULTS`],
+  ['base/formats.js', 'raftEnvelope.raftWrap.bind(null, ENVELOPE_HELPERS)', 'ownLayout.raftWrap'],
+  ['base/formats.js', 'raftEnvelope.raftUnwrap.bind(null, ENVELOPE_HELPERS)', 'ownLayout.raftUnwrap'],
+  ['base/formats.js', '=> decodeProposal(data)', '=> ownLayout.decodeProposal(data)'],
+  ['base/engine.js', 'export class Engine', `import { ownLayout } from ${OWN_LAYOUT};\nexport class Engine`],
+  ['base/engine.js', 'encodeProposal({', 'ownLayout.encodeProposal({'],
+  ['adapter.js', 'await serve(leaders({', `import { formatOf } from ${OWN_LAYOUT};
+    import { nodeAead } from 'cutcheck/ports/aead-node';
+    await serve(leaders({ format: formatOf(nodeAead),`],
+];
