@@ -1,0 +1,13 @@
+/** The reference is raced through the loop of the server. `mutants` shows that these races can fail. */
+import test from 'ava';
+import { runReference } from '../support/reference-run.js';
+
+test('the reference passes a race of each kind, and every forced schedule is reached', async (t) => {
+  const races = ['cutover-first-1', 'cutover-x-write', 'cutover-x-step-down', 'install-x-apply'];
+  const { report } = await runReference([], { run: races.map((race) => `race/${race}/**`) });
+
+  t.deepEqual(report.failures, []);
+  t.is(report.summary.passed, races.length);
+  t.true((report.schedules?.played ?? 0) > races.length);
+  t.is(report.schedules?.not_reached, 0);
+});
