@@ -2,7 +2,7 @@
 import test from 'ava';
 import { runReference } from '../support/reference-run.js';
 
-test('the reference passes a race of each kind, and every forced schedule is reached', async (t) => {
+test('the reference passes four races, and reaches all their forced schedules', async (t) => {
   const races = ['cutover-first-1', 'cutover-x-write', 'cutover-x-step-down', 'install-x-apply'];
   const { report } = await runReference([], { run: races.map((race) => `race/${race}/**`) });
 
