@@ -60,6 +60,18 @@ test('a good scenario reads, and follows from its file', (t) => {
   ]);
 });
 
+const withWriters = (...writers: unknown[]): Change => (_steps, { entries }) => {
+  entries['boot'] = { plain: { bootstrap: { storage: 'storage', raft: 'raft', writers } } };
+};
+
+test('a node among the writers of a bootstrap stands for its rows under both keys', (t) => {
+  const rows = ['storage', 'raft'].map((key) => ({ key, node: 'n2', epoch: 0 }));
+  const other = { key: 'raft', node: 'n1', epoch: 3 };
+  const short = parsed(changed(withWriters('n2', other)));
+  t.like(short.entries['boot'], { plain: { bootstrap: { writers: [...rows, other] } } });
+  t.deepEqual(short, parsed(changed(withWriters(...rows, other))));
+});
+
 const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[] = [
   ['an unknown step', before(5, { on: 'n1', op: 'frobnicate' }), /^step 6: expected a known op \(open, close, append.*\), got "frobnicate"$/],
   ['a step of no kind', before(5, { on: 'n1', opp: 'close' }), /^step 6: expected an object with one of .*, got one with on, opp$/],
@@ -71,6 +83,8 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['an unknown kind of entry', (_steps, { entries }) => { entries['x'] = { seald: {} }; }, /^entries\.x: expected an object with one of empty, raw, .*, got one with seald$/],
   ['an unknown payload', (_steps, { entries }) => { entries['write'] = { plain: { txt: '' } }; }, /^entries\.write\.plain: expected an object with one of text, .*, got one with txt$/],
   ['a wrong member of a payload', (_steps, { entries }) => { entries['cut'] = { plain: { cutover: { key: 'raft', proposer: { node: 'm1', epoch: 0 } } } }; }, /^entries\.cut\.plain\.cutover\.proposer\.node: expected a raft id.*, got "m1"$/],
+  ['an unknown writer', withWriters('N1'), /bootstrap\.writers\[0\]: expected .* or a node, n1 to n9, got "N1"$/],
+  ['a wrong row of a writer', withWriters({ key: 'raft', node: 'n1', epoch: -1 }), /writers\[0\]\.epoch: expected /],
   ['an unknown capability', (_steps, all) => { all['needs'] = ['disk.dirr']; }, /^needs\[0\]: expected one of \d+ known names, got "disk\.dirr"; nearest: disk\.dir,/],
   ['an unknown invariant', (_steps, all) => { all['suspends'] = ['I99']; }, /^suspends\[0\]: expected .*, got "I99"; nearest: /],
   ['another id than that of the file', (_steps, all) => { all['id'] = 'a/better'; }, /^id: expected "a\/good", from the place of the file, got "a\/better"$/],
