@@ -4,15 +4,15 @@
  * @module cutcheck
  * @primaryExport
  */
-export { runSuite } from './runner/run-suite.js';
+export { runSuite } from './run-suite.js';
 export { testStage6E } from './runner/stage-6e-tests.js';
-export type { SuiteOptions } from './runner/options.js';
-export type { Progress } from './runner/progress.js';
-export type { Report } from './runner/report/schema.js';
+export type { SuiteOptions } from './driver/options.js';
+export type { Progress } from './driver/options.js';
+export type { Report } from './driver/report-schema.js';
 
 // The profile `safety`: any store, whatever its design.
 export type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from './adapters/safety/node-adapter.js';
 export type { Generation, NodeWithoutCutover } from './adapters/safety/node-adapter.js';
-export type { SafetyReport } from './runner/safety/report/report.js';
-export { testSafety } from './runner/safety/tests.js';
+export type { SafetyReport } from './safety/report/report.js';
+export { testSafety } from './safety/tests.js';
 export { serveAdapter } from './adapters/safety/kit.js';

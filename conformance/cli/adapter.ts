@@ -1,9 +1,9 @@
 /** Which adapter a command drives: the one behind `--`, or the bundled reference. */
 import { Option, type Command } from 'commander';
 import { COMPOSITIONS } from '../../spec/rules.js';
-import type { ReferenceFlags } from '../runner/process/bundled.js';
+import type { ReferenceFlags } from '../driver/process/bundled.js';
 import { UsageError } from '../../spec/common/errors.js';
-import { MOST_SLOW } from '../runner/options.js';
+import { MOST_SLOW } from '../driver/options.js';
 import { tell } from '../shared/exit.js';
 
 export const referenceOptions = (command: Command): Command => command

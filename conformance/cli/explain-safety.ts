@@ -1,9 +1,9 @@
 /** What `cutcheck explain` knows of the profile `safety`: the cases of a property, and the findings behind a case. */
 import { FINDING_SYMPTOMS, REPAIRS, type FindingSymptom } from '../../spec/finding-symptoms.js';
 import { count } from '../../spec/common/text.js';
-import { safetyCases, seedOf } from '../runner/safety/cases/cases.js';
-import { CRASH_CASES } from '../runner/safety/crash/coverage.js';
-import { clauseOf, PROPERTY_IDS, type Property } from '../runner/safety/oracle/properties.js';
+import { safetyCases, seedOf } from '../safety/cases/cases.js';
+import { CRASH_CASES } from '../safety/crash/coverage.js';
+import { clauseOf, PROPERTY_IDS, type Property } from '../safety/oracle/properties.js';
 import { pagePath } from '../shared/manual.js';
 import { safetyCasePage, shownSafetyCase, withoutProperty } from './show-safety.js';
 

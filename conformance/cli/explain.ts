@@ -6,7 +6,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { milestoneNamed, MILESTONES } from '../../spec/milestones.js';
 import { modelsOf, type ClauseModel } from '../models/clause-models.js';
 import { shortModelsOf, type ShortClauseModel } from '../models/short-models.js';
-import { OF_CLAUSE } from '../runner/patterns.js';
+import { OF_CLAUSE } from '../driver/patterns.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { withCellsFor } from '../suite/tables/cells.js';
 import { UsageError } from '../../spec/common/errors.js';

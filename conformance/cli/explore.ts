@@ -10,16 +10,16 @@ import { kindText, placeOf, reachedText } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
-import { NotDriven } from '../runner/process/sessions.js';
+import { NotDriven } from '../driver/process/sessions.js';
 import { withSignals } from '../shared/processes.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { referenceCommand, referenceFlags, type ReferenceFlags } from '../runner/process/bundled.js';
+import { referenceCommand, referenceFlags, type ReferenceFlags } from '../driver/process/bundled.js';
 import { directoryOf } from './directory.js';
 import { tell } from '../shared/exit.js';
 import { printLines } from '../shared/print.js';
-import { PROFILES } from '../runner/options.js';
-import { SafetyOnly } from '../runner/process/handshake.js';
-import { SCHEDULES } from '../runner/safety/cases/cases.js';
+import { PROFILES } from '../driver/options.js';
+import { SafetyOnly } from '../driver/process/handshake.js';
+import { SCHEDULES } from '../safety/cases/cases.js';
 import { exploreSafety } from './safety.js';
 
 interface Flags extends ReferenceFlags { readonly profile: Profile; readonly seed: number; readonly histories: number; readonly out: string; readonly slow: number }

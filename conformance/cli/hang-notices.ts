@@ -1,6 +1,6 @@
 /** Says on stderr that a run of Stage 6E waits for its adapter. In a pipe, there is no progress bar to show it. */
 import { printable } from '../../spec/common/text.js';
-import type { EventOf, RunEvent } from '../runner/report/events.js';
+import type { EventOf, RunEvent } from '../driver/events.js';
 
 /** Below the default timeout of a request. `--slow` stretches it a little, since the user expects slow answers. */
 export const patienceFor = (slow: number): number => 8_000 * Math.min(Math.max(slow, 1), 3);

@@ -5,7 +5,7 @@ import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { PROFILES } from '../runner/options.js';
+import { PROFILES } from '../driver/options.js';
 import { pagePath } from '../shared/manual.js';
 import { didYouMean } from '../shared/nearest.js';
 import { printLines } from '../shared/print.js';

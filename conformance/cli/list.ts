@@ -41,7 +41,7 @@ export function register(program: Command): void {
     .description('list all checks, and the vector groups that no check uses')
     .action(async ({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
       if (profile === 'safety') {
-        const { safetyCases } = await import('../runner/safety/cases/cases.js');
+        const { safetyCases } = await import('../safety/cases/cases.js');
         const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
         return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
       }

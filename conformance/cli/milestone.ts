@@ -5,7 +5,7 @@ import { referenceFiles } from '../../spec/common/reference-files.js';
 import { count, shellWords } from '../../spec/common/text.js';
 import { clausesOf, DESIGN_DOCUMENT, milestones, type Milestone, type Section } from '../../spec/milestones.js';
 import { modelsOfAll } from '../models/clause-models.js';
-import { OF_CLAUSE } from '../runner/patterns.js';
+import { OF_CLAUSE } from '../driver/patterns.js';
 import { pagePath } from '../shared/manual.js';
 import { loadSuite } from '../suite/scenarios/library.js';
 

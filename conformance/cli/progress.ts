@@ -1,11 +1,11 @@
 /** A progress bar on stderr: only on a terminal, and only when the run lasts longer than a second. */
 import { createRequire } from 'node:module';
 import type * as CliProgress from 'cli-progress';
-import type { RunEvent } from '../runner/report/events.js';
+import type { RunEvent } from '../driver/events.js';
 import { count } from '../../spec/common/text.js';
 import type { CrashProgress } from '../runner/crashes/clock.js';
-import type { Progress } from '../runner/progress.js';
-import type { CrashStateProgress } from '../runner/safety/crash/check.js';
+import type { Progress } from '../driver/options.js';
+import type { CrashStateProgress } from '../safety/crash/check.js';
 import { tell } from '../shared/exit.js';
 
 const AFTER_MS = 1_000;

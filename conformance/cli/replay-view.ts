@@ -3,7 +3,7 @@
  * that changed of what the node says of itself (~), and the checks. Values are cut to what fits; `--json` has them whole.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { EventOf, Failure } from '../runner/report/events.js';
+import type { EventOf, Failure } from '../driver/events.js';
 import { count, printable, shellQuote } from '../../spec/common/text.js';
 import type { Palette } from '../shared/print.js';
 import type { Change } from '../runner/replay/changes.js';

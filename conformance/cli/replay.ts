@@ -4,10 +4,10 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Option, type Command } from 'commander';
 import type { Profile } from '../protocol/messages.js';
-import { readTranscript } from '../runner/report/transcripts.js';
+import { readTranscript } from '../driver/transcripts.js';
 import { replayScenario, type ReplayEvent } from '../runner/replay/replay.js';
 import { replayTranscript } from '../runner/replay/resend.js';
-import { NotDriven } from '../runner/process/sessions.js';
+import { NotDriven } from '../driver/process/sessions.js';
 import { withSignals } from '../shared/processes.js';
 import { checksOf } from '../suite/scenarios/lint.js';
 import { loadSuite } from '../suite/scenarios/library.js';
@@ -19,11 +19,11 @@ import { didYouMean } from '../shared/nearest.js';
 import { askFor, palette, printJsonLine, printText } from '../shared/print.js';
 import { decoded } from '../shared/read-text.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { referenceCommand, type ReferenceFlags } from '../runner/process/bundled.js';
+import { referenceCommand, type ReferenceFlags } from '../driver/process/bundled.js';
 import { tell } from '../shared/exit.js';
 import { replayView } from './replay-view.js';
 import { scenarioIds } from './show-scenario.js';
-import { PROFILES } from '../runner/options.js';
+import { PROFILES } from '../driver/options.js';
 import { isSafetyCase, replaySafety } from './replay-safety.js';
 
 interface Flags extends ReferenceFlags { readonly profile?: Profile | 'safety'; readonly slow?: number; readonly step?: boolean; readonly json?: boolean; readonly requests?: boolean }

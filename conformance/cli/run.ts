@@ -3,16 +3,18 @@ import { Option, type Command } from 'commander';
 import { MILESTONES, milestoneNamed, type Milestone } from '../../spec/milestones.js';
 import type { Profile } from '../protocol/messages.js';
 import { consoleOf } from '../runner/report/console.js';
-import { isTranscript, type RunEvent } from '../runner/report/events.js';
-import { recordedWords } from '../runner/report/baseline.js';
-import { exitCodeOf, stage6EExitCode } from '../runner/report/report-json.js';
+import { isTranscript, type RunEvent } from '../driver/events.js';
+import { recordedWords } from '../driver/known-failures.js';
+import { stage6EExitCode } from '../runner/report/report-json.js';
+import { exitCodeOf } from '../driver/known-failures.js';
 import { tally } from '../runner/report/tally.js';
-import { CELL_CHOICES, MOST_JOBS, PROFILES, SEED } from '../runner/options.js';
-import { isRecordable, judgeAdapter } from '../runner/run-suite.js';
+import { CELL_CHOICES, MOST_JOBS, PROFILES, SEED } from '../driver/options.js';
+import { judgeAdapter } from '../run-suite.js';
+import { isRecordable } from '../driver/run-setup.js';
 import { withSignals } from '../shared/processes.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { commandOf, referenceOptions, slowOf } from './adapter.js';
-import { type ReferenceFlags } from '../runner/process/bundled.js';
+import { type ReferenceFlags } from '../driver/process/bundled.js';
 import { directoryOf } from './directory.js';
 import { tell } from '../shared/exit.js';
 import { patienceFor, watchForHangs } from './hang-notices.js';
@@ -80,8 +82,8 @@ const timeOf = (text: string): number => {
 /** Only a run that needs them loads these modules. */
 const load = {
   safety: () => import('./safety.js'),
-  safetyReport: () => import('../runner/safety/report/report.js'),
-  tracedSyncs: () => import('../runner/process/traced-syncs.js'),
+  safetyReport: () => import('../safety/report/report.js'),
+  tracedSyncs: () => import('../driver/process/traced-syncs.js'),
 };
 
 const also = (text: string, before: readonly string[]): readonly string[] => [...before, text];

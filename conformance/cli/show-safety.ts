@@ -2,13 +2,13 @@
 import { clauses } from '../../spec/clauses.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { shellQuote } from '../../spec/common/text.js';
-import { isBuiltIn, isSchedule, safetyCases, schedules, seedOf } from '../runner/safety/cases/cases.js';
-import { CRASH_CASES } from '../runner/safety/crash/coverage.js';
-import { PROPERTY_IDS } from '../runner/safety/oracle/properties.js';
+import { isBuiltIn, isSchedule, safetyCases, schedules, seedOf } from '../safety/cases/cases.js';
+import { CRASH_CASES } from '../safety/crash/coverage.js';
+import { PROPERTY_IDS } from '../safety/oracle/properties.js';
 import { pagePath } from '../shared/manual.js';
 import { didYouMean } from '../shared/nearest.js';
-import { isOfSafety } from '../suite/safety/files.js';
-import type { Ending, Step } from '../suite/safety/scenario.js';
+import { isOfSafety } from '../safety/suite/files.js';
+import type { Ending, Step } from '../safety/suite/scenario.js';
 
 interface ShownCase {
   readonly id: string;

@@ -5,8 +5,8 @@
 import type { Composition } from '../../spec/rules.js';
 import { InputError } from '../../spec/common/errors.js';
 import type { Profile } from '../protocol/messages.js';
-import { events, type EventOf } from '../runner/report/events.js';
-import { readTranscript, recordedLine, type Exchange } from '../runner/report/transcripts.js';
+import { events, type EventOf } from '../driver/events.js';
+import { readTranscript, recordedLine, type Exchange } from '../driver/transcripts.js';
 import { dataKey } from '../suite/oracle/keys.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
 import { observe } from './observed.js';

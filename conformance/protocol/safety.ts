@@ -116,3 +116,6 @@ export const safetyOperations = {
 export type SafetyOperation = keyof typeof safetyOperations;
 export type SafetyArgs<Op extends SafetyOperation> = z.infer<(typeof safetyOperations)[Op]['args']>;
 export type SafetyOk<Op extends SafetyOperation> = z.infer<(typeof safetyOperations)[Op]['ok']>;
+
+/** The nodes of every case. */
+export const NODE_IDS = ['n1', 'n2', 'n3'] as const;

@@ -1,15 +1,7 @@
 /** The progress of a run, from its events. */
 import { historiesFor } from './explore/count.js';
-import type { RunEvent } from './report/events.js';
-
-/** How far a run is. A case is one test vector, one scenario with all its checks, or one random history. */
-export interface Progress {
-  /** The cases that have begun. */
-  readonly done: number;
-  readonly total: number;
-  /** The id of the case that began last; empty before the first. */
-  readonly current: string;
-}
+import type { RunEvent } from '../driver/events.js';
+import type { Progress } from '../driver/options.js';
 
 /** Counts the cases of one run. It reports the plan, and then each case. */
 export class ProgressCounter {

@@ -7,8 +7,8 @@
  * pieces in their order, and where a run ends early, at the piece that a run of one worker would have ended at, nothing
  * is told of those behind it.
  */
-import type { RunEvent } from './report/events.js';
-import type { ScenarioBatch, Batch } from './plan.js';
+import type { RunEvent } from '../driver/events.js';
+import type { ScenarioBatch, Batch } from './plan/plan.js';
 import { Interrupted } from '../shared/processes.js';
 
 /** Tells where it belongs: `at` the number of the piece, from 0. */

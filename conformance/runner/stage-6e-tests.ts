@@ -2,17 +2,17 @@
 import { UsageError } from '../../spec/common/errors.js';
 import type { Profile } from '../protocol/messages.js';
 import { palette } from '../shared/print.js';
-import { checkOptions, type SuiteOptions } from './options.js';
+import { checkOptions, type SuiteOptions } from '../driver/options.js';
 import { isGuarded, newsOf, noLongerRun } from './report/baseline.js';
 import { causesOf } from './report/causes.js';
 import { consoleOf } from './report/console.js';
-import { isTranscript, type EventOf, type PlannedCheck, type RunEvent } from './report/events.js';
+import { isTranscript, type EventOf, type PlannedCheck, type RunEvent } from '../driver/events.js';
 import { causeBlocks } from './report/failure-text.js';
 import { stage6EExitCode } from './report/report-json.js';
-import type { Report } from './report/schema.js';
+import type { Report } from '../driver/report-schema.js';
 import { isFailing, tally, type TalliedCheck, type Tally } from './report/tally.js';
-import { judgeAdapter } from './run-suite.js';
-import { declareTest, type TestFunction } from './test-function.js';
+import { judgeStage6E } from './run-suite.js';
+import { declareTest, type TestFunction } from '../driver/test-function.js';
 
 type Options = Omit<SuiteOptions, 'command' | 'adapter' | 'profile' | 'strict'>
   & { readonly command: readonly string[]; readonly profile?: Profile | undefined };
@@ -72,7 +72,7 @@ function checkOptionsOfTests(options: SuiteOptions): void {
 async function judge(options: Options, onEvent: (event: RunEvent) => void): Promise<Report> {
   const { profile = 'repaired', signal = new AbortController().signal } = options;
   try {
-    return await judgeAdapter({ ...options, profile, signal }, { onEvent }) as Report;
+    return await judgeStage6E({ ...options, profile, signal }, { onEvent });
   } finally {
     signal.throwIfAborted();
   }

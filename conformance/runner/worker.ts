@@ -3,14 +3,15 @@
  * Several workers run side by side; each has the ledgers of its own pieces.
  */
 import type { HelloReply } from '../protocol/messages.js';
-import type { EventOf, RunEvent } from './report/events.js';
-import type { Directories } from './scenarios/directories.js';
+import type { EventOf, RunEvent } from '../driver/events.js';
+import type { Directories } from '../driver/directories.js';
 import { runGroup } from './vectors/group.js';
 import { Ledger } from './vectors/ledger.js';
-import type { Asked, Batch, Item, ScenarioBatch } from './plan.js';
+import type { Batch, Item, ScenarioBatch } from './plan/plan.js';
+import type { Asked } from '../driver/process/current-case.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
 import { runScenario, type Recorder, type ScenarioContext } from './scenarios/run.js';
-import { Sessions, type SessionsOptions } from './process/sessions.js';
+import { Sessions, type SessionsOptions } from '../driver/process/sessions.js';
 import type { Telling, Worker } from './side-by-side.js';
 
 /** A group of vectors, or a scenario. */

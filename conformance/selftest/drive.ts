@@ -1,7 +1,7 @@
 /** Drives one adapter through a part of the suite with the runner itself, and sorts what failed: by an answer, or otherwise. */
 import type { Profile } from '../protocol/messages.js';
-import type { EventOf } from '../runner/report/events.js';
-import type { StartAdapter } from '../runner/process/process.js';
+import type { EventOf } from '../driver/events.js';
+import type { StartAdapter } from '../driver/process/process.js';
 import { run } from '../runner/run.js';
 import type { Check } from '../suite/vectors/library.js';
 import type { JudgedSuite, Trial } from './judged.js';

@@ -12,7 +12,7 @@ import type { Profile } from '../protocol/messages.js';
 import type { Suite } from '../suite/scenarios/library.js';
 import { judgeBases, judgeClaims, judgePart, judgeRecord, ordered, orderedBases, type BaseFailure, type Failure, type Finding, type Kill, type KillRecord } from './kills.js';
 import { mutantCommand, SCENARIOS, type ListedMutant } from './listed-mutants.js';
-import { baseCommand } from '../runner/process/bundled.js';
+import { baseCommand } from '../driver/process/bundled.js';
 import { inParallel } from './parallel.js';
 import { Reach } from './reach.js';
 import { claimedTrials, oneByOne, trialsOf, withoutPreemptions, type JudgedSuite, type Trial } from './judged.js';

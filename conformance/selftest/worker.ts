@@ -5,8 +5,8 @@
 import { parentPort } from 'node:worker_threads';
 import { loadSuite } from '../suite/scenarios/library.js';
 import { drive } from './drive.js';
-import { startsServed, type ServedInProcess } from '../runner/process/in-process.js';
-import { servedInProcess } from '../runner/process/bundled.js';
+import { startsServed, type ServedInProcess } from '../driver/process/in-process.js';
+import { servedInProcess } from '../driver/process/bundled.js';
 import type { Ordered } from './pool.js';
 
 // The self-test makes millions of refusals, and does not read their stacks.

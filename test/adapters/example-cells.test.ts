@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { isCell } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';

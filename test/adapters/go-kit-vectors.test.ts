@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runSuite } from '../../conformance/index.js';
 import { formats } from '../../conformance/protocol/formats/index.js';
-import { referenceCommand } from '../../conformance/runner/process/bundled.js';
+import { referenceCommand } from '../../conformance/driver/process/bundled.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';

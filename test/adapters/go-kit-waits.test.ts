@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { buildGoStore, GO_STORE, withGo, type Edit } from '../support/go-store.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { buildGoStore, MISTAKES, withGo, type Edit, type Mistake } from '../support/go-store.js';
 import { cutcheck } from '../support/command.js';
 

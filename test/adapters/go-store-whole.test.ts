@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { buildGoStore, GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
 import { blocksOf, isRun } from '../support/page-blocks.js';

@@ -1,6 +1,6 @@
 /** A store that lets a request wait passes, and the wait hides none of its mistakes. */
 import test from 'ava';
-import type { Report } from '../../conformance/runner/report/schema.js';
+import type { Report } from '../../conformance/driver/report-schema.js';
 import { buildExample, editedCopy, failuresOf, judge, runIn, type Edit } from './kits/edited-example.js';
 import {
   LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE, REFUSES_EARLY_APPENDS, waitingAtTheGate,

@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { runReference } from '../support/reference-run.js';
 import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { variant } from '../support/scenario-verdicts.js';

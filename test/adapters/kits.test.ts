@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
 import { home, run, withTool } from './kits/tools.js';
 

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { comparedLines } from '../../conformance/runner/report/baseline.js';
+import { comparedLines } from '../../conformance/driver/known-failures.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withStrace } from '../support/strace.js';
 import { readDigest } from '../tools/stores/digest.js';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { editFile, linkPackages } from '../support/example-project.js';

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { placesOf } from '../../conformance/cli/book.js';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { editFile, linkPackages } from '../support/example-project.js';
 import { EXAMPLE } from '../tools/tutorial-pages.js';
 import { home, root, run } from './kits/tools.js';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { safetyReport } from '../../conformance/runner/safety/report/report.js';
+import { safetyReport } from '../../conformance/safety/report/report.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck as inProcess } from '../support/command.js';
 

@@ -6,8 +6,8 @@ import test from 'ava';
 import { placesOf } from '../../conformance/cli/book.js';
 import { helpFooter } from '../../conformance/cli/help.js';
 import { shownSafetyCase } from '../../conformance/cli/show-safety.js';
-import { isOfSafety, readSafetyScenario } from '../../conformance/suite/safety/files.js';
-import { runSuite } from '../../conformance/runner/run-suite.js';
+import { isOfSafety, readSafetyScenario } from '../../conformance/safety/suite/files.js';
+import { runSuite } from '../../conformance/run-suite.js';
 import { manyCommands } from '../support/many-commands.js';
 import { served } from '../support/safety-command.js';
 

@@ -13,7 +13,7 @@ import { mainModuleOf } from '../../spec/common/reference-files.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { placesOf } from '../../conformance/cli/book.js';
 import { MOVED_PAGES } from '../../conformance/shared/manual.js';
-import { failureKind } from '../../conformance/runner/report/events.js';
+import { failureKind } from '../../conformance/driver/events.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { withCells } from '../../conformance/suite/tables/cells.js';
 import { clauses } from '../../spec/clauses.js';
@@ -23,7 +23,7 @@ import { tagsOfFile, traceability } from '../../docs/book/code/traceability.js';
 import { titleOf } from '../../docs/book/pages/markdown.js';
 import { anchorOf } from '../../docs/book/pages/anchors.js';
 import { blocksOf, documents, hasCommands, isRun, testOf } from '../support/page-blocks.js';
-import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import { safetyCases } from '../../conformance/safety/cases/cases.js';
 
 const root = packageRoot();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -192,7 +192,7 @@ test('pages use the words of the glossary, in lines that a terminal shows', (t) 
 test('the page on debugging has every kind of failure, and quotes what the runner prints', (t) => {
   const [, page = ''] = read('docs/debugging.md').split('\n## Messages\n');
   t.deepEqual(failureKind.options.filter((kind) => !page.includes(`\`${kind}\``)), []);
-  const sources = ['conformance/runner', 'conformance/suite/vectors'].flatMap((folder) =>
+  const sources = ['conformance/driver', 'conformance/runner', 'conformance/suite/vectors'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts')).map((name) => read(join(folder, name)))).join('');
   const quoted = [...page.matchAll(/^\| (?:`[^|]*` \| )?(`[^|]* [^|]*`) \| [^|]+ \|$/gm)].flatMap(([, cell = '']) => [...cell.matchAll(/`([^`]+)`/g)].map(([, words = '']) => words));
   t.true(quoted.length > 25);

@@ -3,8 +3,8 @@ import test from 'ava';
 import { ownRun } from '../../docs/book/player/own.js';
 import { runsOf } from '../../docs/book/player/play.js';
 import { readScenario } from '../../conformance/suite/scenarios/load.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { needsOf } from '../../conformance/suite/scenarios/library.js';
 
 /** A new leader renews its lease with the unapplied cutover entry in its log. */

@@ -9,10 +9,10 @@ import { FROM_MODELS, scenariosOfRules } from '../../conformance/models/to-scena
 import { keptTraces } from '../../conformance/models/traces.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { verdictsOf } from '../../conformance/selftest/drive.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
 import type { JudgedSuite } from '../../conformance/selftest/judged.js';
 import { listMutants, mutantCommand } from '../../conformance/selftest/listed-mutants.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { rules, type RuleId } from '../../spec/rules.js';
 
 const suite = loadSuite();

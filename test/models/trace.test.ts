@@ -2,7 +2,7 @@
 import test from 'ava';
 import { readRecording, seenIn, verifyRecording } from '../../conformance/models/recording.js';
 import { verifyTraces, type Seen } from '../../conformance/models/trace.js';
-import { baseCommand } from '../../conformance/runner/process/bundled.js';
+import { baseCommand } from '../../conformance/driver/process/bundled.js';
 import { known, played } from '../support/recorded.js';
 import { withTlc } from '../support/with-tlc.js';
 

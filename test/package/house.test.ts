@@ -13,7 +13,7 @@ import { clauseTags } from '../../docs/book/code/traceability.js';
 import { generatedFiles } from '../tools/generated-files.js';
 import { staleAt } from '../support/stale.js';
 import { ts } from '../../docs/book/code/typescript.js';
-import { clauseOf, PROPERTY_IDS } from '../../conformance/runner/safety/oracle/properties.js';
+import { clauseOf, PROPERTY_IDS } from '../../conformance/safety/oracle/properties.js';
 
 const root = packageRoot();
 const sources = (folder: string): string[] => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
@@ -48,7 +48,7 @@ const KNOWN: readonly (readonly [room: RegExp, knows: RegExp])[] = [
 ];
 
 /** The gRPC library takes deadlines by the clock of the system, and strace writes its times so. */
-const CLOCK_OF_THE_SYSTEM = ['conformance/runner/process/traced-syncs.ts', 'src/server/client.ts'];
+const CLOCK_OF_THE_SYSTEM = ['conformance/driver/process/traced-syncs.ts', 'src/server/client.ts'];
 
 test('time limits and waits use `performance.now()`: the clock of the system may go back', (t) => {
   t.deepEqual([...sources('spec'), ...sources('src'), ...sources('conformance')].filter((file) => /\bDate\.now\(/.test(read(file))).sort(), CLOCK_OF_THE_SYSTEM);
@@ -69,12 +69,17 @@ test('the suite does not know the reference', (t) => {
 });
 
 /** The folders of `conformance/` with code, lowest first. `vectors` and `scenarios` hold data. */
-const LAYERS = ['shared', 'protocol', 'suite', 'adapters', 'compat', 'runner', 'selftest', 'models', 'rehearse', 'cli'];
+const LAYERS = [
+  'shared', 'protocol', 'suite', 'adapters', 'compat', 'driver', 'runner', 'selftest', 'models', 'safety', 'rehearse',
+  'cli',
+];
 
 test(`in conformance/, each of ${LAYERS.join(' → ')} imports only from its left`, (t) => {
   const folders = readdirSync(join(root, 'conformance'), { withFileTypes: true }).filter((one) => one.isDirectory());
   t.deepEqual(folders.map(({ name }) => name).sort(), [...LAYERS, 'vectors', 'scenarios'].sort());
-  const layer = (file: string): number => [...LAYERS, 'index.ts'].indexOf(file.split('/')[1] ?? '');
+  // Only the commands and the entry point choose between the two suites.
+  const order = [...LAYERS.slice(0, -1), 'run-suite.ts', 'cli', 'index.ts'];
+  const layer = (file: string): number => order.indexOf(file.split('/')[1] ?? '');
   for (const file of sources('conformance')) {
     t.true(layer(file) >= 0, `${file} is in no layer`);
     for (const imported of imports(file).filter((name) => name.startsWith('conformance/'))) {
@@ -83,15 +88,32 @@ test(`in conformance/, each of ${LAYERS.join(' → ')} imports only from its lef
   }
 });
 
-const SAFETY_FOLDERS = ['adapter', 'oracle', 'cluster', 'cases', 'crash', 'report', 'failures'];
+const FOLDERS = {
+  runner: [
+    'plan', 'report', 'vectors', 'cluster', 'invariants', 'audit', 'scenarios', 'crashes', 'explore', 'diagnosis',
+    'replay',
+  ],
+  safety: ['suite', 'adapter', 'oracle', 'cluster', 'cases', 'crash', 'report', 'failures'],
+};
 
-test(`in the runner of safety, each of ${SAFETY_FOLDERS.join(' → ')} imports only from its left`, (t) => {
-  const place = (file: string) => SAFETY_FOLDERS.indexOf(file.split('/')[3]!);
-  for (const file of SAFETY_FOLDERS.flatMap((folder) => sources(`conformance/runner/safety/${folder}`))) {
-    for (const imported of imports(file).filter((name) => name.startsWith('conformance/runner/safety/'))) {
-      t.true(place(imported) >= 0 && place(imported) <= place(file), `${file} imports ${imported}`);
+for (const [suite, folders] of Object.entries(FOLDERS)) {
+  test(`in conformance/${suite}, each of ${folders.join(' → ')} imports only from its left`, (t) => {
+    const top = `conformance/${suite}`;
+    // The files beside the folders stand above them all.
+    const place = (file: string) => dirname(file) === top ? folders.length : folders.indexOf(file.split('/')[2]!);
+    for (const file of sources(top)) {
+      t.true(place(file) >= 0, `${file} is in no folder of the order`);
+      for (const imported of imports(file).filter((name) => name.startsWith(`${top}/`))) {
+        t.true(place(imported) <= place(file), `${file} imports ${imported}`);
+      }
     }
-  }
+    t.true(read('conformance/README.md').includes(folders.join(' → ')));
+  });
+}
+
+test('the profile safety takes nothing from the runner of Stage 6E', (t) => {
+  const foreign = /^conformance\/(runner|selftest|models)\//;
+  t.deepEqual(sources('conformance/safety').flatMap(imports).filter((name) => foreign.test(name)), []);
 });
 
 test('there is no import cycle outside the frozen code, not even of types', (t) => {
@@ -109,7 +131,7 @@ test('there is no import cycle outside the frozen code, not even of types', (t) 
 });
 
 test('runner, rehearsals and TLC leave children and signals to conformance/shared/processes.ts', (t) => {
-  const files = ['runner', 'rehearse', 'models'].flatMap((folder) => sources(`conformance/${folder}`));
+  const files = ['driver', 'runner', 'safety', 'rehearse', 'models'].flatMap((folder) => sources(`conformance/${folder}`));
   t.deepEqual(files.filter((file) => /\bspawn\(|\bprocess\.(kill|on)\(/.test(read(file))), []);
 });
 

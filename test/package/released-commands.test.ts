@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import test from 'ava';
-import { events } from '../../conformance/runner/report/schema.js';
+import { events } from '../../conformance/driver/report-schema.js';
 import { compiled, cutcheck, home, json, lines, listed } from '../support/released-files.js';
 
 type Verdicts = Readonly<Record<'passed' | 'failed' | 'unsupported', readonly string[]>>;

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import test, { type ExecutionContext } from 'ava';
-import { safetyReport } from '../../conformance/runner/safety/report/report.js';
+import { safetyReport } from '../../conformance/safety/report/report.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck, json } from '../support/released-files.js';
 import { withStrace } from '../support/strace.js';

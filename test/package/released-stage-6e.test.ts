@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import test, { type ExecutionContext } from 'ava';
 import { buildSync } from 'esbuild';
-import { events, report } from '../../conformance/runner/report/schema.js';
+import { events, report } from '../../conformance/driver/report-schema.js';
 import { linkPackages } from '../support/example-project.js';
 import { cutcheck, home, json, lines, node } from '../support/released-files.js';
 import { withProgram } from '../support/with-program.js';

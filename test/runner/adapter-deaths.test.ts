@@ -2,9 +2,9 @@
 import test from 'ava';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
 import { tellFirst } from '../../conformance/runner/explore/first.js';
-import { DeathWatch } from '../../conformance/runner/process/deaths.js';
+import { DeathWatch } from '../../conformance/driver/process/deaths.js';
 import { CRASH_STATUS } from '../../conformance/protocol/limits.js';
-import { report as reportSchema, type Report } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { judged, replica, suiteOf } from '../support/puppet-run.js';
 import { one, run, still } from '../support/small-scenarios.js';
 

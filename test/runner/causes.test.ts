@@ -2,13 +2,13 @@
 import test from 'ava';
 import { CAPABILITIES, hasCapability, isOperation, operations, type Capability } from '../../conformance/protocol/operations.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
-import type { Failure } from '../../conformance/runner/report/events.js';
+import type { Failure } from '../../conformance/driver/events.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { helloReply } from '../../conformance/protocol/messages.js';
-import { Client } from '../../conformance/runner/process/client.js';
-import type { StartAdapter } from '../../conformance/runner/process/process.js';
-import { processorWait } from '../../conformance/runner/process/processor-wait.js';
-import { checkIds, planFor } from '../../conformance/runner/plan.js';
+import { Client } from '../../conformance/driver/process/client.js';
+import type { StartAdapter } from '../../conformance/driver/process/process.js';
+import { processorWait } from '../../conformance/driver/process/processor-wait.js';
+import { checkIds, planFor } from '../../conformance/runner/plan/plan.js';
 import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
 import { watchForHangs } from '../../conformance/cli/hang-notices.js';
 import { shapeOf } from '../../conformance/runner/report/symptoms.js';

@@ -2,8 +2,8 @@
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import test from 'ava';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
-import type { Report } from '../../conformance/runner/report/schema.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
+import type { Report } from '../../conformance/driver/report-schema.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import { serveCommand } from '../../conformance/selftest/mutants/serve.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';

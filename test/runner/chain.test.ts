@@ -1,7 +1,7 @@
 /** How a wrong chain is explained: by the first entry that differs, and by the mistake that gives the chain of the node. */
 import test from 'ava';
 import { chainExplanation } from '../../conformance/runner/invariants/chain.js';
-import type { Played } from '../../conformance/runner/scenarios/played.js';
+import type { Played } from '../../conformance/runner/cluster/played.js';
 import { chained, EMPTY_CHAIN } from '../../conformance/suite/oracle/chain.js';
 
 const PLAIN = ['0001', '0002', '0003'];

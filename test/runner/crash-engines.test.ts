@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import test from 'ava';
 import { crashStateProgress } from '../../conformance/cli/progress.js';
-import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
-import type { Script } from '../../conformance/runner/safety/cases/play.js';
-import type { CrashStateProgress } from '../../conformance/runner/safety/crash/check.js';
-import { crashWords, lossWords, type CrashState } from '../../conformance/runner/safety/crash/state.js';
-import { NO_DIAGNOSIS } from '../../conformance/runner/safety/crash/player.js';
-import type { Restarted } from '../../conformance/runner/safety/crash/restart.js';
-import { safetyExitCode } from '../../conformance/runner/safety/report/report.js';
-import { runSafety } from '../../conformance/runner/safety/run.js';
+import { safetyCases } from '../../conformance/safety/cases/cases.js';
+import type { Script } from '../../conformance/safety/cases/play.js';
+import type { CrashStateProgress } from '../../conformance/safety/crash/check.js';
+import { crashWords, lossWords, type CrashState } from '../../conformance/safety/crash/state.js';
+import { NO_DIAGNOSIS } from '../../conformance/safety/crash/player.js';
+import type { Restarted } from '../../conformance/safety/crash/restart.js';
+import { safetyExitCode } from '../../conformance/safety/report/report.js';
+import { runSafety } from '../../conformance/safety/run.js';
 import { withStrace } from '../support/strace.js';
 import { checkStates, hasPython, pythonStore, withPlayer, type Checked } from './crash-states/check.js';
 

@@ -7,7 +7,7 @@ import { answersOf } from '../../conformance/runner/report/likeness.js';
 import { causeSections } from '../../conformance/runner/report/page-causes.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { newsOf } from '../../conformance/runner/report/baseline.js';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { runReference } from '../support/reference-run.js';
 
 /** A process runs one edited mutant at a time, so tests that call this are serial. */

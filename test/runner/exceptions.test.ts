@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { exceptionAtExit, exceptionOf } from '../../conformance/runner/process/stack-trace.js';
+import { exceptionAtExit, exceptionOf } from '../../conformance/driver/process/stack-trace.js';
 import { one, run, still } from '../support/small-scenarios.js';
 
 const NODE = `TypeError: x is undefined

@@ -9,11 +9,11 @@ import { explore, type Explored } from '../../conformance/runner/explore/explore
 import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { tellFirst } from '../../conformance/runner/explore/first.js';
 import { Player } from '../../conformance/runner/explore/player.js';
-import type { RunEvent } from '../../conformance/runner/report/events.js';
+import type { RunEvent } from '../../conformance/driver/events.js';
 import { invariantChecks } from '../../conformance/suite/scenarios/library.js';
-import { startsInProcess, startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsInProcess, startsServed } from '../../conformance/driver/process/in-process.js';
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import { type Design, designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';

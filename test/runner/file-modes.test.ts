@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { ScenarioFiles } from '../../conformance/runner/scenarios/files.js';
-import type { Nodes } from '../../conformance/runner/scenarios/nodes.js';
+import { ScenarioFiles } from '../../conformance/runner/cluster/files.js';
+import type { Nodes } from '../../conformance/runner/cluster/nodes.js';
 
 test('a sidecar that inherits the mode of a stale temporary file stops the scenario', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cutcheck-modes-'));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
-import { judgeAdapter } from '../../conformance/runner/run-suite.js';
+import { judgeAdapter } from '../../conformance/run-suite.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-repairs-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));

@@ -2,8 +2,8 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { readTranscript, transcriptLine } from '../../conformance/runner/report/transcripts.js';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { readTranscript, transcriptLine } from '../../conformance/driver/transcripts.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import type { ReplayEvent, ReplayOptions } from '../../conformance/runner/replay/replay.js';
 import { replayTranscript } from '../../conformance/runner/replay/resend.js';
 import { mutantCommand as mutant } from '../support/bundled-adapters.js';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { comparedWith } from '../../conformance/runner/report/baseline.js';
-import { parseBaseline } from '../../conformance/runner/report/baseline-file.js';
+import { parseBaseline } from '../../conformance/driver/baseline-file.js';
 import { listForRun, recordRun } from '../../conformance/runner/report/baseline-run.js';
-import type { PlannedCheck, RaceProblemName, RunEvent } from '../../conformance/runner/report/events.js';
+import type { PlannedCheck, RaceProblemName, RunEvent } from '../../conformance/driver/events.js';
 import { reportOf } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 

@@ -1,6 +1,6 @@
 /** What a failure quotes of the stderr of a process that has exited or hangs. */
 import test from 'ava';
-import { StderrLog } from '../../conformance/runner/process/stderr.js';
+import { StderrLog } from '../../conformance/driver/process/stderr.js';
 
 function quoted(ofRequest: string, { before = '', hangs = false } = {}) {
   const log = new StderrLog(null, 1);

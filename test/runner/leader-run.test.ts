@@ -8,7 +8,7 @@ import { consoleOf } from '../../conformance/runner/report/console.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import type { ScenarioCheckSpec, ScenarioFile } from '../../conformance/suite/scenarios/schema.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { but, instead, on } from '../../conformance/selftest/puppet/misbehaviours.js';
 import { play, type Fault, type Faults } from '../../conformance/selftest/puppet/puppet.js';
 import { judged, suiteOf, type Small } from '../support/puppet-run.js';

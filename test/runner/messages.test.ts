@@ -1,8 +1,8 @@
 /** Messages and steps say what happened, without protocol paths or a scenario's labels. */
 import test from 'ava';
 import { storySteps } from '../../conformance/runner/diagnosis/story.js';
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
 import { snapshotHeader } from '../../conformance/suite/oracle/chain.js';
 import { expandScenario } from '../../conformance/suite/scenarios/expand.js';
 import { follow } from '../../conformance/suite/scenarios/follow.js';

@@ -2,7 +2,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
 import { alive, home, judged, kinds, libraryOf, marker, puppet, troubled } from '../support/puppet-run.js';
 

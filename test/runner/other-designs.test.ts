@@ -6,10 +6,10 @@ import { elastickvAdapter } from '../../conformance/adapters/reference/elastickv
 import { serve, type AdapterHandlers } from '../../conformance/adapters/serve.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
-import type { StartAdapter } from '../../conformance/runner/process/process.js';
+import type { StartAdapter } from '../../conformance/driver/process/process.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { verdictsOf } from '../../conformance/selftest/drive.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import { designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';

@@ -6,7 +6,7 @@ import { referenceAdapter } from '../../conformance/adapters/reference/adapter.j
 import { files } from '../../conformance/adapters/reference/layout.js';
 import { Refused, serve } from '../../conformance/adapters/serve.js';
 import type { StateMessage } from '../../conformance/protocol/operations.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
 import { differing, handled, type Design } from '../support/other-designs.js';

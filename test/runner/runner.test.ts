@@ -8,13 +8,13 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { join } from 'node:path';
 import test from 'ava';
 import { InputError } from '../../spec/common/errors.js';
-import { events as eventSchema } from '../../conformance/runner/report/events.js';
+import { events as eventSchema } from '../../conformance/driver/events.js';
 import { junitOf } from '../../conformance/runner/report/junit.js';
 import { reportOf } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
-import { STDERR_LIMIT } from '../../conformance/runner/process/limits.js';
+import { STDERR_LIMIT } from '../../conformance/driver/process/limits.js';
 import { Interrupted } from '../../conformance/shared/processes.js';
-import { StderrLog } from '../../conformance/runner/process/stderr.js';
+import { StderrLog } from '../../conformance/driver/process/stderr.js';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
 import { alive, home, judged, kinds, libraryOf, marker, puppet, troubled } from '../support/puppet-run.js';
 

@@ -1,8 +1,8 @@
 /** What the runner learns through a `Connection`: digests, the store's messages, and stderr. */
 import test from 'ava';
-import { MASTER_KEY } from '../../conformance/runner/safety/adapter/connection.js';
-import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
-import { runSafety } from '../../conformance/runner/safety/run.js';
+import { MASTER_KEY } from '../../conformance/safety/adapter/connection.js';
+import { safetyCases } from '../../conformance/safety/cases/cases.js';
+import { runSafety } from '../../conformance/safety/run.js';
 import { served } from '../support/safety-command.js';
 import { connect } from '../support/safety-connection.js';
 import { byIndex } from '../support/safety-designs.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { runSuite, type NodeAdapter } from '../../conformance/index.js';
-import { safetyCases } from '../../conformance/runner/safety/cases/cases.js';
+import { safetyCases } from '../../conformance/safety/cases/cases.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { byTag } from '../support/safety-designs.js';
 import { withDigests } from '../support/safety-digests.js';

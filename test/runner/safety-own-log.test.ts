@@ -1,9 +1,9 @@
 /** After an ordinary restart, a store's own log must have each entry that neither its state nor a snapshot covers. */
 import test from 'ava';
 import type { Entry } from '../../conformance/adapters/safety/node-adapter.js';
-import { violationOf } from '../../conformance/runner/safety/cluster/own-log.js';
-import { fits } from '../../conformance/runner/safety/oracle/patterns.js';
-import { strictFailuresOf } from '../../conformance/runner/safety/report/report.js';
+import { violationOf } from '../../conformance/safety/cluster/own-log.js';
+import { fits } from '../../conformance/safety/oracle/patterns.js';
+import { strictFailuresOf } from '../../conformance/safety/report/report.js';
 import { fresh, sealed, type Adapter } from '../support/safety-ciphers.js';
 import { gapsOf, outcomeOf, runCases } from '../support/safety-run.js';
 

@@ -8,11 +8,11 @@ import { packageRoot, packageVersion } from '../../spec/common/package-root.js';
 import { publishedSchemas } from '../../conformance/cli/json-schema.js';
 import { safetyMessages } from '../../conformance/protocol/safety-messages.js';
 import { safetyDeclaration } from '../../conformance/protocol/safety.js';
-import type { RunEvent } from '../../conformance/runner/report/events.js';
-import { Connection } from '../../conformance/runner/safety/adapter/connection.js';
-import { Player } from '../../conformance/runner/safety/cases/play.js';
-import { Directories } from '../../conformance/runner/scenarios/directories.js';
-import { safetyScenario } from '../../conformance/suite/safety/scenario.js';
+import type { RunEvent } from '../../conformance/driver/events.js';
+import { Connection } from '../../conformance/safety/adapter/connection.js';
+import { Player } from '../../conformance/safety/cases/play.js';
+import { Directories } from '../../conformance/driver/directories.js';
+import { safetyScenario } from '../../conformance/safety/suite/scenario.js';
 import { served } from '../support/safety-command.js';
 
 const page = readFileSync(join(packageRoot(), 'docs/safety-protocol.md'), 'utf8');

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import test from 'ava';
 import { runSuite, type SafetyReport } from '../../conformance/index.js';
-import { judgeAdapter } from '../../conformance/runner/run-suite.js';
-import { Findings } from '../../conformance/runner/safety/oracle/findings.js';
-import { patternOf } from '../../conformance/runner/safety/oracle/properties.js';
-import { safetyJunit } from '../../conformance/runner/safety/report/page.js';
-import { propertyRow, safetyExitCode } from '../../conformance/runner/safety/report/report.js';
+import { judgeAdapter } from '../../conformance/run-suite.js';
+import { Findings } from '../../conformance/safety/oracle/findings.js';
+import { patternOf } from '../../conformance/safety/oracle/properties.js';
+import { safetyJunit } from '../../conformance/safety/report/page.js';
+import { propertyRow, safetyExitCode } from '../../conformance/safety/report/report.js';
 import { counted, fresh, sealed, store, zeros, type Adapter } from '../support/safety-ciphers.js';
 import { byTag, open, seal } from '../support/safety-designs.js';
 

@@ -1,9 +1,10 @@
 /** A list of known failures depends neither on the luck of a race, nor on scenarios that are newer than it. */
 import test from 'ava';
-import { ageSentence, comparedLines, comparedWith } from '../../conformance/runner/report/baseline.js';
-import { parseBaseline } from '../../conformance/runner/report/baseline-file.js';
+import { ageSentence, comparedWith } from '../../conformance/runner/report/baseline.js';
+import { comparedLines } from '../../conformance/driver/known-failures.js';
+import { parseBaseline } from '../../conformance/driver/baseline-file.js';
 import { listForRun } from '../../conformance/runner/report/baseline-run.js';
-import type { PlannedCheck, RunEvent } from '../../conformance/runner/report/events.js';
+import type { PlannedCheck, RunEvent } from '../../conformance/driver/events.js';
 import { tally, type Tally } from '../../conformance/runner/report/tally.js';
 
 const planned = (scenario: string, more: Partial<PlannedCheck>): PlannedCheck => ({

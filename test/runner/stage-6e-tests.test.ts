@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { testStage6E } from '../../conformance/index.js';
-import { referenceCommand } from '../../conformance/runner/process/bundled.js';
+import { referenceCommand } from '../../conformance/driver/process/bundled.js';
 
 type Options = Parameters<typeof testStage6E>[1];
 const WHOLE = 'the verdict of the whole run';

@@ -4,9 +4,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
-import { systemCallsIn } from '../../conformance/runner/process/system-calls.js';
-import { WatchedRequests } from '../../conformance/runner/process/watched-requests.js';
+import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
+import { systemCallsIn } from '../../conformance/driver/process/system-calls.js';
+import { WatchedRequests } from '../../conformance/driver/process/watched-requests.js';
 
 const callsIn = (lines: readonly string[]) => systemCallsIn(lines.map((line) => `7 1.5 ${line}`).join('\n'));
 const judged = (lines: readonly string[], files = 'keys/ring') =>

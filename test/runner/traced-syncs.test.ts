@@ -5,10 +5,10 @@ import test from 'ava';
 import { UsageError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { run } from '../../conformance/runner/run.js';
-import { TracedSyncs } from '../../conformance/runner/process/traced-syncs.js';
+import { TracedSyncs } from '../../conformance/driver/process/traced-syncs.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { withStrace } from '../support/strace.js';
-import { SYNC_RULES } from '../../conformance/runner/process/sync-rules.js';
+import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
 
 const adapter = join(packageRoot(), 'dist/test/support/unsynced-adapter.js');
 const canTrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;

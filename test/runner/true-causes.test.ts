@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { NO_CLAUSE } from '../../conformance/runner/report/events.js';
-import type { Report } from '../../conformance/runner/report/schema.js';
+import { NO_CLAUSE } from '../../conformance/driver/events.js';
+import type { Report } from '../../conformance/driver/report-schema.js';
 import { symptomOf } from '../../conformance/runner/report/symptoms.js';
 import { tally, type Tally } from '../../conformance/runner/report/tally.js';
 import { home, judged } from '../support/puppet-run.js';

@@ -1,7 +1,7 @@
 /** Whatever goes wrong in a played scenario fails the run, or is shown with its excuse. */
 import test from 'ava';
 import pc from 'picocolors';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
 import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';

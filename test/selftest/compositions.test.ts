@@ -13,10 +13,10 @@ import { elastickvAdapter } from '../../conformance/adapters/reference/elastickv
 import { serve } from '../../conformance/adapters/serve.js';
 import { loadSuite, type Suite } from '../../conformance/suite/scenarios/library.js';
 import { drive } from '../../conformance/selftest/drive.js';
-import { startsInProcess, startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsInProcess, startsServed } from '../../conformance/driver/process/in-process.js';
 import { parseRecord } from '../../conformance/selftest/kills.js';
 import { listMutants } from '../../conformance/selftest/listed-mutants.js';
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { judgeWhole, parseWhole, wholeMinusEach, wholeText, type WholeMinusOne } from '../../conformance/selftest/whole.js';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import type { Rules } from '../../src/node/rules.js';

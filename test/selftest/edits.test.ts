@@ -3,9 +3,9 @@ import test from 'ava';
 import { switches } from '../../conformance/selftest/mutants/switches.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { drive, vectorsAlone } from '../../conformance/selftest/drive.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { unknownProperties } from '../tools/missing-names.js';
 import { withEdits } from '../tools/with-edits.js';
 

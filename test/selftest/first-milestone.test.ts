@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { libraryUpTo } from '../../conformance/runner/plan.js';
+import { libraryUpTo } from '../../conformance/runner/plan/plan.js';
 import { parseRecord } from '../../conformance/selftest/kills.js';
 import { mutants } from '../../conformance/selftest/mutants/index.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';

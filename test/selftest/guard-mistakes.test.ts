@@ -1,7 +1,7 @@
 /** Mistakes that stores have made in their guards and epochs. Each fails a run that selects only its scenario. */
 import test from 'ava';
 import type { Profile } from '../../conformance/protocol/messages.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { verdictsOf } from '../../conformance/selftest/drive.js';
 import { scenariosOf } from '../../conformance/selftest/judged.js';
 import { serveCommand } from '../../conformance/selftest/mutants/serve.js';

@@ -11,7 +11,7 @@ import { trialsOf, type JudgedSuite, type Trial } from '../../conformance/selfte
 import { killMatrix, type Driven, type KillMatrixOptions } from '../../conformance/selftest/kill-matrix.js';
 import { answerText, judgeBases, judgeRecord, ordered, orderedBases, parseRecord, recordText, type BaseFailure, type Kill } from '../../conformance/selftest/kills.js';
 import { mutantCommand, type ListedMutant } from '../../conformance/selftest/listed-mutants.js';
-import { baseCommand } from '../../conformance/runner/process/bundled.js';
+import { baseCommand } from '../../conformance/driver/process/bundled.js';
 import { Reach } from '../../conformance/selftest/reach.js';
 import { vectorTrial } from '../../conformance/selftest/puppet/trial-suites.js';
 import { manyCommands } from '../support/many-commands.js';

@@ -4,12 +4,12 @@
  */
 import test from 'ava';
 import type { Composition } from '../../spec/rules.js';
-import type { RunEvent } from '../../conformance/runner/report/events.js';
+import type { RunEvent } from '../../conformance/driver/events.js';
 import { run } from '../../conformance/runner/run.js';
 import { invariantChecks, loadSuite } from '../../conformance/suite/scenarios/library.js';
 import type { LoadedScenario } from '../../conformance/suite/scenarios/load.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 
 const suite = loadSuite();
 

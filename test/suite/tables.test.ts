@@ -1,7 +1,7 @@
 /** The tables of scenarios: what they cover, which cells a run plays, and what each profile requires of them. */
 import test from 'ava';
-import { selectIds } from '../../conformance/runner/patterns.js';
-import { checkIds } from '../../conformance/runner/plan.js';
+import { selectIds } from '../../conformance/driver/patterns.js';
+import { checkIds } from '../../conformance/runner/plan/plan.js';
 import { isCell, scenarioChecks } from '../../conformance/suite/scenarios/library.js';
 import { lintScenario } from '../../conformance/suite/scenarios/lint.js';
 import { stepShapes, type Scenario } from '../../conformance/suite/scenarios/schema.js';

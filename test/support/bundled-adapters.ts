@@ -1,7 +1,7 @@
 /** Serves the Stage 6E reference and its mutants in the process of a test. */
 import { fileURLToPath } from 'node:url';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { AdapterProcess, type StartAdapter } from '../../conformance/runner/process/process.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { AdapterProcess, type StartAdapter } from '../../conformance/driver/process/process.js';
 
 const built = (path: string): string => new URL(`../../conformance/${path}`, import.meta.url).href;
 const MUTANTS = fileURLToPath(built('selftest/mutants/main.js'));

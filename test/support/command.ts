@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { isNodeCommand } from '../../conformance/cli/node-commands.js';
 import { nodeProgram } from '../../conformance/cli/node/program.js';
 import { suiteProgram } from '../../conformance/cli/program.js';
-import { AdapterProcess } from '../../conformance/runner/process/process.js';
+import { AdapterProcess } from '../../conformance/driver/process/process.js';
 import { tellError } from '../../conformance/shared/exit.js';
 import { startBundledInProcess } from './bundled-adapters.js';
 

@@ -4,7 +4,7 @@ import { referenceAdapter } from '../../conformance/adapters/reference/adapter.j
 import { Halted, serve, type OperationHandlers } from '../../conformance/adapters/serve.js';
 import { run } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import { designOf } from '../../src/node/design.js';
 import { repairedRules } from '../../src/node/rules.js';
 import { nodeAead } from '../../src/ports/aead-node.js';

@@ -9,8 +9,8 @@ import { framesOf } from '../../docs/book/player/frames.js';
 import { runsOf, type Run } from '../../docs/book/player/play.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { LoadedScenario } from '../../conformance/suite/scenarios/load.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
 import type { Composition } from '../../spec/rules.js';
 
 /** As the build has written it. */

@@ -7,8 +7,8 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { helloReply, type HelloReply } from '../../conformance/protocol/messages.js';
-import type { RunEvent } from '../../conformance/runner/report/events.js';
-import type { Report } from '../../conformance/runner/report/schema.js';
+import type { RunEvent } from '../../conformance/driver/events.js';
+import type { Report } from '../../conformance/driver/report-schema.js';
 import { run, type RunOptions } from '../../conformance/runner/run.js';
 import { invariantChecks, scenarioChecks, type Suite } from '../../conformance/suite/scenarios/library.js';
 import { readScenario } from '../../conformance/suite/scenarios/load.js';

@@ -1,8 +1,8 @@
 /** What tests of traces share: scenarios as the reference plays them, and the recording of that. */
 import { run } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
 
 const suite = loadSuite();
 export const known = suite.scenarios.map(({ scenario }) => scenario);

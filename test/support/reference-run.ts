@@ -1,7 +1,7 @@
 /** Runs the Stage 6E suite on a variant or a mutant of the reference, in this process and on virtual disks. */
-import { servedInProcess } from '../../conformance/runner/process/bundled.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { isTranscript, type RunEvent } from '../../conformance/runner/report/events.js';
+import { servedInProcess } from '../../conformance/driver/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { isTranscript, type RunEvent } from '../../conformance/driver/events.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { run, type RunOptions } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';

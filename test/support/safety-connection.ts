@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { Connection, MASTER_KEY, type ConnectionOptions } from '../../conformance/runner/safety/adapter/connection.js';
+import { Connection, MASTER_KEY, type ConnectionOptions } from '../../conformance/safety/adapter/connection.js';
 
 /** Connects, and opens n1. */
 export async function connect(

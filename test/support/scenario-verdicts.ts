@@ -3,7 +3,7 @@ import { referenceAdapter } from '../../conformance/adapters/reference/adapter.j
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import { serve } from '../../conformance/adapters/serve.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
-import { startsServed } from '../../conformance/runner/process/in-process.js';
+import { startsServed } from '../../conformance/driver/process/in-process.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import { designOf } from '../../src/node/design.js';
 import type { Rules } from '../../src/node/rules.js';

@@ -3,8 +3,8 @@ import { mutants } from '../../conformance/selftest/mutants/index.js';
 import { published, publishedSchemas } from '../../conformance/cli/json-schema.js';
 import { ownVectorFiles } from '../../conformance/suite/vectors/own-vectors.js';
 import { clusterFile } from '../../conformance/rehearse/config/schema.js';
-import { safetyReport } from '../../conformance/runner/safety/report/report.js';
-import { safetyScenario } from '../../conformance/suite/safety/scenario.js';
+import { safetyReport } from '../../conformance/safety/report/report.js';
+import { safetyScenario } from '../../conformance/safety/suite/scenario.js';
 
 export const derivedFiles = (): ReadonlyMap<string, string> => new Map([
   ...[...publishedSchemas(), published('safety-scenario', safetyScenario, 'input', 'A scenario of the profile safety'), published('safety-report', safetyReport, 'output', 'report.json of the profile safety'),

@@ -7,13 +7,13 @@ import pc from 'picocolors';
 import type { Composition } from '../../spec/rules.js';
 import { profile as profiles } from '../../conformance/protocol/messages.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
-import { isTranscript, type RunEvent } from '../../conformance/runner/report/events.js';
+import { isTranscript, type RunEvent } from '../../conformance/driver/events.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { run, type RunOptions } from '../../conformance/runner/run.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
-import { startsInProcess } from '../../conformance/runner/process/in-process.js';
-import { baseCommand, servedInProcess } from '../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 
 Error.stackTraceLimit = 0;
 const { values } = parseArgs({

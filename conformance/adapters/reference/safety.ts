@@ -22,7 +22,7 @@ import type { Caller } from '../../protocol/leader-operations.js';
 import { PROTOCOL } from '../../protocol/messages.js';
 import type { OperationAnswer, OperationArgs, OperationName } from '../../protocol/operations.js';
 import { bootstrap, lease, PURPOSES, rotation, SUB_TAGS } from '../../suite/oracle/entries.js';
-import { NODE_IDS } from '../../suite/safety/scenario.js';
+import { NODE_IDS } from '../../protocol/safety.js';
 import { Kek } from '../../../src/base/kek.js';
 import type { Entry, NodeAdapter, NodeContext, Raft, StoreNode } from '../safety/node-adapter.js';
 import type { OperationHandlers } from '../serve.js';

@@ -15,10 +15,10 @@ import type { Standing } from '../../suite/scenarios/standing.js';
 import { keyHistory, type KeyHistory } from '../invariants/key-history.js';
 import { keysBrought } from '../invariants/places.js';
 import { snapshotPointDifference } from '../invariants/snapshot-point.js';
-import type { Violation } from '../invariants/violation.js';
-import type { Cluster } from '../scenarios/cluster.js';
-import { outcomeText, type Stop, type Told } from '../scenarios/nodes.js';
-import type { Moment, Performed } from '../scenarios/played.js';
+import type { Violation } from '../cluster/violation.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { outcomeText, type Stop, type Told } from '../cluster/nodes.js';
+import type { Moment, Performed } from '../cluster/played.js';
 import {
   differenceIn, headerDifference, NO_LEEWAY, stateDifference, type Difference, type Twin,
 } from './differences.js';

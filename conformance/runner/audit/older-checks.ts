@@ -9,8 +9,8 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import { checksOf } from '../../suite/scenarios/lint.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { BrokenInvariants } from '../invariants/index.js';
-import type { Failure } from '../report/events.js';
-import { opOf, type Played } from '../scenarios/played.js';
+import type { Failure } from '../../driver/events.js';
+import { opOf, type Played } from '../cluster/played.js';
 
 export const isAddedAudit = ({ step }: Followed): boolean =>
   isAuditOp(opOf(step)) && checksOf(step).some(({ since }) => since !== undefined);

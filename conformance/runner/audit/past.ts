@@ -1,5 +1,5 @@
 /** What the earlier steps of a play say about a node that is audited. Pure. */
-import type { Moment } from '../scenarios/played.js';
+import type { Moment } from '../cluster/played.js';
 import type { Leeway } from './differences.js';
 
 export interface Past extends Leeway {

@@ -1,5 +1,5 @@
 /** How far the crash runs are, and how long the rest will take, as far as the scenarios that are done can tell. */
-import type { ScenarioBatch } from '../plan.js';
+import type { ScenarioBatch } from '../plan/plan.js';
 
 export interface CrashProgress {
   /** Scenarios that were gone through, once for each disk, of all. */

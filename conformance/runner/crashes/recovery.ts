@@ -9,12 +9,12 @@ import type { AppliedMessage, StateMessage } from '../../protocol/operations.js'
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { isLeaderOp, type ScenarioCheckSpec, type Step } from '../../suite/scenarios/schema.js';
-import type { Cluster } from '../scenarios/cluster.js';
+import type { Cluster } from '../cluster/cluster.js';
 import { afterCrash, epochsAside, logAfterCrash } from './compare.js';
-import type { Broken } from '../invariants/violation.js';
+import type { Broken } from '../cluster/violation.js';
 import { isDuplicate } from '../invariants/watched.js';
-import { kindOf, stopUnlessOk, type Armed, type Stop } from '../scenarios/nodes.js';
-import { opOf, type Moment, type Played } from '../scenarios/played.js';
+import { kindOf, stopUnlessOk, type Armed, type Stop } from '../cluster/nodes.js';
+import { opOf, type Moment, type Played } from '../cluster/played.js';
 import type { Recovery } from '../scenarios/play.js';
 
 /** Brings a node back that died at an armed point, and looks at what the crash left. */

@@ -14,21 +14,21 @@
  */
 import { createHash } from 'node:crypto';
 import type { HelloReply } from '../../protocol/messages.js';
-import { isTranscript, type Failure, type RunEvent } from '../report/events.js';
+import { isTranscript, type Failure, type RunEvent } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { INVARIANTS } from '../../suite/scenarios/schema.js';
 import { sameState } from './compare.js';
 import { CrashClock, type CrashProgress } from './clock.js';
 import { CrashRecovery, momentsAt } from './recovery.js';
 import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
-import type { Broken } from '../invariants/violation.js';
-import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } from '../scenarios/nodes.js';
-import { BROKEN_IN_A_ROW } from '../process/limits.js';
-import type { ScenarioBatch } from '../plan.js';
-import { opOf, type Played } from '../scenarios/played.js';
+import type { Broken } from '../cluster/violation.js';
+import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } from '../cluster/nodes.js';
+import { BROKEN_IN_A_ROW } from '../../driver/process/limits.js';
+import type { ScenarioBatch } from '../plan/plan.js';
+import { opOf, type Played } from '../cluster/played.js';
 import { brokeDown, brokenFailure, playOnce, prepared, verdictsOn, type Prepared, type ScenarioContext } from '../scenarios/run.js';
 import { ScenarioAsked, type ScenarioVerdict } from '../scenarios/ledger.js';
-import type { Sessions } from '../process/sessions.js';
+import type { Sessions } from '../../driver/process/sessions.js';
 
 export interface CrashOptions {
   readonly batches: readonly ScenarioBatch[];

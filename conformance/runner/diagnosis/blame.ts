@@ -1,6 +1,6 @@
 /** Chooses the checks that the diagnosis of a play may blame, so that a known failure hides no new one. Pure. */
 import { listedIn, type KnownList } from '../report/baseline.js';
-import type { PlannedCheck } from '../report/events.js';
+import type { PlannedCheck } from '../../driver/events.js';
 import type { FailedPlay } from './diagnosis.js';
 
 /** Prefers new failures of required checks, then those of repairs, then known ones. Null if the play has none. */

@@ -5,8 +5,8 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Step } from '../../suite/scenarios/schema.js';
-import type { Symptom } from '../report/events.js';
-import type { Moment } from '../scenarios/played.js';
+import type { Symptom } from '../../driver/events.js';
+import type { Moment } from '../cluster/played.js';
 import { CALLERS } from './narration.js';
 
 /** After these, no earlier call of the node is running. */

@@ -13,8 +13,8 @@ import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
 import { effectiveLogOf } from '../invariants/effective-log.js';
-import { kindOf, reasonsOf } from '../scenarios/nodes.js';
-import type { Moment } from '../scenarios/played.js';
+import { kindOf, reasonsOf } from '../cluster/nodes.js';
+import type { Moment } from '../cluster/played.js';
 import { CALLERS, listed } from './narration.js';
 
 export interface StepFault {

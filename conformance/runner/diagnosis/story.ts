@@ -2,9 +2,9 @@
 import { printable } from '../../../spec/common/text.js';
 import { isReason } from '../../../spec/reasons.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
-import type { Failure } from '../report/events.js';
+import type { Failure } from '../../driver/events.js';
 import { lacksValidAnswer } from '../report/symptoms.js';
-import type { Played } from '../scenarios/played.js';
+import type { Played } from '../cluster/played.js';
 import { wentBy, type Run } from '../scenarios/step-context.js';
 import { beatsOf, broughtUp, setUp, type Beat } from './narration.js';
 

@@ -2,7 +2,7 @@
 import { ENABLE_RPCS } from '../../protocol/admin-operations.js';
 import { hasCapability } from '../../protocol/operations.js';
 import type { HelloReply } from '../../protocol/messages.js';
-import type { Cluster } from '../scenarios/cluster.js';
+import type { Cluster } from '../cluster/cluster.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import type { NodeName, Step } from '../../suite/scenarios/schema.js';
 import { scenarioOf } from './drawn.js';

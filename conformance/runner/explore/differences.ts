@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../../spec/common/text.js';
 import type { StateMessage } from '../../protocol/operations.js';
-import { kindOf } from '../scenarios/nodes.js';
-import type { Moment } from '../scenarios/played.js';
+import { kindOf } from '../cluster/nodes.js';
+import type { Moment } from '../cluster/played.js';
 import type { OutcomeKind } from '../../suite/scenarios/follow.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';

@@ -6,10 +6,10 @@
  */
 import { COMPOSITIONS, type Composition } from '../../../spec/rules.js';
 import type { HelloReply, Profile } from '../../protocol/messages.js';
-import type { StartAdapter } from '../process/process.js';
-import { startsInProcess } from '../process/in-process.js';
-import { baseCommand, servedInProcess } from '../process/bundled.js';
-import type { RunEvent } from '../report/events.js';
+import type { StartAdapter } from '../../driver/process/process.js';
+import { startsInProcess } from '../../driver/process/in-process.js';
+import { baseCommand, servedInProcess } from '../../driver/process/bundled.js';
+import type { RunEvent } from '../../driver/events.js';
 import { Able } from './able.js';
 import { wordsOf } from './differences.js';
 import { findingOf, sharesAnswer, type Finding } from './findings.js';

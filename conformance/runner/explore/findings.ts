@@ -1,6 +1,6 @@
 /** What was found in a history: where a store breaks an invariant that the reference keeps, or else where it first differs from the reference. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Broken } from '../invariants/violation.js';
+import type { Broken } from '../cluster/violation.js';
 import { brokeDown } from '../scenarios/run.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
 import { differences, type Difference } from './differences.js';

@@ -5,7 +5,7 @@
  * committed.
  */
 import type { Draws } from '../../shared/faults/draws.js';
-import type { Cluster } from '../scenarios/cluster.js';
+import type { Cluster } from '../cluster/cluster.js';
 import type { NodeName, Step } from '../../suite/scenarios/schema.js';
 import { ANY, REFUSABLE, Story, type Purpose, type Steps } from './story.js';
 

@@ -3,7 +3,7 @@
  * The leader is a node that is not there. What it had not committed may be gone in the next term.
  */
 import type { Draws } from '../../shared/faults/draws.js';
-import type { Cluster } from '../scenarios/cluster.js';
+import type { Cluster } from '../cluster/cluster.js';
 import type { NodeName, Payload, ScenarioEntry } from '../../suite/scenarios/schema.js';
 import { ANY, KEYS, REFUSABLE, Story, type Steps } from './story.js';
 

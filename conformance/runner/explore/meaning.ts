@@ -4,8 +4,8 @@
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
-import { kindOf, reasonsOf } from '../scenarios/nodes.js';
-import type { Moment } from '../scenarios/played.js';
+import { kindOf, reasonsOf } from '../cluster/nodes.js';
+import type { Moment } from '../cluster/played.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 
 /** Members by their names. Lists whose order says nothing are members by what their items are about. */

@@ -1,5 +1,5 @@
 /** What a node of the reference has gone through in a history, where that decides whether a difference is allowed. */
-import type { Moment } from '../scenarios/played.js';
+import type { Moment } from '../cluster/played.js';
 import { fullNodeId } from '../../suite/oracle/keys.js';
 import { keyChange } from '../../suite/oracle/read.js';
 

@@ -1,16 +1,16 @@
 /** Plays histories on one adapter: while they are drawn, or as they were drawn on another. */
 import { Draws } from '../../shared/faults/draws.js';
 import type { HelloReply } from '../../protocol/messages.js';
-import { Directories } from '../scenarios/directories.js';
-import { kekOf } from '../process/handshake.js';
+import { Directories } from '../../driver/directories.js';
+import { kekOf } from '../../driver/process/handshake.js';
 import { chainExplanation } from '../invariants/chain.js';
-import type { Broken } from '../invariants/violation.js';
+import type { Broken } from '../cluster/violation.js';
 import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
 import type { Play, PlayOptions } from '../scenarios/play.js';
-import type { Played } from '../scenarios/played.js';
+import type { Played } from '../cluster/played.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { playOnce, prepared, type Prepared } from '../scenarios/run.js';
-import { Sessions, type SessionsOptions } from '../process/sessions.js';
+import { Sessions, type SessionsOptions } from '../../driver/process/sessions.js';
 import { Expanding, expandScenario } from '../../suite/scenarios/expand.js';
 import { wrongLogs } from '../../suite/scenarios/facts.js';
 import { follow, Walk, type Followed } from '../../suite/scenarios/follow.js';

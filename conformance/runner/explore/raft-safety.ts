@@ -3,7 +3,7 @@
  * has appended other entries, or if steps were removed, the same commits and elections can break Raft.
  */
 import type { Standing } from '../../suite/scenarios/standing.js';
-import type { Played } from '../scenarios/played.js';
+import type { Played } from '../cluster/played.js';
 
 const identityOf = ({ term, data }: Standing): string => `${term} ${data}`;
 

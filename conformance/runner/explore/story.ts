@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Draws } from '../../shared/faults/draws.js';
-import type { Cluster } from '../scenarios/cluster.js';
+import type { Cluster } from '../cluster/cluster.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { NodeName, Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';

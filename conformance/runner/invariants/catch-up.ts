@@ -5,7 +5,7 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
-import { reasonsOf } from '../scenarios/nodes.js';
+import { reasonsOf } from '../cluster/nodes.js';
 import type { Chains } from './chain.js';
 import { keyHistory, type KeyHistory } from './key-history.js';
 import { keysBrought, Places } from './places.js';

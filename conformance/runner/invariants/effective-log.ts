@@ -1,7 +1,7 @@
 /** The log from which the invariants derive the keys and the cutover: a rejected entry changes neither. Pure. */
 import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-import type { Moment } from '../scenarios/played.js';
+import type { Moment } from '../cluster/played.js';
 import { resultsOf } from './watched.js';
 
 /** Returns a node's log without the rejected encryption entries. */

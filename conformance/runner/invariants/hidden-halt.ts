@@ -1,8 +1,8 @@
 /** Finds a halt that the answer to its request does not admit (I2). Pure. */
 import type { Followed } from '../../suite/scenarios/follow.js';
-import { outcomeText, reasonsOf } from '../scenarios/nodes.js';
-import type { Moment } from '../scenarios/played.js';
-import type { Violation } from './violation.js';
+import { outcomeText, reasonsOf } from '../cluster/nodes.js';
+import type { Moment } from '../cluster/played.js';
+import type { Violation } from '../cluster/violation.js';
 import type { Watched } from './watched.js';
 
 const failsDisk = ({ step }: Followed): boolean => 'op' in step && (step.op === 'disk.fail' || 'fails' in step);

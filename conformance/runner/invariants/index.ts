@@ -18,9 +18,9 @@ import { LogWatch } from './log.js';
 import { ReplicaWatch } from './replica.js';
 import { ResultWatch } from './results.js';
 import { SnapshotPointWatch } from './snapshot-point.js';
-import type { Moment, Played } from '../scenarios/played.js';
+import type { Moment, Played } from '../cluster/played.js';
 import { resultsOf, type Found, type Watched, type Watcher } from './watched.js';
-import type { Broken } from './violation.js';
+import type { Broken } from '../cluster/violation.js';
 
 export type BrokenInvariants = ReadonlyMap<Invariant, Broken>;
 

@@ -5,7 +5,7 @@
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
-import { outcomeText, reasonsOf } from '../scenarios/nodes.js';
+import { outcomeText, reasonsOf } from '../cluster/nodes.js';
 import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
 

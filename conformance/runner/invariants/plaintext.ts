@@ -12,10 +12,11 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-import type { Cluster } from '../scenarios/cluster.js';
-import type { Broken, Searched } from './violation.js';
-import type { Moment, Played } from '../scenarios/played.js';
-import { filesOf } from '../scenarios/files.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { Broken, Searched } from '../cluster/violation.js';
+import type { Moment, Played } from '../cluster/played.js';
+import { filesOf } from '../cluster/files.js';
+import { formsOf } from '../../shared/text-forms.js';
 
 /** A text that has to be encrypted on a node, with its entry. */
 interface Due { readonly text: string; readonly entry: Standing }
@@ -60,11 +61,4 @@ function dueOn(node: string, { raft, storage }: Cutovers, moments: readonly Mome
     const counts = having.every(([{ sealed, index }, group]) => sealed && index > raft && index > storage && group === groupOf(node));
     return counts && having[0] !== undefined ? [{ text, entry: having[0][0] }] : [];
   });
-}
-
-/** A text as files have it: as it is, in hex, and in base64 behind any number of other bytes. */
-export function formsOf(text: string): Buffer[] {
-  const bytes = Buffer.from(text);
-  const inBase64 = [0, 1, 2].map((before) => Buffer.concat([Buffer.alloc(before), bytes]).toString('base64').slice(Math.ceil(before * 8 / 6), Math.floor((before + bytes.length) * 8 / 6)));
-  return [text, bytes.toString('hex'), ...inBase64].map((form) => Buffer.from(form));
 }

@@ -4,7 +4,7 @@
  */
 import type { StateMessage } from '../../protocol/operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
-import { outcomeText } from '../scenarios/nodes.js';
+import { outcomeText } from '../cluster/nodes.js';
 import { keysBrought } from './places.js';
 import type { Found, Seen, Watched, Watcher } from './watched.js';
 

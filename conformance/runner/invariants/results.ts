@@ -6,7 +6,7 @@
 import type { StateMessage } from '../../protocol/operations.js';
 import { entryKind } from '../../suite/scenarios/entry-names.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-import { outcomeText } from '../scenarios/nodes.js';
+import { outcomeText } from '../cluster/nodes.js';
 import type { Chains } from './chain.js';
 import { Places } from './places.js';
 import { isDuplicate, resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';

@@ -2,7 +2,7 @@
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-import type { Moment } from '../scenarios/played.js';
+import type { Moment } from '../cluster/played.js';
 
 /** What is remembered of a node. */
 export interface Watched {

@@ -6,24 +6,24 @@
  */
 import type { HelloReply, Profile } from '../../protocol/messages.js';
 import type { StateMessage } from '../../protocol/operations.js';
-import { ADAPTER_CHECKS, type EventOf, type Failure, type RunEvent } from '../report/events.js';
-import type { TranscriptHead } from '../report/transcripts.js';
+import { ADAPTER_CHECKS, type EventOf, type Failure, type RunEvent } from '../../driver/events.js';
+import type { TranscriptHead } from '../../driver/transcripts.js';
 import { invariantChecks, needsOf, scenarioChecks } from '../../suite/scenarios/library.js';
 import type { LoadedScenario } from '../../suite/scenarios/load.js';
 import { stepWords } from '../../suite/scenarios/step-words.js';
 import { changes, type Change } from './changes.js';
-import { Directories } from '../scenarios/directories.js';
-import { kekOf } from '../process/handshake.js';
-import type { Stop } from '../scenarios/nodes.js';
-import { checkIds, lacks, planFor, type Judged } from '../plan.js';
-import type { StartAdapter } from '../process/process.js';
+import { Directories } from '../../driver/directories.js';
+import { kekOf } from '../../driver/process/handshake.js';
+import type { Stop } from '../cluster/nodes.js';
+import { checkIds, lacks, planFor, type Judged } from '../plan/plan.js';
+import type { StartAdapter } from '../../driver/process/process.js';
 import {
   checksNotRun, diskOf, hasWrongChain, playOnce, playStepwise, prepared, verdictsOn,
 } from '../scenarios/run.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
-import { Sessions } from '../process/sessions.js';
-import { isDeath } from '../process/deaths.js';
-import { VerdictRule } from '../verdict-rule.js';
+import { Sessions } from '../../driver/process/sessions.js';
+import { isDeath } from '../../driver/process/deaths.js';
+import { VerdictRule } from '../scenarios/verdict-rule.js';
 
 export interface ReplayOptions {
   readonly command: readonly string[];

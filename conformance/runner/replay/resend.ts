@@ -8,17 +8,17 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { EventOf } from '../report/events.js';
-import type { Exchange, Transcript, TranscriptHead } from '../report/transcripts.js';
+import type { EventOf } from '../../driver/events.js';
+import type { Exchange, Transcript, TranscriptHead } from '../../driver/transcripts.js';
 import { readScenario } from '../../suite/scenarios/load.js';
 import { stepShapes } from '../../suite/scenarios/schema.js';
 import { changes, type Change } from './changes.js';
-import type { Answer } from '../process/client.js';
-import { Nodes } from '../scenarios/nodes.js';
-import type { Asked } from '../plan.js';
+import type { Answer } from '../../driver/process/client.js';
+import { Nodes } from '../cluster/nodes.js';
+import type { Asked } from '../../driver/process/current-case.js';
 import { replayScenario, withSessions, type Replayed, type ReplayEvent, type ReplayOptions } from './replay.js';
-import { ScenarioFiles } from '../scenarios/files.js';
-import type { Sessions } from '../process/sessions.js';
+import { ScenarioFiles } from '../cluster/files.js';
+import type { Sessions } from '../../driver/process/sessions.js';
 
 type Members = Readonly<Record<string, unknown>>;
 

@@ -1,13 +1,14 @@
 /** A list of known failures in a run of Stage 6E: what the run is compared with, and what `--record` writes. */
 import { existsSync } from 'node:fs';
 import { packageVersion } from '../../../spec/common/package-root.js';
-import type { Compared, KnownList } from './baseline.js';
+import type { KnownList } from './baseline.js';
+import type { Compared } from '../../driver/known-failures.js';
 import {
   hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withNotRun, withPreemptions, withProblems,
   withRepairs, writeBaseline, type BaselineFile,
-} from './baseline-file.js';
-import type { PlannedCheck } from './events.js';
-import type { Report } from './schema.js';
+} from '../../driver/baseline-file.js';
+import type { PlannedCheck } from '../../driver/events.js';
+import type { Report } from '../../driver/report-schema.js';
 
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {

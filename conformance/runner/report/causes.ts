@@ -7,9 +7,9 @@
  * do less harm than one group for two.
  */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
-import { isAboutAbsent } from '../design-parts.js';
+import { isAboutAbsent } from './design-parts.js';
 import { newsOf } from './baseline.js';
-import { NO_CLAUSE, type Symptom } from './events.js';
+import { NO_CLAUSE, type Symptom } from '../../driver/events.js';
 import { failedCases, type FailedCase, type Run } from './failed-cases.js';
 import type { TalliedCheck, Tally } from './tally.js';
 

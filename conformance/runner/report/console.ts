@@ -4,7 +4,7 @@ import { causesOf, printedFailures, type Cause } from './causes.js';
 import { causeBlocks } from './failure-text.js';
 import { harmSentence } from './findings.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
-import type { Report } from './schema.js';
+import type { Report } from '../../driver/report-schema.js';
 import { SUMMARY_COLUMNS, summaryLines } from './summary.js';
 import type { Tally } from './tally.js';
 import { labelled, wrap } from './wrap.js';

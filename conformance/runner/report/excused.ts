@@ -2,7 +2,7 @@
 import { count } from '../../../spec/common/text.js';
 import { fitLine } from '../../shared/fit-line.js';
 import { isGuarded, newsOf } from './baseline.js';
-import { excuse as excuses, type Excuse, type Excused } from './events.js';
+import { excuse as excuses, type Excuse, type Excused } from '../../driver/events.js';
 import { shapeOf } from './symptoms.js';
 import { isFailing, type Tally } from './tally.js';
 import { labelled } from './wrap.js';

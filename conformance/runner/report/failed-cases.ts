@@ -1,8 +1,8 @@
 /** The failed cases of a run, each with what first went wrong in it. Pure. */
 import { isReason, reasons } from '../../../spec/reasons.js';
-import { isDeath } from '../process/deaths.js';
-import { SYNCED_ROLES } from '../process/sync-checks.js';
-import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from './events.js';
+import { isDeath } from '../../driver/process/deaths.js';
+import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
+import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from '../../driver/events.js';
 import { shapeOf, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 

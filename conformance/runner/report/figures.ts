@@ -3,7 +3,7 @@ import { count } from '../../../spec/common/text.js';
 import { excusedList } from './excused.js';
 import { gapsOf } from './gaps.js';
 import { declarationLine } from './headline.js';
-import type { Report } from './schema.js';
+import type { Report } from '../../driver/report-schema.js';
 import { isFailing, type Tally } from './tally.js';
 import { labelled } from './wrap.js';
 

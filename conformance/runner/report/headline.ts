@@ -1,9 +1,9 @@
 /** The verdict and what it covers, as one sentence for report.json. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
-import { DISKS_CHECK } from './events.js';
-import { SYNCED_ROLES } from '../process/sync-checks.js';
+import { DISKS_CHECK } from '../../driver/events.js';
+import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { milestoneRows, partlyTested } from './milestones.js';
-import type { Report, Verdict } from './schema.js';
+import type { Report, Verdict } from '../../driver/report-schema.js';
 import { shelfOf, type Tally } from './tally.js';
 
 /** What a verdict holds for. A text is empty where there is nothing to say. */

@@ -2,7 +2,7 @@
 import { count } from '../../../spec/common/text.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
 import { causesOf, type Cause } from './causes.js';
-import type { Failure, PlannedCheck } from './events.js';
+import type { Failure, PlannedCheck } from '../../driver/events.js';
 import { again, caseWords, replay } from './report-json.js';
 import { surplusNote, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';

@@ -4,7 +4,7 @@
  * One bug loses another round of the races in each run. So a listed race stands for all races of its clause, but only
  * with the problems that the list names for it.
  */
-import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from './events.js';
+import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from '../../driver/events.js';
 import { isOlder } from './versions.js';
 
 /** A line of the list, with the check that it names. */

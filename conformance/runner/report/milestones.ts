@@ -1,7 +1,7 @@
 /** The verdict by milestone: a row each for base, 6E-1, 6E-2, 6E-3 and the repairs. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { ROWS } from './events.js';
-import type { MilestoneRow } from './schema.js';
+import { ROWS } from '../../driver/events.js';
+import type { MilestoneRow } from '../../driver/report-schema.js';
 import { shelfOf, type TalliedCheck, type Tally } from './tally.js';
 
 const isRequiredRow = (row: MilestoneRow['name'] | undefined, { profile }: Tally['run']): boolean =>

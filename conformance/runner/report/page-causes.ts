@@ -7,7 +7,7 @@ import type { FailedCase } from './failed-cases.js';
 import { gapsOf } from './gaps.js';
 import { remarksOn } from './milestones.js';
 import { causeReport } from './report-json.js';
-import type { MilestoneRow } from './schema.js';
+import type { MilestoneRow } from '../../driver/report-schema.js';
 import { symptomOf } from './symptoms.js';
 import type { Tally } from './tally.js';
 

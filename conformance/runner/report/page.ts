@@ -17,7 +17,7 @@ import { errorLines, excusedSentence, invariantLines } from './excused.js';
 import { flawSentence, harmSentence } from './findings.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
-import type { Report } from './schema.js';
+import type { Report } from '../../driver/report-schema.js';
 import { nextStep, scopeOf } from './summary.js';
 import type { Tally } from './tally.js';
 import { testedPart, type Scenarios } from './tested.js';

@@ -3,17 +3,18 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import { rules } from '../../../spec/rules.js';
 import { isCell } from '../../suite/scenarios/library.js';
-import { canExpose, comparesAbsent } from '../design-parts.js';
-import { comparedWith, hasNews, listNotes } from './baseline.js';
+import { canExpose, comparesAbsent } from './design-parts.js';
+import { comparedWith, listNotes } from './baseline.js';
+import { exitCodeOf } from '../../driver/known-failures.js';
 import { newCauses, type Cause } from './causes.js';
-import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from './events.js';
+import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { excusedIn } from './excused.js';
 import { findingFields } from './findings.js';
-import { SYNCED_ROLES } from '../process/sync-checks.js';
+import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
 import { isMilestoneUntested, milestoneRows } from './milestones.js';
-import type { CauseReport, Report, Verdict } from './schema.js';
+import type { CauseReport, Report, Verdict } from '../../driver/report-schema.js';
 import { surplusNote } from './symptoms.js';
 import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
 import { totalSchedules } from './schedules.js';
@@ -185,17 +186,7 @@ function verdictOf({ passed, failed, unsupported }: Report['summary'], lacksMile
   return passed > 0 && !lacksMilestone ? 'conformant' : 'nothing-ran';
 }
 
-/**
- * What a run ends with. A usage or input error (2) goes before all of them.
- *
- * @param baseline where the run has a list of known failures: it ends with 0 as long as nothing differs, and with 3 where the list alone is wrong
- */
-export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): number {
-  if (baseline === undefined || verdict === 'not-driven' || verdict === 'nothing-ran') return { 'conformant': 0, 'nonconformant': 1, 'not-driven': 4, 'nothing-ran': 5 }[verdict];
-  return hasNews(baseline) ? 1 : baseline.differing.length > 0 ? 3 : 0;
-}
-
-/** The same for a run of Stage 6E. Its list may cover unrequired checks, and cannot excuse an untested milestone. */
+/** The exit code of a run of Stage 6E. Its list may cover unrequired checks, and cannot excuse an untested milestone. */
 export function stage6EExitCode({ verdict, baseline, milestone_untested: isUntested }: Report): number {
   const differs = baseline?.differing.some(({ is }) => is !== 'gone') === true;
   const code = exitCodeOf(differs ? 'nonconformant' : verdict, baseline);

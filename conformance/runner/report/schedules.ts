@@ -1,6 +1,6 @@
 /** Counts the schedules that a run has forced on the store. Pure. */
 import { count } from '../../../spec/common/text.js';
-import type { ScheduleCounts } from './events.js';
+import type { ScheduleCounts } from '../../driver/events.js';
 
 interface HasSchedules { readonly schedules?: ScheduleCounts | undefined }
 

@@ -1,8 +1,9 @@
 /** The summary of a run on the console: verdict, counts, gaps and warnings, in about ten lines. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import type { Palette } from '../../shared/print.js';
-import { ageSentence, comparedLines, hasNews, listNotes } from './baseline.js';
-import type { Excused } from './events.js';
+import { ageSentence, listNotes } from './baseline.js';
+import { comparedLines, hasNews } from '../../driver/known-failures.js';
+import type { Excused } from '../../driver/events.js';
 import { errorLines, excusedSentence } from './excused.js';
 import { figureLines } from './figures.js';
 import { flawSentence } from './findings.js';
@@ -10,7 +11,7 @@ import { gapsOf } from './gaps.js';
 import { levelLimit } from './headline.js';
 import { milestoneTable, selectedChecks } from './milestones.js';
 import { searchNotes } from './report-json.js';
-import type { Report } from './schema.js';
+import type { Report } from '../../driver/report-schema.js';
 import { isFailing, type Tally } from './tally.js';
 import { scheduleSentence } from './schedules.js';
 import { wrap } from './wrap.js';

@@ -1,6 +1,6 @@
 /** A failed check as a symptom: its clause, its words, and a signature by which equal failures are grouped. Pure. */
-import { isDeath } from '../process/deaths.js';
-import { NO_CLAUSE, type Failure, type FailureKind, type PlannedCheck, type Symptom } from './events.js';
+import { isDeath } from '../../driver/process/deaths.js';
+import { NO_CLAUSE, type Failure, type FailureKind, type PlannedCheck, type Symptom } from '../../driver/events.js';
 
 /** What ends a scenario without an answer to judge. The check that comes next has nothing to do with it. */
 const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {

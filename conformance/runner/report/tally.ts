@@ -4,14 +4,14 @@
  * A check is failed by one failed case, and unsupported when nothing failed and at least one case was answered with
  * `unsupported`; so the two are disjoint.
  */
-import { withAbsentEpochs } from '../design-parts.js';
-import { isDeath } from '../process/deaths.js';
+import { withAbsentEpochs } from './design-parts.js';
+import { isDeath } from '../../driver/process/deaths.js';
 import {
   ADAPTER_CHECKS, DEATHS_CHECK, DISKS_CHECK,
   type EventOf, type Exception, type Failure, type PlannedCheck, type RunEvent,
-} from './events.js';
-import { SYNCED_ROLES } from '../process/sync-checks.js';
-import { ONCE_MORE } from './transcripts.js';
+} from '../../driver/events.js';
+import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
+import { ONCE_MORE } from '../../driver/transcripts.js';
 
 export type CheckVerdict = 'passed' | 'failed' | 'unsupported' | 'deselected' | 'not-declared' | 'not-run';
 

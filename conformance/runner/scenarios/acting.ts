@@ -12,11 +12,11 @@ import type { Outcome } from '../../suite/scenarios/match.js';
 import { isAdminOp, isLeaderOp, type Step } from '../../suite/scenarios/schema.js';
 import { Auditor } from '../audit/auditor.js';
 import { Administering, type AdminStep } from './administering.js';
-import { neverCame, unknownIndex, type Cluster } from './cluster.js';
+import { neverCame, unknownIndex, type Cluster } from '../cluster/cluster.js';
 import { Leading } from './leading.js';
-import { outcomeText, type Told } from './nodes.js';
-import { opOf, type Moment, type Performed } from './played.js';
-import { ScenarioFiles } from './files.js';
+import { outcomeText, type Told } from '../cluster/nodes.js';
+import { opOf, type Moment, type Performed } from '../cluster/played.js';
+import { ScenarioFiles } from '../cluster/files.js';
 
 export class Acting {
   readonly #cluster: Cluster;

@@ -10,10 +10,10 @@ import { printable } from '../../../spec/common/text.js';
 import { writtenOut, type Outcome } from '../../suite/scenarios/match.js';
 import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
 import type { AdminOp, Pattern, Step } from '../../suite/scenarios/schema.js';
-import { neverCame, type Cluster } from './cluster.js';
+import { neverCame, type Cluster } from '../cluster/cluster.js';
 import type { Names } from './leading.js';
-import type { Stop, Told } from './nodes.js';
-import type { Performed } from './played.js';
+import type { Stop, Told } from '../cluster/nodes.js';
+import type { Performed } from '../cluster/played.js';
 
 export type AdminStep<Op extends AdminOp = AdminOp> = Extract<Step, { op: Op }>;
 type Members = Readonly<Record<string, unknown>>;

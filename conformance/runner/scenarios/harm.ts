@@ -1,8 +1,8 @@
 /** The findings that a scenario was written for, and the harm that a store suffered in it. Pure. */
 import type { Invariant, Scenario } from '../../suite/scenarios/schema.js';
 import type { BrokenInvariants } from '../invariants/index.js';
-import type { EventOf, Harm } from '../report/events.js';
-import type { Played } from './played.js';
+import type { EventOf, Harm } from '../../driver/events.js';
+import type { Played } from '../cluster/played.js';
 
 /** Other scenarios also refer to a finding, but a store may fail them for another cause. */
 export const ownFindings = ({ id, hole }: Scenario): string[] =>

@@ -2,8 +2,8 @@
  * The ledger of the scenarios: gives the verdicts of one run of a scenario, and turns them when it shows later that one
  * of its requests was answered twice.
  */
-import type { Failure, RunEvent } from '../report/events.js';
-import type { Asked } from '../plan.js';
+import type { Failure, RunEvent } from '../../driver/events.js';
+import type { Asked } from '../../driver/process/current-case.js';
 
 /** A verdict on one check by one run of a scenario; null: passed. */
 export interface ScenarioVerdict { readonly check: string; readonly failure: Failure | null }

@@ -8,7 +8,7 @@
  * after every step.
  */
 import type { StateMessage } from '../../protocol/operations.js';
-import type { Failure } from '../report/events.js';
+import type { Failure } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import type { ExpandedScenario } from '../../suite/scenarios/expand.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
@@ -19,10 +19,10 @@ import { isAdminOp, isLeaderOp, type ScenarioCheckSpec, type Step } from '../../
 import { written } from '../../suite/scenarios/standing.js';
 import { Acting } from './acting.js';
 import { refusalOfCall } from './administering.js';
-import { Cluster, type ClusterOptions } from './cluster.js';
+import { Cluster, type ClusterOptions } from '../cluster/cluster.js';
 import { Delays } from './delays.js';
-import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from './nodes.js';
-import { opOf, type Done, type Moment, type Played, type StepRemarks } from './played.js';
+import { kindOf, outcomeText, reasonsOf, type Nodes, type Stop } from '../cluster/nodes.js';
+import { opOf, type Done, type Moment, type Played, type StepRemarks } from '../cluster/played.js';
 import { Verdicts } from './verdicts.js';
 import { withAnyReason } from './waits.js';
 

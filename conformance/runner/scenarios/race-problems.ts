@@ -3,7 +3,7 @@ import type { ClauseId } from '../../../spec/clauses.js';
 import { PHASES, type Phase } from '../../protocol/leader-operations.js';
 import type { RaceReply, StalledCall } from '../../protocol/race-operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
-import type { RaceProblemName } from '../report/events.js';
+import type { RaceProblemName } from '../../driver/events.js';
 
 export interface RaceRecord extends Pick<RaceReply, 'acknowledged' | 'halted' | 'succeeded' | 'stalled' | 'phases'> {
   /** The whole log of the leader. */

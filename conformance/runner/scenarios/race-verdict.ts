@@ -2,7 +2,7 @@
 import type { Profile } from '../../protocol/messages.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
-import type { StepRemarks } from './played.js';
+import type { StepRemarks } from '../cluster/played.js';
 import type { RaceProblem } from './race-problems.js';
 
 /** A problem of a forced schedule has the sentences that describe that schedule. */

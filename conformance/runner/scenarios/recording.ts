@@ -2,7 +2,7 @@
 import type { Recording } from '../report/page.js';
 import { entryKind, entryNoun } from '../../suite/scenarios/entry-names.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
-import type { Played } from './played.js';
+import type { Played } from '../cluster/played.js';
 import type { ScenarioVerdict } from './ledger.js';
 
 export function recordingOf(scenario: Scenario, { moments, stopped }: Played, verdicts: readonly ScenarioVerdict[]): Recording {

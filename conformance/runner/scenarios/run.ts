@@ -6,30 +6,31 @@
  * before. An adapter that lost a scenario by a time-out is on probation, as it is after a group of vectors.
  */
 import { isAddedAudit, olderFailure, withAudits } from '../audit/older-checks.js';
-import { checksAnsweredByKit } from '../kit-checks.js';
+import { checksAnsweredByKit } from '../plan/kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
-import type { Excused, Failure, RunEvent } from '../report/events.js';
+import type { Excused, Failure, RunEvent } from '../../driver/events.js';
 import { totalSchedules } from '../report/schedules.js';
-import { ONCE_MORE } from '../report/transcripts.js';
+import { ONCE_MORE } from '../../driver/transcripts.js';
 import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scenarios/expand.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import { needsOf } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
-import type { Directories } from './directories.js';
+import type { Directories } from '../../driver/directories.js';
 import { flawIn, ownFindings } from './harm.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
-import type { Broken } from '../invariants/violation.js';
-import { Nodes, panicOf, stopUnlessOk, type Disk, type Stop } from './nodes.js';
-import type { Asked, ScenarioBatch } from '../plan.js';
-import type { Played } from './played.js';
+import type { Broken } from '../cluster/violation.js';
+import { Nodes, panicOf, stopUnlessOk, type Disk, type Stop } from '../cluster/nodes.js';
+import type { ScenarioBatch } from '../plan/plan.js';
+import type { Asked } from '../../driver/process/current-case.js';
+import type { Played } from '../cluster/played.js';
 import { searchDisks } from '../invariants/plaintext.js';
 import { Play, type PlayOptions } from './play.js';
 import type { ScenarioLedger, ScenarioVerdict } from './ledger.js';
-import type { Sessions } from '../process/sessions.js';
+import type { Sessions } from '../../driver/process/sessions.js';
 
 export interface ScenarioContext {
   readonly sessions: Sessions;

@@ -4,7 +4,7 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
 import { groupOf, type Payload } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
-import type { Moment, Played } from './played.js';
+import type { Moment, Played } from '../cluster/played.js';
 
 /** One step as it went on one node. */
 export interface Went {

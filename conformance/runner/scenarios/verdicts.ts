@@ -2,8 +2,8 @@
 import { printable } from '../../../spec/common/text.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
-import type { Failure } from '../report/events.js';
-import { outcomeText } from './nodes.js';
+import type { Failure } from '../../driver/events.js';
+import { outcomeText } from '../cluster/nodes.js';
 
 export class Verdicts {
   /** By the name of a check; null: passed. */

@@ -1,7 +1,7 @@
 /** Gives a caller that has kept waiting at the gate its time to notice that the gate is open (`6E-2/liveness`). */
 import type { StateMessage } from '../../protocol/operations.js';
-import type { Cluster } from './cluster.js';
-import { stopUnlessOk, type Stop } from './nodes.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { stopUnlessOk, type Stop } from '../cluster/nodes.js';
 
 /** One minute in all. The ticks are short, so that a caller that goes on does not expire before the next request. */
 const TICKS_MS = [...Array<number>(10).fill(100), ...Array<number>(59).fill(1000)];

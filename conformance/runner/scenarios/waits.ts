@@ -4,7 +4,7 @@ import type { HelloReply } from '../../protocol/messages.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
-import { reasonsOf } from './nodes.js';
+import { reasonsOf } from '../cluster/nodes.js';
 
 export const IN_ORDER = 'its situation did not arise: the store proposes in order, so no call overtakes another';
 

@@ -6,16 +6,16 @@
  * limit is enough, until it answers again; so a dead adapter costs minutes and not hours.
  */
 import { InputError } from '../../../spec/common/errors.js';
-import type { RunEvent } from '../report/events.js';
+import type { RunEvent } from '../../driver/events.js';
 import { declaration, inputProblem } from '../../suite/vectors/declared.js';
 import { expandInput } from '../../suite/vectors/expand.js';
-import type { Client } from '../process/client.js';
-import { unknownOperation } from '../process/handshake.js';
+import type { Client } from '../../driver/process/client.js';
+import { unknownOperation } from '../../driver/process/handshake.js';
 import type { Ledger } from './ledger.js';
-import { BROKEN_IN_A_ROW } from '../process/limits.js';
-import type { Batch, Item } from '../plan.js';
+import { BROKEN_IN_A_ROW } from '../../driver/process/limits.js';
+import type { Batch, Item } from '../plan/plan.js';
 import { askCase, type VectorRequest } from './prepared.js';
-import { NotDriven, type Sessions } from '../process/sessions.js';
+import { NotDriven, type Sessions } from '../../driver/process/sessions.js';
 import { behind, lossOf, type Got } from './verdict.js';
 
 export interface GroupContext {

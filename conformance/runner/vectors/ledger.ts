@@ -5,9 +5,9 @@
  * later still turns a verdict that was given.
  */
 import type { HelloReply, Profile } from '../../protocol/messages.js';
-import type { RunEvent } from '../report/events.js';
-import type { Breakdown } from '../process/client.js';
-import type { Item } from '../plan.js';
+import type { RunEvent } from '../../driver/events.js';
+import type { Breakdown } from '../../driver/process/client.js';
+import type { Item } from '../plan/plan.js';
 import { behind, judgeCase, type Got } from './verdict.js';
 
 // Once judged, an answer is only known to have been there: a run has many, and each can be a long line.

@@ -13,7 +13,7 @@ import { vecReply, type VecReply } from '../../protocol/messages.js';
 import type { mode as modeSchema } from '../../protocol/values.js';
 import { declaration, shapeProblem } from '../../suite/vectors/declared.js';
 import type { Input } from '../../suite/vectors/sort/rules.js';
-import type { Answer } from '../process/client.js';
+import type { Answer } from '../../driver/process/client.js';
 
 type Outputs = Readonly<Record<string, unknown>>;
 

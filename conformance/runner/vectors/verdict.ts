@@ -5,15 +5,15 @@
  * protocol and its outputs to the declaration of the group, before the judge of vectors compares them.
  */
 import { vecReply, type HelloReply, type Profile } from '../../protocol/messages.js';
-import type { Failure } from '../report/events.js';
+import type { Failure } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { declaration, shapeProblem } from '../../suite/vectors/declared.js';
 import { expandInput } from '../../suite/vectors/expand.js';
 import { judge } from '../../suite/vectors/judge.js';
 import { repairedAnswer } from '../../suite/vectors/repaired-answers.js';
 import type { Expectation } from '../../suite/vectors/schema.js';
-import type { Breakdown } from '../process/client.js';
-import type { Item } from '../plan.js';
+import type { Breakdown } from '../../driver/process/client.js';
+import type { Item } from '../plan/plan.js';
 import type { Seen } from './prepared.js';
 
 /** What came for a case: an answer of the process, or word that it was never asked. */

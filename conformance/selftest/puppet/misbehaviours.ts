@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { appendFileSync, closeSync } from 'node:fs';
 import { setTimeout as after } from 'node:timers/promises';
 import { CRASH_STATUS } from '../../protocol/limits.js';
-import type { FailureKind } from '../../runner/report/events.js';
+import type { FailureKind } from '../../driver/events.js';
 import type { Asked, Fault, Faults } from './puppet.js';
 import type { Outcome } from './node.js';
 

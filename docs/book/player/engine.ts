@@ -6,7 +6,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { Composition, RuleId } from '../../../spec/rules.js';
 import { referenceAdapter } from '../../../conformance/adapters/reference/adapter.js';
 import { serve } from '../../../conformance/adapters/serve.js';
-import type { StartAdapter } from '../../../conformance/runner/process/process.js';
+import type { StartAdapter } from '../../../conformance/driver/process/process.js';
 import type { Exit } from '../../../conformance/shared/processes.js';
 import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';

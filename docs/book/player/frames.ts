@@ -4,8 +4,8 @@
  */
 import { PHASES, type Phase } from '../../../conformance/protocol/leader-operations.js';
 import type { AppliedMessage, StateMessage } from '../../../conformance/protocol/operations.js';
-import { reasonsOf } from '../../../conformance/runner/scenarios/nodes.js';
-import type { Moment } from '../../../conformance/runner/scenarios/played.js';
+import { reasonsOf } from '../../../conformance/runner/cluster/nodes.js';
+import type { Moment } from '../../../conformance/runner/cluster/played.js';
 import { joinSentences, type StoryStep } from '../../../conformance/runner/diagnosis/story.js';
 import { entryNoun } from '../../../conformance/suite/scenarios/entry-names.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';

@@ -4,13 +4,13 @@
  */
 import type { Composition } from '../../../spec/rules.js';
 import { wentBy, type Went } from '../../../conformance/runner/scenarios/step-context.js';
-import { kekOf } from '../../../conformance/runner/process/handshake.js';
+import { kekOf } from '../../../conformance/driver/process/handshake.js';
 import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
-import type { Played } from '../../../conformance/runner/scenarios/played.js';
-import type { StartAdapter } from '../../../conformance/runner/process/process.js';
+import type { Played } from '../../../conformance/runner/cluster/played.js';
+import type { StartAdapter } from '../../../conformance/driver/process/process.js';
 import { playOnce, prepared } from '../../../conformance/runner/scenarios/run.js';
 import type { PlayOptions } from '../../../conformance/runner/scenarios/play.js';
-import { Sessions } from '../../../conformance/runner/process/sessions.js';
+import { Sessions } from '../../../conformance/driver/process/sessions.js';
 import type { Followed } from '../../../conformance/suite/scenarios/follow.js';
 import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
 import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';

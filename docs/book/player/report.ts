@@ -4,7 +4,7 @@
  * that came out otherwise, and what the reference does there. Links such as `#play=barrier/six-steps&step=4` open any scenario in a window.
  */
 import type { Recording } from '../../../conformance/runner/report/page.js';
-import type { Moment, Played } from '../../../conformance/runner/scenarios/played.js';
+import type { Moment, Played } from '../../../conformance/runner/cluster/played.js';
 import { follow } from '../../../conformance/suite/scenarios/follow.js';
 import { INVARIANTS, type Invariant, type Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import type { Composition } from '../../../spec/rules.js';

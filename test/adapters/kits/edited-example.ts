@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { report as reportSchema, type Report } from '../../../conformance/runner/report/schema.js';
+import { report as reportSchema, type Report } from '../../../conformance/driver/report-schema.js';
 import { cutcheck } from '../../support/command.js';
 import { editFile, linkPackages } from '../../support/example-project.js';
 import { home, root, run } from './tools.js';

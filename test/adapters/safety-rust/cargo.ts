@@ -2,7 +2,7 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
+import { safetyReport, type SafetyReport } from '../../../conformance/safety/report/report.js';
 import { home, root, run } from '../kits/tools.js';
 import { testNeeding } from '../../support/with-program.js';
 

@@ -2,13 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { Connection, type Connect } from '../../../conformance/runner/safety/adapter/connection.js';
-import { safetyCases } from '../../../conformance/runner/safety/cases/cases.js';
-import type { Played, Script } from '../../../conformance/runner/safety/cases/play.js';
-import { CrashCheck, type CrashOptions } from '../../../conformance/runner/safety/crash/check.js';
-import type { CrashCounts } from '../../../conformance/runner/safety/crash/coverage.js';
-import { CrashPlayer } from '../../../conformance/runner/safety/crash/player.js';
-import { Directories } from '../../../conformance/runner/scenarios/directories.js';
+import { Connection, type Connect } from '../../../conformance/safety/adapter/connection.js';
+import { safetyCases } from '../../../conformance/safety/cases/cases.js';
+import type { Played, Script } from '../../../conformance/safety/cases/play.js';
+import { CrashCheck, type CrashOptions } from '../../../conformance/safety/crash/check.js';
+import type { CrashCounts } from '../../../conformance/safety/crash/coverage.js';
+import { CrashPlayer } from '../../../conformance/safety/crash/player.js';
+import { Directories } from '../../../conformance/driver/directories.js';
 
 const probe = spawnSync('python3', ['-c', 'import sqlite3, sys; print(sys.executable)'], { encoding: 'utf8' });
 export const hasPython = probe.status === 0;

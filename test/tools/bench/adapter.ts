@@ -1,6 +1,6 @@
 /** A handshake with the bundled reference, for benchmarks that speak with it directly. */
 import { PROTOCOL } from '../../../conformance/protocol/messages.js';
-import type { Client } from '../../../conformance/runner/process/client.js';
+import type { Client } from '../../../conformance/driver/process/client.js';
 
 export async function handshake(client: Client): Promise<void> {
   await client.request('hello', {

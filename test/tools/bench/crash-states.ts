@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { safetyReport, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
+import { safetyReport, type SafetyReport } from '../../../conformance/safety/report/report.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { aim, costRow, table } from './figures.js';
 

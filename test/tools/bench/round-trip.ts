@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
-import { Client } from '../../../conformance/runner/process/client.js';
+import { Client } from '../../../conformance/driver/process/client.js';
 import { handshake } from './adapter.js';
 import { median, table } from './figures.js';
 

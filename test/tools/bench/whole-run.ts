@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { run } from '../../../conformance/runner/run.js';
-import type { Judged } from '../../../conformance/runner/plan.js';
+import type { Judged } from '../../../conformance/runner/plan/plan.js';
 import { invariantChecks, loadSuite, scenarioChecks, type Suite } from '../../../conformance/suite/scenarios/library.js';
 import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
 import { loadLibrary, type Library } from '../../../conformance/suite/vectors/library.js';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
-import { startsInProcess } from '../../../conformance/runner/process/in-process.js';
-import { servedInProcess } from '../../../conformance/runner/process/bundled.js';
+import { startsInProcess } from '../../../conformance/driver/process/in-process.js';
+import { servedInProcess } from '../../../conformance/driver/process/bundled.js';
 import { framesOf } from '../../../docs/book/player/frames.js';
 import { picture } from '../../../docs/book/player/picture.js';
 import { runsOf } from '../../../docs/book/player/play.js';

@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isSchedule } from '../../../conformance/runner/safety/cases/cases.js';
-import { CRASH_CASES } from '../../../conformance/runner/safety/crash/coverage.js';
-import { withoutIds } from '../../../conformance/runner/safety/oracle/properties.js';
-import { countRows, propertyRow, type SafetyReport } from '../../../conformance/runner/safety/report/report.js';
+import { isSchedule } from '../../../conformance/safety/cases/cases.js';
+import { CRASH_CASES } from '../../../conformance/safety/crash/coverage.js';
+import { withoutIds } from '../../../conformance/safety/oracle/properties.js';
+import { countRows, propertyRow, type SafetyReport } from '../../../conformance/safety/report/report.js';
 import { faultsOf, findingsOf, replayRecord, withoutPaths, type ReplayRecord } from './findings.js';
 import { readChecked, type Finding, type Run, type Store } from './manifest.js';
 

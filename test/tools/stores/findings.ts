@@ -1,6 +1,6 @@
 /** Confirms a finding twice, by its scenario and by its witness, and ties the failures of a run to findings. */
 import { z } from 'zod';
-import { CRASH_CASES } from '../../../conformance/runner/safety/crash/coverage.js';
+import { CRASH_CASES } from '../../../conformance/safety/crash/coverage.js';
 import { CUTCHECK, execute, type Ended, type Workspace } from './go.js';
 import type { Finding, Run, Store } from './manifest.js';
 

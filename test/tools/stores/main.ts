@@ -2,7 +2,7 @@
 import { availableParallelism, cpus } from 'node:os';
 import { join, relative } from 'node:path';
 import { Command } from 'commander';
-import { comparedLines, recordedWords } from '../../../conformance/runner/report/baseline.js';
+import { comparedLines, recordedWords } from '../../../conformance/driver/known-failures.js';
 import { tellError } from '../../../conformance/shared/exit.js';
 import { printLines, printText } from '../../../conformance/shared/print.js';
 import { UsageError } from '../../../spec/common/errors.js';

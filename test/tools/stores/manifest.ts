@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { problems } from '../../../conformance/adapters/serve.js';
 import { parseJson } from '../../../conformance/shared/read-json.js';
 import { readText } from '../../../conformance/shared/read-text.js';
-import { readSafetyScenario } from '../../../conformance/suite/safety/files.js';
+import { readSafetyScenario } from '../../../conformance/safety/suite/files.js';
 import { InputError, UsageError } from '../../../spec/common/errors.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 

@@ -1,7 +1,7 @@
 /** docs/results.md, from the manifests of the stores and their records. */
 import { join } from 'node:path';
-import { ROWS } from '../../../conformance/runner/report/events.js';
-import type { MilestoneRow } from '../../../conformance/runner/report/schema.js';
+import { ROWS } from '../../../conformance/driver/events.js';
+import type { MilestoneRow } from '../../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { readSurvivors, SURVIVORS_FILE, type SurvivorList } from '../mutate/example/survivors.js';
 import { casesIn, isUnexplained, type Digest } from './digest.js';

@@ -1,9 +1,9 @@
 /** One run of the suite on a store, against its list of known failures. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { exitCodeOf } from '../../../conformance/runner/report/report-json.js';
-import { judgeAdapter } from '../../../conformance/runner/run-suite.js';
-import type { SafetyReport } from '../../../conformance/runner/safety/report/report.js';
+import { exitCodeOf } from '../../../conformance/driver/known-failures.js';
+import { judgeAdapter } from '../../../conformance/run-suite.js';
+import type { SafetyReport } from '../../../conformance/safety/report/report.js';
 import { failureGroups, isUnexplained, knownFailuresOf, type Cost, type FailureGroup } from './digest.js';
 import type { Run, Store } from './manifest.js';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { report as reportSchema } from '../../../conformance/runner/report/schema.js';
+import { report as reportSchema } from '../../../conformance/driver/report-schema.js';
 import { printText } from '../../../conformance/shared/print.js';
 import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';

@@ -1,5 +1,5 @@
 /** Finds the step at which the published design fails each cell, by playing it on the reference. */
-import { checkIds } from '../../../conformance/runner/plan.js';
+import { checkIds } from '../../../conformance/runner/plan/plan.js';
 import { isCell } from '../../../conformance/suite/scenarios/library.js';
 import { idOf, withCells } from '../../../conformance/suite/tables/cells.js';
 import type { Flaws } from '../../../conformance/suite/tables/flaws.js';

@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { report, type Report } from '../../../conformance/runner/report/schema.js';
+import { report, type Report } from '../../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { cutcheck } from '../../support/command.js';
 import { editFile, linkPackages } from '../../support/example-project.js';

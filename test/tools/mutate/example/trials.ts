@@ -2,12 +2,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Profile } from '../../../../conformance/protocol/messages.js';
-import { selectIds } from '../../../../conformance/runner/patterns.js';
-import { checkIds, planFor, type ScenarioBatch } from '../../../../conformance/runner/plan.js';
-import { kekOf } from '../../../../conformance/runner/process/handshake.js';
-import { Sessions } from '../../../../conformance/runner/process/sessions.js';
-import type { RunEvent } from '../../../../conformance/runner/report/events.js';
-import { Directories } from '../../../../conformance/runner/scenarios/directories.js';
+import { selectIds } from '../../../../conformance/driver/patterns.js';
+import { checkIds, planFor, type ScenarioBatch } from '../../../../conformance/runner/plan/plan.js';
+import { kekOf } from '../../../../conformance/driver/process/handshake.js';
+import { Sessions } from '../../../../conformance/driver/process/sessions.js';
+import type { RunEvent } from '../../../../conformance/driver/events.js';
+import { Directories } from '../../../../conformance/driver/directories.js';
 import { ScenarioLedger } from '../../../../conformance/runner/scenarios/ledger.js';
 import { runScenario } from '../../../../conformance/runner/scenarios/run.js';
 import { loadSuite } from '../../../../conformance/suite/scenarios/library.js';

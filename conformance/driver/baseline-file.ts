@@ -1,0 +1,222 @@
+/**
+ * The list of known failures, as people edit it: a line for each check, with how it fails, and a remark after `#`.
+ *
+ *     raft-envelope/unwrap-rejects/raft-unwrap-checks answer authentication-failed  # the order of the checks, to be corrected in 2.3
+ *
+ * A line with a check alone takes any failure of it. An invariant also has a line for each failing case, which earlier
+ * versions read as a comment:
+ *
+ *     invariants/i2-no-halt answer
+ *     #case invariants/i2-no-halt holes/h2 answer
+ */
+import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { isReason, reasons } from '../../spec/reasons.js';
+import { InputError } from '../../spec/common/errors.js';
+import { didYouMean } from '../shared/nearest.js';
+import { readText } from '../shared/read-text.js';
+import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './known-failures.js';
+import { ADAPTER_CHECKS, failureKind, raceProblemName, type KnownFailure, type RaceProblemName } from './events.js';
+import { SYNCED_ROLES } from './process/sync-checks.js';
+import { printable } from '../../spec/common/text.js';
+
+const HEAD = '# Known failures of cutcheck: a check, how it fails, and after "#" your remark.';
+const KINDS = ['', ...Object.values(ONLY)].flatMap((place) => failureKind.options.map((kind) => `${place}${kind}`));
+
+const CASE = '#case';
+
+interface Line {
+  readonly text: string;
+  readonly known: KnownFailure | null;
+  readonly ofCase?: { readonly check: string; readonly case: string; readonly fails: string };
+  readonly ofProblem?: { readonly check: string; readonly problem: RaceProblemName };
+  readonly remark: string;
+}
+
+const PROBLEM = /^\s*#problem\s+([^\s#]+\/\S+)\s*([^#]*)/i;
+
+/** Reads `#problem CHECK NAME`, which narrows the line of a race. Null for any other line. @throws InputError */
+function problemLine(text: string, where: string): Line | null {
+  const [, check, name = ''] = PROBLEM.exec(text.toLowerCase()) ?? [];
+  if (check === undefined) return null;
+  const { data: problem } = raceProblemName.safeParse(name.trim());
+  if (problem !== undefined) return { text, known: null, ofProblem: { check, problem }, remark: '' };
+  throw new InputError(`${where}: expected one of ${raceProblemName.options.join(', ')} after the check, `
+    + `got "${printable(name.trim(), 60)}"${didYouMean(name.trim().slice(0, 60), raceProblemName.options)}`);
+}
+
+export interface BaselineFile { readonly path: string; readonly lines: readonly Line[]; readonly end: string }
+
+/** @throws InputError naming the line, what was expected and what came */
+export function parseBaseline(path: string, text: string, checks: readonly string[]): BaselineFile {
+  const ids = new Set([...checks, ...SYNCED_ROLES.keys(), ...ADAPTER_CHECKS.map(({ id }) => id)]);
+  const at = new Map<string, { readonly fails: string; readonly number: number }>();
+  const lines = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/).map((line, index): Line => {
+    const where = `${path}, line ${index + 1}`;
+    const ofRace = problemLine(line, where);
+    if (ofRace !== null) return ofRace;
+    const [first, second = ''] = line.trim().toLowerCase().split(/\s+/);
+    const isCase = first === CASE && isByCase(second);
+    const body = isCase ? line.trimStart().slice(CASE.length) : line;
+    const hash = body.search(/(^|\s)#/);
+    const entry = (hash < 0 ? body : body.slice(0, hash)).trimEnd();
+    const remark = hash < 0 ? '' : body.slice(entry.length);
+    const [check = '', ...words] = entry.trim().toLowerCase().split(/\s+/);
+    if (check === '') return { text: line, known: null, remark };
+    const id = isCase ? words.shift() : '';
+    if (id === undefined) throw new InputError(`${where}: expected a case after "${CASE} ${printable(check, 60)}", got nothing`);
+    const wrong = words.find((word) => !KINDS.includes(word) && !isReason(word));
+    if (wrong !== undefined) throw new InputError(`${where}: expected a check, its kinds of failure and reasons, and "#" before a remark, got "${printable(wrong, 60)}"${didYouMean(wrong.slice(0, 60), [...KINDS, ...Object.keys(reasons)])}`);
+    const fails = wordsOf(words.filter((word) => !isReason(word)), words.filter(isReason));
+    if (isCase) return { text: line, known: null, ofCase: { check, case: id, fails }, remark };
+    const before = at.get(check);
+    if (before !== undefined && before.fails !== fails) throw new InputError(`${where}: ${printable(check)} is in line ${before.number} too, with another failure: delete one of them`);
+    at.set(check, { fails, number: index + 1 });
+    // What a user adds belongs to some runs only.
+    return { text: line, known: { check, fails, remark: remark.replace(/^\s*#\s*/, '').trim(), ...(!ids.has(check) && !check.startsWith('extra/') && { gone: true }) }, remark };
+  });
+  return { path, lines: text === '' ? [] : lines, end: text.includes('\r\n') ? '\r\n' : '\n' };
+}
+
+/** `record`: the file need not be there yet. */
+export function readBaseline(path: string, there: boolean, checks: readonly string[]): BaselineFile {
+  return there ? parseBaseline(path, readText(path), checks) : { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n' };
+}
+
+/** The lines of cases and problems count only together with the line of their check. */
+export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMap(({ known }) => {
+  if (known === null) return [];
+  const cases = lines.flatMap(({ ofCase }) =>
+    ofCase?.check === known.check ? [{ case: ofCase.case, fails: ofCase.fails }] : []);
+  const problems = lines.flatMap(({ ofProblem }) => ofProblem?.check === known.check ? [ofProblem.problem] : []);
+  return [{ ...known, ...cases.length > 0 && { cases }, ...problems.length > 0 && { problems } }];
+});
+
+const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
+
+/** The version of the suite that has recorded the list, if it says so. */
+export const versionOf = ({ lines }: BaselineFile): string | undefined =>
+  lines.map(({ text }) => STAMP.exec(text)?.[1]).find((version) => version !== undefined);
+
+/** The list with this version in its stamp. */
+export function stamped(file: BaselineFile, version: string): BaselineFile {
+  const stamp = { text: `# Recorded with cutcheck ${version}`, known: null, remark: '' };
+  const old = file.lines.findIndex(({ text }) => STAMP.test(text));
+  if (old >= 0) return { ...file, lines: file.lines.with(old, stamp) };
+  return { ...file, lines: file.lines.toSpliced(file.lines[0]?.text === HEAD ? 1 : 0, 0, stamp) };
+}
+
+const REPAIRS = /^\s*#repairs(?:\s+([^\s#]+\/\S+))?\s*(?:#.*)?$/i;
+
+/** The checks of repairs that the list covers under `proposal`: `#repairs` means all, and `#repairs CHECK` one. */
+export function repairsIn({ lines }: BaselineFile): 'all' | string[] {
+  const marks = lines.map(({ text }) => REPAIRS.exec(text)).filter((mark) => mark !== null);
+  const checks = marks.flatMap(([, check]) => check?.toLowerCase() ?? []);
+  return checks.length < marks.length ? 'all' : checks;
+}
+
+/** The list, extended to cover these checks of repairs. */
+export function withRepairs(file: BaselineFile, added: 'all' | readonly string[]): BaselineFile {
+  const covered = repairsIn(file);
+  if (covered === 'all') return file;
+  const kept = file.lines.filter(({ text }) => added !== 'all' || !REPAIRS.test(text));
+  const marks = added === 'all' ? ['#repairs']
+    : added.filter((check) => !covered.includes(check)).map((check) => `#repairs ${check}`);
+  return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
+}
+
+const NOT_RUN = /^\s*#not-run(?:\s+([^\s#]+\/\S+))?\s*(?:#.*)?$/i;
+
+/** The checks whose situation did not arise. `#not-run` alone names none. Undefined: the list does not say. */
+export function notRunIn({ lines }: BaselineFile): string[] | undefined {
+  const marks = lines.map(({ text }) => NOT_RUN.exec(text)).filter((mark) => mark !== null);
+  return marks.length === 0 ? undefined : marks.flatMap(([, check]) => check?.toLowerCase() ?? []);
+}
+
+/** The list with exactly these checks marked as not run. Marks that stay keep their place and remark. */
+export function withNotRun(file: BaselineFile, checks: readonly string[]): BaselineFile {
+  const kept = file.lines.filter(({ text }) => {
+    const check = NOT_RUN.exec(text)?.[1];
+    return check === undefined || checks.includes(check.toLowerCase());
+  });
+  const listed = notRunIn({ ...file, lines: kept });
+  const marks = checks.filter((check) => listed?.includes(check) !== true).map((check) => `#not-run ${check}`);
+  if (listed === undefined && marks.length === 0) marks.push('#not-run');
+  return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };
+}
+
+const PREEMPTIONS = /^\s*#preemptions\s*(?:#.*)?$/i;
+
+export const hasPreemptions = ({ lines }: BaselineFile): boolean => lines.some(({ text }) => PREEMPTIONS.test(text));
+
+/** The list with or without the mark that its adapter was built with preemptions. */
+export function withPreemptions(file: BaselineFile, isMarked: boolean): BaselineFile {
+  if (hasPreemptions(file) === isMarked) return file;
+  if (isMarked) return { ...file, lines: [...file.lines, { text: '#preemptions', known: null, remark: '' }] };
+  return { ...file, lines: file.lines.filter(({ text }) => !PREEMPTIONS.test(text)) };
+}
+
+/** The list with these problems of a race, below its line. A race without a line gets one. */
+export function withProblems(file: BaselineFile, check: string, problems: readonly RaceProblemName[]): BaselineFile {
+  const isListed = file.lines.some(({ known }) => known?.check === check);
+  // Problems whose race the user has deleted must not come back with it.
+  const lines = isListed ? file.lines : [
+    ...file.lines.filter(({ ofProblem }) => ofProblem?.check !== check),
+    { text: `${check} answer`, known: { check, fails: 'answer', remark: '' }, remark: '' },
+  ];
+  const added = problems
+    .filter((problem) => !lines.some(({ ofProblem }) => ofProblem?.check === check && ofProblem.problem === problem))
+    .map((problem) => ({ check, problem }))
+    .map((ofProblem) => ({ text: `#problem ${check} ${ofProblem.problem}`, known: null, ofProblem, remark: '' }));
+  const last = lines.findLastIndex(({ known, ofProblem }) => (known ?? ofProblem)?.check === check);
+  return { ...file, lines: lines.toSpliced(last + 1, 0, ...added) };
+}
+
+/** The failures of a run, as its report has them. */
+type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
+
+/**
+ * The file as the run has it: lines of checks that differ are corrected or left out, new failures come last, and all
+ * other lines stay. An invariant gets a line for each of its `failures`.
+ */
+export function baselineText({ lines, end }: BaselineFile, { differing }: Compared, failures: Failures = []): string {
+  const failingOf = (check: string): Map<string, string> =>
+    failingCases(isByCase(check) ? failures.filter((one) => one.check === check) : []);
+  const checks = new Set(lines.flatMap(({ known }) => known?.check ?? []));
+  const listed = new Set(lines.flatMap(({ ofCase }) =>
+    ofCase !== undefined && checks.has(ofCase.check) ? `${ofCase.check} ${ofCase.case}` : []));
+  const addedCases = (check: string): string[] => [...failingOf(check)]
+    .flatMap(([id, fails]) => listed.has(`${check} ${id}`) ? [] : `${CASE} ${check} ${id} ${fails}`);
+  const isOver = (check: string, id?: string): boolean => differing.some((one) => one.check === check
+    && one.now === undefined && (one.cases === undefined || (id !== undefined && one.cases.includes(id))));
+
+  const kept = lines.flatMap(({ text, known, ofCase, remark }): string[] => {
+    if (ofCase !== undefined) {
+      const { check, case: id, fails } = ofCase;
+      const now = failingOf(check).get(id) ?? fails;
+      if (!checks.has(check) || isOver(check, id)) return [];
+      return [fails === '' || now === fails ? text : `${CASE} ${check} ${id} ${now}${remark}`];
+    }
+    if (known === null) return [text];
+    if (isOver(known.check)) return [];
+    const now = differing.find((one) => one.check === known.check && one.now !== undefined)?.now;
+    return [now === undefined ? text : `${known.check} ${now}${remark}`, ...addedCases(known.check)];
+  });
+  const added = differing.filter(({ check, is }) => is === 'new' && !checks.has(check))
+    .flatMap(({ check, now }) => [`${check} ${now}`, ...addedCases(check)]);
+  return [...kept, ...added].map((line) => `${line}${end}`).join('');
+}
+
+export function writeBaseline(file: BaselineFile, compared: Compared, failures: Failures = []): void {
+  writeBaselineText(file, baselineText(file, compared, failures));
+}
+
+/** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */
+export function writeBaselineText(file: BaselineFile, text: string): void {
+  try {
+    const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
+    writeFileSync(`${path}.part`, text);
+    renameSync(`${path}.part`, path);
+  } catch (error) {
+    throw new InputError(`--baseline: expected a file that can be written, and ${file.path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''}); it is as it was`);
+  }
+}

@@ -1,0 +1,110 @@
+/** How a run of any profile differs from its list of known failures, and what follows from that. Pure. */
+import { count, printable } from '../../spec/common/text.js';
+import { isAdapterCheck, type KnownFailure } from './events.js';
+import type { Report, Verdict } from './report-schema.js';
+
+/**
+ * The comparison of all profiles. A known failure that the run has not tested never counts as repaired.
+ *
+ * @param failing the checks that fail, each with how it differs from the list
+ * @param passing true if the run has tested a listed check and it passes; otherwise those of its cases that do
+ */
+export function compareWith(
+  { file, known }: { readonly file: string; readonly known: readonly KnownFailure[] },
+  failing: ReadonlyMap<string, readonly Differing[]>, passing: (listed: KnownFailure) => true | string[],
+): Compared {
+  const differing = [...failing.values()].flat();
+  let untested = 0;
+  for (const one of new Map(known.map((each) => [each.check, each])).values()) {
+    const { check, fails } = one;
+    const cases = passing(one);
+    if (one.gone === true) differing.push({ check, is: 'gone', known: fails });
+    else if (cases === true) differing.push({ check, is: 'passes', known: fails });
+    else {
+      if (cases.length > 0) differing.push({ check, is: 'passes', known: fails, cases });
+      if (!failing.has(check)) untested += 1;
+    }
+  }
+  return { file, differing, same: [...failing.values()].filter(({ length }) => length === 0).length, untested };
+}
+
+export type Compared = NonNullable<Report['baseline']>;
+export type Differing = Compared['differing'][number];
+
+/** Before the kind of a failure that only some runs can show. */
+export const ONLY = { crash: 'crash:', drawn: 'drawn:' } as const;
+
+export const wordsOf = (kinds: readonly string[], reasons: readonly string[]): string => [kinds, reasons].flatMap((words) => [...new Set(words)].sort()).join(' ');
+
+/** The checks that a list records by their failing cases. */
+export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.test(check) || isAdapterCheck(check);
+
+/**
+ * A case as a list names it: one word in lower case. A crash run goes by its scenario and first crash point, since the
+ * node, the disk and the passage at which it fails can change with the seed.
+ */
+export const listedCase = (id: string): string =>
+  id.replace(/@(?:n\d+(?:\/[^:]*)?:)?(?:virtual:)?(.*?)#\d.*$/, '@$1').replace(/\s/g, '_').toLowerCase();
+
+/** By listed case, how it fails. */
+export function failingCases(
+  failures: readonly { readonly case: string; readonly kind: string }[],
+): Map<string, string> {
+  const kinds = new Map<string, string[]>();
+  for (const { case: id, kind } of failures) kinds.set(listedCase(id), [...kinds.get(listedCase(id)) ?? [], kind]);
+  return new Map([...kinds].map(([id, of]) => [id, wordsOf(of, [])]));
+}
+
+export const hasNews = (compared: Compared | undefined): boolean =>
+  compared?.differing.some(({ is }) => is === 'new' || is === 'changed') === true;
+
+/**
+ * What a run ends with. A usage or input error (2) goes before all of them.
+ *
+ * @param baseline where the run has a list of known failures: it ends with 0 as long as nothing differs, and with 3 where the list alone is wrong
+ */
+export function exitCodeOf(verdict: Verdict, baseline?: Report['baseline']): number {
+  if (baseline === undefined || verdict === 'not-driven' || verdict === 'nothing-ran') return { 'conformant': 0, 'nonconformant': 1, 'not-driven': 4, 'nothing-ran': 5 }[verdict];
+  return hasNews(baseline) ? 1 : baseline.differing.length > 0 ? 3 : 0;
+}
+
+const SAYS: Readonly<Record<Differing['is'], string>> = {
+  new: 'new failure', changed: 'fails in another way', passes: 'passes now', gone: 'no such check',
+};
+
+/** A line for the check, or one for each of its cases that differ. */
+function linesOf({ check, is, known, now, cases, since, message, problems }: Differing): string[] {
+  const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
+  if (message !== undefined) return [`${start}: ${printable(message, 200)}`];
+  const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
+  const how = is === 'new' ? ` (${problems?.join(', ') ?? now}${isNewCase})`
+    : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
+  return cases?.map((id) => `${start} in ${printable(id, 200)}${isNewCase}`) ?? [`${start}${how}`];
+}
+
+const REMEDY: Readonly<Record<Differing['is'], string>> = {
+  new: 'correct these failures, or add them to the list', changed: 'look at what has changed, then correct the failures or the list', passes: 'delete these from the list', gone: 'delete these from the list, or correct their ids',
+};
+
+/** A line for each check that differs, and behind those of one kind what to do. */
+export function comparedLines({ file, differing, same, untested }: Compared): string[] {
+  const kinds = Object.keys(SAYS) as Differing['is'][];
+  const told = kinds.flatMap((is) => {
+    const of = differing.filter((one) => one.is === is);
+    return of.length === 0 ? [] : [...of.flatMap(linesOf), `  → ${REMEDY[is]}`];
+  });
+  const rest = untested === 0 ? '' : `, ${untested} not tested in this run`;
+  return [...told, ...differing.length === 0 ? [] : ['The same command with --record writes the list again, and keeps your remarks.'], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
+}
+
+/** What was done to the list. */
+export function recordedWords({ file, differing, same, untested }: Compared): string {
+  const of = (...kinds: readonly Differing['is'][]): Differing[] => differing.filter(({ is }) => kinds.includes(is));
+  const gone = of('passes', 'gone');
+  const partOf = ({ cases, message }: Differing): string =>
+    message !== undefined ? 'a message of ' : cases === undefined ? '' : `${count(cases.length, 'case')} of `;
+  const named = (one: Differing): string => `${partOf(one)}${printable(one.check, 100)}`;
+  const added = new Set(of('new', 'changed').map(({ check }) => check));
+  const deleted = gone.length === 0 ? '' : `, and without ${gone.map(named).join(', ')}`;
+  return `${file} has ${count(same + untested + added.size, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.`;
+}

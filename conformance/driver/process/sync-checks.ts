@@ -1,0 +1,45 @@
+/** The checks that only a run with `--strace` has: one for the log, and one for the sidecar. */
+import type { HelloReply } from '../../protocol/messages.js';
+import type { EventOf, PlannedCheck } from '../events.js';
+import type { TracedSyncs } from './traced-syncs.js';
+
+const CHECKS = [
+  {
+    role: 'log', id: 'syncs/before-the-answer', clause: 'base/log-append',
+    expected: 'the log synced before each answer that entries are in it',
+  },
+  {
+    role: 'sidecar', id: 'syncs/sidecar', clause: 'base/sidecar-durable-write',
+    expected: 'the sidecar synced before its rename, and its directory synced before the answer',
+  },
+] as const;
+
+/** By the id of each such check, the role of the files that it watches. */
+export const SYNCED_ROLES: ReadonlyMap<string, string> = new Map(CHECKS.map(({ id, role }) => [id, role]));
+
+const hasRealFiles = ({ caps, files }: HelloReply, role: string): boolean =>
+  caps.includes('disk.dir') && files[role] !== undefined;
+
+/** The checks that this adapter can take, and a note for each of the others. */
+export function planSyncChecks(hello: HelloReply): { checks: PlannedCheck[]; notes: string[] } {
+  return {
+    checks: CHECKS.filter(({ role }) => hasRealFiles(hello, role)).map(({ id, clause }) =>
+      ({ id, clause, kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' })),
+    notes: CHECKS.filter(({ role }) => !hasRealFiles(hello, role))
+      .map(({ role }) => `--strace cannot watch the ${role}: the adapter declares no real files of that role`),
+  };
+}
+
+/** Call it once the processes of the adapter have ended. A check that has seen no write gets no verdict. */
+export function syncVerdicts(traced: TracedSyncs, hello: HelloReply): EventOf<'verdict'>[] {
+  return CHECKS.flatMap(({ role, id, expected }): EventOf<'verdict'>[] => {
+    if (!hasRealFiles(hello, role)) return [];
+    const { answers, early } = traced.seen(hello.files[role] ?? '', role);
+    if (answers === 0) return [];
+    const event = { type: 'verdict', check: id, case: 'strace' } as const;
+    if (early.length === 0) return [{ ...event, verdict: 'passed' }];
+    const got = `${early.length} of ${answers} answers came earlier; ${early[0]}`;
+    const answer = { result: 'broken', reasons: [] };
+    return [{ ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer } }];
+  });
+}

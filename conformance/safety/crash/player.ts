@@ -1,0 +1,199 @@
+/** Plays scenarios that end in a crash, so that counterexamples with crash states shrink and replay like all others. */
+import { join } from 'node:path';
+import { UsageError } from '../../../spec/common/errors.js';
+import type { SafetyDeclaration } from '../../protocol/safety.js';
+import { shrink } from '../../shared/faults/shrink.js';
+import { type CrashPoint, type NodeId } from '../suite/scenario.js';
+import { NODE_IDS } from '../../protocol/safety.js';
+import { NotDriven } from '../../driver/process/sessions.js';
+import { requireStrace } from '../../driver/process/strace.js';
+import type { Connection } from '../adapter/connection.js';
+import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
+import { BAD_SECOND_START, secondStartWords } from '../cases/second-start.js';
+import { Violation, withoutIds } from '../oracle/properties.js';
+import { writeImage } from './image.js';
+import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
+import { restartFrom, rewind, type Restarted } from './restart.js';
+import { Selection } from './selection.js';
+import { crashWords, lossWords, lostPaths, pointOf, weakerStates, type CrashState } from './state.js';
+import { NotModelled, STRACE_FLAGS } from './trace.js';
+
+/** The most states that fit the crash point and are checked in shrinking, and the most other shapes in a replay. */
+const [MOST_NAMED, MOST_OTHERS] = [12, 100];
+/** So many restarts may be spent to find the file that lacked an fsync. */
+const MOST_TRIES = 12;
+
+/** @param option what needs it, as the user wrote it @throws UsageError that says what is needed */
+export function requireTracing(option: string): void {
+  requireStrace(option, STRACE_FLAGS);
+}
+
+/** @throws UsageError */
+export function requireLogLoad(option: string, { loadsLog }: SafetyDeclaration): void {
+  if (loadsLog === true) return;
+  throw new UsageError(`${option}: expected an adapter that declares loadsLog, got one whose kit is older; run `
+    + '"cutcheck init LANGUAGE DIR --profile safety" in a new directory, and replace your copy of the kit with its '
+    + 'folder cutcheck; an adapter without a kit must answer log.load and log.read');
+}
+
+/** What further restarts show about a failure. */
+interface Diagnosis {
+  /** The fewest paths whose fsync makes the state pass. Null: none is known. */
+  readonly cure: readonly string[] | null;
+  /** After a refused start: what came of a second one, in words. */
+  readonly secondStart: readonly string[];
+}
+
+export const NO_DIAGNOSIS: Diagnosis = { cure: null, secondStart: [] };
+
+export class CrashPlayer {
+  readonly recorder: Recorder;
+  /** Not traced. It restarts the nodes. */
+  readonly connection: Connection;
+  readonly #player: Player;
+
+  constructor(connection: Connection, options: RecorderOptions) {
+    this.recorder = new Recorder(options);
+    this.connection = connection;
+    this.#player = new Player(connection, options.directories);
+  }
+
+  /**
+   * Records the steps anew, and checks the states of the last step with the named operation. So it does not matter if
+   * background threads shift the system calls, or if the store is repaired. With `stepsOnly`, as in shrinking, it
+   * checks only the states that fit the crash point.
+   *
+   * @throws NotDriven, Interrupted
+   */
+  async play(script: Script, options: PlayOptions = {}): Promise<Played> {
+    const { crash, ...plain } = script;
+    if (crash === undefined) return await this.#player.play(script, options);
+    const { safety } = await this.connection.hello();
+    let recorded: Recorded;
+    try {
+      recorded = await this.recorder.record(plain, true);
+    } catch (error) {
+      if (!(error instanceof NotModelled || error instanceof Violation)) throw error;
+      const played = await this.#player.play(plain, { ...options, stepsOnly: true });
+      return { ...played, untested: `crash states: ${error.message}` };
+    }
+    const candidates = candidatesOf(recorded, crash, options.stepsOnly === true);
+    let undriven: [CrashState, NotDriven] | undefined;
+    for (const state of candidates) {
+      const result = await this.restart(state);
+      if (result instanceof NotDriven) undriven ??= [state, result];
+      else if (result.violation !== null && !isHarmless(state, result)) {
+        const diagnosis = options.onFrame === undefined ? NO_DIAGNOSIS : await this.diagnose(state, result);
+        return await this.tell(state, result, diagnosis, options);
+      }
+    }
+    if (undriven !== undefined) {
+      return { ...await this.tell(undriven[0], null, NO_DIAGNOSIS, options), problem: undriven[1].message };
+    }
+    const { recording } = recorded;
+    const { play } = await rewind(recording, Infinity, safety, this.connection, { ...options, stepsOnly: true });
+    const played = play.result(null);
+    const untested = candidates.length > 0 ? null : `crash states: the steps leave none in "${crash.during}"`;
+    return { ...played, scenario: { ...played.scenario, crash }, untested, crashStates: candidates.length };
+  }
+
+  /** A bad reply after a crash says nothing about other states, so it is a result. @throws Interrupted */
+  async restart(state: CrashState, refuser?: NodeId): Promise<Restarted | NotDriven> {
+    try {
+      return await restartFrom(state, this.connection, refuser);
+    } catch (error) {
+      if (!(error instanceof NotDriven)) throw error;
+      await this.connection.close();
+      return error;
+    }
+  }
+
+  /** The weakest crash at the same moment that violates the same property. It is the closest to the cause. */
+  async weakest(state: CrashState, failed: Restarted): Promise<[CrashState, Restarted]> {
+    for (const weaker of weakerStates(state)) {
+      const result = await this.restart(weaker);
+      if (result instanceof NotDriven || isHarmless(weaker, result)) continue;
+      if (result.violation?.property === failed.violation?.property) return [weaker, result];
+    }
+    return [state, failed];
+  }
+
+  async diagnose(state: CrashState, { violation, refusal }: Restarted): Promise<Diagnosis> {
+    if (violation?.hung === true) return NO_DIAGNOSIS;
+    const cure = await this.#cureOf(state);
+    return { cure, secondStart: refusal?.at === 'first' ? await this.#startAgain(state, refusal.node) : [] };
+  }
+
+  /** An fsync that only turns the failure into another one is no repair, so the synced state must pass. */
+  async #cureOf(state: CrashState): Promise<readonly string[] | null> {
+    const isCuredBy = async (synced: readonly string[]): Promise<boolean> => {
+      if (synced.length === 0) return false;
+      const kept = [...state.live[state.victim]].filter(([path]) => synced.includes(path));
+      const image = new Map([...[...state.image].filter(([path]) => !synced.includes(path)), ...kept]);
+      const result = await this.restart({ ...state, image });
+      return !(result instanceof NotDriven) && result.violation === null;
+    };
+    const paths = lostPaths(state);
+    return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
+  }
+
+  async #startAgain(state: CrashState, node: NodeId): Promise<string[]> {
+    const result = await this.restart(state, node);
+    if (result instanceof NotDriven) return [BAD_SECOND_START];
+    const { violation, refusal } = result;
+    return [secondStartWords(violation, refusal?.node === node && refusal.at === 'first')];
+  }
+
+  /** The steps that lead to a state. @param result null: the adapter gave a bad reply */
+  async tell(
+    state: CrashState, result: Restarted | null, { cure, secondStart }: Diagnosis, { onFrame }: PlayOptions = {},
+  ): Promise<Played> {
+    const { recording, number, steps } = state.request;
+    const { safety } = await this.connection.hello();
+    const { play } = await rewind(recording, number, safety, this.connection, { ...onFrame && { onFrame } });
+    play.cluster.events.push(...lossWords(state, cure), outcomeWords(state, result?.refusal), ...secondStart);
+    await play.tell(crashWords(state));
+    const played = play.result(result?.violation ?? null);
+    // The recovery may meet a known leak that the steps have not.
+    const { knownLeaks } = recording.script;
+    return {
+      ...played, scenario: { ...played.scenario, steps, crash: pointOf(state), ...knownLeaks && { knownLeaks } },
+      recovery: [], saveCrashed: crashedWriter(state),
+    };
+  }
+}
+
+function outcomeWords({ leak }: CrashState, refusal: Restarted['refusal']): string {
+  if (leak?.isNameless === true) return 'the blocks of that file stay on the disk';
+  if (refusal === undefined) return 'all nodes restart';
+  if (refusal.at === 'first') return `${refusal.node} then refuses to start`;
+  const start = refusal.at === 'upgrade' ? 'to start in its next generation' : 'its next start, after new writes';
+  return `all nodes restart, and ${refusal.node} later refuses ${start}`;
+}
+
+/** It keeps the images, and not the recording. */
+const crashedWriter = ({ victim, image, live }: CrashState) => (path: string): void => {
+  for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? image : live[id]);
+};
+
+/**
+ * Before a node has its first entry, it has no data to lose. Once it has started again, it takes writes, and so has.
+ * Plaintext is harmful at any time.
+ */
+export const isHarmless = (state: CrashState, { violation, hasStarted }: Restarted): boolean =>
+  state.isFirstStart && !hasStarted && violation?.property !== 'no-plaintext';
+
+function candidatesOf({ states }: Recorded, crash: CrashPoint, onlyTheNamed: boolean): CrashState[] {
+  const ofOperation = states.filter(({ request }) => request.operation === crash.during);
+  const lastStep = ofOperation.at(-1)?.request.steps.length;
+  const ofStep = ofOperation.filter(({ request }) => request.steps.length === lastStep);
+  const isNamed = ({ victim, kind, after = '', afterWriteback }: CrashState): boolean =>
+    victim === crash.on && kind === crash.kind && withoutIds(after) === withoutIds(crash.after ?? '')
+    && afterWriteback === (crash.afterWriteback ?? false);
+  // A counterexample may name a weaker crash whose image was listed at an earlier moment, under another name.
+  const named = (ofStep.some(isNamed) ? ofStep : ofStep.flatMap(weakerStates)).filter(isNamed);
+  if (onlyTheNamed) return named.slice(-MOST_NAMED);
+  const others = new Selection(MOST_OTHERS);
+  others.add(ofStep.filter((state) => !named.includes(state)));
+  return [...named, ...[...others.take()].slice(0, others.shapes.size)];
+}
