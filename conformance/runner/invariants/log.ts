@@ -1,6 +1,6 @@
 /**
  * Watches what nodes append: that committed entries have the form that is due at their index (I1), that there is one cutover
- * entry (I4), that nothing is appended behind an unapplied one (I5), that a call which was told "not appended" has no
+ * entry (I4), that no proposal is appended after an unapplied one (I5), that a call which was told "not appended" has no
  * entry that commits (I12), and that no key and nonce encrypt two texts (I14).
  *
  * Only entries that nodes made are judged. Entries that the suite wrote into a log by itself are no mistake of a node.
