@@ -7,7 +7,7 @@ export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
   H3: 'A snapshot carries the cutover index; the install records it, and turns the wrap switch on',
   H4: 'Record the cutover index for each Raft group separately',
   H6: 'Keep the gate closed while the log has an unapplied cutover entry, even after the call has ended',
-  H7: 'A leader appends nothing after an unapplied cutover entry, not even an admin entry',
+  H7: 'A leader appends no proposal after an unapplied cutover entry, not even an admin entry',
   H9: 'The leader tries a key entry on a copy of its state, and appends it only if it applies',
   H11: 'Store one identity in the log and beside the sidecar, and refuse to start if the two differ',
   H13b: 'The start-up guard decrypts an entry before it decides whether that is a key entry',

@@ -17,7 +17,7 @@ export interface FindingSymptom {
 
 /** The repair in one sentence, without the formats of Stage 6E. The page of a finding has the rule. */
 export const REPAIRS = {
-  H2: 'A leader appends nothing while its log has an unapplied cutover entry',
+  H2: 'A leader appends no proposal, only its no-op, after an unapplied cutover entry',
   H3: 'A snapshot carries the cutover index, and the install adopts it',
   H5: 'A leader appends no second cutover entry while the first is unapplied',
   H8: 'Decide at the append whether an entry must be encrypted',

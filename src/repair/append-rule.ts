@@ -62,7 +62,8 @@ export interface AppendRules {
 }
 
 /**
- * Step 1: the leader appends nothing after an unapplied cutover entry.
+ * Step 1: the leader appends no proposal after an unapplied cutover entry. Raft's no-op does not come this way: a new
+ * leader must append it, or that entry could never commit.
  *
  * @clause repair/append-rule repair/append-behind-none
  */
