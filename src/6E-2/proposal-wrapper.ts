@@ -1,0 +1,2 @@
+/** What one run wraps its proposals with. */
+export { ProposalWrapper } from './wrap-on-propose.js';
