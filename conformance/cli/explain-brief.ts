@@ -9,15 +9,12 @@ import { pagePath } from '../shared/manual.js';
 import { INVARIANTS } from '../suite/scenarios/schema.js';
 import { exampleSymbolsOf } from './example-code.js';
 import { knownFaults } from './known-faults.js';
-import { meaningOf, plain } from './lookup.js';
+import { meaningOf, paragraph, plain } from './lookup.js';
 import type { MilestoneSummary } from './milestone.js';
 import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
 const MOST_SYMBOLS = 3;
 const MOST_LIST_LINES = 12;
-
-/** Breaks a paragraph into lines of at most 100 columns. */
-const paragraph = (text: string): string[] => text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];
 
 /** The paragraph after the rule, if it stands alone: it is no list or table, and introduces none. */
 function commentaryOf(id: ClauseId): string | undefined {

@@ -15,8 +15,9 @@ import { didYouMean } from '../shared/nearest.js';
 import { exampleSymbolsOf, type ExampleSymbol } from './example-code.js';
 import { abridged, briefCheck, briefClause, briefMilestone } from './explain-brief.js';
 import { casesOfClause, explainedCase, propertyLines, safetyCaseIds, type PropertyCases } from './explain-safety.js';
+import { knownTerms } from './glossary.js';
 import { knownFaults } from './known-faults.js';
-import { meaningOf, meanings } from './lookup.js';
+import { meaningOf, meanings, termLines } from './lookup.js';
 import { milestoneLines, milestoneSummary } from './milestone.js';
 import { pagePath } from '../shared/manual.js';
 import { printJson, printLines } from '../shared/print.js';
@@ -57,7 +58,7 @@ export function clauseNamed(id: string): ClauseId {
   if (renamed !== undefined) return renamed[0];
   if (/^6e[^/]*$/i.test(id)) throw new UsageError(`expected one of the milestones ${MILESTONES.join(', ')}, got "${id}"`);
   const clauseNames = known.flatMap(([name, { aliases }]) => [name, ...aliases]);
-  const others = [...MILESTONES, ...meanings(), ...clauseNames, ...safetyCaseIds()];
+  const others = [...MILESTONES, ...meanings(), ...clauseNames, ...safetyCaseIds(), ...knownTerms()];
   throw new UsageError(`expected a clause, a check, or another name that a run prints, got "${id}"${didYouMean(id, others)}`);
 }
 
@@ -102,19 +103,21 @@ function checkLines(id: string): string[] | null {
 }
 
 export function register(program: Command): void {
-  program.command('explain').argument('<name>', 'a milestone such as 6E-2, a clause such as base/raft-aad, '
+  program.command('explain').argument('<name...>', 'a milestone such as 6E-2, a clause such as base/raft-aad, '
+    + 'a term of the glossary such as wrap switch, '
     + 'a name of the design such as wrapOnPropose, a case or property of the profile safety, '
     + 'or a check, finding, invariant, reason, rule, mutant, short model or TLA+ property')
     .option('--all', 'also print the long lists: code, TLA+ models, reasons, checks and mutants')
     .option('--json', 'print all of it as JSON')
-    .description('explain a milestone, or a name that a run printed; for a clause: the rule, its reason, its code, and the command that tests it')
-    .action((id: string, { json = false, all = false }: { json?: boolean; all?: boolean }) => {
+    .description('explain a milestone, a term, or a name that a run printed; for a clause: the rule, its reason, its code, and the command that tests it')
+    .action((words: string[], { json = false, all = false }: { json?: boolean; all?: boolean }) => {
+      const id = words.join(' ');
       const milestone = milestoneNamed(id);
       if (milestone !== undefined) {
         const summary = milestoneSummary(milestone);
         return json ? printJson(summary) : printLines(all ? milestoneLines(summary) : briefMilestone(summary));
       }
-      const other = meaningOf(id);
+      const other = withTerm(meaningOf(id), termLines(id));
       if (other !== null) return json ? printJson({ id, text: other.join('\n') }) : printLines(all ? other : abridged(other));
       const ofSafety = explainedCase(id);
       if (ofSafety !== null) return json ? printJson(ofSafety.json) : printLines(ofSafety.lines);
@@ -125,6 +128,12 @@ export function register(program: Command): void {
       if (json) printJson(found);
       else printLines(all ? page(found) : briefClause(found.id, found.symbols, testCommand(found)));
     });
+}
+
+/** A term may also be the name of a model, a design or a reason. Null if the name is neither. */
+function withTerm(meaning: readonly string[] | null, term: readonly string[]): readonly string[] | null {
+  if (term.length === 0) return meaning;
+  return meaning === null ? term : [...meaning, '', ...term];
 }
 
 function testCommand(found: Explained): string | null {

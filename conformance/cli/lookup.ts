@@ -7,6 +7,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { pagePath } from '../shared/manual.js';
 import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
 import { designMeaningOf, designMeanings, ruleLines } from './design-lookup.js';
+import { definitionsOf, glossaryPath } from './glossary.js';
 import { knownFaults } from './known-faults.js';
 
 /** Null: it is none of them. */
@@ -16,6 +17,12 @@ export function meaningOf(name: string): readonly string[] | null {
   // A rule may have the name of a reason or a mutant.
   const rule = ruleLines(name);
   return rule === null ? meaning : [...meaning, '', ...rule];
+}
+
+/** What the glossary says of a term. Empty if it has no such term. */
+export function termLines(name: string): string[] {
+  const lines = definitionsOf(name).flatMap(([term, meaning]) => [...paragraph(plain(`${term}: ${meaning}`)), '']);
+  return lines.length === 0 ? [] : [...lines, `Glossary: ${glossaryPath()}`];
 }
 
 /** All names that `meaningOf` knows, beside the known faults. */
@@ -58,8 +65,16 @@ function invariant(name: string): readonly string[] | null {
 function reason(name: string): readonly string[] | null {
   if (!Object.hasOwn(reasons, name)) return null;
   const { error, clause, what, remedy } = reasons[name as Reason];
-  return [`reason ${name}`, '', what, ...remedy === undefined ? [] : [`What to do: ${remedy}.`], '', ...error === null ? [] : [`elastickv: ${error}`], `cutcheck explain ${clause}`];
+  return [`reason ${name}`, '', what, ...remedy === undefined ? [] : remedyLines(remedy), '', ...error === null ? [] : [`elastickv: ${error}`], `cutcheck explain ${clause}`];
 }
+
+/** A command, a flag or a path that only the reference server has. */
+const OF_THE_SERVER = /"cutcheck |\s--[a-z]|keys\.json/;
+
+const remedyLines = (remedy: string): string[] => !OF_THE_SERVER.test(remedy) ? [`What to do: ${remedy}.`] : [
+  `What to do, on the reference server only: ${remedy}.`, '',
+  'If your own store gave this reason in a failed check, read the clause below instead.',
+];
 
 let faults: ReturnType<typeof knownFaults> | undefined;
 
@@ -71,3 +86,6 @@ function fault(name: string): readonly string[] | null {
 
 /** A paragraph without the marks of Markdown. */
 export const plain = (text: string): string => text.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replace(/[*`]/g, '').replace(/\s*\n\s*/g, ' ');
+
+/** Breaks a paragraph into lines of at most 100 columns. */
+export const paragraph = (text: string): string[] => text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { clauseNamed } from '../../conformance/cli/explain.js';
 import { SUMMARIES } from '../../conformance/cli/help.js';
+import { meaningOf, plain, termLines } from '../../conformance/cli/lookup.js';
 import { milestoneSummary } from '../../conformance/cli/milestone.js';
 import { modelsOf } from '../../conformance/models/clause-models.js';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -58,6 +59,31 @@ test('explain knows milestones and models, help is grouped, and the pages that t
     t.true(pages.length > 0);
     t.deepEqual(pages.filter((page) => !isAbsolute(page) || !existsSync(page)), []);
   }
+});
+
+test('explain answers for every term of the glossary, with the words of that page', async (t) => {
+  const rows = readFileSync(join(packageRoot(), 'docs/glossary.md'), 'utf8').split('\n\n')
+    .filter((block) => block.startsWith('|')).flatMap((table) => table.trim().split('\n').slice(2));
+  t.true(rows.length > 20);
+  for (const row of rows) {
+    const [, terms = '', meaning = ''] = row.split(/ ?\| ?/);
+    for (const term of plain(terms).split(', ')) {
+      t.true(termLines(term).join(' ').includes(plain(meaning)), term);
+    }
+  }
+  const names = [['wrap', 'switch'], ['Wrap-Switch'], ['epochs'], ['sidecar', '--json'], ['sidekar'], ['term']];
+  const [words, hyphen, plural, json, misspelt, head] = await manyCommands(names.map((name) => ['explain', ...name]), elsewhere);
+  t.regex(words?.stdout ?? '', /^wrap switch\b.*: /m);
+  t.is(hyphen?.stdout, words?.stdout);
+  t.regex(plural?.stdout ?? '', /^epoch\b/m);
+  t.regex((JSON.parse(json?.stdout ?? '') as { text: string }).text, /keys\.json/);
+  t.regex(misspelt?.stderr ?? '', /nearest: sidecar/);
+  t.is(head?.code, 2);
+});
+
+test('a remedy that only the reference server has says so', (t) => {
+  t.regex(meaningOf('envelope-too-short')?.join('\n') ?? '', /on the reference server only: .*remove-member/);
+  t.true(meaningOf('proposal-dropped')?.includes('What to do: Repeat the call.'));
 });
 
 test('book opens a milestone in the design map, and a guide', async (t) => {
