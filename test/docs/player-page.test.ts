@@ -35,6 +35,18 @@ withBrowser('the six steps of the cutover can be gone through by mouse and by ke
   t.deepEqual(errors, []);
 });
 
+withBrowser('the time bar marks the current step, and its legend explains the red marks', async (t, browser) => {
+  const { page, errors } = await open(browser, `${file}#scenario=holes/h2&as=proposal&step=1`, { width: 1000 });
+  await played(page);
+  const current = (): Promise<number[]> => page.locator('cut-run .marks i')
+    .evaluateAll((marks) => marks.flatMap((mark, at) => mark.classList.contains('current') ? [at] : []));
+  t.deepEqual(await current(), [0]);
+  await page.getByRole('button', { name: 'Next' }).click();
+  t.deepEqual(await current(), [1]);
+  t.true(await page.locator('cut-run .key').getByText('a check fails').isVisible());
+  t.deepEqual(errors, []);
+});
+
 withBrowser('a link opens a run at its step, and the address follows', async (t, browser) => {
   const { page, errors } = await open(browser, `${file}#scenario=holes/h2&as=proposal&step=16`, { width: 1000 });
   await played(page);

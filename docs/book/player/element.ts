@@ -32,6 +32,7 @@ const SKELETON = `
         <button class="back" aria-label="One step back">←</button><button class="next">Next <span aria-hidden="true">→</span></button>
         <div class="time"><div class="marks" aria-hidden="true"></div><input type="range" min="1" value="1" aria-label="Step"></div><span class="count"></span>
       </div>
+      <p class="key" aria-hidden="true"><span class="current">this step</span><span class="broken">a check fails</span></p>
       <div class="told" aria-live="polite"><p class="says">The run is being played.</p><p class="instead"></p></div><button class="first" hidden></button>
       <div class="barrier"></div><div class="stage"></div>${legend}<slot></slot>
       <ul class="verdicts"></ul>
@@ -223,13 +224,23 @@ export class CutRun extends HTMLElement {
     this.#drawOthers(frame, length);
     this.#find('.verdicts').innerHTML = [...frame.verdicts].sort((one, other) => Number(one.held) - Number(other.held)).map((one) => verdict(one, clauseLink)).join('');
     this.#find('.count').textContent = this.#recorded ? `step ${this.#at + 1}` : `${this.#at + 1} of ${last + 1}`;
-    this.#find('.marks').innerHTML = this.#frames.map(({ verdicts }, at) => `<i class="${verdicts.some(({ held }) => !held) ? 'broken' : ''}${at <= this.#at ? ' past' : ''}"></i>`).join('');
+    this.#drawMarks();
     (this.#find('.back') as HTMLButtonElement).disabled = this.#at === 0;
     (this.#find('.next') as HTMLButtonElement).disabled = this.#at === last;
     const range = this.#find('input') as HTMLInputElement;
     range.value = String(this.#at + 1);
     range.setAttribute('aria-valuetext', `${this.#at + 1} of ${last + 1}: ${frame.says.replace(/[`*]/g, '')}`);
     this.#drawWhy();
+  }
+
+  /** A mark for each step on the time bar. The legend explains the red ones only if there are any. */
+  #drawMarks(): void {
+    const broken = this.#frames.map(({ verdicts }) => verdicts.some(({ held }) => !held));
+    this.#find('.marks').innerHTML = broken.map((isBroken, at) => {
+      const time = at === this.#at ? 'past current' : at < this.#at ? 'past' : '';
+      return `<i class="${time}${isBroken ? ' broken' : ''}"></i>`;
+    }).join('');
+    this.#find('.key .broken').hidden = !broken.includes(true);
   }
 
   /** The first frame in which the repaired reference does something else; -1: none. */
