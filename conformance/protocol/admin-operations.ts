@@ -65,6 +65,7 @@ export const adminNext = z.discriminatedUnion('is', [
     is: z.literal('answer'), code: z.enum(ADMIN_CODES),
     outcome: z.enum(['not-appended', 'applied', 'unknown']).describe('What became of the entry of the call, as in the trailer `cutcheck-outcome`. A call that only reads answers `not-appended`.'),
     reasons: z.array(z.string().min(1)).min(1).optional().describe('Give the reasons if the call is refused.'),
+    detail: z.string().optional().describe('The message of the error, for the report. No check reads it.'),
     response: adminResponse.optional().describe('Give the response if the code is `OK`.'),
     proposer: writer.optional().describe('If the entry registered another node id or epoch than the request named, return that pair, as in the trailer `cutcheck-proposer`.'),
   }),

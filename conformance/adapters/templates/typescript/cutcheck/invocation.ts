@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Caller } from './leader.ts';
 import type { Entry } from './replica.ts';
-import { isPanic, reasonsOf, Unknown, type Reasons } from './serve.ts';
+import { detailOf, isPanic, reasonsOf, Unknown, type Reasons } from './serve.ts';
 
 export { Unknown };
 
@@ -14,7 +14,9 @@ export interface Proposal {
 }
 
 /** What an error tells the caller about its entry. */
-export type Failure = { readonly is: 'unknown' } | { readonly is: 'not-appended'; readonly reasons: readonly string[] };
+export type Failure =
+  | { readonly is: 'unknown' }
+  | { readonly is: 'not-appended'; readonly reasons: readonly string[]; readonly detail?: string | undefined };
 
 /** The errors that the kit knows without your table. */
 const BUILT_IN: Reasons = { Unknown: 'unknown', AbortError: 'call-expired', TimeoutError: 'call-expired' };
@@ -110,6 +112,6 @@ export class Invocation<Value> {
     // A bare abort ends the wait, and promises nothing about an entry that is in the log.
     const isAbortedAfterAppend = own.length === 0 && this.entry !== null;
     if (isAbortedAfterAppend || [...own, ...builtIn].includes('unknown')) return { is: 'unknown' };
-    return { is: 'not-appended', reasons };
+    return { is: 'not-appended', reasons, detail: detailOf(error) };
   }
 }

@@ -115,9 +115,9 @@ export function isPanic(error: unknown): boolean {
 }
 
 /** The message of the store's own error behind a refusal. */
-function detailOf({ cause }: Refused): string | undefined {
-  if (cause instanceof Refused) return detailOf(cause);
-  return cause instanceof Error ? cause.message : undefined;
+export function detailOf(error: unknown): string | undefined {
+  if (error instanceof Refused) return detailOf(error.cause);
+  return error instanceof Error ? error.message : undefined;
 }
 
 /** Ends the process as Node would, unless the store has a handler of its own. The exit fails the run. */
