@@ -44,7 +44,11 @@ function next({ next: found }: Ok): Members {
   }
 }
 
-const call = (ok: Ok): Members => ({ ...picked(ok, ['phase', 'answer']), waits: ok['waits'] !== undefined, ...ok['entry'] !== undefined && { entry: entry(ok['entry']) } });
+const call = (ok: Ok): Members => ({
+  ...picked(ok, ['phase']),
+  ...ok['answer'] !== undefined && { answer: picked(ok['answer'], ['is', 'index', 'already', 'reasons']) },
+  waits: ok['waits'] !== undefined, ...ok['entry'] !== undefined && { entry: entry(ok['entry']) },
+});
 
 /** By the operation; of all others it counts that they were done. */
 const ANSWERS: Readonly<Record<string, (ok: Ok) => Members>> = {

@@ -26,7 +26,7 @@ type Members = Readonly<Record<string, unknown>>;
 const NAMES: readonly string[] = ['ticket', 'call'];
 
 /** What no answer is judged by: words for people. */
-const WORDS = /^(refused|halted|unknown)\.detail$|^fault\.(message|trace)$/;
+const WORDS = /^(refused|halted|unknown|ok\.next|ok\.answer)\.detail$|^fault\.(message|trace)$/;
 
 /** @throws NotDriven, Interrupted */
 export async function replayTranscript(transcript: Transcript, options: ReplayOptions): Promise<Replayed> {
