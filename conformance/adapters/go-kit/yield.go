@@ -9,19 +9,23 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
-// overlay.go puts a yield point before each synchronization operation of the store. During the operation preempt, this
-// file names the points that are passed, and parks the goroutine that reaches the chosen one.
+// overlay.go puts a yield point before each synchronization operation of the store, and after each Unlock. During the
+// operation preempt, this file names the points that are passed, and parks the goroutine that reaches the chosen one.
 
 // mostPasses limits the points of a loop: only its first passes are preempted.
 const mostPasses = 4
 
 var (
-	hasYieldPoints bool // the overlay sets it
+	hasYieldPoints bool
 	activeParking  atomic.Pointer[parking]
 	kitPrefix      = strings.TrimSuffix(runtime.FuncForPC(reflect.ValueOf(clone).Pointer()).Name(), "clone")
 )
+
+// DeclareYieldPoints says that the build has yield points. Each file that the overlay has rewritten calls it at the start.
+func DeclareYieldPoints() { hasYieldPoints = true }
 
 // Yield is a yield point, and returns its second argument. The overlay calls it; your code need not.
 func Yield[T any](site string, value T) T {
@@ -29,6 +33,16 @@ func Yield[T any](site string, value T) T {
 		p.pass(site)
 	}
 	return value
+}
+
+// YieldAfter returns a function that unlocks, and is a yield point then.
+func YieldAfter(site string, unlock func()) func() {
+	return func() {
+		unlock()
+		if p := activeParking.Load(); p != nil {
+			p.pass(site)
+		}
+	}
 }
 
 // YieldAtSelect is the yield point of a select with several cases. It gets the x of each case <-x.Done().
@@ -70,6 +84,8 @@ func (p *parking) pass(site string) bool {
 		return false
 	}
 	activeParking.Store(nil)
+	activeSpins.Store(&spins{looks: map[string]int{}, since: time.Now()})
+	defer activeSpins.Store(nil)
 	p.isParked.Store(true)
 	<-p.release
 	return true
