@@ -63,7 +63,7 @@ export const preemptReply = z.object({
   refused: z.array(hex).describe('The writes whose callers were told that they will never be applied.'),
   cutover_indexes: z.array(u64).describe('The answer of each cutover call that has succeeded.'),
   ...raceObservations,
-  timed_out: z.boolean().describe('A deadline on the real clock has ended a call.'),
+  timed_out: z.boolean().describe('A call has expired (`6E-2/liveness`), although its caller and the term stayed.'),
   deadlocked: z.boolean().describe('A function that Raft calls, such as `Apply`, has not returned.'),
   gate_closed: z.boolean().describe('The gate was closed for users at the end.'),
   in_flight: z.int().describe('The number of writes that the store counted at the end.'),

@@ -1,12 +1,13 @@
 /** Forced preemptions find races that have no delay in their window, and accuse no correct store. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { runSuite } from '../../conformance/index.js';
+import { cutcheck } from '../support/command.js';
 import { PAUSE_ON_THE_CLOCK, pollingDrain } from '../support/go-designs.js';
-import { before, FORCED_RACES, RACES, withGate, withWindow } from '../support/go-races.js';
-import { buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+import { ACCEPT, before, FORCED_RACES, RACES, withGate, withWindow } from '../support/go-races.js';
+import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-preemptions-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -35,6 +36,26 @@ withGo('the search goes on after a problem, and finds another', async (t) => {
   const store = buildPreemptible(home, withWindow('', [...RACES['counts a write late'], reusesNonce]));
   const { failures } = await judge(store, 'write-x-cutover');
   t.deepEqual(failures[0]?.problems?.toSorted(), ['plaintext', 'repeated-nonce']);
+});
+
+withGo('an error without a reason is no timeout, and fails the race', async (t) => {
+  const breaks = before('6e2_intake.go', ACCEPT, `was := n.wrap; n.window()
+    if was != n.wrap { return errUnnamed }`);
+  const unnamed: Edit = ['unnamed.go', null, 'package main\nimport "errors"\nvar errUnnamed = errors.New("switched")'];
+  const { failures } = await judge(buildPreemptible(home, withWindow('', [breaks, unnamed])), 'write-x-cutover');
+  t.like(failures, [{ required: true, kind: 'fault' }]);
+});
+
+withGo("a store with only the kit's yield points passes no pair, and fails a list that has preemptions", async (t) => {
+  const store = buildGoStore(home, [
+    ['../go-kit/points.go', null, 'package cutcheck\nfunc init() { hasYieldPoints = true }'],
+  ]);
+  const run = ['run', '--slow', '10', '--run', 'preempt/write-x-cutover/*', '--run', 'race/write-first-0/*'];
+  const { code, stdout } = await cutcheck([...run, '--', store], { cwd: home });
+  t.is(code, 0);
+  t.regex(stdout.replace(/\s+/g, ' '), /1 passed, 1 not run.*Not tested: .*has no yield point/);
+  writeFileSync(join(home, 'known.txt'), '#preemptions\n');
+  t.like(await cutcheck([...run, '--baseline', 'known.txt', '--', store], { cwd: home }), { code: 1 });
 });
 
 const CORRECT: Record<string, [edits: Edit[], pairs: string, flags?: string[]]> = {

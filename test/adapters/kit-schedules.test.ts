@@ -170,10 +170,18 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
 }
 
 test.serial('a gate that a failed call leaves closed fails a required race only under repaired', async (t) => {
-  const edits = [barrier('gate.open();', ''), barrier("await reached('drained');", "throw new Error('no');")];
+  const edits = [barrier('gate.open();', ''), barrier("await reached('drained');", 'gate.close();')];
   t.like(await judge(edits, ['race/write-first-0/*']), { summary: { failed: 0 } });
   const { causes } = await judge(edits, ['race/write-first-0/*'], '--profile', 'repaired');
   t.like(causes, [{ clause: 'repair/gate' }]);
+});
+
+test.serial('an error without a reason is no timeout, and fails the race', async (t) => {
+  const breaks = writePath('const body =', `const key = this.node.encryption.sidecar.active.raft; ${STAT}
+    if (key !== this.node.encryption.sidecar.active.raft) throw new Error('the key has changed');
+    const body =`);
+  const { failures } = await judge([breaks], ['race/write-x-rotation/*']);
+  t.like(failures, [{ required: true, kind: 'fault' }]);
 });
 
 test.serial('a refused write that stays counted fails a race without a forced schedule', async (t) => {

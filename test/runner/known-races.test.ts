@@ -92,6 +92,14 @@ test('the line of a problem may come in any case, and a misspelt name is refused
   t.throws(() => parsed('#problem race/a/safe hangs\n'), { message: /line 1: expected one of .*got "hangs".*hang/ });
 });
 
+test('a recording that skips the pairs keeps the mark, as long as the adapter has preemptions', (t) => {
+  const skipped = [...RACES, race('preempt/a', { run: 'deselected' })];
+  t.regex(recorded('#preemptions\n', {}, skipped), /^#preemptions$/m);
+  t.notRegex(recorded('', {}, skipped), /#preemptions/);
+  const lacking = [...RACES, race('preempt/a', { run: 'deselected', required: false, lacks: ['preempt'] })];
+  t.notRegex(recorded('#preemptions\n', {}, lacking), /#preemptions/);
+});
+
 test('a list that was recorded with preemptions fails a build without them', (t) => {
   const list = recorded('', {}, WITH_OVERLAY);
   t.deepEqual(news(list, {}, WITH_OVERLAY), []);

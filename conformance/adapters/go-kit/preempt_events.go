@@ -159,6 +159,9 @@ func (t *trial) stepDown() error {
 	s.locked(func() {
 		leads, l.leads = l.leads, false
 		queued = append(t.admins.waiting(), t.users.waiting()...)
+		for _, r := range t.calls {
+			r.deposed = r.deposed || !r.returned
+		}
 	})
 	for _, proposer := range queued {
 		s.failProposal(proposer, ErrNotLeader)

@@ -16,12 +16,16 @@ type racer struct {
 	returned  bool
 	err       error
 	left      bool // its caller waits for no answer any more
+	deposed   bool // the node did not lead throughout the call
 	outwaited bool // it still waited when the kit's patience was over
 
 	started, proposed CutoverPhase // where the barrier was then; "": it has not proposed
 }
 
 func (r *racer) waits() bool { return !r.returned && !r.left }
+
+// isUndisturbed says whether the error of the call is the store's own doing.
+func (r *racer) isUndisturbed() bool { return !r.left && !r.deposed }
 
 // racers are the calls of one race.
 type racers struct {
@@ -65,7 +69,10 @@ func (rs *racers) newCall(parent context.Context, source Caller, payload Hex) (c
 		return queue.push(r)
 	}
 	ctx, cancel := context.WithCancel(context.WithValue(parent, callerKey{}, &caller{enqueue: enqueue}))
-	s.locked(func() { r.cancel, r.started, rs.calls = cancel, rs.phase, append(rs.calls, r) })
+	s.locked(func() {
+		r.cancel, r.started, r.deposed = cancel, rs.phase, !rs.node.leads()
+		rs.calls = append(rs.calls, r)
+	})
 
 	return func() (err error) {
 		var index uint64

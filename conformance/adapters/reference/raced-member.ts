@@ -25,6 +25,9 @@ export interface Caller extends Omit<StalledCall, 'end'> {
 
 const nothing = (): void => {};
 
+const isExpiry = (outcome: Caller['outcome']): boolean =>
+  outcome === 'unknown' || (outcome instanceof Refusal && ['call-expired', 'hold-expired'].includes(outcome.reason));
+
 export class RacedMember {
   readonly core: StandInCore;
   readonly loop: MemberLoop;
@@ -34,6 +37,8 @@ export class RacedMember {
   #halt: Refusal | null = null;
   /** What callers got that is no answer of the spec. It fails the request. */
   readonly #defects: unknown[] = [];
+  /** The callers that were told of an expiry while they waited, and the node led. */
+  readonly #expired: Caller[] = [];
 
   /** Takes the node over, until `close`. */
   constructor(node: OpenNode, wait: Wait) {
@@ -64,6 +69,11 @@ export class RacedMember {
 
   get waiting(): Caller[] {
     return this.callers.filter(({ outcome }) => outcome === 'waits');
+  }
+
+  /** 6E-2/liveness: has an undisturbed call expired? */
+  get hasTimedOut(): boolean {
+    return this.#expired.length > 0 && !this.hasHalted;
   }
 
   /** The answer of each cutover call that has succeeded. */
@@ -105,12 +115,16 @@ export class RacedMember {
 
   #start(what: Omit<StalledCall, 'end'>, call: (gone: AbortSignal) => Promise<bigint | 'unknown'>): Caller {
     const gone = new AbortController();
+    const { role, term } = this.core.status;
     const answer = (outcome: Caller['outcome']): void => {
-      if (caller.outcome === 'waits') caller.outcome = outcome;
+      if (caller.outcome !== 'waits') return;
+      caller.outcome = outcome;
+      const isUndisturbed = role === 'leader' && this.core.status.term === term;
+      if (isUndisturbed && isExpiry(outcome)) this.#expired.push(caller);
     };
     const leave = (): void => {
       if (caller.outcome !== 'waits') return;
-      answer('unknown');
+      caller.outcome = 'unknown';
       gone.abort();
     };
     const caller: Caller = { ...what, outcome: 'waits', leave };

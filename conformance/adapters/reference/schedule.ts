@@ -151,7 +151,7 @@ export class Schedule {
       ...observations, points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more,
       refused: [...lastOutcomes].flatMap(([data, outcome]) => outcome instanceof Refusal ? data ?? [] : []),
       cutover_indexes: member.cutoverIndexes.map(String), chain: hex(this.#node.replica.chain),
-      gate_closed: !gate.users, in_flight: inFlight, random: false, timed_out: false, deadlocked: false,
+      gate_closed: !gate.users, in_flight: inFlight, random: false, timed_out: member.hasTimedOut, deadlocked: false,
     };
   }
 

@@ -41,8 +41,10 @@ export function recordRun(file: BaselineFile, report: Report & { baseline: Compa
     const races = new Set(sent.filter(({ race }) => race === true).map(({ id }) => id));
     list = withNotRun(list, [...unselected, ...notRun.filter((check) => !races.has(check))]);
   }
-  const hasPreempted = sent.some(({ scenario }) => scenario?.startsWith('preempt/') === true);
-  list = withPreemptions(list, hasPreempted || (isSelection && hasPreemptions(file)));
+  const hasPreempted = sent.some(({ scenario }) => scenario?.startsWith('preempt/') === true)
+    && report.schedules?.played !== 0;
+  const canPreempt = !report.undeclared.some(({ what }) => what === 'preempt');
+  list = withPreemptions(list, hasPreempted || (hasPreemptions(file) && (canPreempt || isSelection)));
   // Naming its problems narrows an older line. So each race that has failed gets its own, even if that line covered it.
   for (const { check, problems } of report.failures) {
     if (problems !== undefined) list = withProblems(list, check, problems);

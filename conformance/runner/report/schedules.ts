@@ -11,5 +11,14 @@ export function totalSchedules(parts: readonly HasSchedules[]): { schedules?: Sc
   return all.length === 0 ? {} : { schedules: { played: sum('played'), not_reached: sum('not_reached') } };
 }
 
+export const NO_YIELD_POINTS = 'no pair reached a yield point of the store. '
+  + 'Give overlay.go its package, and build without -cover and -coverpkg';
+
+/** Were pairs of `preempt/**` played, and has none of them come to a yield point of the store? */
+export function lacksYieldPoints(scenarios: readonly (HasSchedules & { readonly scenario: string })[]): boolean {
+  const { schedules } = totalSchedules(scenarios.filter(({ scenario }) => scenario.startsWith('preempt/')));
+  return schedules !== undefined && schedules.played + schedules.not_reached === 0;
+}
+
 export const scheduleSentence = ({ schedules }: HasSchedules): string => schedules === undefined ? ''
   : `Races: ${count(schedules.played, 'forced schedule')} played, ${schedules.not_reached} not reached.`;

@@ -3,11 +3,11 @@
  * whether they return at all (spec/6E-2/liveness.md). The kit judges nothing here.
  */
 import { endsWith } from './calls.ts';
-import { Invocation } from './invocation.ts';
+import { Invocation, Unknown } from './invocation.ts';
 import type { Caller, CutoverResult, Phase } from './leader.ts';
 import { PATIENCE_MS, sleep } from './pending-work.ts';
 import type { RaftCore } from './raft-core.ts';
-import { reasonsOf } from './serve.ts';
+import { reasonsOf, type Reasons } from './serve.ts';
 
 type Call = Invocation<unknown>;
 type RacePhase = Phase | 'idle' | 'proposed';
@@ -16,6 +16,8 @@ type Condition = () => boolean | Promise<boolean>;
 /** The clock advances in short steps for a second, and then in longer ones up to the limit. */
 const CLOCK = { shortStepMs: 10, shortStepsEndMs: 1000, longStepMs: 100, limitMs: 60_000 };
 const EXPIRY_REASONS = ['call-expired', 'hold-expired', 'unknown'];
+const expiryOf: Reasons = (error) =>
+  error instanceof Unknown || ['Unknown', 'AbortError', 'TimeoutError'].includes(error.name) ? ['unknown'] : [];
 
 /** The store has shown that its calls wait for the suite's clock, as a back-off does. */
 let backsOffOnClock = false;
@@ -38,6 +40,10 @@ export class Racers {
   readonly #phases = new Map<string, { readonly started: RacePhase; proposed?: RacePhase }>();
   /** The calls that still waited when the patience was over. */
   readonly #overdue = new Set<Call>();
+  /** The calls during which the node did not lead all the time. */
+  readonly #deposed = new Set<Call>();
+  /** Also the attempts that a later one has replaced. */
+  readonly #started: Call[] = [];
   #patienceMs = PATIENCE_MS;
 
   constructor(core: RaftCore) {
@@ -54,6 +60,11 @@ export class Racers {
   /** The callers that still wait cancel their calls. */
   leave(): void {
     for (const call of this.running) call.cancel();
+  }
+
+  /** The term is about to end, which may end the running calls with any error. */
+  depose(): void {
+    for (const call of this.running) this.#deposed.add(call);
   }
 
   get running(): Call[] {
@@ -95,6 +106,8 @@ export class Racers {
 
   #start<Value>(call: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Call {
     this.#core.calls.add(call);
+    this.#started.push(call);
+    if (!this.#core.leads) this.#deposed.add(call);
     call.start(method);
     return call;
   }
@@ -186,21 +199,34 @@ export class Racers {
     return reasonsOf(error, this.#core.reasons);
   }
 
-  /** An error without reasons is no refusal: it is the abort of a signal, or `Unknown`. */
+  /** 6E-2/liveness: only an abort, a timeout or an unknown outcome is an expiry. */
   #hasExpired(call: Call): boolean {
-    if (call.error === undefined) return false;
-    const reasons = this.reasonsOf(call);
-    return reasons.length === 0 || reasons.some((reason) => EXPIRY_REASONS.includes(reason));
+    const own = this.reasonsOf(call);
+    const reasons = own.length > 0 ? own : reasonsOf(call.error, expiryOf);
+    return reasons.some((reason) => EXPIRY_REASONS.includes(reason));
   }
 
-  /** Has a call expired although its caller has not left, and before the patience was over? */
+  /** Has its caller stayed, and has the node led throughout? Then the error of the call is the store's own doing. */
+  #isUndisturbed(call: Call): boolean {
+    return !call.isCancelled && !this.#deposed.has(call) && !this.#core.isHalted;
+  }
+
+  /** Has an undisturbed call expired before the patience was over? */
   get hasTimedOut(): boolean {
-    return this.#calls.some((call) => !call.isCancelled && !this.#overdue.has(call) && this.#hasExpired(call));
+    return this.#calls.some((call) => this.#isUndisturbed(call) && !this.#overdue.has(call) && this.#hasExpired(call));
+  }
+
+  /** Throws the error of an undisturbed call if it has no reason and is no expiry. That makes the reply a `fault`. */
+  throwUnnamedError(): void {
+    const failed = this.#started.filter((call) => hasReturned(call) && !hasSucceeded(call));
+    for (const call of failed.filter((one) => this.#isUndisturbed(one))) {
+      if (this.reasonsOf(call).length === 0 && !this.#hasExpired(call)) throw call.error;
+    }
   }
 
   /** The payloads whose callers were told that they will never be applied. */
   get refused(): string[] {
-    return this.#payloads((call) => call.error !== undefined && !call.isCancelled && !this.#hasExpired(call));
+    return this.#payloads((call) => this.reasonsOf(call).length > 0 && !call.isCancelled && !this.#hasExpired(call));
   }
 
   /** The fields that the replies of all races have. See `race` in docs/protocol.md. */

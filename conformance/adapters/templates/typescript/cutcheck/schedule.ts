@@ -183,6 +183,7 @@ export class Schedule {
     const error = this.#failure?.error;
     if (this.#failure !== null && !(error instanceof Halted)) throw error;
     const racers = this.#racers;
+    racers.throwUnnamedError();
     const state = this.#isDeadlocked ? undefined : await this.#core.store.state();
     const halted = error instanceof Halted ? { reasons: error.reasons, index: error.index } : undefined;
     return {
@@ -283,6 +284,7 @@ export class Schedule {
 
   async #stepDown(): Promise<void> {
     if (this.#racers.phase === 'gated' || this.#racers.phase === 'drained') this.#racers.phase = 'idle';
+    this.#racers.depose();
     await this.#core.follow(0n, null);
     this.#racers.leave();
   }
