@@ -12,7 +12,7 @@ import type { LogEntry } from '../../../src/base/log-entry.js';
 import { encodeNonce, NonceFactory } from '../../../src/base/nonce.js';
 import { raftUnwrap, raftWrap } from '../../../src/base/raft-envelope.js';
 import { decodeProposal, encodeProposal } from '../../../src/base/proposal-envelope.js';
-import { ProposalWrapper } from '../../../src/6E-2/wrap-on-propose.js';
+import { ProposalWrapper } from '../../../src/6E-2/proposal-wrapper.js';
 import { designOf, type Design } from '../../../src/node/design.js';
 import { Leader } from '../../../src/node/leader.js';
 import { replicaPaths } from '../../../src/node/replica-paths.js';
