@@ -112,7 +112,7 @@ func (s *server) admin(n *node, args AdminArgs) (reply AdminReply, err error) {
 func (s *server) getCapability(store Admin) *AdminNext {
 	report, err := store.GetCapability()
 	if err != nil {
-		return &AdminNext{Is: "answer", Code: store.Code(err), Outcome: "not-appended", Reasons: s.named(err)}
+		return &AdminNext{Is: "answer", Code: store.Code(err), Outcome: "not-appended", Reasons: s.named(err), Detail: err.Error()}
 	}
 	return &AdminNext{Is: "answer", Code: "OK", Outcome: "not-appended", Response: &AdminResponse{
 		EncryptionCapable: report.EncryptionCapable, BuildSha: report.BuildSha, SidecarPresent: report.SidecarPresent,
@@ -201,7 +201,7 @@ func adminAnswer(store Admin, r *rpc, answer *CutoverAnswer) *AdminNext {
 	case errors.As(r.cutover.err, &leader):
 		return &AdminNext{Is: "forward", To: string(leader)}
 	case r.cutover.err != nil:
-		next.Code = store.Code(r.cutover.err)
+		next.Code, next.Detail = store.Code(r.cutover.err), r.cutover.err.Error()
 	default:
 		next.Code, next.Proposer = "OK", r.response.Proposer
 		next.Response = &AdminResponse{AppliedIndex: answer.Index, WasAlreadyActive: &r.response.WasAlreadyActive}

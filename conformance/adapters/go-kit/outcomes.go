@@ -40,6 +40,8 @@ func (s *server) inferTicketState(n *node, t *caller, applied uint64) (state str
 		return "refused", s.namedFor(t)
 	case !t.returned || t.ended == errExpired || uint64(t.entry.Index) > applied:
 		return "unknown", nil
+	case uint64(t.entry.Index) >= n.next: // an installed snapshot covers it, and may hold another entry in its place
+		return "unknown", nil
 	case n.past.entry(uint64(t.entry.Index)) != asText(*t.entry):
 		return "lost", nil
 	}
@@ -61,7 +63,7 @@ func (s *server) outcome(c *call) *CutoverAnswer {
 	if !c.decides && c.entry != nil && !contains(reasons, "cutover-key-stale") {
 		return unknown
 	}
-	return &CutoverAnswer{Is: "not-appended", Reasons: reasons}
+	return &CutoverAnswer{Is: "not-appended", Reasons: reasons, Detail: c.err.Error()}
 }
 
 var errExpired = &Refusal{Reasons: []string{"call-expired"}}
