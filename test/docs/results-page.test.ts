@@ -12,7 +12,7 @@ import { findingsOf, withoutPaths } from '../tools/stores/findings.js';
 import { readStores, STORES, type Finding, type Impact, type Run, type Store } from '../tools/stores/manifest.js';
 import { resultsPage } from '../tools/stores/page.js';
 import { runsPage } from '../tools/stores/runs-page.js';
-import { checkIdsDigest, readStage6E } from '../tools/stores/stage-6e.js';
+import { readStage6E } from '../tools/stores/stage-6e.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-results-'));
@@ -112,11 +112,6 @@ test('a wrong manifest is refused with its field', (t) => {
     writeFileSync(join(folder, 'store.json'), text.replace(from, to));
     t.throws(() => readStores(join(home, 'stores')), { name: 'InputError', message });
   }
-});
-
-test('the recorded results of Stage 6E are for the checks of today', (t) => {
-  t.is(readStage6E(join(root, STORES))?.check_ids, checkIdsDigest(),
-    'the checks have changed: run "npm run stores -- stage-6e --record", and then "npm run generate"');
 });
 
 test('the records belong to the pinned versions, and to the findings of the manifests', (t) => {

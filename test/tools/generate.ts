@@ -1,28 +1,73 @@
 /**
- * Writes what is made from the code and kept in the repository: the reference pages of the commands, protocol, formats and reasons, the scenarios that counterexamples of the models become, what the pages of the findings tell of scenarios that are played for it, and the runs that other pages show. A test fails when they are not fresh.
+ * `npm run generate [-- PART...]`: writes the files that are made from the code and kept in the repository, and skips
+ * each part whose inputs are unchanged. README.md in this folder lists the files. A test fails if one is stale.
  */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { FROM_MODELS } from '../../conformance/models/to-scenario.js';
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { generatedFiles, playedFiles } from './generated-files.js';
-import { pagesWithRuns } from './shown-runs.js';
-import { pagesWithExcerpts } from './tutorial/excerpts.js';
+import { refresh, type Part } from './fresh-parts.js';
 
 const root = packageRoot();
-const write = (files: ReadonlyMap<string, string>): number => {
-  for (const [name, text] of files) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
-  return files.size;
+
+/** The package and the tools, as sources and as built. `init` and the pages read some sources as text. */
+const CODE = ['spec', 'src', 'conformance', 'docs/book', 'test/tools', 'test/support']
+  .flatMap((folder) => [folder, `dist/${folder}`])
+  .concat('dist/frozen', 'schemas', 'package.json', 'package-lock.json');
+/** No run of a TypeScript store reads these. */
+const OTHER_STORES = /\.(go|rs|py)$|^conformance\/adapters\/stores$/;
+
+/** In the order of a run: `pages` writes scenarios and solutions, which the others play. Each loads its own code. */
+const PARTS: Readonly<Record<string, Part>> = {
+  pages: { inputs: [...CODE, 'docs', 'tla'], files: pages },
+  findings: {
+    inputs: [...CODE, 'docs', 'tla', 'README.md'],
+    ignores: OTHER_STORES,
+    files: async () => (await import('./generated-files.js')).playedFiles(root),
+  },
+  tutorial: {
+    inputs: [...CODE, ...readdirSync(join(root, 'docs')).filter((name) => name.startsWith('tutorial')).map(inDocs)],
+    ignores: OTHER_STORES,
+    files: async () => (await import('./tutorial/excerpts.js')).pagesWithExcerpts(),
+  },
+  guides: {
+    inputs: [...CODE, ...['debugging.md', 'adapter-guide.md'].map(inDocs)],
+    ignores: OTHER_STORES,
+    files: async () => (await import('./shown-runs.js')).guidesWithRuns(),
+  },
+  totals: {
+    inputs: [...CODE, 'README.md'],
+    ignores: OTHER_STORES,
+    files: async () => (await import('./shown-runs.js')).readmeWithTotals(),
+  },
 };
 
-const files = await generatedFiles();
-const folder = `conformance/scenarios/${FROM_MODELS}`;
-for (const stale of readdirSync(join(root, folder))) if (stale.endsWith('.json') && !files.has(`${folder}/${stale}`)) rmSync(join(root, folder, stale));
-// Pages name the scenarios, so those come first. Runs play them, and count the findings.
-const written = write(files) + write(await playedFiles(root)) + write(await pagesWithRuns());
-// The pages of the tutorial are among the files above. Their runs need the solutions that were written there.
-write(await pagesWithExcerpts());
-console.log(`${written} files written`);
+/** `totals` takes a whole run, so it must be named. Only the full tier compares it. */
+const DEFAULT_PARTS = Object.keys(PARTS).filter((name) => name !== 'totals');
+
+const named = process.argv.slice(2);
+const unknown = named.find((name) => !Object.hasOwn(PARTS, name));
+if (unknown !== undefined) {
+  console.error(`npm run generate: expected a part (${Object.keys(PARTS).join(', ')}), got "${unknown}"`);
+  process.exit(2);
+}
+for (const [name, part] of Object.entries(PARTS)) {
+  if (!(named.length > 0 ? named : DEFAULT_PARTS).includes(name)) continue;
+  const changed = await refresh(root, name, part);
+  if (changed === null) console.log(`${name}: skipped, since its inputs are unchanged`);
+  else console.log(`${name}: ${changed.length === 0 ? 'up to date' : `wrote ${changed.join(', ')}`}`);
+}
+
+function inDocs(name: string): string {
+  return `docs/${name}`;
+}
+
+/** The files that need no run. Also removes each scenario whose counterexample is gone. */
+async function pages(): Promise<ReadonlyMap<string, string>> {
+  const { FROM_MODELS } = await import('../../conformance/models/to-scenario.js');
+  const { generatedFiles } = await import('./generated-files.js');
+  const files = await generatedFiles();
+  const folder = `conformance/scenarios/${FROM_MODELS}`;
+  const scenarios = readdirSync(join(root, folder)).filter((name) => name.endsWith('.json'));
+  for (const name of scenarios) if (!files.has(`${folder}/${name}`)) rmSync(join(root, folder, name));
+  return files;
+}

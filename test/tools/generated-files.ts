@@ -1,5 +1,6 @@
 /** The files that are made from the code and kept in the repository: path from the root to text. */
-import { basename } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
 import { moduleOf, readableConfigurationText, type Configuration } from '../../conformance/models/configuration.js';
 import { configurations } from '../../conformance/models/configurations.js';
@@ -17,10 +18,16 @@ import { pictures } from './findings/pictures.js';
 import { storePages } from './stores/page.js';
 import { tutorialPages } from './tutorial-pages.js';
 
+/** How many findings were seen: the README says it too. */
+const SEEN = /\b\d+ of the \d+ findings\b/;
+
 /** Those for which the reference plays scenarios: the pages of the findings, and the picture of one in the README. */
 export async function playedFiles(root: string): Promise<ReadonlyMap<string, string>> {
   const { scenarios } = loadSuite();
-  return new Map([...await findingPages(root, { scenarios, mutants: knownFaults() }), ...await pictures(root, scenarios)]);
+  const findings = await findingPages(root, { scenarios, mutants: knownFaults() });
+  const [seen = ''] = SEEN.exec(findings.get('spec/findings/README.md') ?? '') ?? [];
+  const readme = readFileSync(join(root, 'README.md'), 'utf8').replace(SEEN, seen);
+  return new Map([...findings, ...await pictures(root, scenarios), ['README.md', readme]]);
 }
 
 /** Invariants alone would pass a barrier that deadlocks. */

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 const root = packageRoot();
+const DEBUGGING = 'docs/debugging.md';
 const GUIDE = 'docs/adapter-guide.md';
 /** Its arguments stand in single quotes where a shell needs them. */
 const RUN = /^(```text\n\$ (?:npm start|(?:npx )?cutcheck run (.*))\n)((?:.*\n)+?)```$/gm;
@@ -97,16 +98,14 @@ const followed = (guide: string): Promise<string> => inFolder(async (directory) 
   return guide;
 });
 
-/** How many findings were seen: the README says it too. */
-const SEEN = /\b\d+ of the \d+ findings\b/;
+const read = (page: string): string => readFileSync(join(root, page), 'utf8');
 
-/** Path from the root to text. `start`: the program that `npm start` is run by; it takes the arguments of the command. */
-export async function pagesWithRuns(start = QUICK): Promise<ReadonlyMap<string, string>> {
-  const read = (page: string): string => readFileSync(join(root, page), 'utf8');
-  const [seen = ''] = SEEN.exec(read('spec/findings/README.md')) ?? [];
-  return new Map(await Promise.all([
-    withRuns(read('README.md').replace(SEEN, seen), start, true).then((text) => ['README.md', text] as const),
-    withRuns(read('docs/debugging.md'), start).then((text) => ['docs/debugging.md', text] as const),
-    followed(read(GUIDE)).then((text) => [GUIDE, text] as const),
-  ]));
+/** Path from the root to text. @throws Error if a guide shows what its run does not print */
+export async function guidesWithRuns(): Promise<ReadonlyMap<string, string>> {
+  const [debugging, guide] = await Promise.all([withRuns(read(DEBUGGING), QUICK), followed(read(GUIDE))]);
+  return new Map([[DEBUGGING, debugging], [GUIDE, guide]]);
 }
+
+/** The README with the totals of a whole run. @param start the program that `npm start` is run by */
+export const readmeWithTotals = async (start = QUICK): Promise<ReadonlyMap<string, string>> =>
+  new Map([['README.md', await withRuns(read('README.md'), start, true)]]);
