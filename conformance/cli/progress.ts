@@ -52,11 +52,13 @@ const timeWords = (ms: number): string => ms < 90_000 ? `${Math.ceil(ms / 1000)}
 export interface ProgressBar {
   readonly onProgress: (progress: Progress) => void;
   readonly onEvent: (event: RunEvent) => void;
+  /** Prints a sentence on a line of its own, above the bar. */
+  readonly say: (sentence: string) => void;
   readonly stop: () => void;
 }
 
 export function progressBar(stream: NodeJS.WriteStream = process.stderr): ProgressBar {
-  if (!stream.isTTY) return { onProgress: () => undefined, onEvent: () => undefined, stop: () => undefined };
+  if (!stream.isTTY) return { onProgress: () => undefined, onEvent: () => undefined, say: tell, stop: () => undefined };
   // Only a terminal needs the library.
   const { Presets, SingleBar } = createRequire(import.meta.url)('cli-progress') as typeof CliProgress;
   const bar = new SingleBar({ format: ' {bar} {value}/{total} cases · {group}', stream, clearOnComplete: true, hideCursor: null }, Presets.shades_grey);
@@ -80,6 +82,13 @@ export function progressBar(stream: NodeJS.WriteStream = process.stderr): Progre
         crashes += 1;
         if (running) bar.update(done, { group: count(crashes, 'crash', 'crashes') });
       }
+    },
+    say: (sentence) => {
+      if (running) {
+        stream.cursorTo(0);
+        stream.clearLine(0);
+      }
+      tell(sentence);
     },
     stop: () => {
       clearTimeout(begin);

@@ -18,7 +18,10 @@ import { type ReferenceFlags } from '../driver/process/bundled.js';
 import { directoryOf } from './directory.js';
 import { tell } from '../shared/exit.js';
 import { patienceFor, watchForHangs } from './hang-notices.js';
+import { noticeFailures } from './failure-notices.js';
 import { knownFaults } from './known-faults.js';
+import { keepingFailures, readLastRun } from './last-failed.js';
+import type { Rerun } from '../runner/plan/rerun.js';
 import { checkOutputFile } from './output-file.js';
 import { crashProgress, crashStateProgress, progressBar } from './progress.js';
 import { palette, printJson, printText } from '../shared/print.js';
@@ -43,6 +46,7 @@ interface Flags extends ReferenceFlags {
   readonly json?: boolean;
   readonly figures?: boolean;
   readonly failFast?: boolean;
+  readonly lastFailed?: boolean;
   readonly baseline?: string;
   readonly record?: boolean;
   readonly strict?: boolean;
@@ -97,7 +101,8 @@ Exit codes:
   3    with --baseline: a known failure passes now, or its check no longer exists
   4    not-driven: the adapter could not be driven, because it did not start or its handshake failed
   5    nothing-ran: no required check ran, or the adapter can run no check of the --milestone;
-       under the profile safety, also if --crash all checked no state
+       under the profile safety, also if --crash all checked no state;
+       with --last-failed, also if nothing failed but a failure was not repeated
   70   a bug in cutcheck; please report it
   129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM
 If several apply, their order of precedence is 2, 4, 1, 3, 5. With --record, recorded failures give 0.`;
@@ -131,6 +136,8 @@ export function register(program: Command): void {
       + 'including the earlier milestones', milestoneOf)
     .addOption(new Option('--cells <which>', 'the cells of the scenario tables to play; '
       + 'default: a fixed subset').choices(CELL_CHOICES))
+    .addOption(new Option('--last-failed', 'repeat only the failures of the report in --out, '
+      + 'with its seed, profile and options').conflicts(['run', 'skip', 'record']))
     .option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--strace', 'trace the system calls of the adapter: it must fsync its log and its sidecar before it answers (needs strace)')
     .option('--seed <hex>', 'seed of the run (default: random)', seedOf)
@@ -138,11 +145,15 @@ export function register(program: Command): void {
   referenceOptions(run.optionsGroup('Options for the bundled reference, under every profile:'))
     .addHelpText('after', EXIT_CODES)
     .action(async (operands: string[], flags: Flags) => {
-      process.exitCode = await judge(commandOf(operands, flags), flags);
+      const command = commandOf(operands, flags);
+      const given = Object.entries(flags).filter(([name]) => run.getOptionValueSource(name) !== 'default');
+      const last = flags.lastFailed === true ? readLastRun(flags.out, command, Object.fromEntries(given)) : undefined;
+      process.exitCode = await keepingFailures(flags.out, last !== undefined,
+        () => judge(command, { ...flags, ...last?.options }, last?.rerun));
     });
 }
 
-async function judge(command: readonly string[] | null, flags: Flags): Promise<number> {
+async function judge(command: readonly string[] | null, flags: Flags, rerun: Rerun | undefined): Promise<number> {
   const { baseline, record = false, crashTime, aead, composition } = flags;
   if (baseline === '') throw new UsageError('--baseline: expected a file, got nothing');
   if (flags.strict === true && flags.profile !== 'safety') {
@@ -156,18 +167,20 @@ async function judge(command: readonly string[] | null, flags: Flags): Promise<n
   const traced = flags.strace === true ? new (await load.tracedSyncs()).TracedSyncs() : null;
   const progress = progressBar();
   const ended = new AbortController();
-  const hangs = watchForHangs(tell, patienceFor(flags.slow));
+  const hangs = watchForHangs(progress.say, patienceFor(flags.slow));
+  const notice = noticeFailures(progress.say);
   const options = { ...flags, command: command ?? undefined, onProgress: progress.onProgress };
   try {
     const report = await withSignals((signal) => judgeAdapter({ ...options, signal }, {
       record, cache: true, onCrashProgress: crashProgress, onCrashStates: crashStateProgress(progress.stop),
       watch: async () => (await load.safety()).watchFailures(flags.json === true, ended.signal),
-      ...aead && { aead }, ...composition && { composition }, ...traced && { traced },
+      ...aead && { aead }, ...composition && { composition }, ...traced && { traced }, ...rerun && { rerun },
       ...crashTime !== undefined && { crashMs: crashTime },
       onEvent: (event) => {
         if (!isTranscript(event)) events.push(event);
         progress.onEvent(event);
         hangs.onEvent(event);
+        notice(event);
       },
     }));
     progress.stop();

@@ -150,12 +150,19 @@ const knownFailure = z.object({
 });
 export type KnownFailure = z.infer<typeof knownFailure>;
 
+export const earlierFailure = z.object({
+  check: z.string(), case: z.string().describe('Empty if the check failed without a case.'),
+  why: z.string().optional().describe('Present if only a run without `--last-failed` can repeat it.'),
+});
+export type EarlierFailure = z.infer<typeof earlierFailure>;
+
 export const events = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('run'), schema: z.literal(REPORT_SCHEMA), suite: z.string(), digest: z.string(), profile, seed: z.string(), slow: z.number(), at: z.string(),
     command: z.array(z.string()),
     again: z.object({ options: z.array(z.string()), command: z.array(z.string()).nullable() }).describe('How the run was asked for, to ask for a part of it again.'),
     selection: z.object({ run: z.array(z.string()), skip: z.array(z.string()), fail_fast: z.boolean() }),
+    repeats: z.array(earlierFailure).optional().describe('With `--last-failed`: the failures of the last run.'),
     milestone: z.enum(MILESTONES).optional().describe('Only the checks up to this milestone are required.'),
     crash: z.string().optional().describe('Crash points that were asked for: `all`, `none` or one by its name. Absent: none.'),
     baseline: z.object({
@@ -224,7 +231,7 @@ export const events = z.discriminatedUnion('type', [
     symptoms: z.array(symptom).describe('What is wrong at that step.'),
   }).describe('Where a failed case of a scenario first went wrong. It changes no verdict.'),
   z.object({ type: z.literal('kept'), case: z.string(), file: z.string().describe('Its path, which begins with the directory of the reports.') }).describe('The transcript of a failing case of a scenario was kept in a file of its own.'),
-  z.object({ type: z.literal('explored'), notes: z.array(z.string()), histories: z.int().min(1).optional().describe('So many were played; absent: none.') }).describe('Random histories were played, and compared with the reference. An invariant that broke has its verdict.'),
+  z.object({ type: z.literal('explored'), notes: z.array(z.string()), histories: z.int().min(1).optional().describe('So many were played; absent: none.'), case: z.string().optional().describe('`--last-failed` has played only this history.') }).describe('Random histories were played, and compared with the reference. An invariant that broke has its verdict.'),
   z.object({
     type: z.literal('end'), ms, problem: z.string().nullable().describe('Why the adapter could not be driven, or null.'),
     stopped: z.enum(['fail-fast', 'interrupted']).nullable(),

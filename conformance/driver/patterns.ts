@@ -36,9 +36,11 @@ export function peekPatterns(flag: string, given: readonly string[]): string[] {
 }
 
 function matching(ids: readonly string[], flag: string, given: readonly string[], clauses: Clauses): ReadonlySet<string> {
+  const known = new Set(ids);
   const found = new Set<string>();
   for (const { text, from } of given.flatMap((each) => expand(flag, each))) {
-    const hits = hitsOf(ids, { text, from }, clauses);
+    // `--last-failed` gives hundreds of ids, which need no matcher.
+    const hits = known.has(text) ? [text] : hitsOf(ids, { text, from }, clauses);
     if (hits.length === 0) {
       throw new UsageError(`${from}: the pattern "${text}" matches no check ${hintOf(ids, { text, from }, clauses)}`);
     }

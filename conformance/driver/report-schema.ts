@@ -4,7 +4,8 @@ import { MILESTONES } from '../../spec/milestones.js';
 import { level, profile } from '../protocol/messages.js';
 import { vectorClass } from '../protocol/formats/format.js';
 import {
-  cellCounts, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, scheduleCounts, unjudgedGroup,
+  cellCounts, earlierFailure, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, scheduleCounts,
+  unjudgedGroup, type EventOf,
 } from './events.js';
 
 export { events } from './events.js';
@@ -67,6 +68,15 @@ const cause = z.object({
 });
 export type CauseReport = z.infer<typeof cause>;
 
+const invocation = z.object({
+  options: z.array(z.string()).describe('The flags that change what a check asks, or how long it may take.'),
+  command: z.array(z.string()).nullable().describe('Null: the bundled reference.'),
+  run: z.array(z.string()), skip: z.array(z.string()), baseline: z.string().optional(),
+}).describe('How the run was asked for. `--last-failed` reads it.');
+
+export const invocationOf = ({ again, selection: { run, skip }, baseline }: EventOf<'run'>): z.infer<typeof invocation> =>
+  ({ ...again, run, skip, ...(baseline !== undefined && { baseline: baseline.file }) });
+
 export const report = z.object({
   schema: z.literal(REPORT_SCHEMA),
   suite: z.object({ version: z.string(), digest: z.string().describe('Over the vectors and the spec.') }),
@@ -75,6 +85,7 @@ export const report = z.object({
   seed: z.string(),
   profile: profile.describe('The profile that was judged.'),
   command: z.array(z.string()),
+  invocation: invocation.optional(),
   implementation: z.object({
     name: z.string(), version: z.string().optional(), language: z.string().optional(), issues: z.string().optional(),
     level, profile: profile.describe('The profile that it claims.'),
@@ -115,6 +126,8 @@ export const report = z.object({
   causes: z.array(cause).optional()
     .describe('The failures by cause, the most basic first. With a list of known failures, only new and changed ones.'),
   failures: z.array(reportFailure),
+  not_repeated: z.array(earlierFailure).optional()
+    .describe('With `--last-failed`: the earlier failures that this run has not put to the test.'),
   excused: z.array(excused).optional(),
   baseline: z.object({
     file: z.string(),

@@ -17,12 +17,9 @@ import { RunLog } from '../driver/log.js';
 import { reportPage, type Recording } from './report/page.js';
 import { reportOf } from './report/report-json.js';
 import type { Report } from '../driver/report-schema.js';
+import { aboutOf, addedTo, shownOf } from './report/scenario-texts.js';
 import { tally } from './report/tally.js';
-import type { Scenarios } from './report/tested.js';
 import { printable } from '../../spec/common/text.js';
-import type { About } from '../driver/transcripts.js';
-import { hasRace } from '../suite/scenarios/made-names.js';
-import { stepWords } from '../suite/scenarios/step-words.js';
 import type { CrashProgress } from './crashes/clock.js';
 import { blamableChecks } from './diagnosis/blame.js';
 import { diagnose } from './diagnosis/diagnosis.js';
@@ -42,6 +39,8 @@ import {
 } from './side-by-side.js';
 import { planSyncChecks, syncVerdicts } from '../driver/process/sync-checks.js';
 import type { TracedSyncs } from '../driver/process/traced-syncs.js';
+import { inPlayOrder } from './plan/play-order.js';
+import { isHistory, withHistoryChecks } from './plan/rerun.js';
 import { impliedChecks, selectionOf, type Selection } from './plan/selection.js';
 import { VerdictRule } from './scenarios/verdict-rule.js';
 import { AdapterWorker, type Piece, type SessionsOf, type Work } from './worker.js';
@@ -88,6 +87,8 @@ export interface RunOptions {
   readonly again?: { readonly options: readonly string[]; readonly command: readonly string[] | null };
   /** The failures that are known: what differs from them is in the report. */
   readonly baseline?: EventOf<'run'>['baseline'];
+  /** With `--last-failed`: the failures that `run` selects. It may then name random histories too. */
+  readonly repeats?: EventOf<'run'>['repeats'];
   /** Plays the random histories, while other workers still play scenarios. Its events belong to the run. */
   readonly histories?: (emit: (event: RunEvent) => void, stopped: AbortSignal) => Promise<void>;
   /** Ends all groups, and the run throws Interrupted. */
@@ -103,7 +104,8 @@ export interface RunOptions {
  */
 export async function run(options: RunOptions): Promise<Report> {
   const { profile, seed, slow, out, crash = 'none' } = options;
-  const selection = selectionOf(options.library, options.run, options.skip);
+  const histories = options.repeats === undefined ? [] : options.run.filter(isHistory);
+  const selection = selectionOf(options.library, options.run, options.skip, histories);
   const library = options.narrow?.(selection.selected) ?? options.library;
   if (crash !== 'all' && crash !== 'none') await throwUnlessDeclared(crash, options);
   const directories = Directories.below(options.data ?? null, out, options.temporaryRoot);
@@ -142,6 +144,7 @@ export async function run(options: RunOptions): Promise<Report> {
         selection: { run: [...options.run], skip: [...options.skip], fail_fast: options.failFast === true },
         ...(options.milestone !== undefined && { milestone: options.milestone }),
         ...(options.baseline !== undefined && { baseline: options.baseline }),
+        ...(options.repeats !== undefined && { repeats: options.repeats }),
       });
       try {
         const stopped = await judging.all();
@@ -167,26 +170,6 @@ export async function run(options: RunOptions): Promise<Report> {
   } finally {
     directories.end();
   }
-}
-
-/** What the page of the report says of the scenarios. */
-function shownOf({ scenarios = [], scenarioChecks = [] }: Judged): Scenarios {
-  const shown = new Map(scenarios.map(({ scenario: { id, title } }) => [id, { title, checks: new Map<string, { says: string; step: number }>() }]));
-  for (const { id, scenario, says, step } of scenarioChecks) shown.get(scenario)?.checks.set(id, { says, step });
-  return shown;
-}
-
-/** The scenarios of the user. */
-const addedTo = ({ scenarios = [] }: Judged): Readonly<Record<string, object>> => Object.fromEntries(scenarios.flatMap(({ scenario }) => scenario.id.startsWith('extra/') ? [[scenario.id, scenario]] : []));
-
-/** What transcripts tell of a scenario. */
-function aboutOf({ scenarios = [] }: Judged): About {
-  const known = new Map(scenarios.map(({ scenario }) => [scenario.id, scenario]));
-  return (id) => {
-    const scenario = known.get(id);
-    if (scenario === undefined) return null;
-    return { title: scenario.title, steps: scenario.steps.map(stepWords), ...hasRace(scenario) && { race: scenario } };
-  };
 }
 
 /** How an adapter is started, and ended by a signal: what was said of it. */
@@ -266,14 +249,16 @@ class Judging {
   async all(): Promise<boolean> {
     const { hello } = await this.#sessions.current();
     this.#log.add({ type: 'hello', declared: hello });
-    const { library, milestone, profile, crash, baseline, brief } = this.#options;
+    const { library, milestone, profile, crash, baseline, brief, repeats } = this.#options;
     const judged = milestone === undefined ? library : libraryUpTo(library, milestone, profile);
     // A list without a version was recorded when `--run` left the invariants out, so it may lack their failures.
-    const withInvariants = brief !== true && (baseline === undefined || baseline.version !== undefined);
+    const isListOld = baseline !== undefined && baseline.version === undefined;
+    const withInvariants = brief !== true && (!isListOld || repeats !== undefined);
     const implied = impliedChecks(judged, this.#selection, withInvariants);
     const plan = planFor(judged, hello, profile, this.#selection.selected, crash, implied);
     const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
-    this.#log.add({ ...plan.event, checks: [...plan.event.checks, ...syncs.checks], notes: [...syncs.notes, ...plan.event.notes] });
+    const planned = this.#options.run.some(isHistory) ? withHistoryChecks(plan.event.checks, implied) : plan.event.checks;
+    this.#log.add({ ...plan.event, checks: [...planned, ...syncs.checks], notes: [...syncs.notes, ...plan.event.notes] });
     this.#hello = hello;
 
     const checks = [...plan.event.checks, ...ADAPTER_CHECKS];
@@ -315,7 +300,9 @@ class Judging {
 
   /** Vectors and scenarios. True when it stopped at a failure. */
   async #pieces(plan: Plan, hello: HelloReply, emit: (event: RunEvent) => void): Promise<boolean> {
-    const scenarios = plan.scenarios.filter(({ checks, invariants }) => checks.length + invariants.length > 0);
+    const due = plan.scenarios.filter(({ checks, invariants }) => checks.length + invariants.length > 0);
+    // The self-test has an order of its own.
+    const scenarios = this.#options.brief === true ? due : inPlayOrder(due);
     const pieces: Piece[] = [...plan.batches.map((group) => ({ group })), ...scenarios.map((scenario) => ({ scenario }))];
     const weights = [...plan.batches.map(weightOfGroup), ...scenarios.map(weightOfScenario)];
     const histories = historiesFor(hello) > 0 ? this.#options.histories : undefined;

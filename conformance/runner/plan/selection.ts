@@ -9,11 +9,16 @@ export interface Selection {
   readonly skipped: ReadonlySet<string>;
 }
 
-/** @throws UsageError or InputError for a pattern that matches nothing */
-export function selectionOf(library: Judged, run: readonly string[], skip: readonly string[]): Selection {
+/**
+ * @param histories the random histories that a pattern may name
+ * @throws UsageError or InputError for a pattern that matches nothing
+ */
+export function selectionOf(
+  library: Judged, run: readonly string[], skip: readonly string[], histories: readonly string[] = [],
+): Selection {
   const { checks, scenarios = [], scenarioChecks = [], invariantChecks = [] } = library;
   const clauses = new Map([...checks, ...scenarioChecks, ...invariantChecks].map(({ id, clause }) => [id, clause]));
-  const ids = [...checkIds(library), ...scenarios.map(({ scenario }) => wholeScenario(scenario.id))];
+  const ids = [...checkIds(library), ...scenarios.map(({ scenario }) => wholeScenario(scenario.id)), ...histories];
   const named = selectIds(ids, run, [], clauses);
   const kept = selectIds(ids, [], skip, clauses);
   return {

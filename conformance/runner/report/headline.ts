@@ -51,7 +51,7 @@ function scopeOf({ run, plan, checks }: Tally, hello: NonNullable<Tally['hello']
     // Only a virtual disk loses what was not synced.
     durability: !lacking.includes('disk.virtual') ? ''
       : synced !== '' ? `durability tested only by the syncs of the ${synced}` : 'durability not tested',
-    selection: shellWords([
+    selection: run.repeats !== undefined ? '--last-failed' : shellWords([
       ...only.flatMap((pattern) => ['--run', pattern]), ...skip.flatMap((pattern) => ['--skip', pattern]),
       ...failFast ? ['--fail-fast'] : [],
     ]),

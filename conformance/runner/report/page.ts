@@ -18,6 +18,7 @@ import { flawSentence, harmSentence } from './findings.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Report } from '../../driver/report-schema.js';
+import { notRepeatedLines } from './rerun.js';
 import { nextStep, scopeOf } from './summary.js';
 import type { Tally } from './tally.js';
 import { testedPart, type Scenarios } from './tested.js';
@@ -77,6 +78,7 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     `<p class="facts">${summary.passed} of ${count(summary.total - summary.deselected, 'required check')} passed ${text(scopeOf(tallied, report))}</p>`,
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
     ...report.milestone_untested === true ? [`<p class="problem">${text(nextStep(tallied, report, 0))}</p>`] : [],
+    ...notRepeatedLines(report.not_repeated ?? []).map((line) => `<p class="problem">${text(line)}</p>`),
     ...harm === '' ? [] : [`<p class="problem">${text(harm)}</p>`],
     ...news,
     ...milestoneHtml(report.milestones ?? [], tallied.run),

@@ -14,7 +14,8 @@ import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
 import { isMilestoneUntested, milestoneRows } from './milestones.js';
-import type { CauseReport, Report, Verdict } from '../../driver/report-schema.js';
+import { notRepeated, repeatedChecks } from './rerun.js';
+import { invocationOf, type CauseReport, type Report, type Verdict } from '../../driver/report-schema.js';
 import { surplusNote } from './symptoms.js';
 import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
 import { totalSchedules } from './schedules.js';
@@ -44,7 +45,8 @@ export function reportOf(tallied: Tally): Report {
   const byKit = checks.filter(({ check, cases }) => check.kit === true && check.run === 'sent' && cases.length > 0)
     .map(({ check }) => check.id);
   const isUntested = isMilestoneUntested(tallied);
-  const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary, isUntested);
+  const verdict = end.problem !== null ? 'not-driven' : verdictOf(summary, repeatedChecks(tallied), isUntested);
+  const left = notRepeated(tallied);
   const notRun = checks.flatMap(({ check, why }) => why === undefined ? [] : [{ check: check.id, why }]);
   const baseline = comparedWith(tallied);
   const excused = excusedIn(tallied);
@@ -57,6 +59,7 @@ export function reportOf(tallied: Tally): Report {
     seed: run.seed,
     profile: run.profile,
     command: run.command,
+    invocation: invocationOf(run),
     implementation: hello === null ? null : { ...hello.implementation, level: hello.level, profile: hello.profile, formats: hello.formats, choices: hello.choices },
     verdict,
     headline: headline(tallied, verdict, summary),
@@ -94,6 +97,7 @@ export function reportOf(tallied: Tally): Report {
       ...(failure.step !== undefined && { step: failure.step }),
       again: again(run, check.id, id), ...replayed(run, check, id, kept.get(id)),
     }])),
+    ...(left.length > 0 && { not_repeated: left }),
     ...(excused.length > 0 && { excused }),
     ...(baseline !== undefined && { baseline }),
     unjudged: plan?.unjudged ?? [],
@@ -181,16 +185,19 @@ export function searchNotes(tallied: Tally): string[] {
 const notTried = ({ verdict, cases }: TalliedCheck): boolean =>
   verdict === 'failed' && cases.length > 0 && cases.every(({ failure }) => failure === undefined || failure.kind === 'setup');
 
-function verdictOf({ passed, failed, unsupported }: Report['summary'], lacksMilestone: boolean): Verdict {
+/** @param repeated checks that `--last-failed` has repeated. An invariant among them is not counted as passed */
+function verdictOf(summary: Report['summary'], repeated: number, lacksMilestone: boolean): Verdict {
+  const { passed, failed, unsupported } = summary;
   if (failed + unsupported > 0) return 'nonconformant';
-  return passed > 0 && !lacksMilestone ? 'conformant' : 'nothing-ran';
+  return passed + repeated > 0 && !lacksMilestone ? 'conformant' : 'nothing-ran';
 }
 
 /** The exit code of a run of Stage 6E. Its list may cover unrequired checks, and cannot excuse an untested milestone. */
-export function stage6EExitCode({ verdict, baseline, milestone_untested: isUntested }: Report): number {
+export function stage6EExitCode(report: Report): number {
+  const { verdict, baseline, milestone_untested: isUntested, not_repeated: left } = report;
   const differs = baseline?.differing.some(({ is }) => is !== 'gone') === true;
   const code = exitCodeOf(differs ? 'nonconformant' : verdict, baseline);
-  return code === 0 && isUntested === true ? exitCodeOf('nothing-ran') : code;
+  return code === 0 && (isUntested === true || left !== undefined) ? exitCodeOf('nothing-ran') : code;
 }
 
 const named = (member: string | undefined, value: string): string => member === undefined ? value : `${member}: ${value}`;

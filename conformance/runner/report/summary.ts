@@ -12,6 +12,7 @@ import { levelLimit } from './headline.js';
 import { milestoneTable, selectedChecks } from './milestones.js';
 import { searchNotes } from './report-json.js';
 import type { Report } from '../../driver/report-schema.js';
+import { notRepeatedLines, rerunSentence } from './rerun.js';
 import { isFailing, type Tally } from './tally.js';
 import { scheduleSentence } from './schedules.js';
 import { wrap } from './wrap.js';
@@ -32,10 +33,10 @@ export interface SummaryOptions {
 export function summaryLines(tallied: Tally, report: Report, colors: Palette, options: SummaryOptions): string[] {
   const { out, records, figures, causes } = options;
   const baseline = records ? undefined : report.baseline;
-  const isGreen = report.verdict === 'conformant' && !hasNews(baseline);
+  const isGreen = report.verdict === 'conformant' && !hasNews(baseline) && report.not_repeated === undefined;
   const { excused = [] } = report;
   const paragraphs = tallied.plan === null ? [] : [
-    [selectionSentence(tallied)],
+    [selectionSentence(tallied), rerunSentence(tallied)],
     [cellSentence(report), scheduleSentence(report), crashSentence(tallied, report)],
     limitSentences(tallied, excused, figures),
   ];
@@ -47,6 +48,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     (isGreen ? colors.green : colors.red)(verdictLine(tallied, { ...report, baseline })),
     ...tallied.run.selection.run.length > 0 ? [] : milestoneTable(report.milestones ?? []),
     ...paragraphs.flatMap((sentences) => wrap(sentences.filter((one) => one !== '').join(' '), SUMMARY_COLUMNS)),
+    ...notRepeatedLines(report.not_repeated ?? []),
     ...errorLines(excused, tallied),
     ...advice.flatMap((sentence) => wrap(sentence, SUMMARY_COLUMNS)),
     ...baseline === undefined ? [] : comparedLines(baseline),
@@ -74,6 +76,7 @@ export function scopeOf(tallied: Tally, report: Report): string {
     || report.milestones?.some((row) => row.required && row.not_run > 0) === true;
   if (limits.length === 0 && isPartial) limits.push('tested in part');
   if (report.verdict === 'conformant' && hasNews(report.baseline)) limits.push('but with new failures');
+  if (report.not_repeated !== undefined) limits.push('with failures not repeated');
   return [`(profile ${profile}${milestone === undefined ? '' : `, up to ${milestone}`})`, ...limits].join(', ');
 }
 
@@ -120,7 +123,7 @@ function limitSentences(tallied: Tally, excused: readonly Excused[], figures: bo
 export function nextStep(tallied: Tally, report: Report, causes: number): string {
   if (report.problem !== null) return '';
   if (causes === 1) return 'Fix the cause above, then run the command after "again:".';
-  if (causes > 1) return `Fix the first of the ${causes} causes above, then run again: one bug can be behind several.`;
+  if (causes > 1) return `Fix the first of the ${causes} causes above, then run --last-failed: one bug can be behind several.`;
   if (report.milestone_untested === true) {
     return `${report.milestone ?? ''} was not tested: the adapter declares nothing that its checks need.`;
   }

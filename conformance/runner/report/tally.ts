@@ -40,6 +40,8 @@ export interface Tally {
   readonly explored: readonly string[];
   /** Drawn histories were played. */
   readonly drawn: boolean;
+  /** The cases of the single histories that `--last-failed` has played. */
+  readonly histories: readonly string[];
   /** By case, where it first went wrong. */
   readonly diagnoses: ReadonlyMap<string, EventOf<'diagnosis'>>;
   /** By case, the first exception that the adapter reported in an answer, and the first that ended its process. */
@@ -107,7 +109,8 @@ export function tally(events: readonly RunEvent[]): Tally {
   const checks = [...planned, ...ofAdapter];
   const diagnoses = new Map(all('diagnosis').map((diagnosis) => [diagnosis.case, diagnosis]));
   const [faults, exits] = [firstExceptions(all('fault')), firstExceptions(all('breakdown'))];
-  return { faults, exits, run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
+  const histories = all('explored').flatMap((event) => event.case ?? []);
+  return { faults, exits, histories, run, hello: hello?.declared ?? null, plan, end, checks, diagnoses, slowAnswers: all('slow').length, scenarios: all('scenario'), crashes: all('crash'), explored: all('explored').flatMap(({ notes }) => notes), drawn: all('explored').some(({ histories }) => histories !== undefined), kept: new Map(all('kept').map(({ case: id, file }) => [id, file])) };
 }
 
 const firstExceptions = (events: readonly EventOf<'fault' | 'breakdown'>[]): Map<string, Exception> =>
