@@ -32,7 +32,7 @@ export type FailureKind = z.infer<typeof failureKind>;
 export const raceProblemName = z.enum([
   'plaintext', 'early-ciphertext', 'second-cutover', 'undecryptable', 'repeated-nonce', 'lost-write', 'halt',
   'shared-proposal-id', 'closed-gate', 'refused-write-applied', 'hang', 'leaked-count', 'gate-left-closed',
-  'wrong-cutover-index',
+  'wrong-cutover-index', 'lost-cancellation', 'lost-entry',
 ]);
 export type RaceProblemName = z.infer<typeof raceProblemName>;
 
