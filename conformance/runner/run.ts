@@ -266,7 +266,9 @@ class Judging {
     const guarded = checks.filter((check) => isGuarded(check, baseline));
     this.#guarded = new Map(guarded.map((check) => [check.id, check]));
     this.#reasons = hello.reasons;
+    const failedCases = new Set<string>();
     const emit = (event: RunEvent): void => {
+      if (event.type === 'verdict' && event.verdict !== 'passed') failedCases.add(`${event.check} ${event.case}`);
       if (event.type === 'verdict' && event.verdict !== 'passed' && required.has(event.check)) this.#failed = true;
       this.#log.add(event);
     };
@@ -279,6 +281,7 @@ class Judging {
     const { runCrashes } = await import('./crashes/runs.js');
     this.crashesLeft = await runCrashes({
       batches: plan.scenarios, hello, points, required, seed: this.#options.seed,
+      hasFailed: (check, id) => failedCases.has(`${check} ${id}`),
       context: { directories: this.#directories, kek: this.#kek(), ledger: scenarios, emit, record: this.#record },
       sessions: (onEvent) => {
         const worker = new Sessions({ ...this.#session, declared: hello, onEvent, nextNumber: () => this.#processes += 1 });

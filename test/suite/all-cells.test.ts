@@ -5,8 +5,9 @@ import { checksOf, lintScenario } from '../../conformance/suite/scenarios/lint.j
 import { scenario as scenarioShape } from '../../conformance/suite/scenarios/schema.js';
 import { allCells } from '../../conformance/suite/tables/cells.js';
 import { readFlaws } from '../../conformance/suite/tables/flaws.js';
-import { runReference } from '../support/reference-run.js';
+import { runReference, suite } from '../support/reference-run.js';
 import { findFlaws, suiteOf } from '../tools/tables/find-flaws.js';
+import { findWrittenFlaws } from '../tools/tables/written-flaws.js';
 
 const library = suiteOf(allCells());
 
@@ -27,5 +28,5 @@ test.serial('the reference passes every check of every cell', async (t) => {
 });
 
 test.serial('the recorded flaws are fresh; "npm run tables" records them', async (t) => {
-  t.deepEqual(await findFlaws(allCells()), readFlaws());
+  t.deepEqual({ ...await findFlaws(allCells()), ...await findWrittenFlaws(suite.scenarios) }, readFlaws());
 });

@@ -1,8 +1,9 @@
 /**
  * How a replica differs from its twin, a fresh node that has applied the same entries (base/same-log-same-state). Pure.
  *
- * A field that either node omits is skipped. A node's own epochs, the applied index of its sidecar, the first index of
- * its log and the body of a snapshot are never compared: they rightly depend on its past.
+ * A field that the twin omits is skipped. The node may omit one only if the twin's value is empty, or if it is `chain`,
+ * which a kit can lose at an install. A node's own epochs, the applied index of its sidecar, the first index of its log
+ * and the body of a snapshot are never compared: they rightly depend on its past.
  */
 import type { StateMessage } from '../../protocol/operations.js';
 import { readSnapshotHeader } from '../../suite/oracle/chain.js';
@@ -42,9 +43,27 @@ export function stateDifference(state: StateMessage, twin: Twin, leeway: Leeway)
   const due = twin.state;
   return differenceIn('applied', 'the applied index', due.applied, state.applied)
     ?? differenceIn('chain', 'the hash of the applied payloads', due.chain, state.chain)
+    ?? omission(state, due, leeway)
     ?? cutoverDifference(state, due, leeway)
     ?? keyDifference(state, twin.keys, leeway)
     ?? (leeway.awaitsReplay ? null : replayedDifference(state, twin));
+}
+
+/** A store that has lost a list or a number must not pass because its encoder leaves empty values out. */
+function omission(state: StateMessage, twin: StateMessage, { awaitsReplay }: Leeway): Difference | null {
+  const { cutover = '0', storage = false, storage_cutover: storageCutover = '0' } = sidecarOf(twin);
+  const isDue = {
+    cutover: (twin.cutover ?? '0') !== '0',
+    sidecar: cutover !== '0' || storage || storageCutover !== '0',
+    keys: (twin.keys ?? []).length > 0,
+    registry: !awaitsReplay && (twin.registry ?? []).length > 0,
+    lease_ms: !awaitsReplay && (twin.lease_ms ?? '0') !== '0',
+    log: (twin.log?.last ?? '0') !== '0',
+    role: twin.role !== undefined,
+  };
+  const member = (Object.keys(isDue) as (keyof typeof isDue)[]).find((name) => isDue[name] && state[name] === undefined);
+  if (member === undefined) return null;
+  return { member, expected: `the state has "${member}", which is not empty`, got: `the state omits "${member}"` };
 }
 
 /** The fields that are right only after the replay. */

@@ -2,10 +2,11 @@
 import type { StateMessage } from '../../protocol/operations.js';
 import type { Failure, ScheduleCounts } from '../../driver/events.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
-import type { Step } from '../../suite/scenarios/schema.js';
+import type { Profile } from '../../protocol/messages.js';
+import type { Invariant, Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Stop, Told } from './nodes.js';
-import type { Searched, Violation } from './violation.js';
+import type { Broken, Searched, Violation } from './violation.js';
 
 /** What a leader may put a request off for: the apply of its no-op, or an earlier proposal in its queue. */
 export type Delay = 'no-op' | 'queue';
@@ -32,7 +33,9 @@ export interface Moment {
   readonly schedules?: ScheduleCounts;
   /** The leader has put the step's request off. A `commit` or `apply` with this field is the suite's addition. */
   readonly delay?: Delay;
-  /** Of an audit: the invariant that one of its requests has broken. */
+  /** Of `admit`: the id of its ticket, unless the store may be holding the proposal back. */
+  readonly ticket?: string;
+  /** Of an audit, or of `admit` after a drop: the invariant that one of its requests has broken. */
   readonly violation?: Violation;
 }
 
@@ -69,13 +72,17 @@ export interface Played {
   /** What ended it early, and at which step. */
   readonly stopped: (Stop & { readonly step: number; readonly node?: string }) | null;
   /** What went wrong at the `reset` after it. */
-  readonly failedReset?: Stop;
+  readonly failedReset?: Stop | undefined;
   /** The step behind which there is nothing more to see, since what it needs died with a node; null: it went to its end. */
   readonly over: number | null;
   /** So many indexes the logs of the nodes leave out before the first entry. */
   readonly before?: bigint;
   /** The result of the search for plaintext on the disks; absent: there was nothing to search for. */
   readonly searched?: Searched;
+  /** The profile that the adapter claims. */
+  readonly profile?: Profile;
+  /** The broken invariants, once they are known. They may come from several plays. */
+  readonly broken?: ReadonlyMap<Invariant, Broken>;
 }
 
 /** What a step does, in a word. */

@@ -11,7 +11,7 @@ export interface Broken {
   /** `chain`: a wrong chain, which `chainDifference` can explain. */
   readonly about?: 'chain';
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
-  readonly since?: string;
+  readonly since?: string | undefined;
 }
 
 /** A violation that shows in no answer to `open` or `apply`: on a node of the audit, or behind a refusal. */

@@ -37,6 +37,8 @@ export interface CrashOptions {
   readonly points: readonly string[];
   /** The ids of the checks that count. */
   readonly required: ReadonlySet<string>;
+  /** Has this check failed in this case? */
+  readonly hasFailed: (check: string, id: string) => boolean;
   readonly context: Omit<ScenarioContext, 'sessions' | 'probation'>;
   /** Sessions of a worker; what they tell goes to the listener. */
   readonly sessions: (onEvent: (event: RunEvent) => void) => Sessions;
@@ -169,7 +171,7 @@ class Enumeration {
   async run(): Promise<Passed | null> {
     const { scenario } = this.#ready;
     const uncrashed = await this.#play(new ScenarioAsked(`${scenario.id}@uncrashed`), { play: { oneByOne: true } });
-    this.#work.flush(uncrashed.stopped !== null);
+    this.#work.flush(this.#addFailures(uncrashed) || uncrashed.stopped !== null);
     if (uncrashed.stopped !== null) {
       const { kind, got } = uncrashed.stopped;
       // A scenario that its node does not get through anyway has been judged, and leaves nothing to be held against.
@@ -267,7 +269,7 @@ class Enumeration {
     const answered = disarmed.answer;
     const unreached = recovery.at === null && played.stopped === null && 'reached' in answered && !answered.reached;
     if (unreached || recovery.unreached) {
-      this.#work.flush(false);
+      this.#work.flush(unreached && this.#addFailures(played));
       return null;
     }
 
@@ -303,6 +305,15 @@ class Enumeration {
       return null;
     }
     return recovery.at === null ? null : opOf(recovery.at.step);
+  }
+
+  /** A play without a crash may show a failure that the scenario's own play did not. True if it does. */
+  #addFailures(played: Played): boolean {
+    const { id } = this.#ready.scenario;
+    const added = verdictsOn(this.#ready, played)
+      .filter(({ check, failure }) => failure?.kind === 'answer' && !this.#options.hasFailed(check, id));
+    this.#settle(id, added);
+    return added.length > 0;
   }
 
   /** The checks again, and the replay. An invariant that is broken and not demanded here takes the rest of this run with it. */

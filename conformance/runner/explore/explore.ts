@@ -85,8 +85,8 @@ function kindOf({ due, finding }: Shown, seeds: readonly number[], as: Compositi
   return { finding, seeds, steps: due.history.steps.length, as, isExcused, name, scenario };
 }
 
-const explained = async ({ due, finding }: Shown, tested: Player): Promise<Shown> =>
-  ({ due, finding: { ...finding, breaks: finding.breaks && await tested.explained(due.history, finding.breaks) } });
+const explained = async ({ due, came, finding }: Shown, tested: Player): Promise<Shown> =>
+  ({ due, came, finding: { ...finding, breaks: finding.breaks && await tested.explained(due.history, finding.breaks) } });
 
 /** What breaks an invariant comes first, and what another design explains last. */
 const rank = ({ finding, as }: Kind): number => finding.breaks !== null ? 0 : as === null ? 1 : 2;
@@ -111,8 +111,7 @@ async function withPlayers<Of>({ command, start, profile, slow, signal, onEvent 
   const tested = new Player({ command, profile, seed: SEED, slow, ...start !== undefined && { start }, ...signal !== undefined && { signal }, ...onEvent && { onEvent } });
   const compositions = new Map<Composition, Player>([[own, composed(own)]]);
   const reference = compositions.get(own) as Player;
-  const sameAs = async ({ due, finding }: Shown): Promise<Composition | null> => {
-    const came = await tested.play(due.history);
+  const sameAs = async ({ due, came, finding }: Shown): Promise<Composition | null> => {
     for (const name of (Object.keys(COMPOSITIONS) as Composition[]).filter((one) => one !== own)) {
       const other = compositions.get(name) ?? composed(name);
       compositions.set(name, other);
@@ -140,9 +139,10 @@ async function search(
   for (let seed = from; seed < from + histories; seed += 1) {
     const due = await reference.draw(seed, able);
     addReached(reached, due);
-    const finding = findingOf(due, await tested.play(due.history));
+    const came = await tested.play(due.history);
+    const finding = findingOf(due, came);
     if (finding !== null) {
-      const shown = await explained({ due, finding }, tested);
+      const shown = await explained({ due, came, finding }, tested);
       const { first, seeds, findings } = found.get(finding.kind) ?? { first: shown, seeds: [], findings: [] };
       found.set(finding.kind, { first, seeds: [...seeds, seed], findings: [...findings, shown.finding] });
       if (seeds.length === 0) onKind?.(kindOf(shown, [seed], null));

@@ -9,8 +9,8 @@ import { isSound } from './written.js';
 /** So many shorter histories are tried: on real processes each takes long. */
 const TRIES = 250;
 
-/** A history on the reference, and what is found in it. */
-export interface Shown { readonly due: Told; readonly finding: Finding }
+/** A history on the reference, the play of the store that differs from it, and what is found in that. */
+export interface Shown { readonly due: Told; readonly came: Told; readonly finding: Finding }
 
 /** @param onShorter gets each shorter history at once, so that a signal loses nothing @throws NotDriven, Interrupted */
 export async function shorten(
@@ -23,9 +23,10 @@ export async function shorten(
     const due = await reference.play({ ...first.due.history, steps });
     // A history with rejected entries is wrong from the start, on purpose.
     if (due.played.stopped !== null || firstIllegalStep(due.played) < Infinity || (due.wrong && !first.due.wrong)) return false;
-    const finding = findingOf(due, await tested.play(due.history));
+    const came = await tested.play(due.history);
+    const finding = findingOf(due, came);
     if (finding?.kind !== first.finding.kind || !isSound(due, finding)) return false;
-    shortest = { due, finding };
+    shortest = { due, came, finding };
     onShorter(shortest);
     return true;
   };

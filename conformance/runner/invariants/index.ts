@@ -15,6 +15,7 @@ import { effectiveLogOf } from './effective-log.js';
 import { hiddenHalt } from './hidden-halt.js';
 import { LeaderWatch } from './leader.js';
 import { LogWatch } from './log.js';
+import { RefusedCallerWatch } from './refused-caller.js';
 import { ReplicaWatch } from './replica.js';
 import { ResultWatch } from './results.js';
 import { SnapshotPointWatch } from './snapshot-point.js';
@@ -25,7 +26,8 @@ import type { Broken } from '../cluster/violation.js';
 export type BrokenInvariants = ReadonlyMap<Invariant, Broken>;
 
 /** The first break of each invariant. An invariant that the scenario suspends is watched too: who reads this decides. */
-export function brokenInvariants(followed: readonly Followed[], { moments, before = 0n, searched }: Played): BrokenInvariants {
+export function brokenInvariants(followed: readonly Followed[], played: Played): BrokenInvariants {
+  const { moments, before = 0n, searched, profile } = played;
   const broken = new Map<Invariant, Broken>();
   /** They count only if nothing else breaks the invariant, so that they change no failure of an earlier version. */
   const hidden: (readonly [Invariant, Broken])[] = [];
@@ -41,7 +43,7 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     const { node, op } = moment;
     const step = steps.get(`${moment.step} ${node}`);
     if (step === undefined) continue;
-    const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, edited: false, hasEditedSidecar: false, restored: null };
+    const watched = nodes.get(node) ?? { applied: 0n, cutover: 0n, outcomes: new Map(), refused: new Set(), last: null, installed: 0n, compacted: 0n, edited: false, hasEditedSidecar: false, restored: null };
     nodes.set(node, watched);
     const found: Found = (invariant, expected, got, about) => {
       if (!broken.has(invariant)) broken.set(invariant, { step: moment.step, node, op, expected, got, ...about && { about } });
@@ -49,7 +51,8 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
     const violation = moment.violation ?? hiddenHalt(moment, watched, followed);
     if (violation !== null) {
       const { invariant, ...words } = violation;
-      hidden.push([invariant, { step: moment.step, node, op, ...words, since: '0.10.0' }]);
+      if (invariant === 'I20') found(invariant, words.expected, words.got);
+      else hidden.push([invariant, { step: moment.step, node, op, ...words, since: '0.10.0' }]);
     }
     // What may lie behind the recorded cutover again: a file that was put back, or taken away.
     if ('file' in step && !('keep' in step.edit) && !('temporary' in step.edit)) {
@@ -65,10 +68,11 @@ export function brokenInvariants(followed: readonly Followed[], { moments, befor
       // Applied again, an entry keeps what it was at first.
       if (!watched.outcomes.has(BigInt(index)) || outcome === 'apply') watched.outcomes.set(BigInt(index), outcome);
     }
+    if (op === 'compact' && 'ok' in moment.outcome) watched.compacted = BigInt(watched.last?.applied ?? 0);
     if (op === 'snapshot.install' && 'ok' in moment.outcome) Object.assign(watched, { installed: installedIndex(moment), restored: null });
     const watchers = groups.get(groupOf(node))
       ?? [new ReplicaWatch(), new ResultWatch(chains), new LogWatch(), new LeaderWatch(), new CatchUpWatch(chains),
-        new SnapshotPointWatch()];
+        new SnapshotPointWatch(), new RefusedCallerWatch(profile)];
     groups.set(groupOf(node), watchers);
     const effective = effectiveLog(node, moment.log);
     for (const watcher of watchers) watcher.see({ moment, step, effective, watched, found });

@@ -56,7 +56,14 @@ export class ResultWatch implements Watcher {
     const { restored } = watched;
     if (restored === null) return;
     const wrong = (got: string): void => found('I13', `nothing applied above ${restored}, where the restored state ends: the log lacks the next entry`, got);
-    if (moment.op === 'open') for (const { applied, log } of moment.states) if (BigInt(applied) > restored && BigInt(log?.first ?? 0) > restored + 1n) wrong(`the applied index ${applied}`);
+    for (const { applied, log } of moment.op === 'open' ? moment.states : []) {
+      if (BigInt(applied) <= restored) continue;
+      const lacksNext = log === undefined ? watched.compacted > restored || watched.installed > restored
+        : BigInt(log.first) > restored + 1n;
+      if (lacksNext) wrong(`the applied index ${applied}`);
+      // A store may replay its log while it starts.
+      else watched.restored = BigInt(applied);
+    }
     const next = resultsOf(moment).find((result) => !isDuplicate(result));
     if (next === undefined) return;
     if (BigInt(next.index) > restored + 1n) wrong(`the entry at ${next.index}`);

@@ -17,6 +17,8 @@ export interface Watched {
   last: StateMessage | null;
   /** The index of the snapshot that it installed last; 0: none. */
   installed: bigint;
+  /** Its applied index at its last compaction; 0: none. */
+  compacted: bigint;
   /** Its files were edited: what it is, the suite has made of it. */
   edited: boolean;
   /** The sidecar is one of those files. */

@@ -15,7 +15,9 @@ import type { EventOf, PlannedCheck } from '../../driver/events.js';
 import { isKitCheck, isKitClause } from './kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { LoadedScenario } from '../../suite/scenarios/load.js';
-import { isCell, needsOf, type InvariantCheck, type ScenarioCheck, type Suite } from '../../suite/scenarios/library.js';
+import {
+  invariantChecksUnder, isCell, needsOf, type InvariantCheck, type ScenarioCheck, type Suite,
+} from '../../suite/scenarios/library.js';
 import { hasRace } from '../../suite/scenarios/made-names.js';
 import { comparesWrapped } from '../../suite/scenarios/match.js';
 import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../../suite/scenarios/milestones.js';
@@ -120,7 +122,8 @@ export function planFor(
   implied: ReadonlySet<string> = new Set(),
 ): Plan {
   const { scenarios = [], scenarioChecks = [] } = library;
-  const invariantChecks = (library.invariantChecks ?? []).filter(({ crashes }) => !crashes || crash !== 'none');
+  const invariantChecks = invariantChecksUnder(profile, library.invariantChecks ?? [])
+    .filter(({ crashes }) => !crashes || crash !== 'none');
   const rowOf = (of: 'both' | Profile, stage: Stage, missing: readonly string[] = []): Pick<PlannedCheck, 'row'> => {
     if (missing.some((need) => isForOthers(need, hello)) || (of === 'proposal' && profile !== 'proposal')) return {};
     return { row: of === 'repaired' ? 'repairs' : stage };

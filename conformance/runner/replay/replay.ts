@@ -18,8 +18,9 @@ import type { Stop } from '../cluster/nodes.js';
 import { checkIds, lacks, planFor, type Judged } from '../plan/plan.js';
 import type { StartAdapter } from '../../driver/process/process.js';
 import {
-  checksNotRun, diskOf, hasWrongChain, playOnce, playStepwise, prepared, verdictsOn,
+  checksNotRun, diskOf, hasWrongChain, playOnce, playStepwise, prepared, replayable, verdictsOn, withInvariants,
 } from '../scenarios/run.js';
+import { mainSteps, withRepairSteps } from '../scenarios/repair-steps.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../../driver/process/sessions.js';
 import { isDeath } from '../../driver/process/deaths.js';
@@ -80,7 +81,8 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     tell({ type: 'replay', what: 'scenario', id: scenario.id, title: scenario.title, profile: options.profile, seed: options.seed, disk, declared: hello, crash: [] });
     if (batch === undefined) return { failed: false, quit: false, unable: [...new Set([...lacks(hello, scenario.level, needsOf(scenario)), ...plan.event.checks.flatMap(({ kind, lacks: more }) => kind === 'scenario' ? more ?? [] : [])])] };
 
-    const ready = prepared(batch, Buffer.from(kekOf(options.seed), 'hex'));
+    const whole = prepared(batch, Buffer.from(kekOf(options.seed), 'hex'));
+    const ready = { ...whole, followed: mainSteps(whole.followed, loaded, hello.profile) };
     const planned = new Map([...plan.event.checks, ...ADAPTER_CHECKS].map((check) => [check.id, check]));
     const says = new Map([...suite.scenarioChecks ?? [], ...suite.invariantChecks ?? []].map((check) => [check.id, check.says]));
     const judged = (id: string, failure: Failure | null): void => {
@@ -91,7 +93,7 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
     const told = new Set<string>();
     const asked = new ScenarioAsked(scenario.id);
     const once = { disk, sync: scenario.sync, asked, impatient: false, until: Infinity };
-    const { played } = await playOnce(ready, { sessions, directories }, {
+    const { played: main } = await playOnce(ready, { sessions, directories }, {
       ...once,
       play: {
         everyState: true,
@@ -114,14 +116,18 @@ export async function replayScenario(loaded: LoadedScenario, options: ReplayOpti
         },
       },
     });
-    // The second play only explains the first, so its requests are not shown.
-    silent = !quit && hasWrongChain(ready, played);
-    const stepwise = silent ? await playStepwise(ready, { sessions, directories }, once) : undefined;
+    // The requests of further plays are not shown.
+    silent = true;
+    const again = replayable(ready, hello.profile, { sessions, directories }, once);
+    const played = quit ? main : await withRepairSteps(withInvariants(ready, main), whole.followed, again);
+    const stepwise = !quit && hasWrongChain(ready, played) ? await playStepwise(ready, { sessions, directories }, once) : undefined;
     silent = false;
     const rule = new VerdictRule({ profile: options.profile, planned: plan.event.checks, invariants: [] });
     const { verdicts } = rule.account(ready, played, verdictsOn(ready, played, false, stepwise));
     // What was told at its step is not told again, unless something behind the scenario turned it.
-    for (const { check, failure } of verdicts) if (!told.has(check) || (failure !== null && failure.step === undefined)) judged(check, failure);
+    const isTurned = (check: string, failure: Failure | null): boolean =>
+      failure !== null && (failure.step === undefined || !main.verdicts.get(check.slice(scenario.id.length + 1)));
+    for (const { check, failure } of verdicts) if (!told.has(check) || isTurned(check, failure)) judged(check, failure);
     for (const one of checksNotRun(ready, played)) tell({ type: 'not-run', ...one });
     const hasFailed = verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true);
     return { failed: hasFailed || isDeath(played.stopped?.kind ?? ''), quit, unable: [] };

@@ -38,6 +38,8 @@ export class Delays {
   async perform(followed: Followed): Promise<Performed> {
     const performed = await this.#acting.perform(followed);
     if (!('outcome' in performed)) return performed;
+    // A kit takes a caller that hangs for a queued one.
+    if (performed.parts.some(({ violation }) => violation !== undefined)) return performed;
     if (isQueued(performed.outcome)) return this.#afterEarlierWrite(followed, performed);
     return isNotReady(performed) ? this.#afterNoOp(followed, performed) : performed;
   }

@@ -148,7 +148,8 @@ export class Play {
   #played(stopped: Played['stopped'], over: number | null): Played {
     this.#verdicts.close();
     const { judged: verdicts, notRun } = this.#verdicts;
-    return { moments: this.#moments, verdicts, notRun, stopped, over, before: this.#expanded.before };
+    const { profile } = this.nodes.hello;
+    return { moments: this.#moments, verdicts, notRun, stopped, over, before: this.#expanded.before, profile };
   }
 
   async #take(followed: Followed, checks: readonly ScenarioCheckSpec[]): Promise<Stop | 'over' | null> {

@@ -4,8 +4,12 @@
  *
  * A scenario whose process broke down is played once more in a fresh one, only to tell whether it hangs on what came
  * before. An adapter that lost a scenario by a time-out is on probation, as it is after a group of vectors.
+ *
+ * A further play can add failures, and never removes one: a fault of a store need not occur in every play.
  */
-import { isAddedAudit, olderFailure, withAudits } from '../audit/older-checks.js';
+import { withAuditBlame, type Replayable } from './audit-blame.js';
+import { failuresWhere, joinResults, type JudgedPlay, type PlayFailure } from './play-failures.js';
+import { mainSteps, withRepairSteps } from './repair-steps.js';
 import { checksAnsweredByKit } from '../plan/kit-checks.js';
 import { printable } from '../../../spec/common/text.js';
 import type { HelloReply } from '../../protocol/messages.js';
@@ -15,7 +19,7 @@ import { ONCE_MORE } from '../../driver/transcripts.js';
 import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { expandScenario, textsOf, type ExpandedScenario } from '../../suite/scenarios/expand.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
-import { needsOf } from '../../suite/scenarios/library.js';
+import { needsOf, requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Directories } from '../../driver/directories.js';
@@ -89,20 +93,25 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const impatient = probation.on;
   const sync = scenario.sync || context.syncs === true;
   const once = { disk, sync, asked, impatient, ...brief && { play: { unwatched: true } } };
-  const { played: whole } = await playOnce(ready, context, once);
+  const main = { ...ready, followed: mainSteps(ready.followed, batch.loaded, hello.profile) };
+  let first = withInvariants(main, (await playOnce(main, context, once)).played);
+  const onceMore = { ...once, asked: ledger.asked(scenario.id + ONCE_MORE), impatient: impatient || brokeDown(first) };
 
   let orderDependent = false;
-  if (!brokeDown(whole)) probation.on = false;
+  if (brokeDown(first)) await sessions.close();
+  const again = replayable(main, hello.profile, context, onceMore);
+  if (!brokeDown(first)) probation.on = false;
   else if (!impatient) {
+    const fresh = await again.play(main.followed);
+    orderDependent = fresh.stopped === null && [...fresh.verdicts.values()].every((failure) => failure === null);
+    probation.on = first.stopped?.kind === 'timed-out' && fresh.stopped?.kind === 'timed-out';
     await sessions.close();
-    const again = await playOnce(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE), impatient: true });
-    orderDependent = again.played.stopped === null && [...again.played.verdicts.values()].every((failure) => failure === null);
-    probation.on = whole.stopped?.kind === 'timed-out' && again.played.stopped?.kind === 'timed-out';
-    await sessions.close();
+    first = withWrongAnswersOf(fresh, first);
   }
-  const played = await withOlderVerdicts(ready, whole, context, once);
-  const stepwise = context.brief === true || !hasWrongChain(ready, played) ? undefined
-    : await playStepwise(ready, context, { ...once, asked: ledger.asked(scenario.id + ONCE_MORE) });
+  let played = await withRepairSteps(await withAuditBlame(first, again), ready.followed, again);
+  const isExplained = context.brief !== true && hasWrongChain(ready, played);
+  const stepwise = isExplained ? await playStepwise(main, context, onceMore) : undefined;
+  if (stepwise !== undefined) played = withWrongAnswersOf(withInvariants(main, stepwise), played);
   const stopped = played.stopped && { stopped: printable(`step ${played.stopped.step}: ${played.stopped.got}`, 400) };
   const notRun = checksNotRun(ready, played);
   const selected = verdictsOn(ready, played, orderDependent, stepwise);
@@ -122,23 +131,23 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   ledger.settle(asked, verdicts);
 }
 
-/** If an added audit step may have made something older fail, a second play without those steps decides that. */
-async function withOlderVerdicts(
-  ready: Prepared, whole: Played, context: ScenarioContext, once: Once,
-): Promise<Played> {
-  const added = ready.followed.filter(isAddedAudit);
-  if (!added.some(({ number }) => number <= (whole.stopped?.step ?? Infinity))) return whole;
-  const failureIn = (played: Played) => olderFailure(ready.scenario, added, played, brokenIn(ready, played));
-  const failure = failureIn(whole);
-  if (failure === null) return whole;
+/** Plays steps of the scenario again. A process that breaks down in such a play is replaced. */
+export function replayable(
+  ready: Prepared, profile: HelloReply['profile'], context: Pick<ScenarioContext, 'sessions' | 'directories'>,
+  once: Once,
+): Replayable {
+  const play = async (followed: readonly Followed[]): Promise<JudgedPlay> => {
+    const { played } = await playOnce({ ...ready, followed }, context, { ...once, discarded: true });
+    if (brokeDown(played)) await context.sessions.close();
+    return withInvariants({ followed }, played);
+  };
+  return { batch: ready.batch, followed: ready.followed, profile, play };
+}
 
-  if (brokeDown(whole)) await context.sessions.close();
-  const older = { ...ready, followed: ready.followed.filter((step) => !added.includes(step)) };
-  const asked = context.ledger.asked(ready.scenario.id + ONCE_MORE);
-  const impatient = once.impatient || brokeDown(whole);
-  const { played } = await playOnce(older, context, { ...once, asked, impatient, discarded: true });
-  if (brokeDown(played)) await context.sessions.close();
-  return withAudits(played, whole, added, failureIn(played) === null ? failure : null);
+/** Adds what a play with another purpose has seen. Its stops are left out, since it may have had less time. */
+function withWrongAnswersOf(other: JudgedPlay, played: JudgedPlay): JudgedPlay {
+  const isWrongAnswer = ({ kind }: PlayFailure): boolean => kind === 'answer';
+  return { ...played, ...joinResults(played, failuresWhere(other, isWrongAnswer)) };
 }
 
 /** The selected checks that a play could not judge. They get no verdict. */
@@ -148,14 +157,12 @@ export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: 
     return why === undefined ? [] : [{ check: id, why }];
   });
 
-const brokenByPlay = new WeakMap<Played, BrokenInvariants>();
+/** The broken invariants of a finished play. */
+export const brokenIn = ({ followed }: Pick<Prepared, 'followed'>, played: Played): BrokenInvariants =>
+  played.broken ?? brokenInvariants(followed, played);
 
-/** The broken invariants of a finished play, computed once. */
-export function brokenIn({ followed }: Pick<Prepared, 'followed'>, played: Played): BrokenInvariants {
-  const broken = brokenByPlay.get(played) ?? brokenInvariants(followed, played);
-  brokenByPlay.set(played, broken);
-  return broken;
-}
+export const withInvariants = (ready: Pick<Prepared, 'followed'>, played: Played): JudgedPlay =>
+  ({ ...played, broken: brokenIn(ready, played) });
 
 const isAboutChain = (failure: Failure | null): boolean =>
   failure?.kind === 'answer' && failure.member === 'chain' && !isAuditOp(failure.step?.op ?? '');
@@ -288,8 +295,11 @@ export function verdictsOn(
     const found = end !== undefined && broken.get(invariant)?.since !== undefined ? undefined : broken.get(invariant);
     const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
-    if (found?.about === 'chain') return [{ check: id, failure: explained(brokenFailure(found, scenario)) }];
-    if (found !== undefined) return [{ check: id, failure: brokenFailure(found, scenario) }];
+    if (found !== undefined) {
+      const since = end === undefined ? found.since : requiredSince(scenario.id);
+      const failure = brokenFailure({ ...found, since }, scenario);
+      return [{ check: id, failure: found.about === 'chain' ? explained(failure) : failure }];
+    }
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
     return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];
   });

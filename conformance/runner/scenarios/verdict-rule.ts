@@ -103,10 +103,10 @@ export class VerdictRule {
 
   #invariantsLeftOut(play: Play, verdicts: readonly ScenarioVerdict[]): Excused[] {
     const broken = brokenIn(play, play.played);
-    return this.#scope.invariants.flatMap(({ id, invariant, profile, scenarios }): Excused[] => {
+    return this.#scope.invariants.flatMap(({ id, invariant, until, crashes, scenarios }): Excused[] => {
       const got = broken.get(invariant)?.got;
-      // Each invariant has one check of the profile `repaired`. Any other repeats it for some scenarios.
-      if (got === undefined || profile !== 'repaired' || !scenarios.includes(play.scenario.id)) return [];
+      // Each invariant has one check of its own. Any other repeats it for some scenarios.
+      if (got === undefined || until !== undefined || crashes || !scenarios.includes(play.scenario.id)) return [];
       if (verdicts.some(({ check }) => check === id)) return [];
       const excuse = this.#excuseOf(id) ?? this.#excuseOfEnding(play) ?? 'milestone';
       return [{ case: play.scenario.id, what: 'invariant', check: id, excuse, kind: 'answer', got: printable(got) }];

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { stopUnlessOk, type Stop } from '../cluster/nodes.js';
 
 /** One minute in all. The ticks are short, so that a caller that goes on does not expire before the next request. */
-const TICKS_MS = [...Array<number>(10).fill(100), ...Array<number>(59).fill(1000)];
+export const TICKS_MS = [...Array<number>(10).fill(100), ...Array<number>(59).fill(1000)];
 
 /**
  * Advances the node's clock until the caller has passed the gate or returned, since a store may poll its gate. A gate

@@ -3,10 +3,12 @@
  *
  * `loadSuite` has only the hand-written scenarios, so a command that needs no cell does not pay for them.
  */
+import { isAuditOp } from '../scenarios/audit-steps.js';
 import { invariantChecks, isCell, scenarioChecks, type Suite } from '../scenarios/library.js';
 import { checksOf } from '../scenarios/lint.js';
+import type { LoadedScenario } from '../scenarios/load.js';
 import { leads } from '../scenarios/made-names.js';
-import { INVARIANTS, type Scenario, type ScenarioCheckSpec } from '../scenarios/schema.js';
+import { INVARIANTS, type Scenario, type ScenarioCheckSpec, type WrittenStep } from '../scenarios/schema.js';
 import { AUDIT_CHECKS } from './audit.js';
 import { epochCells } from './epochs.js';
 import { readFlaws, type Flaws } from './flaws.js';
@@ -28,9 +30,9 @@ export const allCells = (): Cell[] =>
 
 export const idOf = ({ path }: Cell): string => `tables/${path.join('/')}`;
 
-export function scenarioOf(cell: Cell, flaws: Flaws): Scenario {
+export function scenarioOf(cell: Cell, flaws: Flaws, script = cell.write()): Scenario {
   const id = idOf(cell);
-  const { steps, entries, keys, suspends, specifiedSteps, optional } = cell.write();
+  const { steps, entries, keys, suspends, specifiedSteps, optional } = script;
   const { step: flawedStep = Infinity, checks: flawedChecks = [] } = flaws[id] ?? {};
   const sound = Math.min(steps.length, specifiedSteps, flawedStep - 1);
   const level = leads(steps) ? 'L2' : 'L1';
@@ -56,9 +58,23 @@ export function scenarioOf(cell: Cell, flaws: Flaws): Scenario {
   };
 }
 
+function loadCell(cell: Cell, flaws: Flaws): LoadedScenario {
+  const script = cell.write();
+  const scenario = scenarioOf(cell, flaws, script);
+  const checks = scenarioChecks(scenario);
+  const excused = new Set(checks.filter(({ profile }) => profile === 'repaired').map(({ spec }) => spec.check));
+  const isExcusedAudit = (step: WrittenStep): boolean =>
+    'op' in step && isAuditOp(step.op) && checksOf(step).every(({ check }) => excused.has(check));
+  const audits = scenario.steps.flatMap((step, at) => isExcusedAudit(step) ? [at + 1] : []);
+  const repairSteps = [...script.repairSteps, ...audits];
+  // Steps after the last required one can damage nothing that counts, so they alone need no play of their own.
+  const isNeeded = repairSteps.some((number) => number < (scenario.requires_through ?? 0));
+  return { scenario, file: scenario.id, ...isNeeded && { repairSteps } };
+}
+
 /** The suite with these cells after its other scenarios. */
 export function withCells(suite: Suite, cells = allCells(), flaws = readFlaws()): Suite {
-  const added = cells.map((cell) => ({ scenario: scenarioOf(cell, flaws), file: idOf(cell) }));
+  const added = cells.map((cell) => loadCell(cell, flaws));
   const scenarios = [...suite.scenarios, ...added];
   return {
     ...suite, scenarios,

@@ -59,23 +59,24 @@ function checkOwnReport(cell: History): void {
 }
 
 function checkRefusals(cell: History): void {
-  const refusals = [
-    [MEMBERS, { encryption_capable: false }],
-    [MEMBERS, null],
-    [MEMBERS, { full_node_id: { $node: 'n6' } }],
-    [EVIDENCE, { applied_index: `${cell.keyState().keyChangeAt - 1}` }],
-    [EVIDENCE, { raft_dek_loaded: false }],
-    [EVIDENCE, { protocol_version: 0 }],
-  ] as const;
+  checkRefusal(cell, MEMBERS, 'n4', { encryption_capable: false });
+  checkRefusal(cell, MEMBERS, 'n5', null);
+  checkRefusal(cell, MEMBERS, 'n4', { full_node_id: { $node: 'n6' } });
+  // The published design takes each of these answers for a yes, and begins its barrier. So the call is cancelled.
+  cell.forRepairOnly(() => {
+    checkRefusal(cell, EVIDENCE, 'n5', { applied_index: `${cell.keyState().keyChangeAt - 1}` }).cancel();
+    checkRefusal(cell, EVIDENCE, 'n4', { raft_dek_loaded: false }).cancel();
+    checkRefusal(cell, EVIDENCE, 'n5', { protocol_version: 0 }).cancel();
+  });
+}
+
+function checkRefusal(
+  cell: History, check: typeof MEMBERS | typeof EVIDENCE, unwilling: Member, answer: Parameters<History['sayNo']>[1],
+): History {
   const asksAll: Expected = { ok: { next: { is: 'probes', members: { $has: ['n4', 'n5'] } } } };
-  for (const [at, [check, answer]] of refusals.entries()) {
-    const [willing, unwilling]: [Member, Member] = at % 2 === 0 ? ['n5', 'n4'] : ['n4', 'n5'];
-    cell.enable().check({ ...check, expect: asksAll });
-    cell.sayYes(willing).sayNo(unwilling, answer);
-    cell.check({ ...check, expect: { ok: { next: { is: 'answer', outcome: 'not-appended' } } } });
-    // The published design takes such an answer for a yes, and has begun its barrier.
-    if (check === EVIDENCE) cell.cancel();
-  }
+  cell.enable().check({ ...check, expect: asksAll });
+  cell.sayYes(unwilling === 'n4' ? 'n5' : 'n4').sayNo(unwilling, answer);
+  return cell.check({ ...check, expect: { ok: { next: { is: 'answer', outcome: 'not-appended' } } } });
 }
 
 // ── The work of a leader ────────────────────────────────────────────────────────────────────────────────────

@@ -50,6 +50,8 @@ export class Script {
   readonly suspends: Invariant[] = [];
   /** The capabilities that only the ending uses. */
   readonly optional: Capability[] = [];
+  /** The numbers of the steps that test only a repair, and that can damage a store without it. */
+  readonly repairSteps: number[] = [];
   /** Oldest first. */
   callers: Caller[] = [];
   leader: Node | null = null;
@@ -107,6 +109,14 @@ export class Script {
   /** The published design does not say what happens from here on, so only `repaired` requires the rest. */
   unspecified(): this {
     this.specifiedSteps = Math.min(this.specifiedSteps, this.steps.length);
+    return this;
+  }
+
+  /** Under `proposal`, the steps that `write` adds get a play of their own. No later step may need them. */
+  forRepairOnly(write: () => unknown): this {
+    const before = this.steps.length;
+    write();
+    for (let number = before + 1; number <= this.steps.length; number += 1) this.repairSteps.push(number);
     return this;
   }
 

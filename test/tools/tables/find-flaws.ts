@@ -17,6 +17,7 @@ export const suiteOf = (cells: Cell[], flaws?: Flaws) =>
  * as it was then. The other is a node that differs from its twin, unless that would excuse a check of 0.9.0.
  */
 export async function findFlaws(cells: Cell[]): Promise<Flaws> {
+  if (cells.length === 0) return {};
   const library = suiteOf(cells, {});
   const counted = new Set(checkIds(library).filter((id) => isCell(id) || id.startsWith('invariants/required-')));
   const { tallied } = await runReference(['--composition', 'proposal'], { library, profile: 'proposal' });
