@@ -6,6 +6,7 @@
  * is played as far as it needs no node to lead that died.
  */
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
+import { stateFieldsWith } from '../../protocol/state-fields.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { isLeaderOp, type ScenarioCheckSpec, type Step } from '../../suite/scenarios/schema.js';
@@ -135,7 +136,7 @@ export class CrashRecovery implements Recovery {
 export const momentsAt = ({ moments }: Played, step: number, node: string): readonly Moment[] => moments.filter((moment) => moment.step === step && moment.node === node);
 
 /** The members of a state that live in memory alone. */
-const OF_MEMORY = /"(role|gate|in_flight|tickets)":/;
+const OF_MEMORY = new RegExp(`"(${stateFieldsWith('survivesCrash', false).join('|')})":`);
 
 /** Whether a step is one of a leader, or makes one: what a node appends after it was started anew is not what it would have appended. To follow, any node can be asked. */
 const needsMemory = (step: Step): boolean =>

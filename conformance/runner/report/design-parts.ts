@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import { isReason, type Reason } from '../../../spec/reasons.js';
 import { compiled } from '../../protocol/compiled.js';
+import { stateFieldsWith } from '../../protocol/state-fields.js';
 import type { Failure, PlannedCheck, RunEvent } from '../../driver/events.js';
 
 interface Part {
@@ -21,15 +22,18 @@ interface Part {
 /** By the field of `state` that shows the part. */
 const PARTS: Readonly<Record<string, Part>> = {
   sidecar: {
-    fields: ['sidecar'], topic: /sidecar|log-identity/,
+    fields: stateFieldsWith('part', 'sidecar'), topic: /sidecar|log-identity/,
     findings: ['H11', 'H13a', 'H13b', 'H13c', 'H13e', 'H13f', 'H25'],
   },
-  keys: { fields: ['keys'], findings: [] },
-  registry: { fields: ['registry'], topic: /regist|writer/, findings: ['H9', 'H14', 'H24', 'N2'] },
-  epochs: { fields: ['epochs', 'epoch', 'counter'], topic: /epoch/, findings: ['H14', 'H24', 'N1', 'N2', 'N6'] },
-  lease_ms: { fields: ['lease_ms'], topic: /\blease/, findings: ['H17'] },
+  keys: { fields: stateFieldsWith('part', 'keys'), findings: [] },
+  registry: { fields: stateFieldsWith('part', 'registry'), topic: /regist|writer/, findings: ['H9', 'H14', 'H24', 'N2'] },
+  epochs: {
+    fields: [...stateFieldsWith('part', 'epochs'), 'epoch', 'counter'], topic: /epoch/,
+    findings: ['H14', 'H24', 'N1', 'N2', 'N6'],
+  },
+  lease_ms: { fields: stateFieldsWith('part', 'lease_ms'), topic: /\blease/, findings: ['H17'] },
   gate: {
-    fields: ['gate', 'in_flight'], topic: /barrier-\d|\bgate|\bhold/,
+    fields: stateFieldsWith('part', 'gate'), topic: /barrier-\d|\bgate|\bhold/,
     findings: ['H2', 'H5', 'H6', 'H7', 'H8', 'H12', 'H17', 'H21'],
   },
 };

@@ -1,4 +1,5 @@
 /** What the fields of a node's answers mean, by their paths in the protocol. answer-words.ts makes sentences of it. */
+import { stateColumn } from '../../protocol/state-fields.js';
 
 type Table<Value> = ReadonlyMap<string, Value>;
 const table = <Value>(rows: Readonly<Record<string, Value>>): Table<Value> => new Map(Object.entries(rows));
@@ -25,11 +26,7 @@ export const SUCCESSES = table({
 
 /** The subject of "… is VALUE". */
 export const SUBJECTS = table({
-  'applied': 'the applied index',
-  'cutover': 'the cutover index',
-  'chain': 'the hash of the applied payloads',
-  'lease_ms': 'the lease ceiling',
-  'in_flight': 'the number of proposals in flight',
+  ...stateColumn('subject'),
   'epochs.raft': 'the nonce epoch of the raft key',
   'epochs.storage': 'the nonce epoch of the storage key',
   'log.first': "the log's first index",

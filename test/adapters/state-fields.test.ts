@@ -1,0 +1,90 @@
+/** The table of the fields of `state` says what the runner does, and the kits' own lists agree with the schemas. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import test from 'ava';
+import { publishedSchemas } from '../../conformance/cli/json-schema.js';
+import { stateReply, type StateMessage } from '../../conformance/protocol/operations.js';
+import { STATE_FIELDS, stateFieldsWith, type StateField } from '../../conformance/protocol/state-fields.js';
+import { NO_LEEWAY, stateDifference, type Twin } from '../../conformance/runner/audit/differences.js';
+import { standingOf } from '../../conformance/runner/explore/meaning.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+
+const template = (path: string) => readFileSync(join(packageRoot(), 'conformance/adapters/templates', path), 'utf8');
+
+const sidecar = { index: '1', cutover: '0', storage: false, storage_cutover: '0' };
+
+/** Two values of each field that has code of its own. Any two texts do for the others. */
+const PAIRS: { [Field in StateField]?: [StateMessage[Field], StateMessage[Field]] } = {
+  wrap: [false, true],
+  halted: [null, ['raft-unwrap-failed']],
+  sidecar: [sidecar, { ...sidecar, cutover: '1' }],
+  log: [{ first: '1', last: '1', commit: '1' }, { first: '1', last: '2', commit: '1' }],
+  keys: [[], [{ id: 1, purpose: 'raft', epoch: 0, loaded: true, active: true }]],
+  registry: [[], [{ dek_id: 1, full_node_id: '1', first_seen: 0, last_seen: 0 }]],
+  tickets: [[{ ticket: 't', state: 'accepted' }], [{ ticket: 't', state: 'done' }]],
+};
+
+/** The fields for which two states that differ only there are told apart. */
+function comparedBy(differ: (one: StateMessage, other: StateMessage) => boolean): StateField[] {
+  return (Object.keys(STATE_FIELDS) as StateField[]).filter((field) => {
+    const [one, other] = PAIRS[field] ?? ['1', '2'];
+    return differ({ applied: '1', [field]: one }, { applied: '1', [field]: other });
+  }).sort();
+}
+
+test('explore compares the fields that the table says, and no other', (t) => {
+  const seen = (state: StateMessage) => standingOf(state, new Map([['t', 't']]));
+  t.deepEqual(comparedBy((one, other) => !isDeepStrictEqual(seen(one), seen(other))),
+    [...stateFieldsWith('explore', 'whole'), ...stateFieldsWith('explore', 'custom')].sort());
+});
+
+test('the audit compares the fields that the table says, and no other', (t) => {
+  const keys = { brought: new Map(), active: new Map() } as Twin['keys'];
+  const audited = (awaitsReplay: boolean) =>
+    comparedBy((state, other) => stateDifference(other, { state, keys }, { ...NO_LEEWAY, awaitsReplay }) !== null);
+  const [whole, later] = [stateFieldsWith('audit', 'whole'), stateFieldsWith('audit', 'after-replay')];
+  t.deepEqual(audited(false), [...whole, ...later, ...stateFieldsWith('audit', 'custom')].sort());
+  t.deepEqual(audited(true).filter((field) => STATE_FIELDS[field].audit !== 'custom'), whole.sort());
+});
+
+test("the TypeScript kit's State has each field of the schema that the kit does not fill itself", (t) => {
+  const [declaration = ''] = /^export interface State \{[^]*?^\}/m.exec(template('typescript/cutcheck/state.ts')) ?? [];
+  const declared = [...declaration.matchAll(/^ {2}readonly (\w+)\??:/gm)].map(([, name]) => name);
+  // The kit is the Raft core, and makes `log` from `first` and `last`.
+  const [byKit, ofLog] = [['log', 'role', 'tickets'], ['first', 'last']];
+  t.deepEqual(declared.sort(), [...Object.keys(stateReply.shape).filter((name) => !byKit.includes(name)), ...ofLog].sort());
+});
+
+interface Schema {
+  $ref?: string;
+  $defs?: Record<string, Schema>;
+  type?: string;
+  properties?: Record<string, Schema>;
+  items?: Schema;
+  additionalProperties?: Schema;
+  anyOf?: Schema[];
+  oneOf?: Schema[];
+}
+
+/** The integers below a schema, each with the name of the nearest field. Inputs of vectors are left out. */
+function* integersOf(schema: Schema, root: Schema, name = ''): Generator<{ name: string; isWide: boolean }> {
+  const definition = schema.$ref?.split('/').at(-1);
+  if (definition?.endsWith('64')) yield { name, isWide: true };
+  else if (definition !== undefined) yield* integersOf(root.$defs![definition]!, root, name);
+  if (schema.type === 'integer') yield { name, isWide: false };
+  for (const [field, inner] of Object.entries(schema.properties ?? {})) {
+    if (!field.endsWith('.input')) yield* integersOf(inner, root, field);
+  }
+  for (const inner of [schema.items, schema.additionalProperties, ...schema.anyOf ?? [], ...schema.oneOf ?? []]) {
+    if (inner) yield* integersOf(inner, root, name);
+  }
+}
+
+test('the Python kit writes each 64-bit integer of an answer as text, and no smaller one', (t) => {
+  const wide = new Set(/^WIDE = \{([^}]*)/m.exec(template('python/cutcheck/serve.py'))?.[1]?.match(/\w+/g));
+  const integers = [...publishedSchemas()].filter(([file]) => /^(operations\/.*\.ok\.|formats\/|reply\.)/.test(file))
+    .flatMap(([, schema]) => [...integersOf(schema, schema)]);
+  t.true(integers.some(({ name, isWide }) => name === 'lease_ms' && isWide));
+  t.deepEqual(integers.filter(({ name, isWide }) => wide.has(name) !== isWide), [], 'correct WIDE in serve.py');
+});
