@@ -6,6 +6,7 @@
  * and the body of a snapshot are never compared: they rightly depend on its past.
  */
 import type { StateMessage } from '../../protocol/operations.js';
+import { STATE_FIELDS, stateFieldsWith, type StateField } from '../../protocol/state-fields.js';
 import { readSnapshotHeader } from '../../suite/oracle/chain.js';
 import { rowsOf } from '../invariants/catch-up.js';
 import type { KeyHistory } from '../invariants/key-history.js';
@@ -41,8 +42,7 @@ export function differenceIn(member: string, subject: string, due: Value, got: V
 
 export function stateDifference(state: StateMessage, twin: Twin, leeway: Leeway): Difference | null {
   const due = twin.state;
-  return differenceIn('applied', 'the applied index', due.applied, state.applied)
-    ?? differenceIn('chain', 'the hash of the applied payloads', due.chain, state.chain)
+  return fieldDifference('whole', state, due)
     ?? omission(state, due, leeway)
     ?? cutoverDifference(state, due, leeway)
     ?? keyDifference(state, twin.keys, leeway)
@@ -51,24 +51,31 @@ export function stateDifference(state: StateMessage, twin: Twin, leeway: Leeway)
 
 /** A store that has lost a list or a number must not pass because its encoder leaves empty values out. */
 function omission(state: StateMessage, twin: StateMessage, { awaitsReplay }: Leeway): Difference | null {
-  const { cutover = '0', storage = false, storage_cutover: storageCutover = '0' } = sidecarOf(twin);
-  const isDue = {
-    cutover: (twin.cutover ?? '0') !== '0',
-    sidecar: cutover !== '0' || storage || storageCutover !== '0',
-    keys: (twin.keys ?? []).length > 0,
-    registry: !awaitsReplay && (twin.registry ?? []).length > 0,
-    lease_ms: !awaitsReplay && (twin.lease_ms ?? '0') !== '0',
-    log: (twin.log?.last ?? '0') !== '0',
-    role: twin.role !== undefined,
-  };
-  const member = (Object.keys(isDue) as (keyof typeof isDue)[]).find((name) => isDue[name] && state[name] === undefined);
+  const replayed: StateField[] = [...stateFieldsWith('audit', 'after-replay'), 'registry'];
+  const audited = [...stateFieldsWith('audit', 'whole'), ...stateFieldsWith('audit', 'custom'), ...replayed];
+  const hasEmptySidecar = isEmpty([sidecarOf(twin).cutover, twin.keys]);
+  const isExempt = (field: StateField): boolean =>
+    field === 'chain' || (awaitsReplay && replayed.includes(field)) || (field === 'sidecar' && hasEmptySidecar);
+  const member = [...audited, ...['log', 'role'] as const]
+    .find((field) => state[field] === undefined && !isEmpty(twin[field]) && !isExempt(field));
   if (member === undefined) return null;
-  return { member, expected: `the state has "${member}", which is not empty`, got: `the state omits "${member}"` };
+  return { member, expected: `the state has ${STATE_FIELDS[member].subject}`, got: `the state omits "${member}"` };
+}
+
+const isEmpty = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).every(isEmpty) : !value || value === '0';
+
+/** Compares the fields that need no code of their own. */
+function fieldDifference(audit: 'whole' | 'after-replay', state: StateMessage, twin: StateMessage): Difference | null {
+  const textOf = (value: unknown): Value => typeof value === 'string' ? value : JSON.stringify(value);
+  return stateFieldsWith('audit', audit)
+    .map((field) => differenceIn(field, STATE_FIELDS[field].subject, textOf(twin[field]), textOf(state[field])))
+    .find((difference) => difference !== null) ?? null;
 }
 
 /** The fields that are right only after the replay. */
 const replayedDifference = (state: StateMessage, { state: due, keys }: Twin): Difference | null =>
-  differenceIn('lease_ms', 'the lease ceiling', due.lease_ms, state.lease_ms)
+  fieldDifference('after-replay', state, due)
   ?? activeKeyDifference(state, keys)
   ?? registryDifference(state, due);
 

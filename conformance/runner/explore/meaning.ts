@@ -4,6 +4,7 @@
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
+import { stateFieldsWith } from '../../protocol/state-fields.js';
 import { kindOf, reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
@@ -75,11 +76,13 @@ export function meaningOf(outcome: Outcome, op: string, reasons: Readonly<Record
 const byName = <Item>(items: readonly Item[] | undefined, name: (item: Item) => string, members: readonly string[]): Members | undefined =>
   items && Object.fromEntries(items.map((item) => [name(item), picked(item, members)]));
 
+const WHOLE_FIELDS = stateFieldsWith('explore', 'whole');
+
 /** @param tickets the names of the tickets of the node in the history, by those that it gave */
 export function standingOf(state: StateMessage, tickets: ReadonlyMap<string, string>): Members {
   const { halted, keys, registry, sidecar, log } = state;
   return {
-    ...picked(state, ['applied', 'cutover', 'gate', 'role', 'lease_ms']),
+    ...picked(state, WHOLE_FIELDS),
     // A halted replica proposes nothing, so its wrap switch has no effect.
     ...(halted ?? null) === null && picked(state, ['wrap']),
     ...halted !== undefined && { halted: halted !== null },

@@ -7,6 +7,7 @@
 import { MILESTONES, type Milestone } from '../../../spec/milestones.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import type { Profile } from '../../protocol/messages.js';
+import { stateColumn } from '../../protocol/state-fields.js';
 import { kindExpected, outcomesOf } from './follow.js';
 import { profileOf } from './library.js';
 import { checksOf } from './lint.js';
@@ -132,9 +133,7 @@ function stageOfCheck(check: ScenarioCheckSpec, step: WrittenStep, { steps }: Sc
 }
 
 /** The fields of answers that a store has only from a milestone on. */
-const FIELDS: ReadonlyMap<string, Stage> = new Map([
-  ['cutover', '6E-1'], ['wrap', '6E-2'], ['gate', '6E-2'], ['in_flight', '6E-2'], ['nonce', '6E-2'],
-]);
+const FIELDS: ReadonlyMap<string, Stage> = new Map(Object.entries({ ...stateColumn('milestone'), nonce: '6E-2' }));
 
 /** What the fields, reasons, phases and entry forms in an expectation need. */
 function stageOfPattern(pattern: unknown): Stage {
