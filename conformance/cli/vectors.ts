@@ -49,12 +49,13 @@ export function register(program: Command): void {
     });
 
   vectors.command('copy').argument('<dir>', 'a new or empty directory')
-    .description('copy the vectors and their JSON Schema files, for use in your own tests')
+    .description('copy the vectors, their JSON Schema files and the page on their formats, for use in your own tests')
     .action((dir: string) => {
       const files = readPublishedFiles(vectorsDirectory());
       const schemas = schemaFiles();
       writing(dir, () => {
         for (const { path, bytes } of files) write(join(dir, path), bytes);
+        copyFileSync(join(vectorsDirectory(), 'formats.md'), join(dir, 'formats.md'));
         for (const name of schemas) {
           makeDirectory(dirname(join(dir, 'schemas', name)));
           copyFileSync(join(packageRoot(), 'schemas', name), join(dir, 'schemas', name));

@@ -41,7 +41,7 @@ export const helloArgs = z.object({
 export const vecArgs = z.object({
   format: z.string(),
   group: z.string(),
-  input: z.record(z.string(), z.unknown()).describe('The input that docs/formats.md defines for the group. It is never abbreviated, even if the vector file is.'),
+  input: z.record(z.string(), z.unknown()).describe('The input that conformance/vectors/formats.md defines for the group. It is never abbreviated, even if the vector file is.'),
 }).meta({ id: 'VecArgs', description: 'One vector. The expectation and the id of the case are never sent.' });
 
 export const request = z.object({

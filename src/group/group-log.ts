@@ -15,7 +15,7 @@ export interface GroupSight {
   readonly members: readonly Member[];
 }
 
-/** A group is tested up to 256 MB (docs/server.md), which take somewhat more on the disk. */
+/** A group is tested up to 256 MB (src/server/README.md), which take somewhat more on the disk. */
 const TESTED_BYTES = 320e6;
 const MB = 1e6;
 const WEIGHED_MS = 60_000n;

@@ -1,6 +1,6 @@
 /**
  * The reference at level L2, as an adapter that is spoken to in lines: it leads, takes and appends, runs the cutover step by
- * step, loses its term, dies on the way, and gives and takes snapshots. The dialogues of docs/operations.md are held with it word by word.
+ * step, loses its term, dies on the way, and gives and takes snapshots. The dialogues of docs/protocol.md are held with it word by word.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** The page ends with those of level L2. */
-const dialogues = dialoguesOf('docs/operations.md').slice(-3);
+const dialogues = dialoguesOf('docs/protocol.md').slice(-3);
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;
@@ -90,7 +90,7 @@ test('so is the one about the calls of an operator', async (t) => {
 });
 
 test('the guide names every operation of the level, and every state of a ticket', (t) => {
-  const guide = readFileSync(join(packageRoot(), 'docs/operations.md'), 'utf8');
+  const guide = readFileSync(join(packageRoot(), 'docs/protocol.md'), 'utf8');
   t.deepEqual(Object.keys(leaderOperations).filter((name) => !guide.includes(`\`${name}\``) && !guide.includes(`${name.split('.')[1]}`)), []);
   for (const state of ['accepted', 'admitted', 'done', 'refused', 'cancelled', 'lost', 'unknown']) t.true(guide.includes(`\`${state}\``), state);
 });

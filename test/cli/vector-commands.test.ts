@@ -38,6 +38,7 @@ test('commands: exit codes and what stdout holds', async (t) => {
   t.deepEqual([noThing?.code, noClause?.code], [2, 2]);
   t.is((JSON.parse(clause?.stdout ?? '') as { id: string }).id, 'base/raft-aad');
   t.deepEqual(copied.map(({ code }) => code), [0, 0, 0]);
+  t.regex(readFileSync(join(copy, 'formats.md'), 'utf8'), /^## proposal-envelope$/m);
 
   rmSync(join(copy, 'golden', 'proposal-envelope.json'));
   writeFileSync(join(broken, 'golden', 'broken.json'), '{');

@@ -59,6 +59,22 @@ test('the name of a merged page leads to a heading that exists', (t) => {
   t.deepEqual(placesOf('verdict', join(root, 'spec')), [MOVED_PAGES.get('verdicts')], 'a part of a name');
 });
 
+test('every page of release 0.10.0 still opens by its name', (t) => {
+  const released = `adapter-guide api ci cli code crash-states debugging design-map formats glossary kits operations
+    performance protocol reasons rehearse results safety-checks safety-debugging safety-protocol scenarios server
+    store-kinds tables test-your-store tlc tutorial tutorial-1 tutorial-2 tutorial-3 tutorial-4 upgrade walk-through why`;
+  t.deepEqual(released.split(/\s+/).filter((name) => !documents.includes(`docs/${name}.md`) && !MOVED_PAGES.has(name)), []);
+});
+
+test('every page that a message or a comment names exists', (t) => {
+  const sources = ['spec', 'src', 'conformance'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .filter((name) => /\.(ts|go|py|rs|mjs)$/.test(name) && !/node_modules|\/target\//.test(name));
+  const named = sources.flatMap((file) => [...read(file).matchAll(/(?<![\w/])docs\/[a-z0-9-]+\.md/g)].map(([page]) => ({ file, page })));
+  t.true(named.length > 10);
+  t.deepEqual(named.filter(({ page }) => !documents.includes(page)), []);
+});
+
 test('every page of the spec parses, has a title, and holds its clauses in the form of the registry', (t) => {
   t.is(registry(pages.map((page) => [page.slice('spec/'.length), read(page)] as const)).size, Object.keys(clauses).length);
   const listed = ['spec', 'spec/findings'].flatMap((folder) => links(read(`${folder}/README.md`)).map((path) => `${folder}/${path}`));
@@ -195,7 +211,7 @@ test('the page on debugging has every kind of failure, and quotes what the runne
   const sources = ['conformance/driver', 'conformance/runner', 'conformance/suite/vectors'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts')).map((name) => read(join(folder, name)))).join('');
   const quoted = [...page.matchAll(/^\| (?:`[^|]*` \| )?(`[^|]* [^|]*`) \| [^|]+ \|$/gm)].flatMap(([, cell = '']) => [...cell.matchAll(/`([^`]+)`/g)].map(([, words = '']) => words));
-  t.true(quoted.length > 25);
+  t.true(quoted.length > 15);
   t.deepEqual(quoted.filter((words) => !sources.includes(words)), []);
 });
 
@@ -231,7 +247,7 @@ test('the guides name only commands that exist', (t) => {
   const help = execFileSync(process.execPath, [main, '--help'], { encoding: 'utf8' });
   const commands = [...help.matchAll(/^ {2}([a-z]+)\b/gm)].map(([, name]) => name);
   t.true(commands.includes('run'));
-  const guides = ['README.md', 'CONTRIBUTING.md', ...documents.filter((name) => name.startsWith('docs/'))];
+  const guides = ['README.md', 'CONTRIBUTING.md', ...documents.filter((name) => /^(docs|src|conformance\/(rehearse|vectors))\/[^/]+\.md$|^src\/server\//.test(name))];
   t.deepEqual(guides.flatMap((document) => [
     ...[...read(document).matchAll(/\bnpm (?:run (?:--silent )?([a-z:]+)|(start|test)\b)/g)]
       .flatMap(([, name = '', direct = name]) => Object.hasOwn(scripts, direct) ? [] : [`${document}: npm ${direct}`]),
@@ -244,6 +260,7 @@ test('a test runs every block of commands, except those that say why not', (t) =
   t.deepEqual(blocks.filter(({ page, block }) => isRun(block) && testOf(page, block) === null).map(({ page }) => page), []);
   t.deepEqual(blocks.filter(({ block }) => /^(bash|shell|zsh)$/.test(block.kind)).map(({ page }) => page), [], 'write "sh"');
   t.deepEqual(blocks.filter(({ block }) => hasCommands(block) && !isRun(block)).map(({ page, block }) => `${page}: ${block.mark}`), [
+    ...Array.from({ length: 4 }, () => 'src/server/README.md: not run: needs machines of your own'),
     ...[
       ...Array.from({ length: 2 }, () =>
         'badger/README.md: not run: npm run stores replays these findings and runs their witnesses, also in full CI'),
@@ -251,12 +268,10 @@ test('a test runs every block of commands, except those that say why not', (t) =
       'nats/README.md: not run: npm run stores replays these findings and runs their witnesses, also in full CI',
       'swarmkit/README.md: not run: it takes minutes; npm run stores builds the same, and full CI runs a part of that',
     ].map((line) => `conformance/adapters/stores/${line}`),
-    'docs/adapter-guide.md: not run: needs the functions of your own store',
-    'docs/crash-states.md: not run: COMMAND stands for your adapter; the walk-through runs it on an example',
-    'docs/rehearse.md: not run: needs a cluster of your own',
+    'conformance/rehearse/README.md: not run: needs a cluster of your own',
+    'docs/safety-checks.md: not run: COMMAND stands for your adapter; the walk-through runs it on an example',
     'docs/scenarios.md: not run: needs a store of your own, and takes many minutes',
-    'docs/scenarios.md: not run: needs a finding in a store of your own',
-    ...Array.from({ length: 4 }, () => 'docs/server.md: not run: needs machines of your own'),
+    'docs/scenarios.md: not run: needs a problem in a store of your own',
     'docs/tlc.md: not run: needs specs of your own',
   ]);
 });

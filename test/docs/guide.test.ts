@@ -46,7 +46,7 @@ async function portsFor(count: number): Promise<readonly number[]> {
   }
 }
 
-const PAGE = 'docs/server.md';
+const PAGE = 'src/server/README.md';
 const sections = readFileSync(join(root, PAGE), 'utf8').split(/^## /m);
 /** The commands without output: they go to an empty directory, and make a KEK. */
 const before = blocksOf(PAGE).filter((block) => block.kind === 'sh' && isRun(block)).map(({ text }) => text);

@@ -41,9 +41,10 @@ function directoryFor(page: string): string {
   mkdirSync(folder);
   const reference = join(root, 'dist/conformance/adapters/reference/main.js');
   writeFileSync(join(folder, 'my-node'), `#!/bin/sh\nexec '${process.execPath}' '${reference}'\n`, { mode: 0o755 });
-  if (page.startsWith('conformance/')) cpSync(join(root, dirname(page)), folder, { recursive: true });
-  if (page === 'README.md') linkPackages(folder);
-  if (page === 'docs/adapter-guide.md') cloneBeside(join(folder, 'adapter'));
+  // The page of an example is read in the folder of that example.
+  if (/^conformance\/(adapters|rehearse\/examples)\//.test(page)) cpSync(join(root, dirname(page)), folder, { recursive: true });
+  if (page === 'README.md' || page === 'docs/kits.md') linkPackages(folder);
+  if (page === 'docs/protocol.md') cloneBeside(folder);
   return folder;
 }
 

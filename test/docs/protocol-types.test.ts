@@ -1,12 +1,17 @@
 /** An adapter's author finds every type and every reason on the reference pages, without the JSON Schemas. */
 import test from 'ava';
+import { meaningOf } from '../../conformance/cli/lookup.js';
 import { adminResponse, capabilityReport } from '../../conformance/protocol/admin-operations.js';
+import { REMEMBERED } from '../../conformance/protocol/leader-operations.js';
+import { MAX_DEPTH, MAX_LINE, MIN_LINE, PROTOCOL } from '../../conformance/protocol/messages.js';
+import { CRASH_STATUS } from '../../conformance/protocol/operations.js';
 import { reasons, type ReasonRow } from '../../spec/reasons.js';
 import { formatsPage, reasonsPage } from '../tools/publish/look-up-pages.js';
 import { protocolPage } from '../tools/publish/protocol-page.js';
 
 function undefinedTypes(page: string): string[] {
-  const code = page.match(/^```ts$[^]*?^```$/gm)?.join('\n').replace(/\/\/.*|"[^"]*"/g, '') ?? '';
+  const withoutSkeleton = page.replace(/^<!-- in the place of: .*\n```ts$[^]*?^```$/gm, '');
+  const code = withoutSkeleton.match(/^```ts$[^]*?^```$/gm)?.join('\n').replace(/\/\/.*|"[^"]*"/g, '') ?? '';
   const used = new Set(code.match(/\b[A-Z]\w*/g));
   return [...used].filter((name) => !code.includes(`\n${name} =`));
 }
@@ -25,20 +30,23 @@ test('the page on the protocol assigns each field of an admin response to a call
   t.deepEqual(fields.filter((name) => !table.includes(`\`${name}\``)), []);
 });
 
-test('the page on reasons gives every remedy, and each long one once', (t) => {
-  const page = reasonsPage();
-  const [table = '', shared = ''] = page.split(/^## Shared remedies$|^### Replace a member$/m);
-  const numbered = shared.replace(/\n +/g, ' ').trim().split('\n').map((line) => line.replace(/^\d+\. |\.$/g, ''));
-  for (const [name, { remedy = '' }] of Object.entries<ReasonRow>(reasons)) {
-    const cell = table.split('\n').find((row) => row.startsWith(`| \`${name}\``))!.split(' | ').at(-1)!.slice(0, -2);
-    const text = numbered[Number(/^\[(\d+)\]/.exec(cell)?.[1]) - 1] ?? cell;
-    const [start = '', link] = text.split('[');
-    t.true(link === undefined ? remedy === text : remedy.startsWith(start), name);
+test('the prose on the protocol has the limits of the code', (t) => {
+  const limits = [`version ${PROTOCOL.max} of`, `${MAX_LINE} bytes and ${MAX_DEPTH} levels`, `down to ${MIN_LINE} bytes`,
+    `status ${CRASH_STATUS}`, `the last ${REMEMBERED} of each`];
+  t.deepEqual(limits.filter((words) => !protocol.includes(words)), []);
+});
+
+test('a page on the protocol that has lost a generated part is refused', (t) => {
+  t.throws(() => protocolPage(protocol.replace('<!-- generated: races -->', '')), { message: /expected marks for .*races/ });
+});
+
+test('explain gives the remedy of every reason and its error in elastickv, as the page on reasons says', (t) => {
+  for (const [name, { remedy = '', error }] of Object.entries<ReasonRow>(reasons)) {
+    const text = meaningOf(name)?.join(' ').replace(/\s+/g, ' ') ?? '';
+    t.true(text.includes(remedy) && text.includes(error ?? name), `${name}: ${text}`);
   }
-  t.is(page.split('remove-member", start').length, 2);
 });
 
 test('the page on reasons lists all of them in alphabetical order', (t) => {
-  const [table = ''] = reasonsPage().split('## Errors in elastickv');
-  t.deepEqual([...table.matchAll(/^\| `(.+?)`/gm)].map(([, name]) => name), Object.keys(reasons).sort());
+  t.deepEqual([...reasonsPage().matchAll(/^\| `(.+?)`/gm)].map(([, name]) => name), Object.keys(reasons).sort());
 });

@@ -13,15 +13,15 @@ test.before(async () => {
   runs = await tutorialRuns(process.env['CUTCHECK_TUTORIAL'] === 'whole' ? 'whole' : 'quick');
 });
 
-for (const page of TUTORIAL) {
-  test(`the commands of ${page} end as the page says`, (t) => {
+for (const chapter of [0, 1, 2, 3, 4]) {
+  test(`the commands of chapter ${chapter} end as the page says`, (t) => {
     // An open gap has several causes, and its excerpt shows one. A single mistake must be the first cause.
-    const wrong = runs.filter((run) => run.page === page).filter(({ code, expectedCode, expectedClause, shown, report }) =>
+    const wrong = runs.filter((run) => run.chapter === chapter).filter(({ code, expectedCode, expectedClause, shown, report }) =>
       code !== expectedCode
       || (shown === null && expectedClause !== null && report.causes?.[0]?.clause !== expectedClause));
     t.is(wrong.length, 0, wrong.map(({ command, expectedClause, output }) =>
       `${command}: expected ${expectedClause ?? 'no check'} to fail\n${output}`).join('\n'));
-    t.is(runs.findLast((run) => run.page === page)?.report.verdict, 'conformant');
+    t.is(runs.findLast((run) => run.chapter === chapter)?.report.verdict, 'conformant');
   });
 }
 
@@ -49,7 +49,7 @@ test('no gap takes more than 25 lines of code', (t) => {
 
 test('chapter 3 ends with the files of the example, which pass the whole suite', (t) => {
   t.deepEqual(runs[0]?.differing.toSorted(), [...new Set(GAPS.map(({ file }) => file))].sort());
-  const last = runs.findLast(({ page }) => page === 'docs/tutorial-3.md');
+  const last = runs.findLast(({ chapter }) => chapter === 3);
   t.deepEqual(last?.differing, []);
   t.is(last?.report.partial, null);
   t.deepEqual(last?.report.milestones?.filter(({ required, passed }) => required && passed === 0), []);
@@ -58,7 +58,7 @@ test('chapter 3 ends with the files of the example, which pass the whole suite',
 });
 
 withTlc('TLC finds the three flaws of chapter 4', async (t, folder) => {
-  const blocks = blocksOf('docs/tutorial-4.md');
+  const blocks = blocksOf(TUTORIAL);
   const commands = blocks.flatMap(({ text }) => text.match(/(?<=^cutcheck )model .*?(?= +#)/gm) ?? []);
   const results = await Promise.all(commands.map((command) => cutcheck(command.split(' '), { cwd: folder })));
   t.deepEqual(results.map(({ code }) => code), [1, 1, 1]);

@@ -30,12 +30,12 @@ export const isRun = (block: Block): boolean => hasCommands(block) && !block.mar
 
 /** Pages whose blocks another test than `page-commands` runs, by the kind of the block. */
 const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] = [
-  [/^docs\/server\.md$/, 'console', 'guide'],
-  [/^docs\/server\.md$/, 'sh', 'guide'],
+  [/^src\/server\/README\.md$/, 'console', 'guide'],
+  [/^src\/server\/README\.md$/, 'sh', 'guide'],
   [/^tla\/README\.md$/, 'console', 'questions'],
   [/^docs\/ci\.md$/, 'sh', 'baseline'],
   [/^docs\/walk-through\.md$/, 'sh', 'walk-through'],
-  [/^docs\/tutorial(-\d)?\.md$/, 'sh', 'tutorial'],
+  [/^docs\/tutorial\.md$/, 'sh', 'tutorial'],
   [/^conformance\/adapters\/go-store\//, 'sh', 'go-store-whole'],
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
   [/^conformance\/adapters\/typescript-store\//, 'sh', 'install'],

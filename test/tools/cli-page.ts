@@ -11,8 +11,7 @@ import { register as log } from '../../conformance/cli/node/log.js';
 import { register as node } from '../../conformance/cli/node/node.js';
 import { register as rehearse } from '../../conformance/cli/node/rehearse.js';
 
-const HEAD = `[Install cutcheck](../README.md#install) first. This page explains the options of \`run\`, and names those of the other commands.
-\`cutcheck COMMAND --help\` explains them all.
+const HEAD = `This page has the options of \`run\`, and the exit codes of all commands. \`cutcheck COMMAND --help\` has the other options.
 
 Every command exits with 2 for a wrong option or input file, and with 70 for a bug in cutcheck. A run that SIGHUP, SIGINT, SIGQUIT or SIGTERM ends exits
 with 129, 130, 131 or 143. The other exit codes follow each command.
@@ -21,16 +20,13 @@ with 129, 130, 131 or 143. The other exit codes follow each command.
 /** The lines of a help that the head of the page replaces. */
 const COMMON_EXIT_CODES = /^ {2}(2 +usage or input error|70 .*|129, 130, 131, 143 .*)$\n?/gm;
 
-/** The help of these commands defines a file format, or a list that no guide has. The guides cover the others. */
-const WHOLE_NOTES = ['init', 'audit'];
-
-/** What the help of a command has below its options: the exit codes, and for a few commands all of it. */
-function noteOf(command: Command): string {
+/** The exit codes in the help of a command. */
+function exitCodesOf(command: Command): string {
   let help = '';
   command.configureOutput({ writeOut: (text) => { help += text; } }).outputHelp();
   const options = command.helpInformation();
   const note = help.slice(help.indexOf(options) + options.length).replace(COMMON_EXIT_CODES, '').trim();
-  return WHOLE_NOTES.includes(command.name()) ? note : /^Exit codes:(\n.+)*/m.exec(note)?.[0] ?? '';
+  return /^Exit codes:(\n.+)*/m.exec(note)?.[0] ?? '';
 }
 
 function optionText(command: Command, option: Option): string {
@@ -50,8 +46,6 @@ const explainedOptions = (command: Command, options: readonly Option[]): string[
     '',
   ]);
 
-const nameList = (title: string, names: readonly string[]): string[] =>
-  names.length === 0 ? [] : [...wrapped(`${title}: ${names.map((name) => `\`${name}\``).join(', ')}.`), ''];
 const fenced = (text: string): string[] => text === '' ? [] : ['```text', text, '```', ''];
 
 function part(command: Command): string[] {
@@ -59,11 +53,8 @@ function part(command: Command): string[] {
   const options = command.options.filter(({ hidden }) => !hidden);
   return [
     `## \`${name}\``, '', ...wrapped(`${description.slice(0, 1).toUpperCase()}${description.slice(1)}.`), '',
-    ...command.registeredArguments.length === 0 ? [] : fenced(`${name} ${command.usage()}`),
-    ...nameList('Commands', command.commands.map((call) => call.name()).filter((call) => call !== 'help')),
-    ...command.name() === 'run' ? explainedOptions(command, options)
-      : nameList('Options', options.map(({ long, flags }) => long ?? flags)),
-    ...[...new Set([command, ...command.commands].map(noteOf))].flatMap(fenced),
+    ...command.name() === 'run' ? [...fenced(`${name} ${command.usage()}`), ...explainedOptions(command, options)] : [],
+    ...[...new Set([command, ...command.commands].map(exitCodesOf))].flatMap(fenced),
   ];
 }
 
@@ -75,7 +66,6 @@ export async function cliPage(): Promise<string> {
   return [
     '<!-- Made by `npm run generate` from the help of the commands; change it there. -->',
     '# Commands', '', HEAD,
-    ...wrapped(program.commands.map((one) => `[${one.name()}](#cutcheck-${one.name()})`).join(' · ')), '',
     ...program.commands.flatMap(part),
     '## Design variants', '', '`--composition` selects one of these variants of the bundled reference.', '',
     '| name | design |', '|---|---|',

@@ -30,7 +30,7 @@ const PARTS: Readonly<Record<string, Part>> = {
     files: async () => (await import('./tutorial/excerpts.js')).pagesWithExcerpts(),
   },
   guides: {
-    inputs: [...CODE, ...['debugging.md', 'adapter-guide.md'].map(inDocs)],
+    inputs: [...CODE, ...['debugging.md', 'protocol.md'].map(inDocs)],
     ignores: OTHER_STORES,
     files: async () => (await import('./shown-runs.js')).guidesWithRuns(),
   },

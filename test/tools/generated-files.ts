@@ -42,8 +42,8 @@ function modelConfigs(): ReadonlyMap<string, string> {
 }
 
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
-  ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['docs/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
-  [DESIGN_MAP, designMap(packageRoot(), loadSuite())],
+  ['docs/cli.md', await cliPage()], ['docs/protocol.md', protocolPage()], ['conformance/vectors/formats.md', formatsPage()], ['docs/reasons.md', reasonsPage()],
+  [DESIGN_MAP, designMap(packageRoot())],
   ...storePages(),
   ...tutorialPages(),
   ['conformance/adapters/go-kit/messages.go', goTypes()], ['conformance/adapters/go-kit/formats.go', goFormats()], ...scenariosOfRules().files,

@@ -3,7 +3,7 @@
  *
  * A page shows an excerpt: some of the printed lines, in their order. A line may end in `…`, or be nothing else.
  * Only the README has totals, so only its numbers are rewritten; the excerpt of a guide is checked, and stays as it is.
- * The guide to adapters is followed from its skeleton on: its code is put in place, compiled and run.
+ * The page on the protocol is followed from its skeleton on: its code is put in place, compiled and run.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 
 const root = packageRoot();
 const DEBUGGING = 'docs/debugging.md';
-const GUIDE = 'docs/adapter-guide.md';
+const GUIDE = 'docs/protocol.md';
 /** Its arguments stand in single quotes where a shell needs them. */
 const RUN = /^(```text\n\$ (?:npm start|(?:npx )?cutcheck run (.*))\n)((?:.*\n)+?)```$/gm;
 const wordsOf = (line: string): string[] => line.split(' ').map((word) => word.replace(/^'(.*)'$/, '$1'));

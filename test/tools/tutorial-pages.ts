@@ -1,11 +1,11 @@
-/** The pages of the tutorial, with the solutions of the gaps taken from the example store. */
+/** The page of the tutorial, with the solutions of the gaps taken from the example store. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GAPS, textsOf } from '../../conformance/cli/tutorial-gaps.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 export const EXAMPLE = 'conformance/adapters/typescript-store';
-export const TUTORIAL = ['', '-1', '-2', '-3', '-4'].map((chapter) => `docs/tutorial${chapter}.md`);
+export const TUTORIAL = 'docs/tutorial.md';
 
 const SOLUTION = /^(<!-- solution of gap (\d+) -->\n```ts\n)[^]*?^```$/gm;
 
@@ -21,5 +21,4 @@ export function gapNumbered(number: string): { file: string; open: string; solut
 const withSolutions = (markdown: string): string => markdown
   .replace(SOLUTION, (_, opening: string, number: string) => `${opening}${gapNumbered(number).solution}\n\`\`\``);
 
-export const tutorialPages = (): ReadonlyMap<string, string> =>
-  new Map(TUTORIAL.map((page) => [page, withSolutions(read(page))]));
+export const tutorialPages = (): ReadonlyMap<string, string> => new Map([[TUTORIAL, withSolutions(read(TUTORIAL))]]);

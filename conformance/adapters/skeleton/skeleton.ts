@@ -51,9 +51,9 @@ const vectors: Record<string, Vector> = {
 type Operation = (args: Record<string, unknown>, node: string) => object | Promise<object>;
 
 const operations: Record<string, Operation> = {
-  // 'open': async ({ directory }, node) => { … return {}; },  then append, commit, apply, state, close, reset: docs/operations.md
-  // 'role': async ({ is, term }, node) => { … return { entry }; },  then propose, admit, cancel, cutover.begin and the rest: docs/operations.md
-  // 'admin': async ({ rpc, request }, node) => { … return { call, next }; },  then capability, admin.poll and the rest: docs/operations.md
+  // 'open': async ({ directory }, node) => { … return {}; },  then append, commit, apply, state, close, reset: docs/protocol.md
+  // 'role': async ({ is, term }, node) => { … return { entry }; },  then propose, admit, cancel, cutover.begin and the rest: docs/protocol.md
+  // 'admin': async ({ rpc, request }, node) => { … return { call, next }; },  then capability, admin.poll and the rest: docs/protocol.md
 };
 
 // ── 3. One vector: a refusal is an answer, and not an error ─────────────────────────────────────────────────────

@@ -225,7 +225,7 @@ export const noteText = ({ message, case: id, cases }: CaseNote): string =>
 
 const flakyNote = (failures: number): string[] => failures === 0 ? [] : [
   `The store is not deterministic under the suite: ${count(failures, 'failure')} did not repeat. `
-  + `${pagePath('docs/safety-debugging.md')} has the usual causes.`,
+  + `${pagePath('docs/debugging.md')} has the usual causes.`,
 ];
 
 const sizeText = (bytes: number): string =>

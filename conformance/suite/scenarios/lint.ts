@@ -79,7 +79,7 @@ function expansionProblem(scenario: Scenario): string[] {
 
 // ── What can come about ─────────────────────────────────────────────────────────────────────────────────────
 
-/** What a halted node still does (docs/operations.md). */
+/** What a halted node still does (docs/protocol.md). */
 const AFTER_A_HALT: ReadonlySet<string> = new Set(['state', 'cutover.poll', 'close', 'crash.now']);
 
 function stepProblems(one: Followed): string[] {

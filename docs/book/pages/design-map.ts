@@ -1,4 +1,4 @@
-/** `docs/design-map.md`. spec/milestones.ts maps sections to clauses; everything else follows from the clause ids. */
+/** `docs/design-map.md`, and its longer page in the book. spec/milestones.ts maps sections to clauses; everything else follows from the clause ids. */
 import { basename } from 'node:path';
 import { modelsOf, modelsOfAll } from '../../../conformance/models/clause-models.js';
 import { models, type Model, type ModelName } from '../../../conformance/models/models.js';
@@ -18,18 +18,19 @@ const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts and spec
 # From the design to the project
 
 This page is for readers of the [Stage 6E design document](${DESIGN_DOCUMENT}).
-It follows the design's [arguments](#the-arguments-of-the-design), [sections](#the-sections-of-the-design)
-and [names](#the-names-of-the-design) into the spec, the code and the models.
+It follows the design's [arguments](#the-arguments-of-the-design) and [sections](#the-sections-of-the-design)
+into the spec, the code and the models.
+`;
+
+const ONLY_IN_BOOK = `\`cutcheck book design-map\` adds the clauses and checks of each section, and the names of the design.
+\`cutcheck explain wrapOnPropose\` finds such a name in a terminal.
 `;
 
 const SECTIONS = `## The sections of the design
 
-In the tables of the three milestones, each row is a section of the design document.
-It leads to the spec that restates the section, the modules that implement it, the checks that test it, and its TLA+ models.
+Each row is a section of the design document, with the spec that restates it, the modules that implement it,
+and the TLA+ properties that depend on it.
 *Repairs* are rules that cutcheck adds, because the section is [unsafe as written](../spec/findings/README.md).
-
-The rows of §6 list the tests that the design requires, each with the scenarios that perform it.
-The last column names the properties that depend on the section; [Models](#models) lists all properties.
 \`cutcheck explain 6E-2\` prints a milestone in a terminal, with the command that runs its checks.
 `;
 
@@ -67,7 +68,7 @@ function checksCell(section: Section, { checks, scenarioChecks, invariantChecks 
   const of = <Check extends { readonly clause: ClauseId }>(all: readonly Check[]): Check[] =>
     all.filter(({ clause }) => ids.includes(clause));
   const scenarios = unique(of(scenarioChecks).map(({ scenario }) => scenario)).map(scenarioLink);
-  const formats = unique(of(checks).map(({ format }) => format)).map((format) => `[${format}](formats.md#${format})`);
+  const formats = unique(of(checks).map(({ format }) => format)).map((format) => `[${format}](../conformance/vectors/formats.md#${format})`);
   const invariants = of(invariantChecks).map(({ id, clause }) => clauseLink(clause, `\`${id}\``));
   return fold(`${count(of(scenarioChecks).length, 'check')} in ${count(scenarios.length, 'scenario')}`, scenarios)
     + fold(count(of(checks).length, 'vector check'), formats)
@@ -108,19 +109,34 @@ function modelsCell(root: string, section: Section): string {
   return [shortModelsText(section), ...full].join('').replace(/<br>$/, '') || 'not modelled';
 }
 
-/** The whole page in Markdown. */
-export function designMap(root: string, suite: Suite): string {
+const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const withoutFolds = (cell: string): string => cell.replace(/<details>.*?<\/details>/g, '<br>').replace(/<br>$/, '');
+const sectionCell = ({ number, subject }: Section): string => `**[§${number}](${DESIGN_DOCUMENT})** ${subject}`;
+
+const milestoneTable = (milestone: Milestone, head: readonly string[], cells: (section: Section) => string[]): string[] => [
+  `## Milestone ${milestone}`, '',
+  `${milestones[milestone].title}. ${link('The review', `spec/${milestone}/review.md`)} (§6.4) says what can go wrong.`, '',
+  row(head), `|${'---|'.repeat(head.length)}`,
+  ...milestones[milestone].sections.map((section) => row(cells(section))), '',
+];
+
+/** The page of the manual, in Markdown. */
+export function designMap(root: string): string {
   const tags = clauseTags(root);
-  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  const table = (milestone: Milestone): string[] => [
-    `## Milestone ${milestone}`, '',
-    `${milestones[milestone].title}. ${link('The review', `spec/${milestone}/review.md`)} (§6.4) says what can go wrong.`, '',
-    '| section | spec | modules | checks | TLA+ models and properties |', '|---|---|---|---|---|',
-    ...milestones[milestone].sections.map((section) => row([
-      `**[§${section.number}](${DESIGN_DOCUMENT})** ${section.subject}`, specCell(section), modulesCell(section, tags),
+  const table = (milestone: Milestone): string[] =>
+    milestoneTable(milestone, ['section', 'spec', 'modules', 'TLA+ models and properties'], (section) =>
+      [sectionCell(section), specCell(section), modulesCell(section, tags), modelsCell(root, section)].map(withoutFolds));
+  return [HEAD, ONLY_IN_BOOK, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table)].join('\n');
+}
+
+/** The page of the book, in Markdown. It also lists the clauses, checks, names and properties. */
+export function wholeDesignMap(root: string, suite: Suite): string {
+  const tags = clauseTags(root);
+  const table = (milestone: Milestone): string[] =>
+    milestoneTable(milestone, ['section', 'spec', 'modules', 'checks', 'TLA+ models and properties'], (section) => [
+      sectionCell(section), specCell(section), modulesCell(section, tags),
       section.listsTests === true ? testsCell(milestone, suite) : checksCell(section, suite), modelsCell(root, section),
-    ])), '',
-  ];
+    ]);
   const covered = MILESTONES.flatMap((milestone) => [...clausesOf(milestone), ...milestones[milestone].sections.flatMap(clausesIn)]);
   return [
     HEAD, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table),

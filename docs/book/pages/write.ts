@@ -12,6 +12,7 @@ import { checksOf, clauseTags, traceability } from '../code/traceability.js';
 import { chapterHtml } from './chapter.js';
 import { clausesPage } from './clauses-page.js';
 import { contentsOf, milestoneOf, type Part } from './contents.js';
+import { wholeDesignMap } from './design-map.js';
 import { withPlayers } from './finding.js';
 import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
@@ -87,7 +88,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
     const up = name.startsWith('model-') ? above(env.page, 'models.html', 'Models') : above(env.page, 'index.html#tables', 'Tables');
     write({ page: env.page, title: titleOf(text, name), above: up, text: markdown.render(body(text), env), wide: true, map: name === DESIGN_MAP });
   };
-  table(DESIGN_MAP, read(DESIGN_MAP));
+  table(DESIGN_MAP, wholeDesignMap(root, suite));
   table('rules.md', rulesPage(parseWhole(read('conformance/selftest/mutants/whole-minus-one.json'))));
   table('clauses.md', clausesPage(traces, suite));
   for (const [name, text] of modelPages(root)) table(name, text);

@@ -1,5 +1,5 @@
-/** The reference pages of vector groups and of reasons, `docs/formats.md` and `docs/reasons.md`, made from what the code itself uses. */
-import { reasons, RESTORE_BACKUP, THEN_REPLACE, type ReasonRow } from '../../../spec/reasons.js';
+/** The reference pages of vector groups and of reasons, `conformance/vectors/formats.md` and `docs/reasons.md`, made from what the code itself uses. */
+import { reasons, type ReasonRow } from '../../../spec/reasons.js';
 import type { Format, Group } from '../../../conformance/protocol/formats/format.js';
 import { formats } from '../../../conformance/protocol/formats/index.js';
 import { sorting } from '../../../conformance/suite/vectors/sort/index.js';
@@ -8,7 +8,7 @@ import { cell, explainingOnce, schemaOf, typesOf, wrapped } from './type-text.js
 /** Types that the protocol page declares. */
 const DECLARED = ['Hex', 'PositiveU64', 'U16', 'U32', 'U64'];
 
-const FORMATS = `A *format* is a family of test vectors, such as \`raft-envelope\`. Its vectors are in *groups*, and the request \`vec\`
+const FORMATS = `A *format* is a family of test vectors, such as \`raft-envelope\`. Each of its *vector groups* tests one function, and the request \`vec\`
 names both. Each group has an \`input\`, and the \`observed\` outputs that an adapter answers. A refused input has no
 outputs, unless the group says so.
 
@@ -21,10 +21,10 @@ that it answers.
 | \`file\` | a directory that the suite prepares, and inspects afterwards |
 | \`machine\` | test doubles inside the node |
 
-[The protocol](protocol.md#notation) explains the notation. Within a format, a field has its comment where it first occurs.
+[The protocol](../../docs/protocol.md#notation) explains the notation. Within a format, a field has its comment where it first occurs.
 \`cutcheck show CHECK\` prints the vectors of a check.
 Do not return the fields of \`looked_up_by_the_runner\`: the suite reads them from the directory. "Steps of the start" are
-those of [the start-up guards](../spec/6E-3/start-up-guards.md#6e-3start-up-order).
+those of [the start-up guards](../../spec/6E-3/start-up-guards.md#6e-3start-up-order).
 
 ## Vectors and repairs
 
@@ -34,8 +34,8 @@ requires the recorded answer, and \`repaired\` also accepts the answer of the re
 
 | groups | the recorded answer | also accepted under \`repaired\` |
 |---|---|---|
-| \`applier-script\`, \`with-state-machine\` | a key entry whose values do not fit halts the replica, or takes effect before the bootstrap | the entry is [rejected](../spec/repair/refuse-before-append.md), and changes nothing |
-| \`load-epochs\` | the first nonce has the count 1 | [any count](../spec/repair/fresh-epoch.md#repaircopies-apart), with the same node id and epoch |
+| \`applier-script\`, \`with-state-machine\` | a key entry whose values do not fit halts the replica, or takes effect before the bootstrap | the entry is [rejected](../../spec/repair/refuse-before-append.md), and changes nothing |
+| \`load-epochs\` | the first nonce has the count 1 | [any count](../../spec/repair/fresh-epoch.md#repaircopies-apart), with the same node id and epoch |
 | those of \`raft-dispatch\` | an envelope reaches the state machine unopened, or is skipped behind a damaged header above the cutover | the replica halts at that entry |
 
 A malformed key entry must halt the replica under both profiles. So must a fault of its own, such as a damaged registry row.
@@ -60,7 +60,7 @@ function formatPart(format: Format): string[] {
   return [`## ${format.name}`, '', ...wrapped(format.about), '', ...Object.entries<Group>(format.groups).flatMap(groupPart)];
 }
 
-/** `docs/formats.md` in Markdown. */
+/** `conformance/vectors/formats.md` in Markdown. */
 export function formatsPage(): string {
   const all = Object.values(formats).flatMap(({ groups }) => Object.values<Group>(groups));
   return [
@@ -71,52 +71,19 @@ export function formatsPage(): string {
   ].join('\n');
 }
 
-const REASONS = `A *reason* is the published name of the cause of a refusal. The list is closed: an answer with any other name fails. If
-your errors have names of their own, [map them once](adapter-guide.md#reasons) in the handshake.
+const REASONS = `A *reason* is the published name of why a node refuses or halts. The list is closed: an answer with any other name fails. A kit
+[maps your errors to reasons](adapter-guide.md#5-halt-on-a-bad-entry). Without a kit, map them in \`reasons\` of [\`hello\`](protocol.md#hello).
 
-\`cutcheck explain REASON\` prints one reason, and \`cutcheck explain CLAUSE\` the clause that demands it.
-
-## Reasons by name
-
-The last column tells an operator or a client what to do. Where it is empty, only code sees the reason: correct that
-code or its input. A number refers to [the shared remedies](#shared-remedies).
-`;
-
-/** Many remedies end with this procedure. Its last resort is to restore a backup. */
-const REPLACEMENT = THEN_REPLACE.slice('replace this member: '.length);
-
-/** A remedy with links in place of the two procedures. */
-const withLinks = (remedy: string): string => remedy
-  .replace(/(replace [^:.]+): (keep its directory.*)/i, (_, verb: string, steps: string) =>
-    `[${verb}](#replace-a-member)${steps === REPLACEMENT ? '' : ' under another raft id'}`)
-  .replace(RESTORE_BACKUP, '[restore a backup](#replace-a-member)');
-
-/** A remedy of up to this many words stays in its row, even if other reasons have it too. */
-const FEW_WORDS = 5;
-
-const IN_ELASTICKV = `## Errors in elastickv
-
-This table gives the reason for each named error in elastickv's code.
+\`cutcheck explain REASON\` adds the clause that demands it, the remedy for an operator, and elastickv's name for the error. It also accepts that name.
 `;
 
 /** `docs/reasons.md` in Markdown. */
 export function reasonsPage(): string {
   const all = Object.entries<ReasonRow>(reasons).toSorted(([one], [other]) => one < other ? -1 : 1);
-  const remedies = all.map(([, { remedy = '' }]) => remedy);
-  const repeated = remedies.filter((remedy, at) => remedies.indexOf(remedy) < at);
-  const shared = [...new Set(repeated)].filter((remedy) => remedy.split(' ').length > FEW_WORDS);
-  const inRow = (remedy: string): string =>
-    shared.includes(remedy) ? `[${shared.indexOf(remedy) + 1}](#shared-remedies)` : cell(withLinks(remedy));
   return [
     '<!-- Made by `npm run generate` from spec/reasons.ts and test/tools/publish; change it there. -->',
     '# Reasons', '', REASONS,
-    '| reason | meaning | remedy |', '|---|---|---|',
-    ...all.map(([slug, { clause, what, remedy = '' }]) =>
-      `| \`${slug}\` | ${cell(what)} (\`${clause}\`) | ${inRow(remedy)} |`), '',
-    '## Shared remedies', '',
-    ...shared.flatMap((remedy, at) => wrapped(`${withLinks(remedy)}.`, `${at + 1}. `, '    ')), '',
-    '### Replace a member', '', ...wrapped(`To replace a member, ${REPLACEMENT}.`), '',
-    IN_ELASTICKV, '| error | reason |', '|---|---|',
-    ...all.flatMap(([slug, { error }]) => error === null ? [] : [`| \`${error}\` | \`${slug}\` |`]).sort(), '',
+    '| reason | meaning |', '|---|---|',
+    ...all.map(([slug, { what }]) => `| \`${slug}\` | ${cell(what)} |`), '',
   ].join('\n');
 }

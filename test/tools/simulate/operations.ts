@@ -1,4 +1,4 @@
-/** Procedures of docs/server.md, with the faults that make them hard. A seed gets at most one. */
+/** Procedures of src/server/README.md, with the faults that make them hard. A seed gets at most one. */
 import { Draws } from '../../../conformance/shared/faults/draws.js';
 import type { TimedStep } from '../../../conformance/shared/faults/timetable.js';
 import { CUTOVER_ENTRY, type SimulatedStep } from './steps.js';
@@ -27,7 +27,7 @@ const growth: Theme = (draws, drawn) => {
   const rebuilds = draws.between(1_000, 4_500);
   const shrinks = [
     ...[2_000, 4_000].map((ms) => step(rebuilds + ms, 'remove member', draws.pick(['leader', 'follower']), 3_000)),
-    // The last member needs its commit index: its log alone does not show that the other one is gone (docs/server.md).
+    // The last member needs its commit index: its log alone does not show that the other one is gone (src/server/README.md).
     step(rebuilds + 5_000, 'rebuild state', 'leader', 100),
   ];
   return {

@@ -101,7 +101,7 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
     table(['bug', 'what happens', 'newest version tried', 'recovers', 'needs', 'known before'], bugs.map(bugRow)),
     bullets([
       ...stores.flatMap(({ title, caveat }) => caveat === undefined ? [] : [`**${plain(title)}.** ${plain(caveat)}`]),
-      '**No real power loss was tried.** [Crash states](crash-states.md) come from traced system calls and a modelled '
+      '**No real power loss was tried.** [Crash states](safety-checks.md#crash-states) come from traced system calls and a modelled '
         + 'disk. No command of this repository repeats what this page says of disk images.',
       '**This project has reported none of them to the maintainers.** The linked reports were filed by others. '
         + 'Where we know of no report, there may still be one.',
@@ -168,13 +168,13 @@ const runBlocks = (stores: readonly Store[]): string[] => [
 const COMMANDS = [
   '## Run it again',
   paragraph('In a clone, with Go 1.26, a C compiler, Linux and strace. A run exits with 0 if it fails exactly as its',
-    'list of known failures says, and each failure belongs to one of the findings above. Builds and reports stay in',
-    '`dist/stores`. The full tier of CI replays every finding, runs its witness, and plays',
+    'list of known failures says, and each failure is one of those above. Builds and reports stay in',
+    '`dist/stores`. The full tier of CI replays every counterexample, runs its witness, and plays',
     'a few cases of each run on public code.'),
   table(['command', 'effect'], [
-    ['`npm run stores`', 'confirms every finding, and plays every run'],
+    ['`npm run stores`', 'confirms every counterexample, and plays every run'],
     ['`npm run stores -- NAME`', `the same for one folder of \`${STORES}\`, or one run`],
-    ['`npm run stores -- --findings`', 'only replays the findings, and runs their witnesses'],
+    ['`npm run stores -- --findings`', 'only replays the counterexamples, and runs their witnesses'],
     ["`npm run stores -- NAME --run 'safety/restart/*'`", 'plays only some cases, without crash states'],
     ['`npm run stores -- --record`', 'rewrites the records, from which `npm run generate` makes this page'],
   ]),

@@ -1,4 +1,4 @@
-/** The excerpts of real output that the pages of the tutorial show. */
+/** The excerpts of real output that the tutorial shows. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../../spec/common/package-root.js';
@@ -20,11 +20,9 @@ export function excerptOf({ command, output, expectedClause }: TutorialRun): str
 
 const EXCERPT = /^(<!-- excerpt -->\n```text\n)[^]*?^```$/gm;
 
-/** The pages with the output of today: path from the root to text. */
+/** The page with the output of today: path from the root to text. */
 export async function pagesWithExcerpts(): Promise<ReadonlyMap<string, string>> {
   const excerpts = (await tutorialRuns('excerpts')).map(excerptOf);
-  return new Map(TUTORIAL.map((page) => {
-    const markdown = readFileSync(join(packageRoot(), page), 'utf8');
-    return [page, markdown.replace(EXCERPT, (_, opening: string) => `${opening}${excerpts.shift()}\`\`\``)];
-  }));
+  const markdown = readFileSync(join(packageRoot(), TUTORIAL), 'utf8');
+  return new Map([[TUTORIAL, markdown.replace(EXCERPT, (_, opening: string) => `${opening}${excerpts.shift()}\`\`\``)]]);
 }

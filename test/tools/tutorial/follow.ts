@@ -18,9 +18,9 @@ import { EXAMPLE, gapNumbered, TUTORIAL } from '../tutorial-pages.js';
 import { MISTAKES } from './mistakes.js';
 
 /** Chapter 3 runs the whole suite. These are the scenarios for the code in which its neighbours differ from it. */
-const QUICK_MILESTONES: Readonly<Record<string, string>> = {
-  'docs/tutorial-2.md': '{guards,start,epochs,milestones}/**',
-  'docs/tutorial-4.md': '{barrier,intake,wrap,milestones}/**',
+const QUICK_MILESTONES: Readonly<Record<number, string>> = {
+  2: '{guards,start,epochs,milestones}/**',
+  4: '{barrier,intake,wrap,milestones}/**',
 };
 const NPM_START = 'npm start -- ';
 
@@ -31,7 +31,8 @@ const NPM_START = 'npm start -- ';
 type Extent = 'excerpts' | 'mistakes' | 'quick' | 'whole';
 
 interface Step {
-  readonly page: string;
+  /** 0 for the set-up. */
+  readonly chapter: number;
   readonly command: string;
   readonly expectedCode: number;
   /** The first clause that the page names after a failing command. */
@@ -57,13 +58,14 @@ const read = (folder: string, file: string): string => readFileSync(join(folder,
 const wordsOf = (command: string): string[] => command.replaceAll("'", '').split(' ');
 const isSolution = (block: Block | undefined): boolean => block?.mark.startsWith('solution ') === true;
 
-function stepsOf(page: string, { text, before }: Block, next: Block | undefined): Step[] {
-  const after = read(packageRoot(), page).slice(before.length);
+function stepsOf({ text, before }: Block, next: Block | undefined): Step[] {
+  const after = read(packageRoot(), TUTORIAL).slice(before.length);
+  const chapter = before.match(/^## \d\. /gm)?.length ?? 0;
   const clause = /`((?:6E-\d|repair)\/[a-z0-9-]+)`/.exec(after)?.[1] ?? null;
   return text.trimEnd().split('\n').map((line) => {
     const [command = '', code = '0'] = line.split(/ +# exit code (\d)/);
     const shown = next?.mark === 'excerpt' ? next.text : null;
-    return { page, command, expectedCode: Number(code), expectedClause: code === '0' ? null : clause, shown };
+    return { chapter, command, expectedCode: Number(code), expectedClause: code === '0' ? null : clause, shown };
   });
 }
 
@@ -79,15 +81,15 @@ class Reader {
     this.#cwd = home;
   }
 
-  async follow(page: string): Promise<void> {
-    const blocks = blocksOf(page);
+  async follow(): Promise<void> {
+    const blocks = blocksOf(TUTORIAL);
     const unsolved: Step[] = [];
     const solutions = new Set<string>();
     for (const [at, block] of blocks.entries()) {
       const [previous, next] = [blocks[at - 1], blocks[at + 1]];
       if (block.kind === 'sh') {
         const undo = previous?.mark.startsWith('try in ') === true ? this.#edit(previous) : null;
-        const steps = stepsOf(page, block, next);
+        const steps = stepsOf(block, next);
         for (const step of steps) await this.#execute(step);
         if (undo === null) unsolved.push(...steps.filter(({ shown }) => shown !== null));
         undo?.();
@@ -129,14 +131,14 @@ class Reader {
   }
 
   async #execute(step: Step): Promise<void> {
-    const { page, command } = step;
+    const { command } = step;
     if (command.startsWith(NPM_START) && this.#extent === 'mistakes') return;
     if (command.startsWith(NPM_START)) await this.#start(step);
     else if (command.startsWith('cutcheck init ')) await this.#cutcheck(wordsOf(command).slice(1));
     else if (command.startsWith('cd ')) this.#cwd = join(this.#cwd, command.slice('cd '.length));
     else if (command === 'npm install') linkPackages(this.#cwd);
     // The commands of TLC need Java, so they have a test of their own.
-    else if (!command.startsWith('cutcheck model ')) throw new Error(`${page}: no test runs "${command}"`);
+    else if (!command.startsWith('cutcheck model ')) throw new Error(`${TUTORIAL}: no test runs "${command}"`);
   }
 
   /** Does what the project's `npm start` does, with cutcheck in this process. The test `install` runs that script. */
@@ -144,7 +146,7 @@ class Reader {
     if (this.#extent === 'excerpts' && step.shown === null) return;
     this.#compile();
     const options = ['--slow', '10', '--seed', '01', ...wordsOf(step.command.slice(NPM_START.length))];
-    const part = QUICK_MILESTONES[step.page];
+    const part = QUICK_MILESTONES[step.chapter];
     if (this.#extent === 'quick' && options.includes('--milestone') && part !== undefined) options.push('--run', part);
     const result = await this.#cutcheck(['run', '--profile', 'proposal', ...options, '--', 'node', 'dist/adapter.js']);
     this.runs.push({
@@ -171,12 +173,12 @@ class Reader {
   }
 }
 
-/** The runs of the suite, in the order of the pages. */
+/** The runs of the suite, in the order of the page. */
 export async function tutorialRuns(extent: Extent): Promise<TutorialRun[]> {
   const home = mkdtempSync(join(tmpdir(), 'cutcheck-tutorial-'));
   try {
     const reader = new Reader(extent, home);
-    for (const page of TUTORIAL) await reader.follow(page);
+    await reader.follow();
     return reader.runs;
   } finally {
     rmSync(home, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 // Calls etcd by its JSON interface: with TLS, or in plaintext where a node has none yet.
-// Usage: client.mjs CA ADDRESSES             takes calls as lines of JSON (docs/rehearse.md)
+// Usage: client.mjs CA ADDRESSES             takes calls as lines of JSON (conformance/rehearse/README.md)
 //        client.mjs CA ADDRESSES healthy     exits with 0 when these nodes know a leader, and none lags
 //        client.mjs CA ADDRESSES leader      prints the name of the node that leads
 //        client.mjs CA ADDRESSES lead NAME   hands the leadership over

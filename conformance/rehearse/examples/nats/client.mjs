@@ -1,5 +1,5 @@
 // A key-value bucket in NATS JetStream: a stream that keeps the last message of each key.
-// Usage: client.mjs ADDRESSES             takes calls as lines of JSON (docs/rehearse.md)
+// Usage: client.mjs ADDRESSES             takes calls as lines of JSON (conformance/rehearse/README.md)
 //        client.mjs ADDRESSES create      makes the bucket
 //        client.mjs ADDRESSES healthy     exits with 0 when all replicas are there and have caught up
 //        client.mjs ADDRESSES leader      prints the name of the node that leads the bucket

@@ -1,5 +1,5 @@
 # Calls ZooKeeper with kazoo.
-# Usage: client.py ADDRESSES            takes calls as lines of JSON (docs/rehearse.md)
+# Usage: client.py ADDRESSES            takes calls as lines of JSON (conformance/rehearse/README.md)
 #        client.py ADDRESSES ready      exits with 0 when these servers serve clients
 #        client.py ADDRESSES healthy    the same, and one of them has to lead
 #        client.py ADDRESSES leader     prints the name of the server that leads
