@@ -83,6 +83,7 @@ export const helloReply = z.object({
     reasons: z.array(z.string()).optional().describe('The kit refuses with these reasons, without asking the store.'),
     clauses: z.array(z.string()).optional().describe('The kit implements these clauses.'),
     operations: z.array(z.string()).optional().describe('The kit answers these operations.'),
+    raceDetector: z.boolean().optional().describe('The Go adapter was built with `-race`.'),
   }).optional()
     .describe('What a kit answers in place of the store. The report marks those checks, since they test only the kit.'),
 }).meta({ id: 'HelloReply' });

@@ -22,9 +22,12 @@ type Committer interface {
 	Commit(index uint64) error
 }
 
+// hasRaceDetector says that this program was built with -race. The suite reads the reports from stderr.
+var hasRaceDetector bool
+
 // kit lists what the kit answers in place of the store.
 func (s *server) kit() *HelloKit {
-	kit := &HelloKit{Name: "Go kit"}
+	kit := &HelloKit{Name: "Go kit", RaceDetector: &hasRaceDetector}
 	if !s.Decides.Log {
 		kit.Reasons = append(kit.Reasons, "log-gap", "log-committed", "commit-beyond-log")
 		kit.Clauses = append(kit.Clauses, "base/log-append")

@@ -10,6 +10,7 @@ import { request as requestSchema, MAX_LINE, vecArgs, type OutcomeKind, type Rep
 import type { Exception, FailureKind, RunEvent } from '../events.js';
 import { jsonLine, printable } from '../../../spec/common/text.js';
 import { limitsFor, STDERR_LIMIT, type Limits } from './limits.js';
+import { DataRaces } from './data-races.js';
 import { DeathWatch } from './deaths.js';
 import { LineSplitter, readLine, type Line } from './lines.js';
 import type { Asked } from './current-case.js';
@@ -78,6 +79,9 @@ export class Client {
   readonly #splitter: LineSplitter;
   readonly #answered = new Map<number, Asked | undefined>();
   readonly #stderr: StderrLog;
+  readonly #races = new DataRaces();
+  /** The data races that no case has been blamed for yet. */
+  readonly #unblamedRaces: Exception[] = [];
   #process!: RunningAdapter;
   #exit: Exit | null = null;
   #pending: Pending | null = null;
@@ -145,6 +149,7 @@ export class Client {
     }
     this.#emit({ type: 'request', process: this.number, id, op, args: parsed.data.args, ...(node !== undefined && { node }), ...(item !== undefined && { case: item.case.id }), ...(item?.step !== undefined && { step: item.step }) });
     this.deaths.sent(op, args, item?.case.id);
+    this.#blameRaces();
     this.#stderrOfPrevious = this.#stderrOfRequest;
     this.#stderrOfRequest = 0;
     return new Promise((settle) => {
@@ -258,8 +263,19 @@ export class Client {
   #readStderr(chunk: Buffer): void {
     this.#stderr.push(chunk);
     this.#options.onStderr?.(chunk);
+    this.#unblamedRaces.push(...this.#races.push(chunk, process.cwd()));
+    this.#blameRaces();
     this.#stderrOfRequest += chunk.length;
     if (this.#stderrOfRequest > STDERR_LIMIT) this.#break('stderr-flood', `wrote more than ${STDERR_LIMIT} bytes to stderr during one request`);
+  }
+
+  /** A data race fails the run as a panic does. One before the first case is blamed on that case. */
+  #blameRaces(): void {
+    const blamed = this.deaths.lastCase;
+    if (blamed === undefined) return;
+    for (const exception of this.#unblamedRaces.splice(0)) {
+      this.#emit({ type: 'fault', case: blamed, exception, panic: true });
+    }
   }
 
   async #stdoutOver(): Promise<void> {
@@ -282,7 +298,8 @@ export class Client {
 
   #break(kind: BreakdownKind, detail: string, code: number | null = null): void {
     if (this.#broken !== null) return;
-    const lastWords = this.#stderr.lastWords(this.#stderrOfRequest, kind === 'timed-out');
+    const lastWords = this.#races.behind(code)?.message
+      ?? this.#stderr.lastWords(this.#stderrOfRequest, kind === 'timed-out');
     this.#broken = { kind, detail, ...(lastWords !== undefined && { lastWords }), ...(code !== null && { code }) };
     const blamed = this.#pending !== null || this.deaths.saidBye ? this.deaths.blamedFor(this.#broken) : undefined;
     this.#emit({
@@ -305,7 +322,9 @@ export class Client {
   }
 
   /** A process may have begun to print its fatal error before the last request was sent. */
-  #exception({ detail, lastWords }: Breakdown): Exception {
+  #exception({ detail, lastWords, code }: Breakdown): Exception {
+    const race = this.#races.behind(code);
+    if (race !== undefined) return race;
     const stderr = this.#stderr.recent(this.#stderrOfPrevious + this.#stderrOfRequest);
     const exception = exceptionAtExit(`the adapter ${detail}`, stderr, lastWords, process.cwd());
     return exception.stack.length > 0 ? exception : { ...exception, stderr: this.stderrTail() };

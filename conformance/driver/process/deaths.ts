@@ -19,6 +19,10 @@ export class DeathWatch {
     this.#case = id ?? this.#case;
   }
 
+  get lastCase(): string | undefined {
+    return this.#case;
+  }
+
   /** No request follows the last one. */
   get saidBye(): boolean {
     return this.#op === 'bye';

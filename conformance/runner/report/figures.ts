@@ -17,12 +17,20 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     ...gaps.length === 0 ? [] : ['To test more ("cutcheck book adapter-guide" explains each declaration):', ...gaps],
     ...labelled('declared: ', declarationLine(tallied)),
     ...undeclared.length === 0 ? [] : labelled('not declared: ', undeclared.join(', ')),
+    ...raceDetectorLines(tallied),
     requiredLine(report),
     ...missingClauses(tallied, report),
     ...unrequiredLines(tallied, report),
     ...scenarioLines(report, tallied.crashes),
     ...excusedList(report.excused ?? []),
   ];
+}
+
+/** It is no gap of the run, since one build has the detector and another plays the rest. */
+function raceDetectorLines({ hello }: Tally): string[] {
+  if (hello?.level !== 'L2' || hello.kit?.name !== 'Go kit' || hello.kit.raceDetector === true) return [];
+  const state = hello.kit.raceDetector === false ? 'not looked for' : 'this kit does not say whether they were looked for';
+  return labelled('data races: ', `${state}. Build with -race too, and run 'race/**' and 'preempt/**'`);
 }
 
 function requiredLine({ summary, clauses, vectors, scenarios, unjudged }: Report): string {

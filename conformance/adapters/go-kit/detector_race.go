@@ -1,0 +1,5 @@
+//go:build race
+
+package cutcheck
+
+func init() { hasRaceDetector = true }
