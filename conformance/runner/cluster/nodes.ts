@@ -11,13 +11,14 @@ import { compiled } from '../../protocol/compiled.js';
 import { MAY_BE_UNKNOWN } from '../../protocol/leader-operations.js';
 import type { HelloReply, OutcomeKind, Reply } from '../../protocol/messages.js';
 import { CRASH_STATUS, operations, type DiskFault, type OperationName, type StartOptions, type StateMessage } from '../../protocol/operations.js';
-import type { FailureKind } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { waitOf, type Outcome } from '../../suite/scenarios/match.js';
 import { groupOf, nodeOf } from '../../suite/scenarios/payloads.js';
 import { shapeProblem } from '../../suite/vectors/declared.js';
 import type { Client } from '../../driver/process/client.js';
+import type { Stop, Told } from './answers.js';
 import { FirstIndex } from './first-index.js';
+import { OlderKit } from './older-kits.js';
 import type { Asked } from '../../driver/process/current-case.js';
 import type { Sessions } from '../../driver/process/sessions.js';
 import { hint } from '../vectors/verdict.js';
@@ -31,26 +32,7 @@ export type Death = 'node' | 'power' | 'power-in-part';
 /** A passage at which a node is to die; `chance` is the text from which a loss in part is drawn. */
 export interface Armed { readonly point: string; readonly nth: number; readonly death: Death; readonly chance: string }
 
-/** Something that ends a scenario before its last step. `got` says what came. */
-export interface Stop {
-  readonly kind: FailureKind;
-  readonly got: string;
-  /** The name of what the step needs, and nothing has brought. */
-  readonly lacks?: string;
-  /** The adapter has marked its fault as one that would end a real process. */
-  readonly panic?: true;
-}
-
-/** The result of a request. */
-export type Told =
-  | {
-    readonly outcome: Outcome;
-    /** Its process refused to start the node, and ended: all nodes of the process with it. */
-    readonly exited?: true;
-  }
-  /** The node died as it was asked to; on real files all nodes of its process with it. */
-  | { readonly crashed: string }
-  | { readonly stop: Stop };
+export type { Stop, Told };
 
 export interface NodesOptions {
   readonly sessions: Sessions;
@@ -91,6 +73,7 @@ export class Nodes {
   readonly #client: Client;
   /** Null: logs begin at 1. */
   readonly first: FirstIndex | null;
+  readonly #olderKit: OlderKit | null;
   /** A crash point is armed, and no node has died at it yet. */
   #armed = false;
 
@@ -100,6 +83,7 @@ export class Nodes {
     this.hello = hello;
     this.disk = options.disk;
     this.first = hello.firstIndex === undefined || hello.firstIndex === '1' ? null : new FirstIndex(BigInt(hello.firstIndex));
+    this.#olderKit = OlderKit.of(hello, (op, args, node) => this.#send(op, args, node));
   }
 
   /** The nodes of the running process, or of a fresh one. @throws NotDriven, Interrupted */
@@ -164,7 +148,12 @@ export class Nodes {
   }
 
   /** Sends one request. @throws Interrupted */
-  async ask(op: OperationName, args: Readonly<Record<string, unknown>>, node?: string): Promise<Told> {
+  ask(op: OperationName, args: Readonly<Record<string, unknown>>, node?: string): Promise<Told> {
+    if (this.#olderKit === null || node === undefined) return this.#send(op, args, node);
+    return this.#olderKit.ask(op, args, node);
+  }
+
+  async #send(op: OperationName, args: Readonly<Record<string, unknown>>, node?: string): Promise<Told> {
     const { sessions, asked, impatient = false, until = Infinity } = this.#options;
     const { softMs, hardMs, groupMs } = this.#client.limits;
     const left = until - performance.now();

@@ -177,6 +177,10 @@ export class Play {
       this.#skipRest(followed, done.impossible);
       return 'over';
     }
+    if ('stop' in done && done.stop.isKitLimit === true) {
+      this.#skipRest(followed, done.stop.got);
+      return 'over';
+    }
     if ('skipped' in done) {
       for (const check of checks) this.#verdicts.skipPart(check, done.skipped);
       return null;

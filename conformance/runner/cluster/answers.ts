@@ -1,0 +1,26 @@
+/** What a request to a node can come to. */
+import type { FailureKind } from '../../driver/events.js';
+import type { Outcome } from '../../suite/scenarios/match.js';
+
+/** Something that ends a scenario before its last step. `got` says what came. */
+export interface Stop {
+  readonly kind: FailureKind;
+  readonly got: string;
+  /** The name of what the step needs, and nothing has brought. */
+  readonly lacks?: string;
+  /** The adapter has marked its fault as one that would end a real process. */
+  readonly panic?: true;
+  /** An older kit cannot go on from here. The remaining checks are not run. */
+  readonly isKitLimit?: true;
+}
+
+/** The result of a request. */
+export type Told =
+  | {
+    readonly outcome: Outcome;
+    /** Its process refused to start the node, and ended: all nodes of the process with it. */
+    readonly exited?: true;
+  }
+  /** The node died as it was asked to; on real files all nodes of its process with it. */
+  | { readonly crashed: string }
+  | { readonly stop: Stop };
