@@ -1,157 +1,53 @@
 /**
- * The capability of the members: the leader asks all of them at once, and waits for a limited time. If one of them cannot take the entry,
- * the call is refused.
+ * The capability check: the leader asks all members at once whether they can take an entry. If one cannot, or does not
+ * answer in time, the call is refused. Design document: §2.1 and §3.1.
  *
- * Implements 6E-1/capability-check, and the part of 6E-1/epoch-in-range that is about members (spec/6E-1/enable-raft-envelope.md). The
- * design decides what a "yes" must contain (repair/bound-evidence).
+ * The cutover applies to every replica, so a member that cannot decrypt halts or loses every later write (finding H15).
+ *
+ * Implements 6E-1/capability-check, and the part of 6E-1/epoch-in-range that is about members
+ * (spec/6E-1/enable-raft-envelope.md). The member's side is in capability-report.ts.
  */
-import { refusalIn, refuse } from '../base/errors.js';
-import type { KeyId, RaftIndex } from '../base/ids.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { findRow } from '../base/apply-registration.js';
 import { equal } from '../base/bytes.js';
-import { adminMessage, type AdminMessage } from './admin-messages.js';
+import { refusalIn, refuse } from '../base/errors.js';
+import type { KeyId, RaftIndex } from '../base/ids.js';
+import type { AdminMessage } from './admin-messages.js';
 import type { AdminNode, Configuration, Member } from './admin-node.js';
 import { checkEpoch } from './admin-requests.js';
 import { until, type Steps } from './admin-steps.js';
-
-type Report = AdminMessage<'CapabilityReport'>;
-
-/** The time that all members together have for their answers. */
-const BOUND_MS = 5000n;
-const CLAUSE = '6E-1/capability-check';
-
-/** What the entry needs of every member. */
-export interface Needed {
-  /** True if the member must have loaded the active raft key. */
-  readonly raftKey: boolean;
-  /** The member must have applied the log up to this index, that of the last entry that changed keys. */
-  readonly through: RaftIndex;
-}
-
-/** What asking the members needs of the design. */
-export interface CapabilityRules extends Partial<KeptYes> {
-  /** Does this report count as a "yes"? */
-  readonly isCapable: (report: Report, needed: Needed) => boolean;
-}
-
-/**
- * The questions of one call.
- *
- * @clause 6E-1/capability-check
- */
-export class FanOut {
-  readonly #answers = new Map<string, Report | null>();
-  readonly members: readonly Member[];
-  #ageMs = 0n;
-
-  constructor(members: readonly Member[]) {
-    this.members = members;
-  }
-
-  /** The members that may still answer. */
-  get open(): readonly Member[] {
-    return this.#ageMs >= BOUND_MS ? [] : this.members.filter(({ raftId }) => !this.#answers.has(raftId));
-  }
-
-  /** Notes the answer of a member; null if there was none. Only the first answer counts. Answers of other nodes are ignored. */
-  answered(raftId: string, report: Report | null): void {
-    if (this.open.some((member) => member.raftId === raftId)) this.#answers.set(raftId, report);
-  }
-
-  tick(ms: bigint): void {
-    this.#ageMs += ms;
-  }
-
-  /** The answer of a member; null if there was none in time. */
-  of({ raftId }: Member): Report | null {
-    return this.#answers.get(raftId) ?? null;
-  }
-}
-
-/**
- * The report of a node on itself. It is capable only if it has opened the KEK. A configured path for the sidecar is not enough (hole N5).
- *
- * @clause 6E-1/capability-check repair/bound-evidence
- * @throws Refusal of the sidecar
- */
-export function capabilityOf(node: AdminNode): Report {
-  const sidecar = node.sidecar.read();
-  const raftKey = sidecar?.active.raft ?? 0;
-  return adminMessage('CapabilityReport', {
-    encryptionCapable: node.kekOpened, buildSha: node.buildSha, sidecarPresent: sidecar !== null, fullNodeId: node.fullNodeId, localEpoch: node.epochAhead,
-    protocolVersion: 1, kekOpened: node.kekOpened, raftDekLoaded: raftKey !== 0 && node.isLoaded(raftKey), groupCount: node.configuration?.groups ?? 1, appliedIndex: node.applied,
-    kekCheck: node.kekCheck ?? new Uint8Array(),
-  });
-}
-
-/** What a "yes" needs of the design. */
-export interface KeptYes {
-  /** If a node has no sidecar, does it write one before it answers "yes"? */
-  readonly keepsYes: () => boolean;
-}
-
-/**
- * Before a node answers "yes", it writes a sidecar if it has none. With a sidecar, a later start without the KEK is refused
- * (6E-3/flag-and-sidecar), so the "yes" stays true.
- *
- * @clause repair/kept-yes
- * @throws Refusal of the sidecar: then the node does not answer
- */
-export function keepYes(design: KeptYes, { kekOpened, sidecar }: AdminNode): void {
-  if (kekOpened && design.keepsYes() && sidecar.read() === null) sidecar.write(NO_SIDECAR);
-}
-
-/** Begins to ask the members for a call. */
-export type Ask = (members: readonly Member[]) => FanOut;
-
-/** The configuration whose members were asked, and the verdict on each of them. */
-export interface Asked {
-  readonly configuration: Configuration;
-  readonly summary: readonly AdminMessage<'CapabilityVerdict'>[];
-}
-
-/** What `checkEvidence` needs of the design. */
-export interface Binding {
-  /** Do the answers of the members still count, given the configuration now? */
-  readonly evidenceHolds: (asked: Configuration, now: Configuration | null) => boolean;
-}
-
-/**
- * Refuses an entry if the members have changed since the leader asked them. The leader checks this in one step with the append.
- *
- * @clause repair/bound-evidence
- * @throws Refusal `configuration-changed`
- */
-export function checkEvidence(design: Binding, { configuration }: Asked, now: Configuration | null): void {
-  if (design.evidenceHolds(configuration, now)) return;
-  const got = now === null ? 'none that is known' : now.pending ? 'one that is about to change' : `that of ${now.index}`;
-  refuse('configuration-changed', { clause: 'repair/bound-evidence', field: 'configuration', expected: `that of ${configuration.index}, which was asked`, got });
-}
+import { capabilityOf, keepYes, type KeptYes } from './capability-report.js';
 
 /**
  * Asks every member, voters and learners, also this node, and checks the answers in the order of the configuration.
  *
  * @clause 6E-1/capability-check 6E-1/epoch-in-range
  * @param ask begins to ask the members
- * @throws Refusal `members-unknown`, `member-unreachable`, `member-not-capable`, `local-epoch-out-of-range`; `call-expired`
+ * @throws Refusal `members-unknown`, `member-unreachable`, `member-not-capable`, `local-epoch-out-of-range`;
+ *   `call-expired`
  */
 export async function* askMembers(design: CapabilityRules, node: AdminNode, ask: Ask, needed: Needed): Steps<Asked> {
   // 1. The configuration must be known, and have members.
   const { configuration } = node;
   if (configuration === null || configuration.members.length === 0) {
-    return refuse('members-unknown', { clause: CLAUSE, field: 'configuration', expected: 'at least one member', got: configuration === null ? 'none that is known' : 'an empty one' });
+    const got = configuration === null ? 'none that is known' : 'an empty one';
+    return refuse('members-unknown', { clause: CLAUSE, field: 'configuration', expected: 'at least one member', got });
   }
+
   // 2. "Ask all members at once, this node among them." It needs no network for its own answer.
   const fanOut = ask(configuration.members);
   fanOut.answered(node.raftId, capabilityOf(node));
   const { keepsYes = () => false } = design;
   keepYes({ keepsYes }, node);
-  const neededNow = yield* awaitAnswers(node, fanOut, needed);
-  // The leader itself has applied every change of its keys.
-  const neededOf = ({ raftId }: Member): Needed => raftId === node.raftId ? needed : neededNow;
-  // 3. "Check the answers in the order of the configuration:" the first member that cannot take the entry refuses the call.
-  return { configuration, summary: configuration.members.map((member) => checkMember(design, node, member, fanOut.of(member), neededOf(member))) };
+  const neededOfOthers = yield* awaitAnswers(node, fanOut, needed);
+
+  // 3. "Check the answers in the order of the configuration:" the first that does not suffice refuses the call.
+  const summary = configuration.members.map((member) => {
+    // The leader has applied every key change that came meanwhile, though its own answer is older.
+    const isLeader = member.raftId === node.raftId;
+    return checkMember(design, node, member, fanOut.of(member), isLeader ? needed : neededOfOthers);
+  });
+  return { configuration, summary };
 }
 
 /**
@@ -180,12 +76,20 @@ export function checkMember(
   design: CapabilityRules, node: AdminNode, member: Member, report: Report | null, needed: Needed,
 ): AdminMessage<'CapabilityVerdict'> {
   const { raftId, fullNodeId } = member;
+  const where = { clause: CLAUSE, field: `member ${raftId}` } as const;
+
   // The member did not answer, or another node answered at its address.
-  if (report === null) return refuse('member-unreachable', { clause: CLAUSE, field: `member ${raftId}`, expected: 'an answer in time', got: 'none' });
+  if (report === null) return refuse('member-unreachable', { ...where, expected: 'an answer in time', got: 'none' });
   if (report.fullNodeId !== 0n && report.fullNodeId !== fullNodeId) {
-    refuse('member-unreachable', { clause: CLAUSE, field: `member ${raftId}`, expected: `an answer of ${fullNodeId}`, got: `one of ${report.fullNodeId}` });
+    const got = `one of ${report.fullNodeId}`;
+    refuse('member-unreachable', { ...where, expected: `an answer of ${fullNodeId}`, got });
   }
-  if (!design.isCapable(report, needed)) refuse('member-not-capable', { clause: CLAUSE, field: `member ${raftId}`, expected: 'one that can take encryption entries', got: 'one that cannot' });
+
+  // As published, its "yes" is enough. Repair of H15: the report must show that it has what the entry needs.
+  if (!design.isCapable(report, needed)) {
+    const expected = 'one that can take encryption entries';
+    refuse('member-not-capable', { ...where, expected, got: 'one that cannot' });
+  }
   try {
     checkSameKek(node, member, report);
     checkMemberEpoch(node, member, report);
@@ -208,7 +112,10 @@ function checkSameKek(leader: AdminNode, { raftId }: Member, { kekCheck }: Repor
   });
 }
 
-/** @throws Refusal `local-epoch-out-of-range` if the member could not wrap: it has no epoch left, or its epoch is below its registry row */
+/**
+ * @throws Refusal `local-epoch-out-of-range` if the member could not wrap: it has no epoch left, or its epoch is below
+ * its registry row
+ */
 function checkMemberEpoch(node: AdminNode, { raftId, fullNodeId }: Member, { localEpoch }: Report): void {
   const field = `epoch of member ${raftId}`;
   checkEpoch(localEpoch, field);
@@ -218,6 +125,98 @@ function checkMemberEpoch(node: AdminNode, { raftId, fullNodeId }: Member, { loc
   const raftKey = node.sidecar.read()?.active.raft ?? 0 as KeyId;
   const { row } = raftKey === 0 ? { row: null } : findRow(node.rows, { dekId: raftKey, fullNodeId });
   if (row !== null && row.fullNodeId === fullNodeId && localEpoch < row.lastSeen) {
-    refuse('local-epoch-out-of-range', { clause: '6E-1/epoch-in-range', field, expected: `${row.lastSeen} or later, as its row has it`, got: `${localEpoch}` });
+    refuse('local-epoch-out-of-range', {
+      clause: '6E-1/epoch-in-range', field,
+      expected: `${row.lastSeen} or later, as its row has it`, got: `${localEpoch}`,
+    });
   }
+}
+
+/**
+ * Repair of H15: refuses an entry if the members have changed since the leader asked them. The leader checks this in
+ * one step with the append. As published, the answers always count.
+ *
+ * @clause repair/bound-evidence
+ * @throws Refusal `configuration-changed`
+ */
+export function checkEvidence(design: Binding, { configuration }: Asked, now: Configuration | null): void {
+  if (design.evidenceHolds(configuration, now)) return;
+  const got = now === null ? 'none that is known'
+    : now.pending ? 'one that is about to change' : `that of ${now.index}`;
+  refuse('configuration-changed', {
+    clause: 'repair/bound-evidence', field: 'configuration',
+    expected: `that of ${configuration.index}, which was asked`, got,
+  });
+}
+
+/**
+ * The answers that one call has got so far.
+ *
+ * @clause 6E-1/capability-check
+ */
+export class FanOut {
+  readonly #answers = new Map<string, Report | null>();
+  readonly members: readonly Member[];
+  #ageMs = 0n;
+
+  constructor(members: readonly Member[]) {
+    this.members = members;
+  }
+
+  /** The members that may still answer. */
+  get open(): readonly Member[] {
+    return this.#ageMs >= BOUND_MS ? [] : this.members.filter(({ raftId }) => !this.#answers.has(raftId));
+  }
+
+  /**
+   * Notes the answer of a member; null if there was none. Only the first answer counts. Answers of other nodes are
+   * ignored.
+   */
+  answered(raftId: string, report: Report | null): void {
+    if (this.open.some((member) => member.raftId === raftId)) this.#answers.set(raftId, report);
+  }
+
+  tick(ms: bigint): void {
+    this.#ageMs += ms;
+  }
+
+  /** The answer of a member; null if there was none in time. */
+  of({ raftId }: Member): Report | null {
+    return this.#answers.get(raftId) ?? null;
+  }
+}
+
+/** The time that all members together have for their answers. */
+const BOUND_MS = 5000n;
+const CLAUSE = '6E-1/capability-check';
+
+type Report = AdminMessage<'CapabilityReport'>;
+
+/** What the entry needs of every member. */
+export interface Needed {
+  /** True if the member must have loaded the active raft key. */
+  readonly raftKey: boolean;
+  /** The member must have applied the log up to this index, that of the last entry that changed keys. */
+  readonly through: RaftIndex;
+}
+
+/** Begins to ask the members for a call. */
+export type Ask = (members: readonly Member[]) => FanOut;
+
+/** The configuration whose members were asked, and the verdict on each of them. */
+export interface Asked {
+  readonly configuration: Configuration;
+  readonly summary: readonly AdminMessage<'CapabilityVerdict'>[];
+}
+
+/** What asking the members needs of the design. */
+export interface CapabilityRules extends Partial<KeptYes> {
+  /** Does this report count as a "yes"? */
+  readonly isCapable: (report: Report, needed: Needed) => boolean;
+}
+
+/** What `checkEvidence` needs of the design. */
+export interface Binding {
+  /** Do the answers of the members still count, given the configuration now? */
+  readonly evidenceHolds: (asked: Configuration, now: Configuration | null) => boolean;
 }

@@ -1,139 +1,24 @@
 /**
- * Intake: a leader first accepts a proposal and later appends it. The intake keeps a ticket for each accepted proposal until its
- * result is known.
+ * The intake: a leader first accepts a proposal, later appends it, and resolves it when its entry is applied. The
+ * intake keeps a *ticket* for it all that time. Design document: §2.2, whose drain counts these tickets.
  *
- * Implements 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md). The leader checks the gate (repair/gate) before it
- * accepts, and the append rule (repair/append-rule) when it appends.
+ * A proposal gets its form when it is accepted. If a cutover comes before its append, it is plaintext above the cutover
+ * index, and every replica halts (finding H8). If it is resolved by the wrong entry, its client gets the answer to
+ * somebody else's write (H22).
+ *
+ * Implements 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md). The leader (node/leader.ts) checks the
+ * gate before it accepts, and the append rule when it appends.
  */
 import type { EntryFate } from '../6E-1/admin-node.js';
+import { callExpired } from '../6E-1/admin-steps.js';
 import { Refusal, unlessRefused } from '../base/errors.js';
 import type { Formats } from '../base/formats.js';
 import type { KeyId, ProposalId, RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { SourceTag } from './caller-classes.js';
 
-/** The place of an entry in the log, and the id in its proposal envelope; null if it has none. */
-export interface Standing {
-  readonly index: RaftIndex;
-  readonly term: bigint;
-  readonly proposal: ProposalId | null;
-}
-
 /**
- * A user proposal counts as in flight from its acceptance on. If it counted from its append on, the drain would not wait for accepted
- * proposals that are not appended yet.
- *
- * @clause 6E-2/barrier-2-drain 6E-2/intake
- */
-export const countedFrom = (): 'acceptance' => 'acceptance';
-
-/**
- * A user proposal counts as in flight until it is appended. Then its entry is below the cutover entry.
- *
- * @clause 6E-2/barrier-2-drain repair/gate
- */
-export const countedUntil = (): 'append' => 'append';
-
-/**
- * When a proposal is accepted, the wrap switch decides its form. The form never changes afterwards.
- *
- * @clause 6E-2/wrap-switch 6E-2/intake
- */
-export const formAtAcceptance = (wrap: boolean): 'plain' | 'sealed' => wrap ? 'sealed' : 'plain';
-
-/**
- * A proposal does not outlive its term: if it was accepted in one term, no later one appends it.
- *
- * @clause 6E-2/intake repair/append-rule
- */
-export const outlivesTerm = (): boolean => false;
-
-/**
- * An applied entry belongs to a proposal if both have the same index and the same term. The proposal id does not decide, because every
- * process counts its ids from the beginning.
- *
- * @clause 6E-2/proposal-resolved-once
- */
-export const isOwnEntry = (appended: Standing, applied: Standing): boolean => appended.index === applied.index && appended.term === applied.term;
-
-/**
- * The state of a ticket. `accepted`: not appended yet. `admitted`: given to the log. `done`: applied. `refused`: by the append rule.
- * `cancelled`: the caller left before the append. `lost`: it will not be applied. `unknown`: it may still be applied.
- */
-export type TicketState = 'accepted' | 'admitted' | 'done' | 'refused' | 'cancelled' | 'lost' | 'unknown';
-
-/** An accepted proposal. */
-export interface Accepted {
-  readonly tag: SourceTag;
-  readonly proposal: ProposalId;
-  /** The data of its entry in its final form; empty after the ticket has ended. */
-  readonly data: Uint8Array;
-  /** The key under which it is wrapped; null if it is plaintext. */
-  readonly key: KeyId | null;
-  /** True if it is a cutover entry. Any caller can propose one as plaintext. */
-  readonly cutoverEntry: boolean;
-  /** The plain payload of an entry that changes keys; null for all others, and after the ticket has ended. */
-  readonly keyEntry: Uint8Array | null;
-  /** A further check, in one step with the append. @throws Refusal: then nothing is appended */
-  readonly atAppend?: (() => void) | undefined;
-  /** Called once, when the proposal has ended. If the term ends first, the caller still hears of its entry when a later leader has committed it. */
-  readonly ended?: ((ticket: Ticket) => void) | undefined;
-}
-
-/** The ticket of an accepted proposal. */
-export interface Ticket extends Accepted {
-  readonly name: string;
-  readonly state: TicketState;
-  /** Its place in the log; null before the append. */
-  readonly standing: Standing | null;
-  /** The reason why it was not appended, or the ordinary refusal of the state machine. */
-  readonly refused: Refusal | null;
-  /** How long it has waited for its append. */
-  readonly waitedMs: bigint;
-}
-
-/** One that was appended. */
-type Appended = Ticket & { readonly standing: Standing };
-
-/**
- * What the caller of a proposal is told. Without a reason, the term is over in which the entry was to be appended.
- *
- * @clause 6E-2/proposal-resolved-once repair/honest-outcomes
- */
-export function fateOfTicket({ state, standing, refused }: Ticket): EntryFate {
-  switch (state) {
-    case 'accepted': return { is: 'accepted' };
-    case 'admitted': return { is: 'appended' };
-    case 'unknown': return { is: 'unknown' };
-    case 'done': return refused === null && standing !== null ? { is: 'applied', index: standing.index, already: false } : notAppended(refused);
-    case 'refused': case 'lost': return notAppended(refused);
-    case 'cancelled': return notAppended(new Refusal('call-expired', { clause: 'repair/honest-outcomes', field: 'caller', expected: 'one that waits', got: 'none' }));
-  }
-}
-
-const notAppended = (refusal: Refusal | null): EntryFate => ({
-  is: 'not-appended',
-  refusal: refusal ?? new Refusal('not-leader', { clause: '6E-2/proposal-resolved-once', field: 'term', expected: 'the one in which it was proposed', got: 'another' }),
-});
-
-const NO_DATA = new Uint8Array();
-
-/** At most this many ended tickets are kept. Open tickets are always kept. */
-const ENDED_KEPT = 100;
-
-/** What the intake needs of the design. */
-export interface IntakeParts {
-  readonly formats: Pick<Formats, 'decodeProposal'>;
-  readonly countedFrom: () => 'acceptance' | 'append';
-  readonly countedUntil: () => 'append' | 'apply';
-  readonly outlivesTerm: () => boolean;
-  readonly isOwnEntry: (appended: Standing, applied: Standing) => boolean;
-  readonly waitRunsOut: (waitedMs: bigint) => boolean;
-}
-
-/**
- * Who waits for which entry. A ticket is the name of a proposal in this list. The list has all open tickets and the last of the ended ones, in the order of their
- * acceptance.
+ * All open tickets and the last of the ended ones, in the order of their acceptance.
  *
  * @clause 6E-2/intake 6E-2/barrier-2-drain 6E-2/proposal-resolved-once repair/bounded-wait
  */
@@ -142,7 +27,10 @@ export class Intake {
   readonly #tickets = new Map<string, Ticket>();
   /** The names of the open tickets. */
   readonly #open = new Set<string>();
-  /** The open tickets with an entry, by its index. One index can have several: if another leader replaces the end of the log, Raft uses the index again. */
+  /**
+   * The open tickets with an entry, by its index. One index can have several: if another leader replaces the end of the
+   * log, Raft uses the index again.
+   */
   readonly #at = new Map<RaftIndex, readonly Appended[]>();
   /** The same by the id of the proposal. */
   readonly #withId = new Map<ProposalId, Appended>();
@@ -151,33 +39,14 @@ export class Intake {
     this.#design = design;
   }
 
-  tickets(): readonly Ticket[] {
-    return [...this.#tickets.values()];
-  }
-
-  find(name: string): Ticket | null {
-    return this.#tickets.get(name) ?? null;
-  }
-
-  /** How many user proposals are in flight. The drain waits until there is none. */
-  get inFlight(): number {
-    const [waiting, appended] = [this.#design.countedFrom() === 'acceptance', this.#design.countedUntil() === 'apply'];
-    return this.#opened().filter(({ tag, standing }) => tag === 'user' && (standing === null ? waiting : appended)).length;
-  }
-
-  /** How many open tickets have an entry that changes keys. */
-  get keyEntries(): number {
-    return this.#opened().filter(({ keyEntry }) => keyEntry !== null).length;
-  }
-
-  /** Makes a ticket for a proposal that has passed the gate and has its form. */
+  /** Accept: makes a ticket for a proposal that has passed the gate and has its form. From now on it is in flight. */
   accept(name: string, accepted: Accepted): Ticket {
     this.#forget();
     this.#open.add(name);
     return this.#put({ ...accepted, name, state: 'accepted', standing: null, refused: null, waitedMs: 0n });
   }
 
-  /** Notes the place that the entry gets in the log. If the log fails afterwards, it is unknown whether the entry is there. */
+  /** Append: notes the position of the entry. If the log fails afterwards, it is unknown whether the entry is there. */
   admitted(ticket: Ticket, { index, term }: Omit<Standing, 'proposal'>): void {
     const appended: Appended = { ...ticket, state: 'admitted', standing: { index, term, proposal: ticket.proposal } };
     this.#put(appended);
@@ -185,18 +54,7 @@ export class Intake {
     this.#withId.set(ticket.proposal, appended);
   }
 
-  /** Ends the ticket of a proposal that the append rule refused. It was not appended, and will not be. */
-  refused(ticket: Ticket, refusal: Refusal): void {
-    this.#end(ticket, 'refused', refusal);
-  }
-
-  /** Ends the ticket of a caller that leaves. If the entry is appended already, it stays in the log. */
-  cancel(ticket: Ticket): void {
-    if (ticket.state === 'accepted') this.#end(ticket, 'cancelled');
-    else if (ticket.state === 'admitted') this.#end(ticket, 'unknown');
-  }
-
-  /** Ends the ticket of an applied entry with the result of that entry. At most one proposal gets it. */
+  /** Resolve: ends the ticket of an applied entry with the result of that entry. At most one proposal gets it. */
   applied(entry: LogEntry, refusal: Refusal | null): void {
     if (this.#at.size === 0) return;
     const applied: Standing = { index: entry.index, term: entry.term, proposal: this.#proposalOf(entry) };
@@ -209,6 +67,28 @@ export class Intake {
     this.#at.delete(applied.index);
   }
 
+  /** How many user proposals are in flight. Step 2 of the barrier waits until there is none. */
+  get inFlight(): number {
+    const countsAccepted = this.#design.countedFrom() === 'acceptance';
+    // As published, a proposal counts until it is applied. In the repaired design its append is enough.
+    const countsAppended = this.#design.countedUntil() === 'apply';
+    const counts = ({ standing }: Ticket): boolean => standing === null ? countsAccepted : countsAppended;
+    return this.#opened().filter((ticket) => ticket.tag === 'user' && counts(ticket)).length;
+  }
+
+  // The other ways in which a ticket ends
+
+  /** Ends the ticket of a proposal that the append rule refused. It was not appended, and will not be. */
+  refused(ticket: Ticket, refusal: Refusal): void {
+    this.#end(ticket, 'refused', refusal);
+  }
+
+  /** Ends the ticket of a caller that leaves. If the entry is appended already, it stays in the log. */
+  cancel(ticket: Ticket): void {
+    if (ticket.state === 'accepted') this.#end(ticket, 'cancelled');
+    else if (ticket.state === 'admitted') this.#end(ticket, 'unknown');
+  }
+
   /** A snapshot stands for the log up to an index. It does not say which entries stood there. */
   installed(to: RaftIndex): void {
     for (const [index, tickets] of this.#at) {
@@ -218,7 +98,10 @@ export class Intake {
     }
   }
 
-  /** Adds to the waiting time of accepted proposals. If one has waited too long for its append, it ends as if its caller had left. */
+  /**
+   * Adds to the waiting time of accepted proposals. If one has waited too long for its append, it ends as if its caller
+   * had left.
+   */
   tick(ms: bigint): void {
     if (this.#open.size === this.#withId.size) return;
     for (const ticket of this.#opened()) {
@@ -233,7 +116,10 @@ export class Intake {
     for (const ticket of this.#opened()) {
       if (ticket.state === 'admitted') {
         if (ticket.ended === undefined) this.#end(ticket, 'unknown');
-      } else if (!this.#design.outlivesTerm()) this.#end(ticket, 'lost');
+      } else if (!this.#design.outlivesTerm()) {
+        // Repair of H8. As published, it may be appended in a later term, in a form that is wrong by then.
+        this.#end(ticket, 'lost');
+      }
     }
   }
 
@@ -242,17 +128,36 @@ export class Intake {
     for (const ticket of this.#opened()) this.#end(ticket, ticket.state === 'admitted' ? 'unknown' : 'lost');
   }
 
+  // Bookkeeping
+
+  tickets(): readonly Ticket[] {
+    return [...this.#tickets.values()];
+  }
+
+  find(name: string): Ticket | null {
+    return this.#tickets.get(name) ?? null;
+  }
+
+  /** How many open tickets have an entry that changes keys. */
+  get keyEntries(): number {
+    return this.#opened().filter(({ keyEntry }) => keyEntry !== null).length;
+  }
+
   #opened(): readonly Ticket[] {
     return [...this.#open].flatMap((name) => this.#tickets.get(name) ?? []);
   }
 
   /** The tickets whose own entry this may be: those at its index, and the one with its proposal id. */
   #mayWaitFor({ index, proposal }: Standing): readonly Appended[] {
-    const [there, named] = [this.#at.get(index) ?? [], proposal === null ? undefined : this.#withId.get(proposal)];
+    const there = this.#at.get(index) ?? [];
+    const named = proposal === null ? undefined : this.#withId.get(proposal);
     return named === undefined || there.includes(named) ? there : [...there, named];
   }
 
-  /** Deletes the oldest ended tickets. This happens only when the next ticket is made, so a caller can still look up how its ticket ended. */
+  /**
+   * Deletes the oldest ended tickets. This happens only when the next ticket is made, so a caller can still look up how
+   * its ticket ended.
+   */
   #forget(): void {
     let surplus = this.#tickets.size - this.#open.size - ENDED_KEPT;
     for (const name of this.#tickets.keys()) {
@@ -283,3 +188,132 @@ export class Intake {
     return ticket;
   }
 }
+
+/**
+ * The outcome that the caller of a proposal gets.
+ *
+ * @clause 6E-2/proposal-resolved-once repair/honest-outcomes
+ */
+export function fateOfTicket({ state, standing, refused }: Ticket): EntryFate {
+  switch (state) {
+    case 'accepted': return { is: 'accepted' };
+    case 'admitted': return { is: 'appended' };
+    case 'unknown': return { is: 'unknown' };
+    case 'done':
+      if (refused !== null || standing === null) return notAppended(refused);
+      return { is: 'applied', index: standing.index, already: false };
+    case 'refused': case 'lost': return notAppended(refused);
+    case 'cancelled': return notAppended(callExpired());
+  }
+}
+
+/** Without a refusal, the term is over in which the entry was to be appended. */
+const notAppended = (refusal: Refusal | null): EntryFate => ({
+  is: 'not-appended',
+  refusal: refusal ?? new Refusal('not-leader', {
+    clause: '6E-2/proposal-resolved-once', field: 'term', expected: 'the one in which it was proposed', got: 'another',
+  }),
+});
+
+const NO_DATA = new Uint8Array();
+
+/** At most this many ended tickets are kept. Open tickets are always kept. */
+const ENDED_KEPT = 100;
+
+/**
+ * The state of a ticket. `accepted`: not appended yet. `admitted`: given to the log. `done`: applied. `refused`: by the
+ * append rule. `cancelled`: the caller left before the append. `lost`: it will not be applied. `unknown`: it may still
+ * be applied.
+ */
+export type TicketState = 'accepted' | 'admitted' | 'done' | 'refused' | 'cancelled' | 'lost' | 'unknown';
+
+/** An accepted proposal. */
+export interface Accepted {
+  readonly tag: SourceTag;
+  readonly proposal: ProposalId;
+  /** The data of its entry in its final form; empty after the ticket has ended. */
+  readonly data: Uint8Array;
+  /** The key under which it is wrapped; null if it is plaintext. */
+  readonly key: KeyId | null;
+  /** True if it is a cutover entry. Any caller can propose one as plaintext. */
+  readonly cutoverEntry: boolean;
+  /** The plain payload of an entry that changes keys; null for all others, and after the ticket has ended. */
+  readonly keyEntry: Uint8Array | null;
+  /** A further check, in one step with the append. @throws Refusal: then nothing is appended */
+  readonly atAppend?: (() => void) | undefined;
+  /**
+   * Called once, when the proposal has ended. If the term ends first, the caller still hears of its entry when a later
+   * leader has committed it.
+   */
+  readonly ended?: ((ticket: Ticket) => void) | undefined;
+}
+
+/** The ticket of an accepted proposal. */
+export interface Ticket extends Accepted {
+  readonly name: string;
+  readonly state: TicketState;
+  /** Its place in the log; null before the append. */
+  readonly standing: Standing | null;
+  /** The reason why it was not appended, or the ordinary refusal of the state machine. */
+  readonly refused: Refusal | null;
+  /** How long it has waited for its append. */
+  readonly waitedMs: bigint;
+}
+
+/** One that was appended. */
+type Appended = Ticket & { readonly standing: Standing };
+
+/** The place of an entry in the log, and the id in its proposal envelope; null if it has none. */
+export interface Standing {
+  readonly index: RaftIndex;
+  readonly term: bigint;
+  readonly proposal: ProposalId | null;
+}
+
+/** What the intake needs of the design. */
+export interface IntakeParts {
+  readonly formats: Pick<Formats, 'decodeProposal'>;
+  readonly countedFrom: () => 'acceptance' | 'append';
+  readonly countedUntil: () => 'append' | 'apply';
+  readonly outlivesTerm: () => boolean;
+  readonly isOwnEntry: (appended: Standing, applied: Standing) => boolean;
+  readonly waitRunsOut: (waitedMs: bigint) => boolean;
+}
+
+/**
+ * A user proposal counts as in flight from its acceptance on. If it counted from its append on, the drain would not
+ * wait for accepted proposals that are not appended yet.
+ *
+ * @clause 6E-2/barrier-2-drain 6E-2/intake
+ */
+export const countedFrom = (): 'acceptance' => 'acceptance';
+
+/**
+ * A user proposal counts as in flight until it is appended. Then its entry is below the cutover entry.
+ *
+ * @clause 6E-2/barrier-2-drain repair/gate
+ */
+export const countedUntil = (): 'append' => 'append';
+
+/**
+ * When a proposal is accepted, the wrap switch decides its form. The form never changes afterwards.
+ *
+ * @clause 6E-2/wrap-switch 6E-2/intake
+ */
+export const formAtAcceptance = (wrap: boolean): 'plain' | 'sealed' => wrap ? 'sealed' : 'plain';
+
+/**
+ * A proposal does not outlive its term: if it was accepted in one term, no later one appends it.
+ *
+ * @clause 6E-2/intake repair/append-rule
+ */
+export const outlivesTerm = (): boolean => false;
+
+/**
+ * An applied entry belongs to a proposal if both have the same index and the same term. The proposal id does not
+ * decide, because every process counts its ids from the beginning.
+ *
+ * @clause 6E-2/proposal-resolved-once
+ */
+export const isOwnEntry = (appended: Standing, applied: Standing): boolean =>
+  appended.index === applied.index && appended.term === applied.term;

@@ -7,6 +7,32 @@ import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 import { PeekableSource } from '../base/peekable-source.js';
 import { readSnapshotHeader } from '../base/snapshot-header.js';
+import { cutoverOf, type StartUp } from './guard-facts.js';
+
+/**
+ * 1. "The newest snapshot has no other cutover index than the sidecar."
+ *
+ * @clause 6E-3/cutover-divergence
+ */
+export function snapshotHasSameCutover(design: CutoverChecks, facts: StartUp): void {
+  design.checkNewestSnapshot(facts.newestSnapshot(), () => cutoverOf(facts.sidecar()));
+}
+
+/**
+ * 13. "The state machine has restored no other cutover index than the sidecar has."
+ *
+ * @clause 6E-3/cutover-divergence
+ */
+export function stateHasSameCutover(design: CutoverChecks, facts: StartUp): void {
+  const sidecar = facts.sidecar();
+  if (sidecar === null || facts.group === null) return;
+  design.checkRestoredCutover(facts.group.restored(), sidecar.raftEnvelopeCutover);
+}
+
+interface CutoverChecks {
+  readonly checkNewestSnapshot: typeof checkNewestSnapshot;
+  readonly checkRestoredCutover: typeof checkRestoredCutover;
+}
 
 const CLAUSE = '6E-3/cutover-divergence';
 

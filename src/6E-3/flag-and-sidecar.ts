@@ -4,6 +4,19 @@
  * Implements 6E-3/flag-and-sidecar (spec/6E-3/start-up-guards.md): step 3 of the order of the guards.
  */
 import { refuse } from '../base/errors.js';
+import type { StartUp } from './guard-facts.js';
+
+/**
+ * 3. "If there is a sidecar, encryption is on; if it is on, there is a KEK."
+ *
+ * @clause 6E-3/flag-and-sidecar
+ */
+export function flagFitsSidecarAndKek(
+  design: { checkEncryptionFlag: typeof checkEncryptionFlag }, facts: StartUp,
+): void {
+  const { encryption, kekConfigured } = facts;
+  design.checkEncryptionFlag({ encryption, kekConfigured, sidecarThere: facts.sidecarThere() });
+}
 
 const clause = '6E-3/flag-and-sidecar';
 

@@ -7,6 +7,28 @@ import { NEWEST_COPY } from '../../spec/reasons.js';
 import { refusalIn, refuse, unlessRefused } from '../base/errors.js';
 import type { Kek } from '../base/kek.js';
 import { sidecarKeyId, type SidecarState } from '../base/sidecar.js';
+import type { StartUp } from './guard-facts.js';
+
+/**
+ * 2. "The file of the key-encryption key (KEK) is usable." Loading it refuses one that is not.
+ *
+ * @clause 6E-3/start-up-order
+ */
+export function kekIsUsable(_design: unknown, facts: StartUp): void {
+  facts.kek();
+}
+
+/**
+ * 4. "Every wrapped key unwraps."
+ *
+ * @clause 6E-3/kek-mismatch
+ */
+export function kekOpensEveryKey(design: { checkWrappedKeys: typeof checkWrappedKeys }, facts: StartUp): void {
+  const sidecar = facts.sidecar();
+  if (sidecar === null) return;
+  const kek = facts.kek();
+  if (kek !== null) design.checkWrappedKeys(kek, sidecar);
+}
 
 /**
  * Tries every wrapped key, by ascending id. This check skips an entry without one. Loading the keys refuses it later.

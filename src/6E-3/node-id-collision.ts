@@ -5,6 +5,16 @@
  */
 import { refuse } from '../base/errors.js';
 import { deriveNodeId, narrowNodeId, type FullNodeId, type NodeId16 } from '../base/ids.js';
+import { storageKeyOf, type StartUp } from './guard-facts.js';
+
+/**
+ * 7. "No two members share a 16-bit node id." It is part of each nonce.
+ *
+ * @clause 6E-3/node-id-collision
+ */
+export function nodeIdsDiffer(design: { checkMemberIds: typeof checkMemberIds }, facts: StartUp): void {
+  if (storageKeyOf(facts) !== null) design.checkMemberIds(facts.members);
+}
 
 /**
  * The full node ids of members by their raft ids. A member without a name has none.

@@ -13,7 +13,7 @@ import { withDefaults } from '../base/optional-rules.js';
 import { cutoverOfSnapshot } from '../6E-3/cutover-divergence.js';
 import { missedChange, scanGap } from '../6E-3/sidecar-behind-log.js';
 import { memberIds } from '../6E-3/node-id-collision.js';
-import type { OpenedGroup, StartUp } from '../6E-3/guards.js';
+import type { OpenedGroup, StartUp } from '../6E-3/guard-facts.js';
 import type { LogEvidence } from '../repair/log-decides.js';
 import type { Design } from './design.js';
 import { replicaPaths } from './replica-paths.js';

@@ -1,5 +1,5 @@
 /** Step 0 of a start (start-replica.ts): opens the log and the state. The later steps work on what it returns. */
-import type { StartUp } from '../6E-3/guards.js';
+import type { StartUp } from '../6E-3/guard-facts.js';
 import type { SidecarAtPath } from '../base/applier.js';
 import { quietly, Refusal, refusingSystem, refusingSystemLater } from '../base/errors.js';
 import type { LocalEpoch, RaftIndex } from '../base/ids.js';

@@ -1,24 +1,19 @@
 /**
- * The gate of a leader. Two things close it: the block of a call that runs the cutover, and an unapplied cutover entry in the
- * leader's own log. The block (`Hold`) belongs to one call in one term. The entry belongs to no call, and closes the gate for everybody.
+ * The gate, at which a leader accepts or refuses a proposal. Design document: §2.2, steps 1 and 6.
  *
- * Implements repair/gate (spec/repair/gate.md).
+ * The design does not say what becomes of the gate if a call ends early. If it opens, a plaintext write may follow the
+ * cutover entry, and every replica halts (finding H6). If it stays closed, the leader refuses all writes (H12).
+ *
+ * So the log decides. Until the append, the call's *block* closes the gate to users. From then on the unapplied cutover
+ * entry closes it to everybody, whatever becomes of the call.
+ *
+ * Implements repair/gate (spec/repair/gate.md). In names, a block is a `Hold`. Its rule for a second call, `mayBegin`,
+ * is check 4 of 6E-1/enable-raft-envelope.ts.
  */
+import type { SourceTag } from '../6E-2/caller-classes.js';
+import type { HoldEvent } from '../6E-2/cutover-call.js';
 import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
-import type { BusyGate } from '../6E-1/enable-raft-envelope.js';
-import type { SourceTag } from '../6E-2/caller-classes.js';
-import type { HoldEvent } from '../6E-2/quiescence-barrier.js';
-
-/**
- * Is the gate closed for proposals with this source tag?
- *
- * @clause repair/gate 6E-2/barrier-1-block 6E-2/admin-exempt
- */
-export function gateStops(design: Pick<GateRules, 'holdStops' | 'pendingStops'>, { hold, pending }: GateFacts, tag: SourceTag): boolean {
-  const held = hold !== null && design.holdStops(tag);
-  return held || (pending !== null && design.pendingStops(tag));
-}
 
 /**
  * Refuses a proposal at a closed gate.
@@ -26,22 +21,59 @@ export function gateStops(design: Pick<GateRules, 'holdStops' | 'pendingStops'>,
  * @clause 6E-2/barrier-1-block repair/gate
  * @throws Refusal `cutover-in-progress`: the proposal does not count as in flight, and a retry makes sense
  */
-export function passGate(design: Pick<GateRules, 'holdStops' | 'pendingStops'>, facts: GateFacts, tag: SourceTag): void {
-  if (gateStops(design, facts, tag)) {
-    const got = facts.pending === null ? 'one that a call has closed' : `one that the unapplied cutover entry at ${facts.pending} closes`;
-    refuse('cutover-in-progress', { clause: '6E-2/barrier-1-block', field: 'gate', expected: `one that is open to ${tag}`, got });
-  }
+export function passGate(design: StopRules, facts: GateFacts, tag: SourceTag): void {
+  if (!gateStops(design, facts, tag)) return;
+  const got = facts.pending === null
+    ? 'one that a call has closed'
+    : `one that the unapplied cutover entry at ${facts.pending} closes`;
+  refuse('cutover-in-progress', {
+    clause: '6E-2/barrier-1-block', field: 'gate', expected: `one that is open to ${tag}`, got,
+  });
 }
+
+/**
+ * Is the gate closed for proposals with this source tag?
+ *
+ * @clause repair/gate 6E-2/barrier-1-block 6E-2/admin-exempt
+ */
+export function gateStops(design: StopRules, { hold: block, pending }: GateFacts, tag: SourceTag): boolean {
+  // A block stops users, as published too.
+  if (block !== null && design.holdStops(tag)) return true;
+  return pending !== null && design.pendingStops(tag);
+}
+
+/**
+ * An unapplied cutover entry stops every proposal (repair of H2, H6 and H7). As published, it stops none.
+ *
+ * @clause repair/gate repair/append-rule
+ */
+export const pendingStops = (_tag: SourceTag): boolean => true;
 
 /**
  * The block after an event of a call; null if it is released.
  *
  * @clause repair/gate
  */
-export function holdAfter(design: Pick<GateRules, 'holdReleased' | 'mayRelease'>, hold: Hold | null, call: string, event: HoldEvent): Hold | null {
-  const released = hold === null || (design.holdReleased(event) && design.mayRelease(hold.call === call));
-  return released ? null : hold;
+export function holdAfter(design: ReleaseRules, block: Hold | null, call: string, event: HoldEvent): Hold | null {
+  if (block === null) return null;
+  const isReleased = design.holdReleased(event) && design.mayRelease(block.call === call);
+  return isReleased ? null : block;
 }
+
+/**
+ * Every event releases the block, even the append, after which the entry keeps the gate closed (repair of H6 and H12).
+ * As published, the block outlasts the append, and ends when the call returns.
+ *
+ * @clause repair/gate 6E-2/barrier-6-open
+ */
+export const holdReleased = (_event: HoldEvent): boolean => true;
+
+/**
+ * A call releases only its own block. As published, an earlier call that returns also releases that of a later one.
+ *
+ * @clause repair/gate
+ */
+export const mayRelease = (own: boolean): boolean => own;
 
 /** The block of a call, and its age. */
 export interface Hold {
@@ -64,30 +96,5 @@ export interface GateRules {
   readonly mayRelease: (own: boolean) => boolean;
 }
 
-/**
- * A call begins only if no other call blocks the gate and no cutover entry is unapplied.
- *
- * @clause repair/gate
- */
-export const mayBegin = ({ held, pending }: BusyGate): boolean => !held && pending === null;
-
-/**
- * Every event of a call releases its block. After the append the unapplied entry keeps the gate closed.
- *
- * @clause repair/gate 6E-2/barrier-6-open
- */
-export const holdReleased = (_event: HoldEvent): boolean => true;
-
-/**
- * A call releases only its own block.
- *
- * @clause repair/gate
- */
-export const mayRelease = (own: boolean): boolean => own;
-
-/**
- * While its log has an unapplied cutover entry, a leader accepts no proposal, with any source tag.
- *
- * @clause repair/gate repair/append-rule
- */
-export const pendingStops = (_tag: SourceTag): boolean => true;
+type StopRules = Pick<GateRules, 'holdStops' | 'pendingStops'>;
+type ReleaseRules = Pick<GateRules, 'holdReleased' | 'mayRelease'>;

@@ -4,7 +4,7 @@
  * Implements repair/honest-outcomes (spec/repair/gate.md).
  */
 import type { GrpcCode } from '../6E-1/admin-answers.js';
-import type { CallEnd } from '../6E-2/quiescence-barrier.js';
+import type { CallEnd } from '../6E-2/cutover-call.js';
 
 /**
  * The answer of a call that ends before its cutover entry is applied. Before the append it is "not appended", after the append always "unknown".

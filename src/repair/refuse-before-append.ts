@@ -18,7 +18,7 @@ import { serialiseSidecar } from '../base/sidecar-text.js';
 import type { SidecarState } from '../base/sidecar.js';
 import type { Complete } from '../base/optional-rules.js';
 import type { Reason } from '../../spec/reasons.js';
-import { checkInstall } from '../6E-2/wrap-on-propose.js';
+import { checkInstall } from '../6E-2/proposal-wrapper.js';
 import { hasForeignKek, withAdoptionRemedy } from './foreign-keys.js';
 import { replicatedView, type ViewRules } from './replicated-view.js';
 

@@ -57,9 +57,9 @@ test('the clauses of the milestones have code of the example, and none begins wi
 
 test('each step of the barrier is shown with the line that takes it, and 6E-3 with the whole start', (t) => {
   t.regex(firstCode('6E-2/barrier-1-block', 'data-code'), /^ *gate\.block\(\);$/m);
-  t.regex(firstCode('6E-2/barrier-3-propose', 'data-code'), /appendPoint\.place\(/);
-  t.regex(firstCode('6E-2/barrier-5-switch', 'data-code'), /^ *sealing\.wrapSwitch\.atStep5\(\);$/m);
-  t.regex(firstCode('6E-3/start-up-order', 'data-code'), /^export const startSteps[^]*\/\/ 0\. [^]*\/\/ 17\. /);
+  t.regex(firstCode('6E-2/barrier-3-propose', 'data-code'), /yield\* proposeCutover\(/);
+  t.regex(firstCode('6E-2/barrier-5-switch', 'data-code'), /^ *wrapSwitch\.atStep5\(\);$/m);
+  t.regex(firstCode('6E-3/start-up-order', 'data-code'), /^export const startSteps[^]*\/\/ 0\. [^]*step\('17', /);
   t.deepEqual([...html].filter(([page, text]) => page.startsWith('spec/') && /\bbarrierStep\b/.test(text)), []);
 });
 

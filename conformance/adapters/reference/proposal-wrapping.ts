@@ -1,7 +1,7 @@
 /** Answers the group `proposal-wrapping` of the format `raft-envelope` with the wrapper of the reference. */
 import { hex } from '../../../src/base/bytes.js';
 import { deriveNodeId, keyId, localEpoch, raftIndex } from '../../../src/base/ids.js';
-import { ProposalWrapper } from '../../../src/6E-2/wrap-on-propose.js';
+import { ProposalWrapper } from '../../../src/6E-2/proposal-wrapper.js';
 import type { raftEnvelope, WrapperOperation } from '../../protocol/formats/raft-envelope.js';
 import { loadKeys } from './aead-envelope.js';
 import { attempt, bytes, type Handlers } from './handlers.js';

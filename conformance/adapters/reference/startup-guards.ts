@@ -17,7 +17,7 @@ import { encodeRegistryKey } from '../../../src/base/writer-registry.js';
 import { checkWriterRegistration, isRegistered, type EpochOfKey } from '../../../src/6E-3/local-epoch.js';
 import { memberIds } from '../../../src/6E-3/node-id-collision.js';
 import { scanGap, type ScannedLog } from '../../../src/6E-3/sidecar-behind-log.js';
-import type { StartUp } from '../../../src/6E-3/guards.js';
+import type { StartUp } from '../../../src/6E-3/guard-facts.js';
 import { runGuards } from '../../../src/node/start-replica.js';
 import type { Aead } from '../../../src/ports/aead.js';
 import { posixFiles } from '../../../src/ports/files-posix.js';
@@ -25,7 +25,7 @@ import { systemRandom } from '../../../src/ports/random.js';
 import type { startupGuards } from '../../protocol/formats/startup-guards.js';
 import { RowsInMemory, SidecarInMemory } from './applier-doubles.js';
 import { attempt, bytes, RefusedWith, Verdict, type Handlers } from './handlers.js';
-import { raiseEpochs } from '../../../src/node/load-epochs.js';
+import { raiseEpochs } from '../../../src/repair/fresh-epoch-at-start.js';
 import type { Design } from '../../../src/node/design.js';
 
 /** A start that has nothing and is asked nothing. */

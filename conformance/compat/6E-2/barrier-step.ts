@@ -5,9 +5,8 @@
 import type { CutoverTerms, Proposer } from '../../../src/6E-1/admin-node.js';
 import type { KeyId, RaftIndex } from '../../../src/base/ids.js';
 import { CUTOVER_ENTRY_TAG } from '../../../src/6E-2/caller-classes.js';
-import {
-  appliedAt, type Answer, type BarrierRules, type Phase, type Waits,
-} from '../../../src/6E-2/quiescence-barrier.js';
+import { appliedAt, type BarrierRules } from '../../../src/6E-2/quiescence-barrier.js';
+import type { Answer, Phase, Waits } from '../../../src/6E-2/cutover-call.js';
 
 /** A call after step 1. */
 export const beginCall = (name: string, keyAtBegin: KeyId, terms: CutoverTerms): BarrierCall =>

@@ -1,11 +1,11 @@
 /** `cutcheck/6E-2/quiescence-barrier` as released. */
-import {
-  CutoverCall, type Answer, type BarrierDesign, type CallEnd, type HoldEvent,
-} from '../../../src/6E-2/quiescence-barrier.js';
+import { CutoverCall, type Answer, type CallEnd, type HoldEvent } from '../../../src/6E-2/cutover-call.js';
+import type { BarrierDesign } from '../../../src/6E-2/quiescence-barrier.js';
 import type { Refusal } from '../../../src/base/errors.js';
 import type { BarrierCall } from './barrier-step.js';
 
 export * from './barrier-step.js';
+export * from '../../../src/6E-2/cutover-call.js';
 export * from '../../../src/6E-2/quiescence-barrier.js';
 export { keyOfTheCall, setsSwitch } from '../../adapters/reference/designs/as-proposed.js';
 export { holdStops as holdStopsUsers, cutoverKey as keyAtAppend } from '../../../src/6E-2/quiescence-barrier.js';

@@ -5,10 +5,10 @@ import { refuse } from '../../../src/base/errors.js';
 import { encodeRegistration, registrationPayload } from '../../../src/base/fsm-entries.js';
 import { narrowNodeId, type KeyId, type RaftIndex } from '../../../src/base/ids.js';
 import type { KeyStore } from '../../../src/base/key-store.js';
-import * as now from '../../../src/6E-2/wrap-on-propose.js';
+import * as now from '../../../src/6E-2/proposal-wrapper.js';
 import type { WrapperParts } from '../parts.js';
 
-export * from '../../../src/6E-2/wrap-on-propose.js';
+export * from '../../../src/6E-2/proposal-wrapper.js';
 export type { WrapperParts } from '../parts.js';
 export { switchStays } from '../../adapters/reference/designs/as-proposed.js';
 export const mayWrap = (registered: boolean, payload: Uint8Array, ownRegistration: Uint8Array): boolean => registered || equal(payload, ownRegistration);

@@ -1,4 +1,4 @@
 /** `cutcheck/node/load-epochs` as released. */
 
-export * from '../../../src/node/load-epochs.js';
+export * from '../../../src/repair/fresh-epoch-at-start.js';
 export type { EpochSteps } from '../parts.js';

@@ -2,6 +2,7 @@
 import { edited, type Edit } from './edit.js';
 
 const asks = (text: string, instead: string): Edit => ['6E-1/capability-fan-out', text, instead];
+const reports = (text: string, instead: string): Edit => ['6E-1/capability-report', text, instead];
 /** Accepts a "yes" that lacks one of its parts. */
 const content = (text: string): Edit => ['repair/bound-evidence', text, 'true'];
 const joins = (text: string, instead: string): Edit => ['6E-1/member-join', text, instead];
@@ -23,7 +24,7 @@ export const adminMemberMutants = edited({ format: 'scenarios' }, [
     throw error;
   }`)],
   ['silence-is-a-yes', '6E-1/capability-check', 'counts a member that does not answer as capable',
-    asks('if (report === null) return refuse(', `report ??= adminMessage('CapabilityReport', {
+    asks('if (report === null) return refuse(', `report ??= $use.adminMessage('CapabilityReport', {
     encryptionCapable: true, kekOpened: true, raftDekLoaded: true, protocolVersion: 1, groupCount: 1, appliedIndex: needed.through,
   });
   if (report === null) return refuse(`)],
@@ -37,7 +38,7 @@ export const adminMemberMutants = edited({ format: 'scenarios' }, [
   ['storage-asks-nobody', '6E-1/capability-check', 'enables the storage envelope without asking the members',
     ['6E-1/admin-entries', 'const { summary } = yield* askMembers(design, node, ask, { raftKey: true, through: before.raftAppliedIndex });', 'const summary = [];']],
   ['capability-of-leaders-alone', '6E-1/capability-check', 'reports its capabilities only as a leader',
-    asks('const raftKey = sidecar?.active.raft ?? 0;', "if (!node.leads) return adminMessage('CapabilityReport', { fullNodeId: node.fullNodeId }); const raftKey = sidecar?.active.raft ?? 0;")],
+    reports('const raftKey = sidecar?.active.raft ?? 0;', "if (!node.leads) return adminMessage('CapabilityReport', { fullNodeId: node.fullNodeId }); const raftKey = sidecar?.active.raft ?? 0;")],
   // What a "yes" must contain
   ['yes-of-any-version', 'repair/bound-evidence', 'accepts the yes of a build that does not know the cutover', content('report.protocolVersion >= PROTOCOL')],
   ['yes-without-a-key', 'repair/bound-evidence', 'accepts the yes of a member without the Raft key', content('report.raftDekLoaded')],
@@ -47,9 +48,9 @@ export const adminMemberMutants = edited({ format: 'scenarios' }, [
     ['6E-1/admin-entries', 'if (asked !== null) checkEvidence(design, asked, node.configuration);', '']],
   ['pending-change-is-none', 'repair/bound-evidence', 'appends the cutover entry while a membership change is in the log', content('!now.pending')],
   ['changed-configuration-untold', 'repair/bound-evidence', 'does not answer that the members have changed',
-    cutover("case 'not-appended': throw", "case 'not-appended': if (fate.refusal.reason === 'configuration-changed') return { outcome: 'unknown' }; throw")],
+    cutover("case 'not-appended': throw", "case 'not-appended': if (outcome.refusal.reason === 'configuration-changed') return { outcome: 'unknown' }; throw")],
   // The sidecar that a "yes" writes
-  ['no-leaves-a-sidecar', 'repair/kept-yes', 'stores a sidecar although it has no KEK, and says no', asks('kekOpened && design.keepsYes()', 'true')],
+  ['no-leaves-a-sidecar', 'repair/kept-yes', 'stores a sidecar although it has no KEK, and says no', reports('kekOpened && design.keepsYes()', 'true')],
   ['first-keys-beside-a-sidecar', 'repair/kept-yes', 'refuses the first keys if it has a sidecar',
     ['base/apply-bootstrap', 'const before = sidecar.read() ?? NO_SIDECAR;', `if (sidecar.read()?.keys?.size === 0) refuse('apply-refused', { clause: CLAUSE, field: 'sidecar', expected: 'none', got: 'one without keys' });
   const before = sidecar.read() ?? NO_SIDECAR;`]],
@@ -60,6 +61,6 @@ export const adminMemberMutants = edited({ format: 'scenarios' }, [
   ['joins-in-a-later-epoch', 'base/pre-registration', 'registers a joining node with epoch 1', joins('registrationPayload(row)', 'registrationPayload({ ...row, localEpoch: 1 })')],
   ['never-done-with-joining', 'base/pre-registration', 'registers a joining node again and again', joins('if ((yield* inTurn(', 'for (const _ of [1, 2]) if ((yield* inTurn(')],
   ['says-it-has-keys', '6E-1/capability-check', 'reports a sidecar and a Raft key before there are any',
-    asks('sidecarPresent: sidecar !== null', 'sidecarPresent: true'), asks('raftKey !== 0 && node.isLoaded(raftKey)', 'true')],
-  ['never-says-it-has-a-sidecar', '6E-1/capability-check', 'never reports its sidecar', asks('sidecarPresent: sidecar !== null', 'sidecarPresent: false')],
+    reports('sidecarPresent: sidecar !== null', 'sidecarPresent: true'), reports('raftKey !== 0 && node.isLoaded(raftKey)', 'true')],
+  ['never-says-it-has-a-sidecar', '6E-1/capability-check', 'never reports its sidecar', reports('sidecarPresent: sidecar !== null', 'sidecarPresent: false')],
 ]);

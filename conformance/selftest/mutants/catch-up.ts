@@ -18,7 +18,7 @@ const lastKey = (order: string): Edit => ['node/start-replica', 'start.sidecar?.
   `Number([...start.sidecar?.keys ?? []].filter(([, { purpose }]) => purpose === 'raft' && start.sidecar.active.raft !== 0)
     .map(([id]) => id).sort(${order}).at(-1) ?? 0)`];
 /** A start writes the key with the greatest id into the sidecar as the active one. */
-const greatestAtStart = (purpose: string): Edit => ['node/start-replica', 'if (sidecar !== null) raiseEpochs(design, places, sidecar,',
+const greatestAtStart = (purpose: string): Edit => ['node/start-writes', 'if (sidecar !== null) raiseEpochs(design, places, sidecar,',
   `const greatest = Math.max(0, ...[...sidecar?.keys ?? []].filter(([, key]) => key.purpose === '${purpose}').map(([id]) => Number(id)));
   if (sidecar?.active.${purpose} > 0 && sidecar.active.${purpose} < greatest) {
     start.sidecar = { ...sidecar, active: { ...sidecar.active, ${purpose}: greatest } };

@@ -10,7 +10,7 @@ export const compactionMutants = edited({ format: 'scenarios' }, [
   ['cut-one-short', 'base/compaction', 'leaves the last applied entry in the log when it compacts', cut('{ index: index - 1n, term: log.termAt(index - 1n) ?? 0n }')],
   ['cut-one-too-far', 'base/compaction', 'removes one unapplied entry when it compacts', cut('{ index: index + 1n, term }')],
   ['cut-takes-the-rest', 'base/compaction', 'removes unapplied entries too when it compacts', cut('{ index, term: term + 1n }')],
-  ['log-wanted-whole', 'base/compaction', 'starts only with a log that begins at 1', ['node/start-replica', 'if (last < machine.applied)', 'if (last < machine.applied || log.base.index !== 0n)']],
+  ['log-wanted-whole', 'base/compaction', 'starts only with a log that begins at 1', ['node/start-checks', 'if (last < machine.applied)', 'if (last < machine.applied || log.base.index !== 0n)']],
   ['rows-go-with-the-log', 'base/compaction', 'loses the registry when it compacts its log', lost('rows: []')],
   ['lease-goes-with-the-log', 'base/compaction', 'loses the lease ceiling when it compacts its log', lost('', '0n')],
   ['compacts-before-replay', 'base/compaction', 'loses the lease ceiling when it compacts right after a start',

@@ -7,6 +7,7 @@ import { edited, shownByCrash, type Edit, type EditedMutant } from './edit.js';
 const write = (text: string, instead: string): Edit => ['base/sidecar-write', text, instead];
 const places = (text: string, instead: string): Edit => ['repair/log-identity-places', text, instead];
 const start = (text: string, instead: string): Edit => ['node/start-replica', text, instead];
+const writes = (text: string, instead: string): Edit => ['node/start-writes', text, instead];
 const clause = 'repair/replay-total';
 
 export const durableWriteMutants: readonly EditedMutant[] = [
@@ -21,12 +22,12 @@ export const durableWriteMutants: readonly EditedMutant[] = [
   shownByCrash('cutover/recorded', 'sidecar.tmp-created', 'sidecar-old-removed-first', clause, 'removes the old sidecar before it writes the new one',
     write('clearTemporary(files, temporary);', "clearTemporary(files, temporary); quietly(() => files.remove(temporary.replace(/\\.tmp$/, '')));")),
   shownByCrash('identity/adopted-other-log', 'identity.written', 'identity-before-the-sidecar', clause, 'creates the identity of a new log before the sidecar belongs to that log',
-    start('if (adopted !== null) sidecarFile.write(adopted);', ''),
-    start('ports.random);', 'ports.random); if (adopted !== null) sidecarFile.write(adopted);')),
+    writes('if (adopted !== null) sidecarFile.write(adopted);', ''),
+    writes('ports.random);', 'ports.random); if (adopted !== null) sidecarFile.write(adopted);')),
   shownByCrash('entries/bootstrap', 'identity.written', 'identity-not-synced', clause, 'does not sync the identity in the log',
     places('log.batch([{ key: KEY, value: identity }], { sync: true })', 'log.batch([{ key: KEY, value: identity }], { sync: false })')),
   // Only a second death shows it, which comes with the power.
   shownByCrash('cutover/recorded', 'sidecar.renamed', 'found-sidecar-taken-for-durable', clause, 'starts with a sidecar that was never synced, and does not sync it',
-    start('facts.probeFilesystem()', 'undefined'), start('design.epochsRaisedAtStart(sidecar)', '[]'),
-    ['6E-3/local-epoch', 'const rollback = (expected', 'return; const rollback = (expected'], ['6E-3/local-epoch', 'if (epoch <= last)', 'if (false)']),
+    start('facts.probeFilesystem()', 'undefined'), ['node/start-checks', 'design.epochsRaisedAtStart(sidecar)', '[]'],
+    ['6E-3/local-epoch', 'const refuseStart = (expected', 'return; const refuseStart = (expected'], ['6E-3/local-epoch', 'if (epoch <= last)', 'if (false)']),
 ];

@@ -16,7 +16,7 @@ export const fileMutants: readonly EditedMutant[] = [
     ['unreadable-identity-missing', 'repair/log-identity', 'treats an identity file that cannot be read as missing',
       ['repair/log-identity-places', "code === 'ENOENT'", 'true']],
     ['identity-keeps-its-temporary-name', 'repair/log-identity', 'does not rename an identity file that still has its temporary name',
-      ['node/start-replica', "if (identity === 'finish') publishIdentity(identityPlaces);", '']],
+      ['node/start-writes', "if (identity === 'finish') publishIdentity(identityPlaces);", '']],
     ['failed-probe-stays', 'base/filesystem-probe', 'leaves the file of a probe that failed',
       ['base/filesystem-probe', 'for (const left of [probe, renamed]) quietly(() => files.remove(left));', '']],
   ]),

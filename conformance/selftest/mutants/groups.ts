@@ -19,7 +19,7 @@ export const groupMutants = edited({ format: 'scenarios' }, [
   ['one-key-store-for-all-groups', 'repair/no-halt', 'keeps the keys of all Raft groups in one place, by their ids', starting('oneKeyStore')],
   ['starts-with-the-index-of-another-group', 'repair/groups', 'starts a Raft group with the cutover index that another one has recorded', starting('indexOfAnother')],
   ['one-yes-for-all-groups', 'repair/groups', 'says yes for a Raft group when it has the keys of another one',
-    ['6E-1/capability-fan-out', "const raftKey = sidecar?.active.raft ?? 0;\n  return adminMessage('CapabilityReport', {",
+    ['6E-1/capability-report', "const raftKey = sidecar?.active.raft ?? 0;\n  return adminMessage('CapabilityReport', {",
       "node = $use.groupWithKey(node); const raftKey = node.sidecar.read()?.active.raft ?? 0;\n  return adminMessage('CapabilityReport', {"]],
   ['one-header-for-all-groups', 'repair/groups', 'names the cutover of another Raft group in the header of a snapshot', leader('Leader.open(design, $use.oneHeader(replica), prefix, end)')],
 ]);

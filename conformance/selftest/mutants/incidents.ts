@@ -33,13 +33,13 @@ export const incidentMutants: readonly EditedMutant[] = [
       ['6E-1/admin-reads', 'leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: epochsOf(node, sidecar, caller),',
         'leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: $use.madeOnce(node.rows, node.applied, () => epochsOf(node, sidecar, caller)),']],
     ['starts-after-a-gap', 'base/older-state', 'starts with a state that is older than the beginning of its log, and continues there',
-      ['node/start-replica', 'if (hasGap) refuseLog(', 'if (false) refuseLog('],
+      ['node/start-checks', 'if (hasGap) refuseLog(', 'if (false) refuseLog('],
       ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
         'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
     ['trusts-a-sidecar-before-the-log', 'base/older-state', 'compares its sidecar with nothing if the log begins after it',
       ['node/start-replica', 'else await runGuard(',
         `else if (!((step.step === 1 || step.step >= 11) && ${BEFORE_THE_LOG})) await runGuard(`],
-      ['node/start-replica', 'design.checkSidecarPlace(onDisk, {',
+      ['node/start-checks', 'design.checkSidecarPlace(onDisk, {',
         'if ((onDisk?.raftAppliedIndex ?? log.base.index) >= log.base.index) design.checkSidecarPlace(onDisk, {']],
     // Four of these again, each in another form.
     ['refused-rotation-keeps-its-id', '6E-1/admin-entries', 'refuses a rotation to a key id that a refused one has named',
@@ -53,7 +53,7 @@ export const incidentMutants: readonly EditedMutant[] = [
         `leaderLatestAppliedIndex: node.applied, writerRegistryForCaller: new Map([...epochsOf(node, sidecar, caller)].reduce(
       (kept, [id, epoch]) => kept.set(id, Math.max(epoch, kept.get(id) ?? 0)), $use.keptFor(node, () => new Map()))),`]],
     ['starts-empty-after-a-gap', 'base/older-state', 'starts without a state beside a log that was cut off, and continues where the log begins',
-      ['node/start-replica', 'if (hasGap) refuseLog(', 'if (hasGap && machine.applied > 0n) refuseLog('],
+      ['node/start-checks', 'if (hasGap) refuseLog(', 'if (hasGap && machine.applied > 0n) refuseLog('],
       ['node/replica', 'return this.entries(this.#machine.applied + 1n as RaftIndex, this.#log.last);',
         'return this.entries((this.#machine.applied > this.#log.base.index ? this.#machine.applied : this.#log.base.index) + 1n as RaftIndex, this.#log.last);']],
     ['leaves-its-last-request', 'repair/nothing-readable', 'writes the last request into a file of its own when it stops',
@@ -67,7 +67,7 @@ export const incidentMutants: readonly EditedMutant[] = [
   ]),
   ...edited({ format }, [
     ['earlier-call-releases-the-block', 'repair/gate', 'releases the block of a later call when an earlier call ends',
-      ['repair/gate', 'hold.call === call', 'true']],
+      ['repair/gate', 'block.call === call', 'true']],
     ['stale-storage-cutover-succeeds', '6E-1/admin-entries', 'reports success for a storage cutover whose entry had no effect',
       ['6E-1/admin-entries', '!after.storageEnvelopeActive', 'false']],
     ['leftover-stops-the-next-install', 'repair/snapshot-adoption', 'refuses every snapshot after the install of one was interrupted',

@@ -4,6 +4,7 @@ import { edited, shownByCrash, type Edit, type EditedMutant } from './edit.js';
 const format = 'scenarios';
 
 const start = (text: string, instead: string): Edit => ['node/start-replica', text, instead];
+const checks = (text: string, instead: string): Edit => ['node/start-checks', text, instead];
 const identity = (text: string, instead: string): Edit => ['repair/log-identity', text, instead];
 const places = (text: string, instead: string): Edit => ['repair/log-identity-places', text, instead];
 const begins = 'const opened: Store[] = [];';
@@ -20,7 +21,7 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['switch-always-on', '6E-2/start-up-sets-switch', 'always starts with the wrap switch on', start('start.design.switchAtStart(start.cutover)', 'true')],
     ['cutover-without-key-opens', '6E-2/start-up-sets-switch', 'starts with a recorded cutover and without a Raft key',
       ['6E-2/start-up', 'raftEnvelopeCutover !== 0n && active.raft === 0', 'false']],
-    ['keys-not-hydrated', 'base/sidecar-hydrate', 'loads no keys when it starts', start('hydrateKeyStore(start.keys, start.kek, sidecar);', ''),
+    ['keys-not-hydrated', 'base/sidecar-hydrate', 'loads no keys when it starts', checks('hydrateKeyStore(start.keys, start.kek, sidecar);', ''),
       ['6E-3/kek-mismatch', 'if (bytes === null || bytes.length === 0) continue;', 'continue;']],
     ['active-keys-only', 'repair/key-present', 'loads only the active keys when it starts', activeKeys],
     ['epoch-not-durable', 'base/sidecar-bump-epoch', 'raises an epoch only in memory',
@@ -28,7 +29,7 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['epoch-used-before-raised', 'base/sidecar-bump-epoch', 'uses the old epoch after it has raised it in the sidecar', ['base/sidecar-epochs', 'return raised;', 'return raised - 1;']],
     ['epoch-exhausted-wraps', 'base/sidecar-bump-epoch', 'continues at epoch 0 after 65535', ['base/sidecar-epochs', 'if (epoch === U16_MAX) refuse(', 'if (epoch === U16_MAX) return 0; if (false) refuse(']],
     ['refused-start-uses-epochs', 'repair/fresh-epoch-at-start', 'raises one epoch before it notices that the other one is used up',
-      ['6E-3/local-epoch', "name !== '0' && entry !== undefined", 'false'], ['repair/fresh-epoch', 'if (epoch !== undefined)', 'if (false)']],
+      ['6E-3/local-epoch', "name !== '0' && entry !== undefined", 'false'], ['repair/fresh-epoch-at-start', 'if (epoch !== undefined)', 'if (false)']],
     ['unreadable-sidecar-is-none', 'base/sidecar-file-state', 'treats an unreadable sidecar as a missing one',
       ['base/sidecar-file', "if (error instanceof Refusal && error.reason === 'not-found') return null;", 'return null;']],
     ['missing-sidecar-opens', 'repair/log-identity', 'starts although the sidecar of its log is missing', identity('sidecar === null && sidecarDue', 'false')],
@@ -40,7 +41,7 @@ export const startUpMutants: readonly EditedMutant[] = [
     ['missing-identity-opens', 'repair/log-identity', 'starts although the identity is missing in one of its two places',
       identity("(inLog === 'none') !== (besideSidecar === 'none')", 'false'), identity("if (inLog !== 'none') return unfinished", "if (inLog !== 'none' || besideSidecar !== 'none') return unfinished")],
     ['epoch-behind-row-refused', 'repair/fresh-epoch-at-start', 'refuses to start if a registry row has a later epoch than the sidecar',
-      ['repair/fresh-epoch', "moment !== 'before-raise' && fault !== 'missing'", "fault === 'later' || (moment !== 'before-raise' && fault !== 'missing')"]],
+      ['repair/fresh-epoch-at-start', "moment !== 'before-raise' && fault !== 'missing'", "fault === 'later' || (moment !== 'before-raise' && fault !== 'missing')"]],
     ['last-epoch-refused', 'base/sidecar-bump-epoch', 'refuses to use the last epoch', ['base/sidecar-epochs', 'epoch === U16_MAX', 'epoch >= U16_MAX - 1']],
     ['identity-never-adopted', 'repair/log-identity', 'refuses a sidecar and a log that both have no identity yet',
       identity('sidecar !== null && sidecar.raftEnvelopeCutover !== 0n', 'sidecar !== null')],

@@ -4,6 +4,7 @@ import { edited, type Edit, type EditedMutant } from './edit.js';
 const format = 'scenarios';
 
 const start = (text: string, instead: string): Edit => ['node/start-replica', text, instead];
+const checks = (text: string, instead: string): Edit => ['node/start-checks', text, instead];
 /** Does something more when it refuses a start. */
 const refusing = (besides: string): Edit => start('await close().catch(() => {});', `await close().catch(() => {}); ${besides}`);
 /** Raises the epoch of the active storage key, where a sidecar has one. */
@@ -23,13 +24,13 @@ export const startMutants: readonly EditedMutant[] = [
       ['node/start-stores', 'const logStore =', '$use.probeFilesystem(files, paths.sidecar, ports.random); const logStore =']],
     // What is looked at, and in which order
     ['short-log-filled-up', 'base/start', 'replaces the missing end of a log by empty entries',
-      start('const { first, last } = install ?? log;', `if (log.last < machine.applied) {
+      checks('const { first, last } = install ?? log;', `if (log.last < machine.applied) {
     const empty = (_, at) => ({ index: log.last + BigInt(at + 1), term: 1n, type: 'normal', data: new Uint8Array() });
     return log.append(Array.from({ length: Number(machine.applied - log.last) }, empty), 0n, true);
   }
   const { first, last } = install ?? log;`)],
     ['raft-key-before-log', 'base/start', 'checks for the Raft key of the cutover before it checks the log',
-      start('start.install = ', 'if (start.onDisk !== null) $use.checkCutoverKey(start.onDisk); start.install = ')],
+      checks('start.install = ', 'if (start.onDisk !== null) $use.checkCutoverKey(start.onDisk); start.install = ')],
     ['refused-start-raises-epoch', 'base/start', 'raises an epoch in a refused start', refusing(raiseOnceMore)],
     ['refused-start-empties-state', 'base/start', 'clears its state after a refused start',
       refusing(`const store = await ports.openStore($use.replicaPaths(options.directory).fsm).catch(() => null);

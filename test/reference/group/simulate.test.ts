@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import type { Composition } from '../../../spec/rules.js';
-import type { HoldEvent } from '../../../src/6E-2/quiescence-barrier.js';
+import type { HoldEvent } from '../../../src/6E-2/cutover-call.js';
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shrink } from '../../../conformance/shared/faults/shrink.js';

@@ -14,6 +14,8 @@ import { raftIndex } from '../../../src/base/ids.js';
 import { Kek } from '../../../src/base/kek.js';
 import { repairedRules } from '../../../src/node/rules.js';
 import { Replica, type ReplicaOptions } from '../../../src/node/replica.js';
+import { pieceNamed } from '../../../docs/book/code/pieces.js';
+import { referenceFiles } from '../../../spec/common/reference-files.js';
 import { startSteps, startUpGuards } from '../../../src/node/start-replica.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import type { FaultyDisk } from '../../../src/ports/files-faulty.js';
@@ -78,12 +80,20 @@ test('the guards stand in the order of their table, each once', (t) => {
   t.deepEqual(startUpGuards.map(({ step }) => step), [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 14, 15]);
 });
 
-test('the list of a start has one step for each row of the spec, under the number of that row', (t) => {
-  const numbers = (file: string, pattern: RegExp) =>
-    [...readFileSync(join(packageRoot(), file), 'utf8').matchAll(pattern)].map(([, number]) => number);
-  const rows = numbers('spec/6E-3/start-up-guards.md', /^\| (\d+[a-z]?) \|/gm);
-  t.deepEqual(numbers('src/node/start-replica.ts', /^ {2}\/\/ (\d+[a-z]?)\. "/gm), rows);
-  t.deepEqual(startSteps.map((one, at) => typeof one === 'function' ? rows[at] : `${one.step}`), rows);
+test('the list of a start has one step for each row of the spec, and each step quotes its row', (t) => {
+  const read = (file: string) => readFileSync(join(packageRoot(), file), 'utf8');
+  const rows = [...read('spec/6E-3/start-up-guards.md').replace(/\[([^\]]+)\]\([^)]+\)/g, '$1')
+    .matchAll(/^\| (\d+[a-z]?) \| (.+?)(?: \(\*repair\*\))? \|/gm)];
+  const [, ...steps] = startSteps;
+  t.deepEqual(['0', ...steps.map(({ step }) => `${step}`)], rows.map(([, number]) => number));
+
+  const sources = referenceFiles(packageRoot()).filter((file) => /^src\/(6E-3\/|node\/start-)/.test(file)).map(read);
+  steps.forEach((step, at) => {
+    const { name } = 'run' in step ? step.run : step.check;
+    const says = sources.map((text) => pieceNamed(text, name)).find((piece) => piece !== null);
+    const quote = `${step.step}. "${rows[at + 1]![2]}."`.toLowerCase();
+    t.true(says?.is === 'declaration' && says.says.toLowerCase().startsWith(quote), `${name} does not quote ${quote}`);
+  });
 });
 
 // ── Cutting the log off ─────────────────────────────────────────────────────────────────────────────────────

@@ -6,7 +6,7 @@ import { Processes } from '../../../conformance/rehearse/cluster/processes.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { shellWords } from '../../../spec/common/text.js';
 import { addressOf, type Address } from '../../../src/server/listen.js';
-import type { Phase } from '../../../src/6E-2/quiescence-barrier.js';
+import type { Phase } from '../../../src/6E-2/cutover-call.js';
 
 /** The built command. */
 export const COMMAND = join(packageRoot(), 'dist', 'conformance', 'cli', 'main.js');

@@ -1,5 +1,5 @@
 /** The six steps of a cutover. A leader reports each one, so that a test can end a node at any of them. */
-import type { Phase } from '../../../src/6E-2/quiescence-barrier.js';
+import type { Phase } from '../../../src/6E-2/cutover-call.js';
 import type { Design } from '../../../src/node/design.js';
 import { showing } from '../../support/shown-parts.js';
 

@@ -7,7 +7,7 @@ import { GroupClient } from '../../../src/server/group-client.js';
 import { FIRST_GROUP } from '../../../src/server/groups.js';
 import { makeKekFile } from '../../../src/server/kek-file.js';
 import { addressText, type Address } from '../../../src/server/listen.js';
-import type { Phase } from '../../../src/6E-2/quiescence-barrier.js';
+import type { Phase } from '../../../src/6E-2/cutover-call.js';
 import { COMMAND, startProcess, type NodeProcess } from '../kills/process.js';
 import { runAdmin } from './admin-processes.js';
 

@@ -7,7 +7,7 @@
 import type { Composition } from '../../../../spec/rules.js';
 import type { BusyGate } from '../../../../src/6E-1/enable-raft-envelope.js';
 import type { SourceTag } from '../../../../src/6E-2/caller-classes.js';
-import type { HoldEvent } from '../../../../src/6E-2/quiescence-barrier.js';
+import type { HoldEvent } from '../../../../src/6E-2/cutover-call.js';
 import { switchAtStep5 } from '../../../../src/6E-2/wrap-on-propose.js';
 import { setsSwitch } from './as-proposed.js';
 import { always, never, ownTermApplied } from './departures.js';

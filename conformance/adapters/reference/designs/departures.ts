@@ -6,7 +6,7 @@
  */
 import type { BusyGate } from '../../../../src/6E-1/enable-raft-envelope.js';
 import { CALLER_CLASSES, type CallerClass, type SourceTag } from '../../../../src/6E-2/caller-classes.js';
-import type { CallEnd, HoldEvent } from '../../../../src/6E-2/quiescence-barrier.js';
+import type { CallEnd, HoldEvent } from '../../../../src/6E-2/cutover-call.js';
 import type { RaftIndex } from '../../../../src/base/ids.js';
 import type { SidecarState } from '../../../../src/base/sidecar.js';
 import type { GroupCutover } from '../../../../src/repair/groups.js';
