@@ -13,6 +13,7 @@ import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { isReason, reasons } from '../../spec/reasons.js';
 import { InputError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
+import { groupedByCause, type ListedCause } from './cause-groups.js';
 import { readText } from '../shared/read-text.js';
 import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './known-failures.js';
 import { ADAPTER_CHECKS, failureKind, raceProblemName, type KnownFailure, type RaceProblemName } from './events.js';
@@ -208,6 +209,13 @@ export function baselineText({ lines, end }: BaselineFile, { differing }: Compar
 
 export function writeBaseline(file: BaselineFile, compared: Compared, failures: Failures = []): void {
   writeBaselineText(file, baselineText(file, compared, failures));
+}
+
+/** Groups the lines that a recording has added to the list. @param before the list as it was read @throws InputError */
+export function groupAddedLines(before: BaselineFile, causes: readonly ListedCause[]): void {
+  const after = readText(before.path).split(before.end).slice(0, -1);
+  const lines = groupedByCause(before.lines.map(({ text }) => text), after, causes);
+  writeBaselineText(before, lines.map((line) => `${line}${before.end}`).join(''));
 }
 
 /** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */

@@ -43,11 +43,17 @@ const milestoneRow = z.object({
 });
 export type MilestoneRow = z.infer<typeof milestoneRow>;
 
+/** The worst first. */
+export const causeHarm = z.enum(['halt', 'refused-start', 'lost-write', 'wrong-answer', 'plaintext', 'repeated-nonce']);
+export type CauseHarm = z.infer<typeof causeHarm>;
+
 const cause = z.object({
   clause: z.string().describe('`protocol` if no clause is to blame.'),
   name: z.string().optional().describe('If no clause is to blame: what happened, such as an exception or a hang.'),
+  harm: causeHarm.optional().describe('The worst that the store suffered from it. Absent: no harm was seen.'),
   exception: exception.optional(),
   message: z.string().optional().describe('The `detail` with which the store refused or halted.'),
+  group: z.string().optional().describe('If a step of the set-up was refused: the members of the Raft group.'),
   rule: z.string().optional().describe('The sentence of the clause.'),
   guard: z.object({ clause: z.string(), rule: z.string() }).optional()
     .describe('If the order of the start-up guards is violated: the guard that is missing, or runs too late.'),
@@ -60,7 +66,7 @@ const cause = z.object({
   says: z.string().optional().describe('What that check demands.'),
   expected: z.string(),
   got: z.string(),
-  finding: z.string().optional().describe('The finding that the scenario was written for, as a sentence.'),
+  finding: z.string().optional().describe('The finding that it matches, or that its scenario tests, as a sentence.'),
   repair: z.string().optional().describe('The repair of that finding, in one sentence.'),
   note: z.string().optional().describe('Present if the profile `repaired` accepts what `proposal` rejects here.'),
   again: reportFailure.shape.again,
@@ -124,7 +130,7 @@ export const report = z.object({
   clauses: z.object({ exercised: n, required: n, missing: z.array(z.string()) })
     .describe('Clauses of the declared levels in the chapters of the profile; exercised by at least one check that came to its verdict by answers.'),
   causes: z.array(cause).optional()
-    .describe('The failures by cause, the most basic first. With a list of known failures, only new and changed ones.'),
+    .describe('The failures by cause: exceptions, then what did harm, then the rest. With a list of known failures, only new and changed ones.'),
   failures: z.array(reportFailure),
   not_repeated: z.array(earlierFailure).optional()
     .describe('With `--last-failed`: the earlier failures that this run has not put to the test.'),

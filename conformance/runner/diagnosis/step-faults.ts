@@ -9,6 +9,7 @@ import { entryName } from '../../suite/scenarios/entry-names.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import { waitOf } from '../../suite/scenarios/match.js';
+import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
@@ -24,6 +25,8 @@ export interface StepFault {
   readonly isOfReason?: boolean;
   /** A refusal or halt that was not due, such as `refusal (log-gap)`. */
   readonly unexpected?: string;
+  /** The node refused a step that the rest of the scenario needs. */
+  readonly isOfSetUp?: boolean;
   readonly expected: string;
   readonly got: string;
   /** The same for the same behaviour in any scenario. */
@@ -130,8 +133,9 @@ export function missingCutoverEntry({ node, made, outcome, log }: Moment, step: 
   }
   const got = `the call ends before its append${why.length === 0 ? '' : ` (${why.join(', ')})`}`;
   const clause = clauseOfReasons(why);
-  if (clause === undefined) return { clause: '6E-2/barrier-3-propose', expected, got, signature };
-  return { clause, isOfReason: true, unexpected: `refusal (${why.join(', ')})`, expected, got, signature };
+  if (clause === undefined) return { clause: '6E-2/barrier-3-propose', isOfSetUp: true, expected, got, signature };
+  const unexpected = `refusal (${why.join(', ')})`;
+  return { clause, isOfReason: true, isOfSetUp: true, unexpected, expected, got, signature };
 }
 
 /** The node refused a step that the scenario needs. @param moments those of the whole play */
@@ -145,6 +149,7 @@ export function wrongRefusal(
   return {
     clause: gate?.clause ?? clauseOfReasons(why) ?? clauseOf({ path: [], op }),
     isOfReason: gate === undefined,
+    isOfSetUp: true,
     unexpected: 'refused' in outcome ? `refusal (${why.join(', ')})` : `answer "${kindOf(outcome)}"`,
     expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
     got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
@@ -179,8 +184,22 @@ function actionOf(step: Step, steps: readonly Followed[]): string {
     case 'cutover.step': return 'continue the cutover';
     case 'snapshot.take': return 'take a snapshot';
     case 'snapshot.install': return 'install the snapshot';
+    case 'admin': return `accept the call ${step.rpc}`;
+    case 'members.add': return `admit ${step.member}`;
+    case 'capability': case 'admin.poll': return 'continue the call';
     default: return `accept the request "${step.op}"`;
   }
+}
+
+/** The configuration that a node had at a step. Without one, the nodes of its group that the scenario has started. */
+export function groupAt({ node, step: number }: Moment, steps: readonly Followed[]): string {
+  const earlier = steps.filter((one) => one.number <= number && groupOf(one.step.on) === groupOf(node))
+    .flatMap(({ step }) => 'op' in step ? step : []);
+  const told = earlier.filter((step) => step.op === 'members').findLast(({ on }) => on === node);
+  const names = told === undefined ? [...new Set(earlier.filter(({ op }) => op === 'open').map(({ on }) => on))]
+    : [...told.voters, ...(told.learners ?? []).map((learner) => `${learner} (learner)`)];
+  if (names.length === 0) return 'no member is known';
+  return names.length === 1 ? `${listed(names)} is the only member` : `the members are ${listed(names)}`;
 }
 
 /** Explains a missing cutover by the entries that the node rejected; empty if that is not the case. */

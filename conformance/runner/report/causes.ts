@@ -1,5 +1,5 @@
 /**
- * Groups the failures of a run by cause, the most basic cause first. Pure.
+ * Groups the failures of a run by cause, and orders the causes by their harm. Pure.
  *
  * One wrong line fails checks in many scenarios, most of them only as a consequence. So each failed case counts with
  * its first symptoms alone. The clause with the most evidence against it is taken as a cause, with all cases that show
@@ -10,7 +10,9 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isAboutAbsent } from './design-parts.js';
 import { newsOf } from './baseline.js';
 import { NO_CLAUSE, type Symptom } from '../../driver/events.js';
+import type { CauseHarm } from '../../driver/report-schema.js';
 import { failedCases, type FailedCase, type Run } from './failed-cases.js';
+import { harmIn, hasWrongBytes } from './harms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
 export interface Cause {
@@ -21,6 +23,8 @@ export interface Cause {
   readonly cases: readonly FailedCase[];
   /** The checks that it accounts for. */
   readonly checks: readonly TalliedCheck[];
+  /** What the store suffered in the shown case, or else in another. */
+  readonly harm: CauseHarm | undefined;
   /** It is about a part of the design that the store lacks. */
   readonly isOfAbsent: boolean;
   /** It departs from the design document in a way that the profile `repaired` accepts. */
@@ -34,7 +38,10 @@ export const printedFailures = (tallied: Tally): TalliedCheck[] =>
 /** The causes on the console, in report.json and in report.html. */
 export const newCauses = (tallied: Tally): Cause[] => causesOf(printedFailures(tallied), tallied);
 
-/** Exceptions come first. Last come absent parts of the design, what was not run, and accepted deviations. */
+/**
+ * Exceptions come first, then what did harm, then other failures. Last come absent parts of the design, what was not
+ * run, and accepted deviations.
+ */
 export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   const all = failedCases(failing, run);
   const { absent = [] } = run.end;
@@ -44,7 +51,7 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   const unrun = all.filter(({ symptoms }) => symptoms.length === 0);
   const groups = [
     ...grouped(all.filter(({ exception }) => exception !== undefined), []),
-    ...grouped(ran.filter((one) => !isOfAbsent(one)), run.checks),
+    ...harmFirst(grouped(ran.filter((one) => !isOfAbsent(one)), run.checks)),
     ...grouped(ran.filter(isOfAbsent), run.checks),
     ...unrun.slice(0, 1).map((shown) => ({ shown, symptom: undefined, cases: unrun })),
     ...grouped(deviations, run.checks),
@@ -56,8 +63,32 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
     const own = checks.filter((check) => !counted.has(check));
     for (const check of own) counted.add(check);
     const isDeviation = deviations.includes(group.shown);
-    return { ...group, checks: own.length > 0 ? own : checks, isOfAbsent: isOfAbsent(group.shown), isDeviation };
+    const harm = harmOf(group);
+    return { ...group, checks: own.length > 0 ? own : checks, harm, isOfAbsent: isOfAbsent(group.shown), isDeviation };
   });
+}
+
+const harmOf = ({ shown, cases }: Group): CauseHarm | undefined => harmIn([shown, ...cases]);
+
+/**
+ * Moves the harmful groups to the front. A harmless group stays before a harmful one that may be its consequence.
+ *
+ * @param groups the most suspect first
+ */
+function harmFirst(groups: readonly Group[]): Group[] {
+  const harmful = groups.filter((group) => harmOf(group) !== undefined);
+  const withCauses = harmful.flatMap((group) =>
+    [...groups.slice(0, groups.indexOf(group)).filter((earlier) => mayCause(earlier, group)), group]);
+  return [...new Set([...groups.filter(breaksProtocol), ...withCauses, ...groups])];
+}
+
+/** The adapter hangs or answers garbage, so that it cannot be driven. */
+const breaksProtocol = ({ symptom }: Group): boolean => symptom?.clause === NO_CLAUSE && symptom.source === 'unreached';
+
+function mayCause({ shown, symptom }: Group, harmful: Group): boolean {
+  const isOfClause = ({ clause }: { readonly clause: string }): boolean => clause === symptom?.clause;
+  return hasWrongBytes(shown) || harmful.cases.some(({ symptoms, checks }) =>
+    symptoms.some(isOfClause) || checks.some(({ check }) => isOfClause(check)));
 }
 
 /** Only checks of `proposal` fail, by their answers, and no other check objects to one of the same answers. */

@@ -4,12 +4,15 @@ import { fitLine } from '../../shared/fit-line.js';
 import type { Palette } from '../../shared/print.js';
 import { caseText, type Labelled } from './case-text.js';
 import type { Cause } from './causes.js';
+import { matchedFinding } from './findings.js';
+import { HARM_WORDS } from './harms.js';
 import { caseWords, causeReport } from './report-json.js';
 import { surplusNote } from './symptoms.js';
 import type { Tally } from './tally.js';
 import { labelled } from './wrap.js';
 
 const IN_FULL = 3;
+/** A cause that did harm is printed even beyond these. */
 const IN_BRIEF = 12;
 const SHOWN_CASES = 3;
 /** Of a longer story the first sentence and the last ones are printed. */
@@ -23,8 +26,9 @@ export function causeBlocks(
     .map((cause, at) => [...causeLines(cause, tallied, colors), ...at === 0 ? hint : []].join('\n'));
   const others = causes.slice(IN_FULL);
   if (others.length === 0) return full;
-  const lines = others.slice(0, IN_BRIEF).flatMap((cause) => briefLines(cause, tallied));
-  const hidden = others.length > IN_BRIEF ? [`  and ${others.length - IN_BRIEF} more`] : [];
+  const shown = others.filter(({ harm }, at) => at < IN_BRIEF || harm !== undefined);
+  const lines = shown.flatMap((cause) => briefLines(cause, tallied));
+  const hidden = others.length > shown.length ? [`  and ${others.length - shown.length} more`] : [];
   const heading = `${count(others.length, 'more cause')}; report.html shows each in full:`;
   return [...full, [heading, ...lines, ...hidden].join('\n')];
 }
@@ -34,10 +38,14 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
   const { clause, name, says, expected, got, message, checks } = causeReport(cause, tallied);
   const accepted = cause.isDeviation ? '; the profile repaired accepts this' : '';
   const heading = `  ${name ?? clause} (${count(checks.length, 'check')}) in ${cause.shown.id}${accepted}`;
-  if (name === undefined && says !== undefined) return [heading, ...labelled('     required: ', says)];
+  const finding = matchedFinding(cause);
+  const head = [heading, ...harmLines(cause), ...finding === undefined ? [] : labelled('     finding: ', finding.title)];
+  if (name === undefined && says !== undefined) return [...head, ...labelled('     required: ', says)];
   const answer = fitLine('     got      ', message === undefined ? got : `${got}: ${message}`, '');
-  return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer];
+  return [...head, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer];
 }
+
+const harmLines = ({ harm }: Cause): string[] => harm === undefined ? [] : [`     harm: ${HARM_WORDS[harm]}`];
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   const { check, case: id, clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
@@ -49,6 +57,7 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
     : [...heading, ...numbered(story), ...labelled('     ', place), ...difference.flatMap(differenceLines)];
   return [
     head,
+    ...harmLines(cause),
     ...rule === undefined ? [] : labelled('     rule: ', rule),
     ...guard === undefined ? []
       : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),

@@ -4,7 +4,9 @@ import { sentence, text } from '../../shared/html.js';
 import { caseText, shownIn } from './case-text.js';
 import type { Cause } from './causes.js';
 import type { FailedCase } from './failed-cases.js';
+import { matchedFinding } from './findings.js';
 import { gapsOf } from './gaps.js';
+import { HARM_WORDS } from './harms.js';
 import { remarksOn } from './milestones.js';
 import { causeReport } from './report-json.js';
 import type { MilestoneRow } from '../../driver/report-schema.js';
@@ -37,13 +39,17 @@ export function gapsHtml(tallied: Tally): string[] {
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
     const { clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
+    const finding = matchedFinding(cause);
     const others = cause.cases.filter((one) => one !== cause.shown)
       .map((shown) => caseArticle(shownIn(cause, shown), tallied));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
     return [
       `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
-      `<summary><h2>${at + 1}. <code>${text(name)}</code></h2> ${count(checks.length, 'check')}</summary>`,
+      `<summary><h2>${at + 1}. <code>${text(name)}</code></h2> ${count(checks.length, 'check')}`,
+      cause.harm === undefined ? '' : `· <b class="harm">${HARM_WORDS[cause.harm]}</b>`,
+      finding === undefined ? '' : `<span class="finding">${text(finding.title)}</span>`,
+      '</summary>',
       ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
       ...guard === undefined ? [] : [
         `<p>The guard <code>${text(guard.clause)}</code> is missing, or runs too late.</p>`,
@@ -60,7 +66,8 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
 function caseArticle(cause: Cause, tallied: Tally): string {
   const { shown: { id, exception }, symptom: { step } = {} } = cause;
   const { title, story, place, difference, remarks, again, replay } = caseText(cause, tallied);
-  const { check = 'The first step that went wrong', expected = '', got = '', message } = Object.fromEntries(difference);
+  const { check = 'The first step that went wrong', expected = '', got = '', message, group } =
+    Object.fromEntries(difference);
   const trace = difference.flatMap(([label, line]) => label === 'at' ? `at ${line}` : label === 'stderr' ? line : []);
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
@@ -72,6 +79,7 @@ function caseArticle(cause: Cause, tallied: Tally): string {
     '</header><div>',
     isVector && exception === undefined ? '' : differenceHtml(check, expected, got),
     message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
+    group === undefined ? '' : `<p>Its Raft group: ${text(group)}.</p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
     ...remarks.map(([label, remark]) => `<p>${label === 'repair' ? 'Repair: ' : ''}${text(remark)}</p>`),
     story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
@@ -111,6 +119,7 @@ export const CAUSES_STYLE = `
 .milestones :is(th:first-child, .facts) { text-align: left } .milestones .facts { padding-top: 0 }
 .milestones b { color: var(--bad) }
 .cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
+.cause .harm { color: var(--bad) } .cause .finding { display: block; margin-left: 1.1rem; color: var(--soft) }
 .cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
 .cause > details > article { margin: 1rem 0 } .cause pre { white-space: pre-wrap }
 .cause header p { margin: .2rem 0 0 } .cause cut-run { margin-top: .6rem } cut-run + div li { cursor: pointer }
