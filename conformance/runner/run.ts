@@ -39,6 +39,7 @@ import {
 } from './side-by-side.js';
 import { planSyncChecks, syncVerdicts } from '../driver/process/sync-checks.js';
 import type { TracedSyncs } from '../driver/process/traced-syncs.js';
+import { olderKitNotes } from './cluster/older-kits.js';
 import { inPlayOrder } from './plan/play-order.js';
 import { isHistory, withHistoryChecks } from './plan/rerun.js';
 import { impliedChecks, selectionOf, type Selection } from './plan/selection.js';
@@ -258,7 +259,8 @@ class Judging {
     const plan = planFor(judged, hello, profile, this.#selection.selected, crash, implied);
     const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
     const planned = this.#options.run.some(isHistory) ? withHistoryChecks(plan.event.checks, implied) : plan.event.checks;
-    this.#log.add({ ...plan.event, checks: [...planned, ...syncs.checks], notes: [...syncs.notes, ...plan.event.notes] });
+    const notes = [...syncs.notes, ...olderKitNotes(hello), ...plan.event.notes];
+    this.#log.add({ ...plan.event, checks: [...planned, ...syncs.checks], notes });
     this.#hello = hello;
 
     const checks = [...plan.event.checks, ...ADAPTER_CHECKS];

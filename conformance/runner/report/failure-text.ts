@@ -39,10 +39,10 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
   const accepted = cause.isDeviation ? '; the profile repaired accepts this' : '';
   const heading = `  ${name ?? clause} (${count(checks.length, 'check')}) in ${cause.shown.id}${accepted}`;
   const finding = matchedFinding(cause);
-  const head = [heading, ...harmLines(cause), ...finding === undefined ? [] : labelled('     finding: ', finding.title)];
-  if (name === undefined && says !== undefined) return [...head, ...labelled('     required: ', says)];
+  const remarks = [...harmLines(cause), ...finding === undefined ? [] : labelled('     finding: ', finding.title)];
+  if (name === undefined && says !== undefined) return [heading, ...labelled('     required: ', says), ...remarks];
   const answer = fitLine('     got      ', message === undefined ? got : `${got}: ${message}`, '');
-  return [...head, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer];
+  return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer, ...remarks];
 }
 
 const harmLines = ({ harm }: Cause): string[] => harm === undefined ? [] : [`     harm: ${HARM_WORDS[harm]}`];
@@ -57,11 +57,11 @@ function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
     : [...heading, ...numbered(story), ...labelled('     ', place), ...difference.flatMap(differenceLines)];
   return [
     head,
-    ...harmLines(cause),
     ...rule === undefined ? [] : labelled('     rule: ', rule),
     ...guard === undefined ? []
       : labelled('     guard: ', `${guard.clause} is missing, or runs too late. ${guard.rule}`),
     ...cause.symptom === undefined ? ['     not run'] : body,
+    ...harmLines(cause),
     ...remarks.flatMap(([label, text]) => labelled(`     ${label}: `, text)),
     `     again: ${again}`,
     ...replay === undefined ? [] : [`     replay: ${replay}`],

@@ -44,7 +44,7 @@ export const hasWrongBytes = ({ checks }: FailedCase): boolean => checks.some(({
   check.kind === undefined && cases.some(({ failure }) => failure?.kind === 'answer' && isOfValidInput(failure)));
 
 const isOfValidInput = ({ expected, other_reasons: isOfReasons }: Failure): boolean =>
-  isOfReasons !== true && !/\binvalid\b/.test(expected);
+  isOfReasons !== true && !/^result (invalid|halt)\b/.test(expected);
 
 function harmsOfFailure(check: PlannedCheck, failure: Failure): CauseHarm[] {
   const { kind, race, step, member = '', expected, got } = failure;
