@@ -3,6 +3,7 @@
  * take some steps, and it is released. The runner enumerates the schedules, and judges each like a race.
  *
  * Code with an event loop is preempted only where it waits for I/O. Such steps need the capability `interleave`.
+ * An adapter gets the events and fields of 0.11.0 only if it declares `preempt.pairs`.
  */
 import { z } from 'zod';
 import { raceHalt, raceObservations } from './race-operations.js';
@@ -11,10 +12,12 @@ import { hex, u64 } from './values.js';
 
 const event = z.enum([
   'write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install',
+  'apply', 'compaction',
 ])
-  .describe('The first four start a call. `cancel`: the caller of `first` leaves. `raft`: Raft applies and appends all '
-    + 'that it can, admin entries before writes. `step-down`: the log stays, and all callers leave. `election`: the '
-    + 'node leads again. Only with `at`: `append` appends one proposal, and `install` gives a follower `snapshot`.')
+  .describe('The first four start a call. `cancel`: the caller of `first` leaves, or the latest caller if that is '
+    + 'no call. `raft`: Raft applies and appends all that it can, admin entries before writes; `append` and `apply` '
+    + 'take one entry. `step-down`: the log stays, and all callers leave. `election`: the node leads again. `install`: '
+    + 'a follower gets `snapshot`, or without it that of a second copy, which has applied its log and one more no-op.')
   .meta({ id: 'PreemptEvent' });
 export type PreemptEvent = z.infer<typeof event>;
 
@@ -23,15 +26,36 @@ export const preemptPair = {
   at: z.literal('io').optional().describe('Park only where the store waits for real work, or for a step of Raft. '
     + 'This needs the capability `interleave` in place of `preempt`.'),
   before_append: z.literal(true).optional().describe('With `at`: park only before the cutover entry is appended.'),
-  before: z.array(event).max(4).optional().describe('These happen first, without a preemption.'),
+  before: z.array(event).max(12).optional().describe('These happen first, without a preemption.'),
   first: event.describe('After this event, Raft works until a goroutine is parked.'),
-  meanwhile: z.array(event).min(1).max(6).describe('These happen while it is parked, as far as they can.'),
-  released: z.array(event).max(4).optional().describe('These happen right after its release, before Raft goes on.'),
+  meanwhile: z.array(event).min(1).max(12).describe('These happen while it is parked, as far as they can.'),
+  released: z.array(event).max(12).optional().describe('These happen right after its release, before Raft goes on.'),
+  within_first: z.literal(true).optional().describe('Park only until `first` has returned.'),
+  resumes: z.literal(true).optional().describe('The rest of `meanwhile` happens after the release, before `released`.'),
+  pipelined: z.literal(true).optional().describe('Raft appends all that it can before it applies.'),
 };
+export type PreemptPair = z.infer<z.ZodObject<typeof preemptPair>>;
 
 /** All events of a pair, in their order. */
-export const eventsOf = (pair: z.infer<z.ZodObject<typeof preemptPair>>): PreemptEvent[] =>
+export const eventsOf = (pair: PreemptPair): PreemptEvent[] =>
   [...pair.before ?? [], pair.first, ...pair.meanwhile, ...pair.released ?? []];
+
+/** The capabilities that a pair needs beside `preempt` or `interleave`. */
+export function needsOfPair(
+  pair: PreemptPair & { readonly install?: unknown; readonly rotations?: unknown },
+): ('preempt.pairs' | 'compact' | 'snapshot')[] {
+  const { at, before = [], meanwhile, released = [], within_first, resumes, pipelined, install, rotations } = pair;
+  const has = (one: PreemptEvent): boolean => eventsOf(pair).includes(one);
+  const hasNewEvent = has('apply') || has('compaction') || (has('append') && at === undefined)
+    || (has('install') && install === undefined);
+  const hasNewField = [within_first, resumes, pipelined, rotations].some((field) => field !== undefined);
+  const isLonger = before.length > 4 || meanwhile.length > 6 || released.length > 4;
+  return [
+    ...hasNewEvent || hasNewField || isLonger ? ['preempt.pairs'] as const : [],
+    ...has('compaction') ? ['compact'] as const : [],
+    ...has('install') ? ['snapshot'] as const : [],
+  ];
+}
 
 export const schedule = z.object({
   point: z.string().min(1).describe('The yield point at which to park, as `points` has named it.'),
@@ -45,6 +69,8 @@ export const preemptArgs = z.object({
   writes: z.array(hex).describe('A plaintext payload for each event `write`, in their order.'),
   last_write: hex.describe('The payload of the write that ends the schedule.'),
   rotation: hex.optional().describe('The payload of the event `rotation`.'),
+  rotations: z.array(hex).optional().describe('In its place: a payload for each such event, in their order.'),
+  impatient: z.literal(true).optional().describe('Do not wait for a closed gate once all cutover calls have returned.'),
   snapshot: z.object({ index: u64, term: u64, data: hex }).meta({ id: 'PreemptSnapshot' }).optional()
     .describe('The arguments of `snapshot.install` for the event `install`.'),
   tail: z.array(logEntry).optional().describe('Raft appends and applies these as soon as that install has returned.'),
@@ -53,6 +79,7 @@ export type PreemptArgs = z.infer<typeof preemptArgs>;
 
 export const preemptReply = z.object({
   points: z.array(z.string()).describe('Without a schedule: the yield points that were passed, each with its callers.'),
+  later_points: z.array(z.string()).optional().describe('With `within_first`: those that were passed after these.'),
   parked: z.boolean().describe('A goroutine has reached the yield point.'),
   steps: z.array(z.string()).describe('What happened while it was parked, in words.'),
   more: z.boolean().describe('Another step was possible before the release.'),
@@ -67,6 +94,8 @@ export const preemptReply = z.object({
   deadlocked: z.boolean().describe('A function that Raft calls, such as `Apply`, has not returned.'),
   gate_closed: z.boolean().describe('The gate was closed for users at the end.'),
   in_flight: z.int().describe('The number of writes that the store counted at the end.'),
+  lost_cancellation: hex.optional().describe('An appended write that did not return when its caller left.'),
+  lost_entry: u64.optional().describe('An appended entry that the log lacks after a compaction. It ends the schedule.'),
   chain: hex.optional().describe('After `install`: the chain at the end, as `state` has it.'),
 }).meta({ id: 'PreemptReply' });
 export type PreemptReply = z.infer<typeof preemptReply>;
@@ -76,6 +105,6 @@ export const preemptOperations = {
     args: preemptArgs, ok: preemptReply, needs: 'preempt',
     about: 'Play one schedule with one preemption on a copy of an idle leader. The node itself does not change. '
       + 'When all calls have returned, make a cutover call and a last write, which show damage that outlasts the race. '
-      + 'A follower that installs a snapshot makes neither.',
+      + 'A follower that installs `snapshot` makes neither.',
   },
 } as const;

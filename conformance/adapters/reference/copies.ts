@@ -2,6 +2,7 @@
 import type { OperationName } from '../../protocol/operations.js';
 import { Halted, Refused, type OperationHandlers } from '../serve.js';
 import { Nodes, type Setting } from './nodes.js';
+import { Peer } from './peer.js';
 
 type Handler = (args: object, node: string) => unknown;
 
@@ -19,7 +20,13 @@ export class CopiedNodes {
       if (!READS.includes(op)) this.#requests.push({ op, args, node });
       return send(this.#nodes, op, args, node);
     }])),
-    preempt: async (args, node) => (await this.#copyOf(node)).playSchedule(args, node),
+    preempt: async (args, node) => {
+      const peer = new Peer(async () => {
+        const copy = await this.#copyOf(node);
+        return async (op, members) => send(copy, op, members, node);
+      });
+      return (await this.#copyOf(node)).playSchedule(args, node, peer);
+    },
   };
 
   async begin(setting: Setting): Promise<void> {

@@ -13,6 +13,7 @@ import { replicaPaths } from '../../../src/node/replica-paths.js';
 import type { Replica, ReplicaOptions, ReplicaPorts } from '../../../src/node/replica.js';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import type { StartOptions } from '../../protocol/operations.js';
+import type { Peer } from './peer.js';
 import type { PreemptArgs, PreemptReply } from '../../protocol/preempt-operations.js';
 import { Halted, type OperationHandlers } from '../serve.js';
 import { adminHandlers } from './admins.js';
@@ -195,9 +196,9 @@ export class Nodes {
   };
 
   /** The operation `preempt`. It uses the node up, so copies.ts calls it on a copy. */
-  async playSchedule(args: PreemptArgs, id: string): Promise<PreemptReply> {
+  async playSchedule(args: PreemptArgs, id: string, peer: Peer): Promise<PreemptReply> {
     const { Schedule } = await import('./schedule.js');
-    return new Schedule(this.#open('preempt', id), args).run();
+    return new Schedule(this.#open('preempt', id), args, peer).run();
   }
 
   get #setting(): Setting {

@@ -20,6 +20,8 @@ export type Wait = (what: 'callers' | 'log' | 'fsm') => Promise<void>;
 export interface Caller extends Omit<StalledCall, 'end'> {
   /** `unknown`: it was told so, or has left. A success carries the index of the entry. */
   outcome: 'waits' | 'unknown' | Refusal | bigint;
+  /** Its call has ended. A caller that has left does not wait for that. */
+  hasReturned: boolean;
   readonly leave: () => void;
 }
 
@@ -87,6 +89,13 @@ export class RacedMember {
     this.loop.core.tell(() => change(this.core));
   }
 
+  /** The loop compacts between two turns. */
+  compact(): void {
+    this.loop.compact().catch((error: unknown) => {
+      if (!(error instanceof Refusal)) this.#defects.push(error);
+    });
+  }
+
   write(source: CallerClass, data: string): Caller {
     return this.#start({ call: 'write', data }, (gone) => this.loop.write(source, bytes(data), gone));
   }
@@ -117,6 +126,7 @@ export class RacedMember {
     const gone = new AbortController();
     const { role, term } = this.core.status;
     const answer = (outcome: Caller['outcome']): void => {
+      caller.hasReturned = true;
       if (caller.outcome !== 'waits') return;
       caller.outcome = outcome;
       const isUndisturbed = role === 'leader' && this.core.status.term === term;
@@ -127,7 +137,7 @@ export class RacedMember {
       caller.outcome = 'unknown';
       gone.abort();
     };
-    const caller: Caller = { ...what, outcome: 'waits', leave };
+    const caller: Caller = { ...what, outcome: 'waits', hasReturned: false, leave };
     this.callers.push(caller);
     call(gone.signal).then(answer, (error: unknown) => {
       const isAnswer = error instanceof Refusal || error instanceof FateUnknown || gone.signal.aborted;

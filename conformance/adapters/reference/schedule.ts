@@ -5,9 +5,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { hex } from '../../../src/base/bytes.js';
 import { Refusal } from '../../../src/base/errors.js';
+import type { LogEntry } from '../../../src/base/log-entry.js';
+import type { SnapshotMessage } from '../../protocol/leader-operations.js';
 import type { PreemptArgs, PreemptEvent, PreemptReply } from '../../protocol/preempt-operations.js';
 import { entryOf, snapshotOf } from './node-messages.js';
 import type { OpenNode } from './node.js';
+import type { Peer } from './peer.js';
 import { RacedMember, type Caller, type Wait } from './raced-member.js';
 
 const WAITS = { callers: 'a turn of its loop', log: 'a write of its log', fsm: 'a write of its state' };
@@ -23,7 +26,8 @@ class Points {
   readonly passed: string[] = [];
   isWatching = (): boolean => false;
   hasParked = false;
-  release = (): void => {};
+  isParked = false;
+  #resolve = (): void => {};
   readonly #target: string | undefined;
   #pending = 0;
 
@@ -38,11 +42,17 @@ class Points {
     const point = `${what} (number ${earlier.length + 1})`;
     this.passed.push(point);
     this.hasParked = point === this.#target;
+    this.isParked = this.hasParked;
     return this.hasParked;
   }
 
+  release(): void {
+    this.isParked = false;
+    this.#resolve();
+  }
+
   readonly wait: Wait = async (what) => {
-    if (this.pass(WAITS[what])) await new Promise<void>((resolve) => { this.release = resolve; });
+    if (this.pass(WAITS[what])) await new Promise<void>((resolve) => { this.#resolve = resolve; });
     this.#pending += 1;
     await nextTurn();
     this.#pending -= 1;
@@ -59,37 +69,55 @@ export class Schedule {
   readonly #args: PreemptArgs;
   readonly #points: Points;
   readonly #member: RacedMember;
+  readonly #peer: Peer;
   readonly #unusedWrites: string[];
+  readonly #unusedRotations: string[];
   /** What happened while the loop was parked. */
   readonly #steps: string[] = [];
   #tail: NonNullable<PreemptArgs['tail']> = [];
   #firstCaller: Caller | undefined;
+  /** The callers that have left by the event `cancel`. */
+  readonly #cancelled: Caller[] = [];
+  #lostCancellation: string | undefined;
+  #hasCompacted = false;
 
   /** @param node a copy on a virtual disk, which this uses up */
-  constructor(node: OpenNode, args: PreemptArgs) {
+  constructor(node: OpenNode, args: PreemptArgs, peer: Peer) {
     this.#node = node;
     this.#args = args;
     this.#points = new Points(args.schedule?.point);
     this.#member = new RacedMember(node, this.#points.wait);
+    this.#peer = peer;
     this.#unusedWrites = [...args.writes];
+    this.#unusedRotations = [...args.rotations ?? []];
   }
 
   async run(): Promise<PreemptReply> {
-    const { before = [], first, released = [] } = this.#args;
+    const { before = [], first, meanwhile, released = [], resumes = false, snapshot } = this.#args;
     await this.#play(before);
     await this.#playUntilParked(first);
-    const more = this.#points.hasParked && await this.#playWhileParked();
+    const rest = this.#points.hasParked ? await this.#playWhileParked() : meanwhile;
     this.#points.release();
     await this.#points.settle();
-    await this.#play(released);
+    this.#noteLostCancellation();
+    await this.#play([...resumes ? rest : [], ...released]);
     // The liveness rules are those of a leader.
-    await this.#play(first === 'install' ? ['raft'] : ['election', 'raft']);
-    if (first !== 'install' && this.#isAtRest) await this.#probe();
-    return this.#reply(more);
+    await this.#play(snapshot === undefined ? ['election', 'raft'] : ['raft']);
+    if (snapshot === undefined && this.#isAtRest) await this.#probe();
+    return this.#reply(this.#points.hasParked && rest.length > 0);
   }
 
   async #play(events: readonly PreemptEvent[]): Promise<void> {
-    for (const step of this.#stepsOf(events)) await this.#take(step);
+    for (const step of this.#stepsOf(events)) {
+      await this.#take(step);
+      this.#noteLostCancellation();
+    }
+  }
+
+  /** 6E-2/liveness: an appended write returns when its caller leaves. An idle loop has appended all that it accepts. */
+  #noteLostCancellation(): void {
+    if (this.#points.isParked) return;
+    this.#lostCancellation ??= this.#cancelled.find(({ call, hasReturned }) => call === 'write' && !hasReturned)?.data;
   }
 
   /** After the event, Raft works until the loop reaches the point of this schedule. A commit is a point too. */
@@ -100,24 +128,28 @@ export class Schedule {
     const { last } = core.status;
     // The loop appends the cutover entry itself, so the points before that append are those before the log grows.
     const isInRange = (): boolean => this.#args.before_append !== true || core.status.last === last;
+    const hasFirstReturned = (): boolean => this.#args.within_first === true && this.#firstCaller?.outcome !== 'waits';
     points.isWatching = isInRange;
     await this.#play([first]);
     this.#firstCaller = callers[earlierCallers];
     for (const step of this.#stepsOf(['raft'])) {
-      if (points.hasParked || !isInRange() || points.pass('a message of Raft')) break;
+      if (points.hasParked || !isInRange() || hasFirstReturned() || points.pass('a message of Raft')) break;
       await this.#take(step);
     }
     points.isWatching = () => false;
   }
 
-  /** @returns whether a longer schedule could take another step before the release */
-  async #playWhileParked(): Promise<boolean> {
-    for (const step of this.#stepsOf(this.#args.meanwhile)) {
-      if (this.#steps.length === this.#args.schedule?.steps) return true;
-      this.#steps.push(step.words);
-      await this.#take(step);
+  /** @returns the events that a longer schedule would go on with before the release */
+  async #playWhileParked(): Promise<readonly PreemptEvent[]> {
+    const { meanwhile, schedule } = this.#args;
+    for (const [at, event] of meanwhile.entries()) {
+      for (const step of this.#stepsOf([event])) {
+        if (this.#steps.length === schedule?.steps) return meanwhile.slice(at);
+        this.#steps.push(step.words);
+        await this.#take(step);
+      }
     }
-    return false;
+    return [];
   }
 
   /** Cuts over and writes, since what a race has broken may show only in the next calls. */
@@ -146,17 +178,20 @@ export class Schedule {
     const member = this.#member;
     const { gate, inFlight } = this.#node.leader.state();
     const { results: _, ...observations } = member.observations();
+    const { last } = this.#node.replica;
+    const hasLostEntry = this.#hasCompacted && last < member.core.durable;
     const lastOutcomes = new Map(member.callers.map(({ data, outcome }) => [data, outcome]));
     return {
       ...observations, points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more,
       refused: [...lastOutcomes].flatMap(([data, outcome]) => outcome instanceof Refusal ? data ?? [] : []),
       cutover_indexes: member.cutoverIndexes.map(String), chain: hex(this.#node.replica.chain),
+      lost_cancellation: this.#lostCancellation, lost_entry: hasLostEntry ? `${last + 1n}` : undefined,
       gate_closed: !gate.users, in_flight: inFlight, random: false, timed_out: member.hasTimedOut, deadlocked: false,
     };
   }
 
   async #take(step: Step): Promise<void> {
-    step.take();
+    await step.take();
     await this.#points.settle();
   }
 
@@ -178,18 +213,20 @@ export class Schedule {
       case 'cutover':
         return { words: 'a cutover call starts', take: () => member.cutOver() };
       case 'rotation':
-        return { words: 'a rotation starts', take: () => member.proposeAsAdmin(event, this.#args.rotation ?? '') };
+        return { words: 'a rotation starts', take: () => member.proposeAsAdmin(event, this.#nextRotation()) };
       case 'registration':
         return { words: 'a registration starts', take: () => member.proposeAsAdmin(event, null) };
       case 'cancel':
-        return { words: 'its caller leaves', take: () => this.#firstCaller?.leave() };
+        return { words: 'its caller leaves', take: () => this.#cancel() };
       case 'step-down':
         return leads ? { words: 'the node steps down', take: () => this.#stepDown() } : null;
       case 'election':
         return leads ? null : { words: 'it is elected again', take: () => member.tellCore((core) => core.campaign()) };
       case 'install':
-        return { words: 'a snapshot arrives', take: () => this.#install() };
-      case 'raft':
+        return leads ? null : { words: 'a snapshot arrives', take: () => this.#install() };
+      case 'compaction':
+        return { words: 'a compaction starts', take: () => this.#compact() };
+      case 'raft': case 'apply':
         return this.#nextOfRaft();
       // The loop appends a proposal in the turn in which it accepts it.
       case 'append':
@@ -205,7 +242,27 @@ export class Schedule {
     }
     const { committable } = member.core;
     if (committable === null) return null;
+    if (this.#args.pipelined === true) {
+      return { words: 'Raft commits all that is stored', take: () => member.tellCore((core) => core.commitAll()) };
+    }
     return { words: `Raft commits entry ${committable}`, take: () => member.tellCore((core) => core.commitOne()) };
+  }
+
+  #nextRotation(): string {
+    return this.#unusedRotations.shift() ?? this.#args.rotation ?? '';
+  }
+
+  /** If the event `first` is no call, the latest caller that waits leaves. */
+  #cancel(): void {
+    const caller = this.#firstCaller ?? this.#member.waiting.at(-1);
+    if (caller === undefined) return;
+    this.#cancelled.push(caller);
+    caller.leave();
+  }
+
+  #compact(): void {
+    this.#hasCompacted = true;
+    this.#member.compact();
   }
 
   #stepDown(): void {
@@ -213,9 +270,27 @@ export class Schedule {
     for (const caller of this.#member.waiting) caller.leave();
   }
 
-  #install(): void {
-    const { snapshot: message, tail = [] } = this.#args;
-    if (message === undefined) throw new Error('preempt: expected "snapshot" for the event "install", got none');
+  /** The next leader has this log, and a no-op of its own. */
+  async #snapshotOfPeer(): Promise<SnapshotMessage | null> {
+    const { core } = this.#member;
+    const noOp: LogEntry = { index: core.next, term: core.status.term, type: 'normal', data: new Uint8Array() };
+    const snapshot = await this.#peer.snapshotAfter([...core.entries, noOp]);
+    if (snapshot === null) return null;
+    try {
+      // As in the server, the core never sees a snapshot that the node refuses, for a key that it lacks for example.
+      this.#node.replica.checkSnapshot(snapshotOf(snapshot));
+    } catch (error) {
+      if (error instanceof Refusal) return null;
+      throw error;
+    }
+    core.entries.push(noOp);
+    return snapshot;
+  }
+
+  async #install(): Promise<void> {
+    const { tail = [] } = this.#args;
+    const message = this.#args.snapshot ?? await this.#snapshotOfPeer();
+    if (message === null) return;
     const snapshot = snapshotOf(message);
     const { loop, core } = this.#member;
     loop.core.tell(() => core.install(snapshot), snapshot);

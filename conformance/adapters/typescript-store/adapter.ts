@@ -12,7 +12,7 @@ await serve(leaders({
   reasons: reasonsOf,
   declare: {
     caps: [
-      'admin.enable', 'compact', 'crash.points', 'disk.dir',
+      'admin.enable', 'compact', 'compact.beside-loop', 'crash.points', 'disk.dir',
       'snapshot', 'snapshot.header', 'start.options',
     ],
     files: { log: 'log/**', fsm: 'fsm/**', sidecar: FILES.sidecar },

@@ -1,5 +1,6 @@
 /** Turns the problems of a race into the outcome of its step, and the words of its failure. Pure. */
 import type { Profile } from '../../protocol/messages.js';
+import { profileOf } from '../../suite/scenarios/library.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 import type { StepRemarks } from '../cluster/played.js';
@@ -15,7 +16,7 @@ export type ScheduledProblem = RaceProblem & { readonly schedule?: string };
 export function countingProblems<Problem extends RaceProblem>(
   problems: readonly Problem[], profile: Profile, checks: readonly ScenarioCheckSpec[] = [],
 ): Problem[] {
-  const isOfRepair = profile === 'repaired' || checks.every(({ clause }) => clause.startsWith('repair/'));
+  const isOfRepair = profile === 'repaired' || checks.every((check) => profileOf(check) === 'repaired');
   return problems.filter(({ name }) => isOfRepair || name !== 'gate-left-closed');
 }
 

@@ -67,13 +67,16 @@ export function leaderProblems({ step, before, kinds, term }: Followed): string[
   const takes = step.op === 'append' || step.op === 'replicate';
   if (takes && before.role === 'leader') return [`expected ${step.on} to follow, since it gets the entries of another leader, got the leader of term ${before.term}: first add a step "role"`];
   if (!isLeaderOp(step.op) && !isAdminOp(step.op)) return [];
-  if (step.op === 'preempt' && eventsOf(step).includes('rotation') && step.rotation === undefined) {
-    return ['rotation: expected the payload of the event "rotation", got none'];
-  }
   if (step.op === 'preempt') {
-    const ofEventLoop = eventsOf(step).find((event) => event === 'append' || event === 'install');
-    if (ofEventLoop !== undefined && step.at === undefined) return [`at: expected "io" for "${ofEventLoop}", got none`];
-    if (eventsOf(step).includes('install') !== (step.install !== undefined && step.first === 'install')) {
+    const rotations = eventsOf(step).filter((event) => event === 'rotation').length;
+    if (step.rotations !== undefined && step.rotations.length !== rotations) {
+      return [`rotations: expected one payload for each of ${rotations} such events, got ${step.rotations.length}`];
+    }
+    if (rotations > 0 && step.rotations === undefined && step.rotation === undefined) {
+      return ['rotation: expected the payload of the event "rotation", got none'];
+    }
+    if (step.install !== undefined && step.at === undefined) return ['at: expected "io" for "install", got none'];
+    if (step.install !== undefined && step.first !== 'install') {
       return ['install: expected this field together with "first": "install", got only one of them'];
     }
     if (step.install !== undefined) return [];

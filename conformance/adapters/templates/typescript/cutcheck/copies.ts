@@ -1,5 +1,6 @@
 /** Plays each schedule on a fresh copy of a node, which gets the same requests in an empty directory. */
 import { mkdirSync, rmSync } from 'node:fs';
+import { Peer } from './peer.ts';
 import { AdapterFault, Unsupported, type Handler, type Members } from './serve.ts';
 import { WaitPoints } from './wait-points.ts';
 
@@ -10,6 +11,11 @@ interface PastRequest {
   readonly args: Members;
   /** Null if it was refused. */
   readonly reply: Members | null;
+}
+
+interface Copy {
+  readonly send: (op: string, args: Members) => Promise<Members>;
+  readonly directory: string;
 }
 
 /** These change no node, so a copy does not need them. */
@@ -34,7 +40,8 @@ export function withCopies(newHandlers: () => Handlers): Record<string, Handler>
       else if (!READS.includes(op)) remember(histories, node, { op, args, reply: reply as Members | null });
     }
   }]);
-  const preempt: Handler = (args, node) => playOnCopy(newHandlers(), hello, histories.get(node) ?? [], args, node);
+  const preempt: Handler = (args, node) =>
+    playOnCopy(() => copyOf(newHandlers(), hello, histories.get(node) ?? [], node), args);
   return { ...Object.fromEntries(recording), preempt };
 }
 
@@ -44,9 +51,21 @@ function remember(histories: Map<string, PastRequest[]>, node: string, request: 
   histories.set(node, history);
 }
 
-async function playOnCopy(
-  handlers: Handlers, hello: Members, history: readonly PastRequest[], args: Members, node: string,
-): Promise<object> {
+/** A schedule that installs a snapshot and brings none gets a second copy, which takes it. */
+async function playOnCopy(newCopy: () => Promise<Copy>, args: Members): Promise<object> {
+  const events = ['before', 'first', 'meanwhile', 'released'].flatMap((field) => args[field]);
+  const copy = await newCopy();
+  const peer = events.includes('install') && args['snapshot'] === undefined ? await newCopy() : undefined;
+  const reply = await copy.send('preempt', { ...args, peer: peer && new Peer(peer.send) });
+  for (const { send, directory } of peer === undefined ? [copy] : [copy, peer]) {
+    // A deadlocked store would not return from its `close` either.
+    if (reply['deadlocked'] !== true) await send('reset', {});
+    for (const path of [directory, `${directory}.past`]) rmSync(path, { recursive: true, force: true });
+  }
+  return reply;
+}
+
+async function copyOf(handlers: Handlers, hello: Members, history: readonly PastRequest[], node: string): Promise<Copy> {
   const send = async (op: string, members: Members): Promise<Members> => {
     const handler = handlers[op];
     if (handler === undefined) throw new Unsupported(op);
@@ -58,16 +77,10 @@ async function playOnCopy(
   WaitPoints.prepare();
   await send('hello', hello);
   await repeat(history, directory, send);
-  const reply = await send('preempt', args);
-  // A deadlocked store would not return from its `close` either.
-  if (reply['deadlocked'] !== true) await send('reset', {});
-  for (const path of [directory, `${directory}.past`]) rmSync(path, { recursive: true, force: true });
-  return reply;
+  return { send, directory };
 }
 
-async function repeat(
-  history: readonly PastRequest[], directory: string, send: (op: string, args: Members) => Promise<Members>,
-): Promise<void> {
+async function repeat(history: readonly PastRequest[], directory: string, send: Copy['send']): Promise<void> {
   const renamed = new Map<unknown, unknown>();
   for (const { op, args, reply } of history) {
     const names = NAMES.filter((field) => field in args).map((field) => [field, renamed.get(args[field])] as const);

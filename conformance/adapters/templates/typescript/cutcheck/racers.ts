@@ -29,6 +29,8 @@ export class Racers {
   /** By payload in hex, the last attempt to write it. */
   readonly writes = new Map<string, Call>();
   readonly cutovers: Invocation<CutoverResult>[] = [];
+  /** All calls in their order, also the attempts that a later one has replaced. */
+  readonly started: Call[] = [];
   /** The phase of the latest cutover call. */
   phase: RacePhase = 'idle';
   readonly #core: RaftCore;
@@ -42,8 +44,8 @@ export class Racers {
   readonly #overdue = new Set<Call>();
   /** The calls during which the node did not lead all the time. */
   readonly #deposed = new Set<Call>();
-  /** Also the attempts that a later one has replaced. */
-  readonly #started: Call[] = [];
+  /** By stand-in, the call that has proposed, where that is certain. */
+  readonly #proposers = new Map<Call, Call | undefined>();
   #patienceMs = PATIENCE_MS;
 
   constructor(core: RaftCore) {
@@ -106,7 +108,7 @@ export class Racers {
 
   #start<Value>(call: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Call {
     this.#core.calls.add(call);
-    this.#started.push(call);
+    this.started.push(call);
     if (!this.#core.leads) this.#deposed.add(call);
     call.start(method);
     return call;
@@ -127,12 +129,19 @@ export class Racers {
     return this.#cutoverProposals.has(proposal);
   }
 
+  isAppended(call: Call): boolean {
+    return [...this.#proposers].some(([{ entry }, proposer]) => proposer === call && entry !== null);
+  }
+
   /** The first cutover entry of a term overtakes every write that the drain has not waited for. */
   #enqueue(data: Uint8Array, signal: AbortSignal | undefined): Call {
     const standIn = new Invocation();
     const caller = Invocation.of(signal);
     const plaintext = [...this.#phases].find(([payload]) => endsWith(data, Buffer.from(payload, 'hex')));
     if (plaintext !== undefined) plaintext[1].proposed = this.phase;
+    // A queue may run in the async context of another call.
+    const proposer = plaintext === undefined ? Invocation.ownerOf(signal) : this.writes.get(plaintext[0]);
+    this.#proposers.set(standIn, proposer ?? (this.running.length === 1 ? caller : undefined));
     const isOfCutover = plaintext === undefined && this.cutovers.some((call) => call === caller && !hasReturned(call));
     const isFirst = [...this.#cutoverProposals].every(({ proposal, entry }) => proposal === null && entry === null);
     if (isOfCutover) this.#cutoverProposals.add(standIn);
@@ -152,6 +161,17 @@ export class Racers {
     if (this.#awaited.length > 0) return false;
     const { gate, in_flight: inFlight = 0 } = await this.#core.store.state();
     return gate?.users !== 'closed' && inFlight === 0;
+  }
+
+  /** Is the gate closed although every cutover call has returned? */
+  async isGateLeftClosed(): Promise<boolean> {
+    return this.cutovers.every(hasReturned) && await this.#core.gate() === 'closed';
+  }
+
+  /** Waits for what the store owes at once: for one second on the suite's clock, and then in real time. */
+  async waitBriefly(condition: Condition): Promise<boolean> {
+    if (await condition() || await this.#holdsOnClock(condition, CLOCK.shortStepsEndMs)) return true;
+    return this.#holdsInRealTime(condition);
   }
 
   /**
@@ -218,7 +238,7 @@ export class Racers {
 
   /** Throws the error of an undisturbed call if it has no reason and is no expiry. That makes the reply a `fault`. */
   throwUnnamedError(): void {
-    const failed = this.#started.filter((call) => hasReturned(call) && !hasSucceeded(call));
+    const failed = this.started.filter((call) => hasReturned(call) && !hasSucceeded(call));
     for (const call of failed.filter((one) => this.#isUndisturbed(one))) {
       if (this.reasonsOf(call).length === 0 && !this.#hasExpired(call)) throw call.error;
     }

@@ -1,95 +1,73 @@
 /**
  * The operation `preempt` plays one schedule: the store is parked where it waits for real work, other calls and Raft
  * take some steps, and it is released. The kit judges nothing here.
- *
- * Only orders that a real node can produce are played. Raft runs in one loop, so none of its steps begins while another
- * is still inside the store. An append or an election takes at least one turn of the event loop.
  */
 import type { Invocation } from './invocation.ts';
-import type { Leader } from './leader.ts';
-import { hasHiddenWork, nextTurn, quiesce } from './pending-work.ts';
-import { hasSucceeded, Racers } from './racers.ts';
-import type { RaftCore } from './raft-core.ts';
-import type { Entry, Replica } from './replica.ts';
+import { hasHiddenWork, quiesce } from './pending-work.ts';
+import { hasReturned, hasSucceeded, Racers } from './racers.ts';
+import { CUTOVER_APPEND, RaftSteps, type RacedNode, type RaftArgs, type RaftEvent, type Step } from './raft-steps.ts';
 import { Halted, type Members } from './serve.ts';
 import { WaitPoints } from './wait-points.ts';
 
-type Event =
-  | 'write' | 'cutover' | 'rotation' | 'registration' | 'cancel'
-  | 'raft' | 'append' | 'step-down' | 'election' | 'install';
+const CALLER_EVENTS = ['write', 'cutover', 'rotation', 'registration', 'cancel'] as const;
+type Event = typeof CALLER_EVENTS[number] | RaftEvent | 'raft';
+
+const isOfCaller = (event: Event): boolean => CALLER_EVENTS.some((one) => one === event);
 
 /** See `preempt` in docs/protocol.md. */
-type ScheduleArgs = {
+type ScheduleArgs = Pick<RaftArgs, keyof RaftArgs> & {
   readonly before?: readonly Event[];
   readonly first: Event;
   readonly meanwhile: readonly Event[];
   readonly released?: readonly Event[];
   readonly before_append?: boolean;
+  readonly within_first?: boolean;
+  readonly resumes?: boolean;
+  readonly impatient?: boolean;
   readonly schedule?: { readonly point: string; readonly steps: number };
   readonly writes: readonly string[];
   readonly last_write: string;
   readonly rotation?: string;
-  readonly snapshot?: Members;
-  readonly tail?: readonly Members[];
+  readonly rotations?: readonly string[];
 };
 
-const CUTOVER_APPEND = 'the append of the cutover entry';
-
-/** Something that can happen now. */
-interface Step {
-  readonly words: string;
-  readonly run: () => unknown;
-  /** Of a step of Raft: what the store waits for until it is taken. That is a point too. */
-  readonly awaited?: string;
-  /** What to withhold if the store is parked at that point. */
-  readonly subject?: Invocation<unknown> | bigint;
-}
-
-/** Sends a request to the node, and does not wait for the store's reaction. */
-export type Send = (op: string, args: Members) => Promise<object>;
-
 export class Schedule {
-  readonly #core: RaftCore;
-  readonly #replica: Replica<Leader>;
-  readonly #send: Send;
+  readonly #node: RacedNode;
   readonly #args: ScheduleArgs;
   readonly #racers: Racers;
+  readonly #raft: RaftSteps;
   readonly #points: WaitPoints;
   readonly #unusedWrites: string[];
-  /** The entries that this node has appended as the leader. */
-  readonly #entries: Entry[] = [];
-  /** The indexes of the entries that are not applied yet, and which of them are cutover entries. */
-  readonly #unapplied: { readonly index: bigint; readonly isCutover: boolean }[] = [];
+  readonly #unusedRotations: string[];
   /** What happened while the store was parked. */
   readonly #steps: string[] = [];
-  /** The entries of `tail`, from the install until their append. */
-  #tail: readonly Members[] = [];
+  /** The calls whose callers have left by the event `cancel`. */
+  readonly #cancelled: Invocation<unknown>[] = [];
   #firstCall: Invocation<unknown> | undefined;
-  #withheld: Step['subject'];
-  #isLoopBusy = false;
+  #lostCancellation: string | undefined;
   #isDeadlocked = false;
-  #failure: { readonly error: unknown } | null = null;
 
-  constructor(core: RaftCore, replica: Replica<Leader>, send: Send, args: Members) {
-    this.#core = core;
-    this.#replica = replica;
-    this.#send = send;
+  constructor(node: RacedNode, args: Members) {
+    this.#node = node;
     this.#args = args as ScheduleArgs;
-    this.#racers = new Racers(core);
+    this.#racers = new Racers(node.core);
+    this.#raft = new RaftSteps(node, this.#racers, this.#args);
     this.#points = new WaitPoints(this.#args.schedule?.point);
     this.#unusedWrites = [...this.#args.writes];
+    this.#unusedRotations = [...this.#args.rotations ?? []];
   }
 
   async run(): Promise<object> {
-    const { before = [], first, released = [] } = this.#args;
+    const { before = [], first, meanwhile, released = [], resumes = false } = this.#args;
     try {
       await this.#play(before);
       await this.#playUntilParked(first);
-      const more = this.#points.hasParked && await this.#playWhileParked();
+      const { rest, more } = this.#points.hasParked ? await this.#playWhileParked() : { rest: meanwhile, more: false };
       this.#release();
       await this.#settle();
-      await this.#play(released);
-      if (await this.#finish() && first !== 'install') await this.#probe();
+      await this.#awaitCancelledWrites();
+      await this.#play([...resumes ? rest : [], ...released]);
+      if (await this.#finish() && !this.#staysFollower) await this.#probe();
       return await this.#reply(more);
     } finally {
       this.#release();
@@ -97,71 +75,101 @@ export class Schedule {
     }
   }
 
+  get #staysFollower(): boolean {
+    return this.#args.snapshot !== undefined;
+  }
+
+  /** Needs a store in which nothing is parked. Leaves out the events that cannot happen. */
   async #play(events: readonly Event[]): Promise<void> {
     for (const event of events) {
+      if (this.#isDeadlocked) return;
       if (event === 'raft') await this.#replicate();
-      else await this.#take(this.#next(event));
+      else if (isOfCaller(event) || await this.#awaitRaft()) await this.#take(this.#next(event));
+      if (event === 'cancel') await this.#awaitCancelledWrites();
     }
   }
 
   /** After the event, Raft works until the store reaches the point of this schedule. */
   async #playUntilParked(first: Event): Promise<void> {
+    const { before_append: beforeAppend, within_first: withinFirst } = this.#args;
+    // The peer must not be parked.
+    if (first === 'install' && !this.#node.core.leads) await this.#raft.peerSnapshot();
     WaitPoints.watch(this.#points);
-    const earlier = this.#racers.running;
+    const earlier = this.#racers.started.length;
     await this.#take(this.#next(first));
-    this.#firstCall = this.#racers.running.find((call) => !earlier.includes(call));
-    while (!this.#points.hasParked) {
+    const call = this.#racers.started[earlier];
+    this.#firstCall = call;
+    const isInRange = (): boolean => withinFirst !== true || (call !== undefined && !hasReturned(call));
+    while (!this.#points.hasParked && isInRange()) {
       const step = this.#next('raft');
-      if (step?.awaited !== undefined && this.#points.pass(step.awaited)) this.#withheld = step.subject;
-      const endsSearch = this.#args.before_append === true && step?.awaited === CUTOVER_APPEND;
+      if (step?.awaited !== undefined && this.#points.pass(step.awaited)) this.#raft.withheld = step.subject;
+      const endsSearch = beforeAppend === true && step?.awaited === CUTOVER_APPEND;
       if (step === null || endsSearch || this.#points.hasParked) break;
       await this.#take(step);
     }
-    if (first === 'step-down') this.#points.pass('the next election');
+    if (first === 'step-down' && withinFirst !== true) this.#points.pass('the next election');
     WaitPoints.watch(null);
   }
 
-  /** @returns whether a longer schedule could take another step before the release */
-  async #playWhileParked(): Promise<boolean> {
-    for (const event of this.#args.meanwhile) {
+  /** @returns the events that have not happened, and whether a longer schedule could take another step now */
+  async #playWhileParked(): Promise<{ readonly rest: readonly Event[]; readonly more: boolean }> {
+    const { meanwhile, schedule } = this.#args;
+    for (const [at, event] of meanwhile.entries()) {
       let step = this.#next(event);
       // The later events may depend on this one.
-      if (step === null && event !== 'raft') return false;
+      if (step === null && event !== 'raft') return { rest: meanwhile.slice(at), more: false };
       while (step !== null) {
-        if (this.#steps.length === this.#args.schedule?.steps) return true;
+        if (this.#steps.length === schedule?.steps) return { rest: meanwhile.slice(at), more: true };
         this.#steps.push(step.words);
         await this.#take(step);
         step = event === 'raft' ? this.#next(event) : null;
       }
     }
-    return false;
+    return { rest: [], more: false };
   }
 
   #release(): void {
     WaitPoints.watch(null);
-    this.#withheld = undefined;
+    this.#raft.withheld = undefined;
     this.#points.release();
+  }
+
+  /** 6E-2/liveness: an appended write returns when its caller leaves, before Raft goes on. */
+  async #awaitCancelledWrites(): Promise<void> {
+    const racers = this.#racers;
+    const waiting = (): string | undefined => [...racers.writes]
+      .find(([, call]) => this.#cancelled.includes(call) && racers.isAppended(call) && !hasReturned(call))?.[0];
+    if (this.#lostCancellation !== undefined || await racers.waitBriefly(() => waiting() === undefined)) return;
+    this.#lostCancellation = waiting();
+  }
+
+  /** Waits until every step of Raft has returned from the store. Returns false if that never happens. */
+  async #awaitRaft(): Promise<boolean> {
+    this.#isDeadlocked ||= !await this.#racers.waitUntil(() => !this.#raft.isBusy);
+    return !this.#isDeadlocked;
   }
 
   /** Lets Raft work until all calls have returned and the store is at rest. Returns false if that never happens. */
   async #replicate(): Promise<boolean> {
+    const racers = this.#racers;
+    const raft = this.#raft;
     const hasStep = (): boolean => this.#next('raft') !== null;
-    const isAtRest = async (): Promise<boolean> => !this.#core.leads || await this.#racers.isAtRest();
+    const isAtRest = async (): Promise<boolean> => !this.#node.core.leads || await racers.isAtRest();
+    const givesUp = async (): Promise<boolean> => this.#args.impatient === true && await racers.isGateLeftClosed();
     const canGoOn = async (): Promise<boolean> =>
-      hasStep() || this.#hasEnded || (!this.#isLoopBusy && await isAtRest());
-    while (await this.#racers.waitUntil(canGoOn)) {
-      if (!hasStep()) return !this.#hasEnded;
+      hasStep() || raft.hasEnded || (!raft.isBusy && (await isAtRest() || await givesUp()));
+    while (await racers.waitUntil(canGoOn)) {
+      if (!hasStep()) return !raft.hasEnded && !await givesUp();
       await this.#take(this.#next('raft'));
     }
-    this.#isDeadlocked = this.#isLoopBusy;
+    this.#isDeadlocked = raft.isBusy;
     return false;
   }
 
   /** A node that has stepped down leads again first, since the liveness rules are those of a leader. */
   async #finish(): Promise<boolean> {
-    this.#isDeadlocked = !await this.#racers.waitUntil(() => !this.#isLoopBusy);
-    if (this.#isDeadlocked) return false;
-    if (this.#args.first !== 'install') await this.#take(this.#next('election'));
+    if (!await this.#awaitRaft()) return false;
+    if (!this.#staysFollower) await this.#take(this.#next('election'));
     return this.#replicate();
   }
 
@@ -180,27 +188,26 @@ export class Schedule {
   }
 
   async #reply(more: boolean): Promise<object> {
-    const error = this.#failure?.error;
-    if (this.#failure !== null && !(error instanceof Halted)) throw error;
+    const { core, replica } = this.#node;
+    const { failure, lostEntry, entries, hasEnded } = this.#raft;
+    const error = failure?.error;
+    if (failure !== null && !(error instanceof Halted) && lostEntry === undefined) throw error;
     const racers = this.#racers;
-    racers.throwUnnamedError();
-    const state = this.#isDeadlocked ? undefined : await this.#core.store.state();
+    if (!hasEnded) racers.throwUnnamedError();
+    const state = this.#isDeadlocked ? undefined : await core.store.state();
     const halted = error instanceof Halted ? { reasons: error.reasons, index: error.index } : undefined;
     return {
       points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more, random: false,
-      entries: this.#entries, halted, ...racers.observations, refused: racers.refused,
+      entries, halted, ...racers.observations, refused: racers.refused,
       cutover_indexes: racers.cutovers.filter(hasSucceeded).map(({ value }) => value?.index),
-      timed_out: !this.#hasEnded && racers.hasTimedOut, deadlocked: this.#isDeadlocked,
+      timed_out: !hasEnded && racers.hasTimedOut, deadlocked: this.#isDeadlocked,
       gate_closed: state?.gate?.users === 'closed', in_flight: state?.in_flight ?? 0,
-      chain: state && (await this.#replica.state() as Members)['chain'],
+      lost_cancellation: this.#lostCancellation, lost_entry: lostEntry,
+      chain: state && (await replica.state() as Members)['chain'],
     };
   }
 
   // ── Steps ─────────────────────────────────────────────────────────────────────────────────────────────────────
-
-  get #hasEnded(): boolean {
-    return this.#failure !== null;
-  }
 
   async #take(step: Step | null): Promise<void> {
     if (step === null) return;
@@ -211,106 +218,35 @@ export class Schedule {
 
   /** Waits until the store can do no more, without the work at which it is parked. */
   async #settle(): Promise<void> {
+    const { core } = this.#node;
     const inspect = (): void => this.#points.inspect();
     await quiesce(inspect);
-    if (this.#points.isFleeting || !(hasHiddenWork() || this.#core.expectsHiddenWork)) return;
+    if (this.#points.isFleeting || !(hasHiddenWork() || core.expectsHiddenWork)) return;
     // Each call that is not accounted for by a proposal or an entry may be doing work that the kit cannot see.
-    const inRaft = (): number => this.#racers.proposals.length + this.#unapplied.length;
-    await this.#core.grace(() => this.#isLoopBusy || this.#racers.running.length > inRaft());
+    await core.grace(() => this.#raft.isBusy || this.#racers.running.length > this.#raft.backlog);
     await quiesce(inspect);
   }
 
   /** What an event does now, or null if it cannot happen. */
   #next(event: Event): Step | null {
     const racers = this.#racers;
-    const { rotation = '', snapshot = {}, tail = [] } = this.#args;
-    if (event === 'cutover') return { words: 'a cutover call starts', run: () => racers.cutover() };
-    if (event === 'rotation') return { words: 'a rotation starts', run: () => racers.admin(event, rotation) };
-    if (event === 'registration') return { words: 'a registration starts', run: () => racers.admin(event, null) };
-    if (event === 'cancel') return { words: 'its caller leaves', run: () => this.#firstCall?.cancel() };
-    if (event === 'write') {
-      return { words: 'a write starts', run: () => racers.write('client-write', this.#unusedWrites.shift() ?? '') };
-    }
-    if (this.#isLoopBusy || this.#hasEnded) return null;
+    const rotation = (): string => this.#unusedRotations.shift() ?? this.#args.rotation ?? '';
     switch (event) {
-      case 'raft': return this.#nextApply() ?? this.#nextReplication() ?? this.#nextAppend();
-      case 'append': return this.#nextAppend();
-      case 'step-down': return this.#core.leads ? this.#inLoop('the node steps down', () => this.#stepDown()) : null;
-      case 'election': return this.#core.leads ? null : this.#afterTurn('it is elected again', () => this.#lead());
-      case 'install': return this.#inLoop('the node installs a snapshot', async () => {
-        await this.#send('snapshot.install', snapshot);
-        this.#tail = tail;
-      });
+      case 'write':
+        return { words: 'a write starts', run: () => racers.write('client-write', this.#unusedWrites.shift() ?? '') };
+      case 'cutover': return { words: 'a cutover call starts', run: () => racers.cutover() };
+      case 'rotation': return { words: 'a rotation starts', run: () => racers.admin(event, rotation()) };
+      case 'registration': return { words: 'a registration starts', run: () => racers.admin(event, null) };
+      case 'cancel': return { words: 'its caller leaves', run: () => this.#cancel() };
+      default: return this.#raft.next(event);
     }
   }
 
-  #nextApply(): Step | null {
-    const [next] = this.#unapplied;
-    if (next === undefined || next.index === this.#withheld) return null;
-    const { index, isCutover } = next;
-    const step = this.#inLoop(`Raft applies entry ${index}`, async () => {
-      if (isCutover) this.#racers.phase = 'applied';
-      await this.#replica.commit(index);
-      await this.#replica.apply(index, false);
-      this.#unapplied.shift();
-    });
-    return { ...step, awaited: `the commit of entry ${index}`, subject: index };
-  }
-
-  /** The leader's entries can arrive together with its snapshot. */
-  #nextReplication(): Step | null {
-    const entries = this.#tail;
-    if (entries.length === 0) return null;
-    const step = this.#inLoop('Raft appends the entries after the snapshot', async () => {
-      this.#tail = [];
-      await this.#send('append', { entries });
-      this.#unapplied.push(...entries.map(({ index }) => ({ index: BigInt(String(index)), isCutover: false })));
-    });
-    return { ...step, awaited: 'the entries after the snapshot' };
-  }
-
-  #nextAppend(): Step | null {
-    const proposal = this.#racers.proposals.find((one) => one !== this.#withheld);
-    if (proposal === undefined) return null;
-    const isCutover = this.#racers.isCutoverEntry(proposal);
-    const step = this.#afterTurn(`Raft appends ${isCutover ? 'the cutover entry' : 'a proposal'}`, async () => {
-      await this.#core.append(proposal);
-      if (proposal.entry === null) return;
-      if (isCutover) this.#racers.phase = 'proposed';
-      this.#noteAppended(proposal.entry, isCutover);
-    });
-    return { ...step, awaited: isCutover ? CUTOVER_APPEND : 'the append of a proposal', subject: proposal };
-  }
-
-  async #stepDown(): Promise<void> {
-    if (this.#racers.phase === 'gated' || this.#racers.phase === 'drained') this.#racers.phase = 'idle';
-    this.#racers.depose();
-    await this.#core.follow(0n, null);
-    this.#racers.leave();
-  }
-
-  /** It skips a term, in which another leader has kept this log, and has appended nothing that survives. */
-  async #lead(): Promise<void> {
-    this.#noteAppended(await this.#core.lead(this.#core.term + 2n), false);
-  }
-
-  #noteAppended(entry: Entry, isCutover: boolean): void {
-    this.#entries.push(entry);
-    this.#unapplied.push({ index: entry.index, isCutover });
-  }
-
-  /** The kit does not await a step of Raft, since the store may be parked inside it. */
-  #inLoop(words: string, work: () => Promise<void>): Step {
-    const run = (): void => {
-      this.#isLoopBusy = true;
-      void work()
-        .catch((error: unknown) => { this.#failure = { error }; })
-        .finally(() => { this.#isLoopBusy = false; });
-    };
-    return { words, run };
-  }
-
-  #afterTurn(words: string, work: () => Promise<void>): Step {
-    return { words, run: () => nextTurn().then(this.#inLoop(words, work).run) };
+  /** If the event `first` is no call, the latest caller that waits leaves. */
+  #cancel(): void {
+    const call = this.#firstCall ?? this.#racers.started.findLast((one) => !hasReturned(one) && !one.isCancelled);
+    if (call === undefined || hasReturned(call)) return;
+    this.#cancelled.push(call);
+    call.cancel();
   }
 }
