@@ -4,6 +4,7 @@ import { clauses } from '../../spec/clauses.js';
 import type { Level } from '../protocol/messages.js';
 import { loadSuite, type Suite } from '../suite/scenarios/library.js';
 import { withCells } from '../suite/tables/cells.js';
+import { withRaceCells } from '../suite/tables/race-scenarios.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
 import { columns, printJson, printLines } from '../shared/print.js';
@@ -45,7 +46,7 @@ export function register(program: Command): void {
         const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
         return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
       }
-      const rows = listed(withCells(loadSuite({ vectors, scenarios })));
+      const rows = listed(withRaceCells(withCells(loadSuite({ vectors, scenarios }))));
       if (json) return printJson(rows);
       printLines(columns(['id', 'level', 'class', 'profile', 'cases', 'clauses'],
         rows.map((row) => [row.id, row.level, row.judged ? row.class : `${row.class} (not judged)`, row.profile, row.cases, row.clauses.join(' ')])));

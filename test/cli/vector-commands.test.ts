@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { listed } from '../../conformance/cli/list.js';
 import { withCells } from '../../conformance/suite/tables/cells.js';
+import { withRaceCells } from '../../conformance/suite/tables/race-scenarios.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { firstGroup, goldenFiles, scratch, spoiled } from '../support/golden-files.js';
 import { manyCommands } from '../support/many-commands.js';
@@ -30,7 +31,7 @@ test('commands: exit codes and what stdout holds', async (t) => {
   t.regex(unknown?.stderr ?? '', /expected a known group of proposal-envelope \(.*\), got "decoding"/);
   t.notRegex(unknown?.stderr ?? '', /\n\s+at /);
   t.true((JSON.parse(counts?.stdout ?? '') as { cases: number }[]).length > 10);
-  t.is((JSON.parse(list?.stdout ?? '') as { id: string }[]).length, listed(withCells(loadSuite())).length);
+  t.is((JSON.parse(list?.stdout ?? '') as { id: string }[]).length, listed(withRaceCells(withCells(loadSuite()))).length);
   // Of a check long texts are cut, of one case nothing is.
   t.regex(check?.stdout ?? '', /… \(\d+ characters\)/);
   t.regex(one?.stdout ?? '', /member-case/);

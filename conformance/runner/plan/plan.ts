@@ -23,6 +23,7 @@ import { comparesWrapped } from '../../suite/scenarios/match.js';
 import { isLater, stageOfClause, stageOfVectors, stagesOf, type Stage } from '../../suite/scenarios/milestones.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
+import { isRaceCell } from '../../suite/tables/race-scenarios.js';
 import type { Check, JudgedCase, Library } from '../../suite/vectors/library.js';
 import type { Asked } from '../../driver/process/current-case.js';
 
@@ -214,7 +215,7 @@ export function planFor(
   const watchedIn = ({ scenario }: LoadedScenario, crashes: boolean): InvariantCheck[] =>
     invariantChecks.filter((check) => check.crashes === crashes && judgedIn.get(check)?.has(scenario.id));
 
-  const playsCells = ofScenarios.some((check) => check.run === 'sent' && isCell(check.id));
+  const playsCells = ofScenarios.some((check) => check.run === 'sent' && (isCell(check.id) || isRaceCell(check.id)));
   const batches = new Map<string, Item[]>();
   for (const { check, entry } of vectors) {
     if (entry.run !== 'sent') continue;

@@ -2,9 +2,10 @@
  * Which failures of races a list of known failures covers. Pure.
  *
  * One bug loses another round of the races in each run. So a listed race stands for all races of its clause, but only
- * with the problems that the list names for it.
+ * with the problems that the list names for it. The cells of the table share one clause, so each stands only for itself.
  */
 import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from '../../driver/events.js';
+import { isRaceCell } from '../../suite/tables/race-scenarios.js';
 import { isOlder } from './versions.js';
 
 /** A line of the list, with the check that it names. */
@@ -23,7 +24,9 @@ const isNewer = ({ since = UNNAMED_VERSION }: PlannedCheck): boolean => isOlder(
 export function listedRaces(
   check: PlannedCheck, planned: readonly PlannedCheck[], known: ReadonlyMap<string, KnownFailure>,
 ): ListedRace[] {
-  const alike = planned.filter(({ id, race, clause }) => race === true && clause === check.clause && id !== check.id);
+  const isAlike = ({ id, race, clause }: PlannedCheck): boolean =>
+    race === true && clause === check.clause && id !== check.id && !isRaceCell(id);
+  const alike = isRaceCell(check.id) ? [] : planned.filter(isAlike);
   return [check, ...alike].flatMap((one) => {
     const line = known.get(one.id);
     return line === undefined ? [] : [{ check: one, line }];
