@@ -1,56 +1,20 @@
 /** The audit of a cell: what it finds, what it allows, and that it changes no older verdict. */
-import { createInterface } from 'node:readline';
-import { PassThrough } from 'node:stream';
 import test from 'ava';
-import { startsServed } from '../../conformance/driver/process/in-process.js';
-import type { Report } from '../../conformance/driver/report-schema.js';
-import type { RunOptions } from '../../conformance/runner/run.js';
-import { serveCommand } from '../../conformance/selftest/mutants/serve.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
+import type { RunOptions } from '../../conformance/runner/run.js';
 import { runReference } from '../support/reference-run.js';
+import { changing, failedIn, filtered, nameOf, type Fault, type Fields } from '../support/reply-filter.js';
 import { suiteOf } from '../tools/tables/find-flaws.js';
 
 const cells = allCells();
 const OLD = 'tables/last-entry/lease/plaintext/restart';
 const PAIR = 'tables/pairs/tail/overwrite';
 
-type Fields = Record<string, unknown>;
-interface Request { readonly id: number; readonly op: string; readonly node?: string }
-
-/** Returns the reply to send instead, `exit` to end the process, or nothing. It may also change `ok` in place. */
-type Fault = (request: Request, ok: Fields, earlier: readonly Request[]) => Fields | 'exit' | void;
-
 /** Plays one cell on the reference, behind a filter of its replies. */
-function play(cell: string, fault: Fault, options: Partial<RunOptions> = {}, flags: string[] = []) {
-  const start = startsServed({
-    serveCommand: async (args, { input, output }) => {
-      const [requests, replies] = [new PassThrough(), new PassThrough()];
-      let earlier: Request[] = [];
-      createInterface({ input }).on('close', () => requests.end()).on('line', (line) => {
-        const request = JSON.parse(line) as Request;
-        earlier = request.op === 'reset' ? [request] : [...earlier, request];
-        requests.write(`${line}\n`);
-      });
-      const exited = new Promise((_, reject) => createInterface({ input: replies }).on('line', (line) => {
-        const reply = JSON.parse(line) as { id: number; ok?: Fields };
-        const request = earlier.find(({ id }) => id === reply.id) ?? { id: reply.id, op: '' };
-        const instead = fault(request, reply.ok ?? {}, earlier);
-        if (instead === 'exit') reject(new Error('the store has crashed'));
-        else output.write(`${JSON.stringify(instead ? { id: reply.id, ...instead } : reply)}\n`);
-      }));
-      await Promise.race([exited, serveCommand(args, { input: requests, output: replies })]);
-    },
+const play = (cell: string, fault: Fault, options: Partial<RunOptions> = {}, flags: string[] = []) =>
+  runReference(flags, {
+    start: filtered(fault), library: suiteOf(cells.filter((one) => idOf(one) === cell)), ...options,
   });
-  return runReference(flags, { start, library: suiteOf(cells.filter((one) => idOf(one) === cell)), ...options });
-}
-
-const nameOf = (check: string): string => check.slice(check.lastIndexOf('/') + 1);
-const failedIn = ({ failures }: Report): string[] => failures.map(({ check }) => nameOf(check));
-
-/** Changes the answers of one node to one operation. */
-const changing = (on: string, operation: string, change: (ok: Fields) => unknown): Fault => ({ op, node }, ok) => {
-  if (node === on && op === operation) change(ok);
-};
 
 const SURPLUS_KEY = { id: 99, purpose: 'raft', epoch: 0, loaded: true, active: false };
 const withCeiling = (hex: unknown): string => `${String(hex).slice(0, 16)}${'0'.repeat(16)}${String(hex).slice(32)}`;
@@ -73,11 +37,11 @@ for (const [what, [fault, words]] of Object.entries(FINDINGS)) {
   });
 }
 
-test.serial("omitted fields, own epochs, the sidecar's index and a longer header are no difference", async (t) => {
+test.serial("fields that the twin omits, an omitted chain, own epochs and longer headers are no difference", async (t) => {
   const { report } = await play('tables/last-entry/lease/encrypted/restart', ({ op, node }, ok) => {
     if (op === 'state' && node === 'n7') for (const field of ['chain', 'lease_ms']) delete ok[field];
     if (op === 'state' && node === 'n8') {
-      delete ok['registry'];
+      delete ok['chain'];
       Object.assign(ok, { epochs: { raft: 9, storage: 9 }, sidecar: { ...ok['sidecar'] as Fields, index: '1' } });
     }
     if (op === 'snapshot.header' && node === 'n1') ok['header'] = `${String(ok['header']).replace('0010', '0011')}00`;
@@ -85,7 +49,17 @@ test.serial("omitted fields, own epochs, the sidecar's index and a longer header
   t.deepEqual([report.failures, report.not_run], [[], undefined]);
 });
 
-test.serial('an omitted field skips only itself', async (t) => {
+for (const field of ['registry', 'keys', 'lease_ms', 'cutover', 'sidecar']) {
+  test.serial(`a node may omit "${field}" only if its twin's is empty`, async (t) => {
+    const omit = (on: string): Fault => changing(on, 'state', (ok) => delete ok[field]);
+    const { report } = await play('tables/last-entry/lease/encrypted/restart', omit('n8'));
+    t.deepEqual(failedIn(report), ['peer']);
+    t.regex(report.failures[0]?.got ?? '', new RegExp(`on the peer n8.*the state omits "${field}"`));
+    t.deepEqual(failedIn((await play('tables/last-entry/write/keyless/restart', omit('n8'))).report), []);
+  });
+}
+
+test.serial('an omitted chain skips only itself', async (t) => {
   const { report } = await play(OLD, changing('n8', 'state', (ok) => {
     delete ok['chain'];
     ok['lease_ms'] = '1';

@@ -115,6 +115,14 @@ withStrace('a store with ownSnapshot may recover an index before the no-op in wh
   t.regex(behind.failures.join(), /n2 has lost its own snapshot at index 3/);
 });
 
+withStrace('a crash state that fails once is a failure, unless an earlier state has left a lock', async (t) => {
+  const once = await checkStates(store(`fails-once:${join(home, 'mark')}`), [CUTOVER], { states: 8 });
+  t.regex(once.failures.join(), /no-halt.*a transient error/);
+  const locking = await checkStates(store('keeps-a-lock'), [CUTOVER], { states: 4 });
+  t.deepEqual(locking.failures, []);
+  t.regex(locking.verdict, /passed in a new process/);
+});
+
 withStrace('a failure before the first entry is a note', async (t) => {
   const report = await judged(store('fragile-first-start'), CUTOVER, 20);
   passes(t, report);

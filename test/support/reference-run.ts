@@ -14,10 +14,11 @@ export async function runReference(flags: readonly string[], options: Partial<Ru
   const report = await run({
     command: ['cutcheck', 'reference', '--virtual', ...flags], start: startsInProcess(servedInProcess),
     library: suite, profile: 'repaired', run: [], skip: [], out: null, seed: '5e1f02', slow: 60,
+    ...options,
     onEvent: (event) => {
       if (!isTranscript(event)) events.push(event);
+      options.onEvent?.(event);
     },
-    ...options,
   });
   return { report, events, tallied: tally(events) };
 }

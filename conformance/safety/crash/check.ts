@@ -4,6 +4,7 @@ import type { Played, Script } from '../cases/play.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { CrashCoverage } from './coverage.js';
 import { isHarmless, NO_DIAGNOSIS, type CrashPlayer } from './player.js';
+import type { Restarted } from './restart.js';
 import { caseOf, inTurns, Selection } from './selection.js';
 import { crashWords, lossWords, type CrashState, type Recording } from './state.js';
 import { NotModelled } from './trace.js';
@@ -64,6 +65,8 @@ export class CrashCheck {
   /** By case and property, the failures that were reported. */
   readonly #reported = new Map<string, Reported[]>();
   readonly #badReplies = new Set<string>();
+  /** By recording, the state that was last in its directory. */
+  readonly #lastStates = new WeakMap<Recording, CrashState>();
 
   /** @param cases those that pass without a crash, apart from their known leaks */
   constructor(cases: readonly Case[], options: CrashOptions, listener: CrashListener) {
@@ -162,13 +165,15 @@ export class CrashCheck {
     const { coverage } = this;
     if (coverage.wasEnded) return;
     const begun = performance.now();
+    const earlier = this.#lastStates.get(state.request.recording) ?? state;
+    this.#lastStates.set(state.request.recording, state);
     const result = await player.restart(state);
     if (result instanceof NotDriven) return await this.#reportBadReply(state, result, player);
     const { violation, hidesLog } = result;
     coverage.noteChecked(state, hidesLog);
     this.#listener.onChecked(caseOf(state), performance.now() - begun);
     if (violation === null) return;
-    if (!isHarmless(state, result)) await this.#report(state, violation, player);
+    if (!isHarmless(state, result)) await this.#report(state, result, earlier, player);
     else coverage.noteFirstStartFailure([crashWords(state), ...lossWords(state, null), violation.message].join('; '));
     coverage.wasEnded ||= violation.hung;
   }
@@ -180,16 +185,20 @@ export class CrashCheck {
     this.#listener.onBadReply({ ...await player.tell(state, null, NO_DIAGNOSIS), problem: message });
   }
 
-  async #report(found: CrashState, first: Violation, player: CrashPlayer): Promise<void> {
+  /** @param earlier the state that was in the same directory before */
+  async #report(found: CrashState, seen: Restarted, earlier: CrashState, player: CrashPlayer): Promise<void> {
+    const first = seen.violation as Violation;
     if (!this.#isNew(found, first)) return;
     // An earlier state may have left a lock or a cache in the process.
     await player.connection.close();
-    const again = await player.restart(found);
-    if (again instanceof NotDriven || again.violation === null || isHarmless(found, again)) {
+    const again = await failureAt(found, player);
+    if (again === null && await failsAfter(earlier, found, player)) {
       this.coverage.unconfirmed += 1;
       return;
     }
-    const [state, result] = again.violation.hung ? [found, again] : await player.weakest(found, again);
+    // A failure that does not repeat at all was seen all the same.
+    const isFinal = again === null || again.violation?.hung === true;
+    const [state, result] = isFinal ? [found, again ?? seen] : await player.weakest(found, again);
     const violation = result.violation as Violation;
     const isNew = this.#isNew(state, violation);
     this.#noteReported(state, violation);
@@ -217,4 +226,16 @@ export class CrashCheck {
     const { afterWriteback } = state;
     this.#reported.set(check, [...this.#reported.get(check) ?? [], { afterWriteback, violation }]);
   }
+}
+
+/** Restarts from a state. Null unless that does harm. */
+async function failureAt(state: CrashState, player: CrashPlayer): Promise<Restarted | null> {
+  const result = await player.restart(state);
+  return result instanceof NotDriven || result.violation === null || isHarmless(state, result) ? null : result;
+}
+
+/** Does a state that passes in a new process fail once that process has had the earlier one? */
+async function failsAfter(earlier: CrashState, state: CrashState, player: CrashPlayer): Promise<boolean> {
+  await player.restart(earlier);
+  return await failureAt(state, player) !== null;
 }

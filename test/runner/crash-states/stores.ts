@@ -78,6 +78,19 @@ Pick<StoreNode, 'read' | 'write' | 'enableEncryption' | 'onLeadership'> {
   };
 }
 
+const restarted = new Set<string>();
+
+/** `fails-once:MARK` fails at one restart of all processes. `keeps-a-lock` fails at a node's second in a process. */
+function failAtRestart(variant: string, node: string): void {
+  const [, mark] = /^fails-once:(.*)/.exec(variant) ?? [];
+  if (mark !== undefined && !fs.existsSync(mark)) {
+    fs.writeFileSync(mark, '');
+    throw new Error('a transient error');
+  }
+  if (variant === 'keeps-a-lock' && restarted.has(node)) throw new Error('the directory is locked');
+  restarted.add(node);
+}
+
 /** Its state is one file, and Raft keeps log and snapshot. */
 export const stateFile = (variant: string): NodeAdapter => ({
   name: variant, proposalsOutliveTerm: true, encryptsState: true, syncs: variant !== 'claims-no-syncs',
@@ -86,6 +99,7 @@ export const stateFile = (variant: string): NodeAdapter => ({
     // These never sync their state, and drop a damaged file: Raft replays what they lose.
     const isLazy = ['lazy', 'applied-ahead', 'pointer-unsynced', 'counter-unsynced'].includes(variant);
     let state = files.load('state', isLazy);
+    if (fs.existsSync(files.path('state'))) failAtRestart(variant, context.directory);
     let counter = Number(files.read('counter') ?? 0);
     if (variant === 'applied-ahead') state.applied = Math.max(state.applied, Number(files.read('applied') ?? 0));
     if (variant === 'cutover-in-second-file') state.encrypted = files.read('cutover') !== null;
