@@ -116,9 +116,11 @@ withStrace('a store with ownSnapshot may recover an index before the no-op in wh
 });
 
 withStrace('a crash state that fails once is a failure, unless an earlier state has left a lock', async (t) => {
-  const once = await checkStates(store(`fails-once:${join(home, 'mark')}`), [CUTOVER], { states: 8 });
-  t.regex(once.failures.join(), /no-halt.*a transient error/);
-  const locking = await checkStates(store('keeps-a-lock'), [CUTOVER], { states: 4 });
+  for (const when of ['restart', 'recovery']) {
+    const once = await checkStates(store(`${when}-fails-once:${join(home, when)}`), [CUTOVER], { states: 8 });
+    t.regex(once.failures.join(), /no-halt.*a transient error/, when);
+  }
+  const locking = await checkStates(store('keeps-a-lock'), [CUTOVER], { states: 16 });
   t.deepEqual(locking.failures, []);
   t.regex(locking.verdict, /passed in a new process/);
 });

@@ -4,6 +4,7 @@ import type { Played, Script } from '../cases/play.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { CrashCoverage } from './coverage.js';
 import { isHarmless, NO_DIAGNOSIS, type CrashPlayer } from './player.js';
+import { FailedRecording } from './recorder.js';
 import type { Restarted } from './restart.js';
 import { caseOf, inTurns, Selection } from './selection.js';
 import { crashWords, lossWords, type CrashState, type Recording } from './state.js';
@@ -127,7 +128,11 @@ export class CrashCheck {
       const error: unknown = end.reason;
       if (!(error instanceof NotModelled || error instanceof Violation)) throw error;
       const reason = `${error instanceof Violation ? 'it fails under strace without a crash: ' : ''}${error.message}`;
-      this.coverage.noteUnmodelled(batch[at]?.[0] ?? '', reason);
+      const [id = ''] = batch[at] ?? [];
+      this.coverage.noteUnmodelled(id, reason);
+      if (!(error instanceof FailedRecording)) continue;
+      const endsCheck = await this.#listener.onViolation(id, error.played, error.violation, players[at] as CrashPlayer);
+      this.coverage.wasEnded ||= endsCheck;
     }
     return bytes;
   }

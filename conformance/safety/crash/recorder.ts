@@ -8,7 +8,7 @@ import { NODE_IDS } from '../../protocol/safety.js';
 import { underStrace } from '../../driver/process/strace.js';
 import type { Directories } from '../../driver/directories.js';
 import type { Channel, Connect, Connection, Response } from '../adapter/connection.js';
-import { Play, type Script } from '../cases/play.js';
+import { Play, type Played, type Script } from '../cases/play.js';
 import { Violation } from '../oracle/properties.js';
 import { PAGE } from './content.js';
 import type { Disk } from './disk.js';
@@ -76,7 +76,9 @@ export class Recorder {
       return channel.recorded;
     } catch (error) {
       if (error instanceof Violation || error instanceof NotModelled) await this.close();
-      throw error;
+      // strace slows a store down, so only a lack of progress may be its doing.
+      const isOfStore = error instanceof Violation && !error.hung && error.property !== 'progress';
+      throw isOfStore ? new FailedRecording(error, channel.play.result(error)) : error;
     } finally {
       await this.#connection.reset();
       rmSync(root, { recursive: true, force: true });
@@ -88,6 +90,18 @@ export class Recorder {
     this.#trace?.close();
     this.#trace = undefined;
     rmSync(this.#file, { force: true });
+  }
+}
+
+/** A scenario that has passed before violates a property while it is recorded, without any crash. */
+export class FailedRecording extends NotModelled {
+  readonly violation: Violation;
+  readonly played: Played;
+
+  constructor(violation: Violation, played: Played) {
+    super(`it fails under strace without a crash: ${violation.message}`);
+    this.violation = violation;
+    this.played = played;
   }
 }
 

@@ -78,17 +78,23 @@ Pick<StoreNode, 'read' | 'write' | 'enableEncryption' | 'onLeadership'> {
   };
 }
 
-const restarted = new Set<string>();
+let hasRecovered = false;
 
-/** `fails-once:MARK` fails at one restart of all processes. `keeps-a-lock` fails at a node's second in a process. */
-function failAtRestart(variant: string, node: string): void {
-  const [, mark] = /^fails-once:(.*)/.exec(variant) ?? [];
-  if (mark !== undefined && !fs.existsSync(mark)) {
+/**
+ * `restart-fails-once:MARK` and `recovery-fails-once:MARK` fail once among all processes, the latter only after a crash
+ * in a write. `keeps-a-lock` fails at the second such recovery in a process.
+ */
+function failAtRestart(variant: string, files: Files): void {
+  const hasCrashed = fs.existsSync(files.path('state.tmp'));
+  const [, when, mark] = /^(restart|recovery)-fails-once:(.*)/.exec(variant) ?? [];
+  if (mark !== undefined && !fs.existsSync(mark) && (when === 'restart' || hasCrashed)) {
     fs.writeFileSync(mark, '');
     throw new Error('a transient error');
   }
-  if (variant === 'keeps-a-lock' && restarted.has(node)) throw new Error('the directory is locked');
-  restarted.add(node);
+  if (variant !== 'keeps-a-lock' || !hasCrashed) return;
+  if (hasRecovered) throw new Error('the directory is locked');
+  hasRecovered = true;
+  fs.rmSync(files.path('state.tmp'));
 }
 
 /** Its state is one file, and Raft keeps log and snapshot. */
@@ -99,7 +105,7 @@ export const stateFile = (variant: string): NodeAdapter => ({
     // These never sync their state, and drop a damaged file: Raft replays what they lose.
     const isLazy = ['lazy', 'applied-ahead', 'pointer-unsynced', 'counter-unsynced'].includes(variant);
     let state = files.load('state', isLazy);
-    if (fs.existsSync(files.path('state'))) failAtRestart(variant, context.directory);
+    if (fs.existsSync(files.path('state'))) failAtRestart(variant, files);
     let counter = Number(files.read('counter') ?? 0);
     if (variant === 'applied-ahead') state.applied = Math.max(state.applied, Number(files.read('applied') ?? 0));
     if (variant === 'cutover-in-second-file') state.encrypted = files.read('cutover') !== null;
