@@ -132,3 +132,27 @@ withGoModules(EXAMPLE)('the example store is driven at level L1, as it is', asyn
   done(t, wrong, 'go', 'test', '-c', '-o', 'adapter', '.');
   t.is((await judged(wrong, POSSIBLE)).verdict, 'nonconformant');
 });
+
+withGo('a logger that was made before the adapter writes to stderr', (t) => {
+  const folder = project('prints', []);
+  writeFileSync(join(folder, 'go.mod'), 'module store\n\ngo 1.19\n');
+  writeFileSync(join(folder, 'main.go'), `package main
+
+import (
+	"log"
+	"os"
+
+	"store/cutcheck"
+)
+
+var logger = log.New(os.Stdout, "", 0)
+
+func main() {
+	cutcheck.Main(cutcheck.Adapter{Declare: func(*cutcheck.HelloReply) { logger.Print("from a logger") }})
+}
+`);
+  const hello = JSON.stringify({ id: 1, op: 'hello', args: { kek: '42'.repeat(32), data_root: folder } });
+  const { stdout, stderr } = run(folder, 'bash', '-c', `echo '${hello}' | go run .`);
+  t.is((JSON.parse(stdout) as { readonly id: number }).id, 1, stderr);
+  t.regex(stderr, /from a logger\n/);
+});

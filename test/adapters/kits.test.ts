@@ -3,50 +3,53 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
+import { cutcheck } from '../support/command.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
 import { home, run, withTool } from './kits/tools.js';
 
-function judged(t: ExecutionContext, options: readonly string[], command: readonly string[]): Report {
-  const { stdout, stderr } = run('cutcheck', ['run', '--json', '--slow', '10', '--out', mkdtempSync(join(home, 'report-')), ...options, '--', ...command]);
+async function judged(t: ExecutionContext, options: readonly string[], command: readonly string[]): Promise<Report> {
+  const { stdout, stderr } = await cutcheck(['run', '--json', '--slow', '10', '--out', mkdtempSync(join(home, 'report-')), ...options, '--', ...command]);
   const report = reportSchema.parse(JSON.parse(stdout));
   t.is(report.verdict, 'conformant', `${stderr}${report.headline}\n${report.failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n')}`);
   return report;
 }
 
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
-  withTool(language, `with the kit in ${language} five functions are enough for level L1`, (t) => {
-    const { summary: { passed, total }, partial } = judged(t, [], commandOf());
+  withTool(language, `with the kit in ${language} five functions are enough for level L1`, async (t) => {
+    const { summary: { passed, total }, partial } = await judged(t, [], commandOf());
     t.is(partial, null);
     t.is(passed, total);
     t.true(total > 250, `${total} checks`);
   });
-  withTool(language, `the kit in ${language} declares what it answers, until the store decides that`, (t) => {
+  withTool(language, `the kit in ${language} declares what it answers, until the store decides that`, async (t) => {
     const selected = ['--run', 'disk/log/*', '--run', 'halt/again-after-restart/*'];
-    const marked = judged(t, selected, commandOf()).kit?.checks ?? [];
+    const marked = (await judged(t, selected, commandOf())).kit?.checks ?? [];
     t.true(marked.includes('disk/log/hole-is-refused'));
     t.true(marked.includes('halt/again-after-restart/appends-nothing-more'));
-    t.deepEqual(judged(t, selected, commandOf('--decides')).kit?.checks ?? [], []);
+    t.deepEqual((await judged(t, selected, commandOf('--decides'))).kit?.checks ?? [], []);
   });
-  withTool(language, `the kit in ${language} translates entries`, (t) => {
-    const { notes } = judged(t, ['--run', 'dispatch/**', '--run', 'halt/**', '--run', 'keys/**'], commandOf('--own'));
+  withTool(language, `the kit in ${language} translates entries`, async (t) => {
+    const { notes } = await judged(t, ['--run', 'dispatch/**', '--run', 'halt/**', '--run', 'keys/**'], commandOf('--own'));
     t.regex(notes.join('\n'), /left out, since the adapter declares "wire": "own"/);
   });
 }
 
 type Edit = readonly [file: string, at: string, by: string];
-interface Project { readonly breaks: Edit; readonly forgets: Edit; readonly says: Edit; readonly command: string }
+/** `build`: the arguments of tsc. */
+interface Project { breaks: Edit; forgets: Edit; says: Edit; build?: string[]; command: string[] }
 const PROJECTS: Readonly<Record<string, Project>> = {
   typescript: {
     breaks: ['store.ts', '    const { type, data } =', "    if (index === 2n) throw new Error('boom');\n    const { type, data } ="],
     forgets: ['store.ts', "JSON.parse(readFileSync(file, 'utf8')) as Example", "{ ...JSON.parse(readFileSync(file, 'utf8')) as Example, applied: 0 }"],
     says: ['adapter.ts', '  open:', '  inMemory: true,\n  open:'],
-    command: 'tsc --project tsconfig.build.json; cutcheck run --run "disk/log/*" -- node dist/adapter.js',
+    build: ['--project', 'tsconfig.build.json'],
+    command: ['node', 'dist/adapter.js'],
   },
   python: {
     breaks: ['store.py', '        kind, data =', "        if index == 2:\n            raise ValueError('boom')\n        kind, data ="],
     forgets: ['store.py', 'json.load(file)', '{**json.load(file), "applied": 0}'],
     says: ['adapter.py', '    open=', '    in_memory=True,\n    open='],
-    command: 'cutcheck run --run "disk/log/*" -- python3 adapter.py',
+    command: ['python3', 'adapter.py'],
   },
 };
 
@@ -62,38 +65,39 @@ const DECIDES: Readonly<Record<string, readonly Edit[]>> = {
   ],
 };
 
-for (const [language, { breaks, forgets, says, command }] of Object.entries(PROJECTS)) {
+for (const [language, { breaks, forgets, says, build, command }] of Object.entries(PROJECTS)) {
   /** Runs the example of a new project with some changes. */
-  const changed = (t: ExecutionContext, ...edits: readonly Edit[]): ReturnType<typeof run> => {
+  const changed = async (t: ExecutionContext, ...edits: readonly Edit[]) => {
     const folder = mkdtempSync(join(home, `${language}-`));
-    t.is(run('cutcheck', ['init', language, folder]).status, 0);
+    t.is((await cutcheck(['init', language, folder], { cwd: home })).code, 0);
     for (const [name, at, by] of edits) {
       const source = readFileSync(join(folder, name), 'utf8');
       t.true(source.includes(at), at);
       writeFileSync(join(folder, name), source.replace(at, by));
     }
-    return run('bash', ['-c', command], folder);
+    if (build !== undefined) run('tsc', build, folder);
+    return cutcheck(['run', '--run', 'disk/log/*', '--', ...command], { cwd: folder });
   };
-  withTool(language, `an error that the table of reasons does not have is a fault in ${language}`, (t) => {
-    const { status, stdout } = changed(t, breaks);
-    t.is(status, 1);
+  withTool(language, `an error that the table of reasons does not have is a fault in ${language}`, async (t) => {
+    const { code, stdout } = await changed(t, breaks);
+    t.is(code, 1);
     t.regex(stdout, /^FAIL disk\/log +exception at store\.\w+:\d+$/m);
     t.regex(stdout, /got .*boom.* \(if the store refuses with this error, add it to "reasons"\)/);
   });
-  withTool(language, `the kit in ${language} hides no mistake of a store that decides about its log`, (t) => {
-    const { status, stdout } = changed(t, ...DECIDES[language] ?? []);
-    t.is(status, 1);
+  withTool(language, `the kit in ${language} hides no mistake of a store that decides about its log`, async (t) => {
+    const { code, stdout } = await changed(t, ...DECIDES[language] ?? []);
+    t.is(code, 1);
     t.regex(stdout, /FAIL disk\/log\/hole-is-refused/);
   });
-  withTool(language, `a state machine in memory gets its log again from the kit in ${language}`, (t) => {
-    t.is(changed(t, forgets).status, 1);
-    const { status, stdout } = changed(t, forgets, says);
-    t.is(status, 0, stdout);
+  withTool(language, `a state machine in memory gets its log again from the kit in ${language}`, async (t) => {
+    t.is((await changed(t, forgets)).code, 1);
+    const { code, stdout } = await changed(t, forgets, says);
+    t.is(code, 0, stdout);
   });
 }
 
-test('the kit in typescript ends the process at a crash point, and finds its way back', (t) => {
-  const { crashes } = judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], REFERENCE_ADAPTERS['typescript']?.() ?? []);
+test.serial('the kit in typescript ends the process at a crash point, and finds its way back', async (t) => {
+  const { crashes } = await judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], REFERENCE_ADAPTERS['typescript']?.() ?? []);
   t.true(crashes.run > 0);
   t.is(crashes.survived, crashes.run);
 });

@@ -1,4 +1,7 @@
-/** What a store prints past the variable that a kit has changed: it must not get between the replies. */
+/**
+ * What a store prints past the variable that a kit has changed: it must not get between the replies. The test for Go is
+ * in go-kit.test.ts, which compiles the kit anyway.
+ */
 import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { home, root, run, withTool } from './kits/tools.js';
@@ -30,29 +33,4 @@ await serve({ bye: () => { process.stdout.write('from a library\\n'); console.lo
   const { stdout, stderr } = run('bash', ['-c', `echo '${HELLO}' | node adapter.mjs`], folder);
   t.deepEqual(JSON.parse(stdout), { id: 1, ok: {} });
   t.regex(stderr, /from a library\nfrom the console\n/);
-});
-
-withTool('go', 'in Go, a logger that was made before the adapter writes to stderr', (t) => {
-  const folder = mkdtempSync(join(home, 'prints-'));
-  cpSync(join(root, 'conformance/adapters/go-kit'), join(folder, 'cutcheck'), { recursive: true });
-  writeFileSync(join(folder, 'go.mod'), 'module store\n\ngo 1.19\n');
-  writeFileSync(join(folder, 'main.go'), `package main
-
-import (
-	"log"
-	"os"
-
-	"store/cutcheck"
-)
-
-var logger = log.New(os.Stdout, "", 0)
-
-func main() {
-	cutcheck.Main(cutcheck.Adapter{Declare: func(*cutcheck.HelloReply) { logger.Print("from a logger") }})
-}
-`);
-  const hello = JSON.stringify({ id: 1, op: 'hello', args: { kek: '42'.repeat(32), data_root: folder } });
-  const { stdout, stderr } = run('bash', ['-c', `echo '${hello}' | go run .`], folder);
-  t.is((JSON.parse(stdout) as { readonly id: number }).id, 1, stderr);
-  t.regex(stderr, /from a logger\n/);
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { placesOf } from '../../conformance/cli/book.js';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
+import { cutcheck } from '../support/command.js';
 import { editFile, linkPackages } from '../support/example-project.js';
 import { EXAMPLE } from '../tools/tutorial-pages.js';
 import { home, root, run } from './kits/tools.js';
@@ -20,13 +21,13 @@ test.before((t) => {
 type Edit = readonly [compiledFile: string, before: string, after: string];
 
 /** Runs some checks on a copy of the compiled example with edits, and returns the required clauses that fail. */
-function failedClauses(t: ExecutionContext, profile: string, checks: readonly string[], edits: readonly Edit[] = []) {
+async function failedClauses(t: ExecutionContext, profile: string, checks: string[], edits: readonly Edit[] = []) {
   const copy = mkdtempSync(join(home, 'edited-'));
   for (const part of ['dist', 'package.json']) cpSync(join(project, part), join(copy, part), { recursive: true });
   linkPackages(copy);
   for (const [file, before, after] of edits) editFile(join(copy, 'dist', file), before, after);
   const options = ['--json', '--slow', '10', '--profile', profile, ...checks.flatMap((check) => ['--run', check])];
-  const { stdout } = run('cutcheck', ['run', ...options, '--', 'node', 'dist/adapter.js'], copy);
+  const { stdout } = await cutcheck(['run', ...options, '--', 'node', 'dist/adapter.js'], { cwd: copy });
   const { summary, failures } = reportSchema.parse(JSON.parse(stdout));
   t.true(summary.passed + summary.failed > 0, 'no check ran');
   t.log(failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n'));
@@ -36,36 +37,36 @@ function failedClauses(t: ExecutionContext, profile: string, checks: readonly st
 const LOST_TERM = 'barrier/term-lost-at-each-phase/lost-when-proposed';
 const TICKETS = 'intake/what-callers-are-told/*';
 
-test('the example is honest about outcomes, so the mistakes below fail for their own reason', (t) => {
+test.serial('the example is honest about outcomes, so the mistakes below fail for their own reason', async (t) => {
   // These two invariants show H1, which the example has: a follower does not turn its wrap switch on.
   const flawOfTheDesign = ['repair/applied-means-sealing', 'repair/ok-means-writable'];
-  t.deepEqual(failedClauses(t, 'repaired', [LOST_TERM, TICKETS]), flawOfTheDesign);
+  t.deepEqual(await failedClauses(t, 'repaired', [LOST_TERM, TICKETS]), flawOfTheDesign);
 });
 
-test('a cutover that reports success after losing its term fails', (t) => {
+test.serial('a cutover that reports success after losing its term fails', async (t) => {
   const success: Edit = ['6E-1/cutover-entry.js', 'await proposal.applied();',
     'try { await proposal.applied(); } catch { return node.log.last; }'];
-  t.true(failedClauses(t, 'repaired', [LOST_TERM], [success]).includes('repair/honest-outcomes'));
+  t.true((await failedClauses(t, 'repaired', [LOST_TERM], [success])).includes('repair/honest-outcomes'));
 });
 
-test('a store that calls an appended entry lost fails', (t) => {
+test.serial('a store that calls an appended entry lost fails', async (t) => {
   const definite: Edit = ['base/engine.js', 'throw new Unknown(', 'throw new StoreError("not-leader", '];
-  t.true(failedClauses(t, 'repaired', [LOST_TERM], [definite]).includes('repair/honest-outcomes'));
+  t.true((await failedClauses(t, 'repaired', [LOST_TERM], [definite])).includes('repair/honest-outcomes'));
 });
 
-test('a store that still proposes a cancelled write fails', (t) => {
+test.serial('a store that still proposes a cancelled write fails', async (t) => {
   const deaf: Edit = ['base/engine.js', 'encodeProposal({ id, payload }), signal)', 'encodeProposal({ id, payload }))'];
-  t.true(failedClauses(t, 'proposal', [TICKETS], [deaf]).includes('6E-2/proposal-resolved-once'));
+  t.true((await failedClauses(t, 'proposal', [TICKETS], [deaf])).includes('6E-2/proposal-resolved-once'));
 });
 
-test('the kit waits for file operations of the store, and identifies a call by a derived signal', (t) => {
+test.serial('the kit waits for file operations of the store, and identifies a call by a derived signal', async (t) => {
   const propose = 'const { index } = await this.raft.propose(encodeProposal({ id, payload }), signal);';
   const slow: Edit = ['base/engine.js', propose, `
     for (let count = 0; count < 20; count += 1) await (await import('node:fs/promises')).readFile('package.json');
     signal = AbortSignal.any([signal]);
     ${propose}`];
   const preload: Edit = ['adapter.js', 'await serve(', "await import('node:fs/promises');\nawait serve("];
-  t.deepEqual(failedClauses(t, 'proposal', ['barrier/six-steps/*', TICKETS], [slow, preload]), []);
+  t.deepEqual(await failedClauses(t, 'proposal', ['barrier/six-steps/*', TICKETS], [slow, preload]), []);
 });
 
 test('the example keeps to 100 columns, and imports nothing of the reference beyond the earlier stages', (t) => {

@@ -13,11 +13,7 @@ interface Stored<T> { readonly state: string; readonly value: T }
  * @param write false: use a stored value, but store none
  */
 export function stored<T>(path: string, files: readonly string[], read: () => T, write = true): T {
-  const state = files.map((file) => {
-    const found = statSync(file, { throwIfNoEntry: false });
-    // Packages come with a time of change that is always the same. This one is the system's.
-    return `${file} ${found?.size} ${found?.ctimeMs}`;
-  }).join('\n');
+  const state = files.map(stateOf).join('\n');
   const earlier = storedAt<T>(path);
   if (earlier?.state === state) return earlier.value;
   const value = read();
@@ -32,9 +28,20 @@ export function stored<T>(path: string, files: readonly string[], read: () => T,
   return value;
 }
 
+function stateOf(file: string): string {
+  const found = statSync(file, { throwIfNoEntry: false });
+  // Packages come with a time of change that is always the same. This one is the system's.
+  return `${file} ${found?.size} ${found?.ctimeMs}`;
+}
+
+/** The last file that this process has parsed. Its later runs share the value. */
+let parsed: Stored<unknown> | undefined;
+
 function storedAt<T>(path: string): Stored<T> | null {
   try {
-    return JSON.parse(readFileSync(path, 'utf8')) as Stored<T>;
+    const state = stateOf(path);
+    if (parsed?.state !== state) parsed = { state, value: JSON.parse(readFileSync(path, 'utf8')) };
+    return parsed.value as Stored<T>;
   } catch {
     return null;
   }

@@ -21,6 +21,6 @@ export const run = (command: string, args: readonly string[], cwd = home): Spawn
 const TOOLS: Readonly<Record<string, string>> = { python: 'python3', typescript: 'node' };
 
 /** A test that needs the tool of a language. */
-export function withTool(language: string, title: string, work: (t: ExecutionContext) => void): void {
+export function withTool(language: string, title: string, work: (t: ExecutionContext) => void | Promise<void>): void {
   withProgram(TOOLS[language] ?? language, title, work);
 }

@@ -22,7 +22,8 @@ function keepThreadPoolAwake(): void {
 export default function setUpWorker(timesFile?: string): void {
   optimizeOnlyHotCode();
   keepThreadPoolAwake();
-  Object.assign(process.env, GO_SETTINGS);
+  // With fewer garbage collections, Go compiles in a tenth less time.
+  Object.assign(process.env, GO_SETTINGS, { GOGC: '400' });
   fc.configureGlobal({ seed: SEED });
   if (timesFile === undefined) return;
   const name = basename(test.meta.file, '.test.js');
