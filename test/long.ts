@@ -68,6 +68,8 @@ export const FULL_ONLY: TestFiles = {
   'walk-through': 'the walk-through from hashicorp/raft to a CI job: its commands, and their output',
   'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
+  'all-races': 'the reference passes every race, and race-flaws.json is fresh',
+  'go-race-table': 'each row and column of the table of races finds a planted mistake',
   'all-cells': 'the reference passes every cell of the tables, and their recorded flaws are fresh',
   'example-cells': 'the example passes every required cell, and a list of 0.9.0 sees only marked differences',
   'transient-faults-all': 'a fault that occurs only once fails every default cell',

@@ -16,6 +16,7 @@ import { keyEntryCells } from './key-entries.js';
 import { keyPairCells } from './key-pairs.js';
 import { lastEntryCells } from './last-entry.js';
 import { pairCells } from './pairs.js';
+import { isRaceCell, withRaceCells } from './race-scenarios.js';
 import type { Cell } from './script.js';
 import { waitCells } from './waits.js';
 
@@ -84,5 +85,7 @@ export function withCells(suite: Suite, cells = allCells(), flaws = readFlaws())
 }
 
 /** The suite in which to look up an id. It has the cells only if the id may need them. */
-export const withCellsFor = (id: string, suite: Suite): Suite =>
-  isCell(id) || id.startsWith('invariants/required-') ? withCells(suite) : suite;
+export function withCellsFor(id: string, suite: Suite): Suite {
+  if (isRaceCell(id)) return withRaceCells(suite);
+  return isCell(id) || id.startsWith('invariants/required-') ? withCells(suite) : suite;
+}
