@@ -14,7 +14,7 @@ import { cutoverOf, type StartUp } from './guard-facts.js';
  *
  * @clause 6E-3/cutover-divergence
  */
-export function snapshotHasSameCutover(design: CutoverChecks, facts: StartUp): void {
+export function snapshotAgreesOnCutover(design: CutoverChecks, facts: StartUp): void {
   design.checkNewestSnapshot(facts.newestSnapshot(), () => cutoverOf(facts.sidecar()));
 }
 
@@ -23,7 +23,7 @@ export function snapshotHasSameCutover(design: CutoverChecks, facts: StartUp): v
  *
  * @clause 6E-3/cutover-divergence
  */
-export function stateHasSameCutover(design: CutoverChecks, facts: StartUp): void {
+export function stateAgreesOnCutover(design: CutoverChecks, facts: StartUp): void {
   const sidecar = facts.sidecar();
   if (sidecar === null || facts.group === null) return;
   design.checkRestoredCutover(facts.group.restored(), sidecar.raftEnvelopeCutover);

@@ -28,7 +28,7 @@ import type { Start } from './start-stores.js';
  *
  * @clause base/start
  */
-export function readSidecarAndInstall(start: Start): void {
+export function readSidecarAndSnapshot(start: Start): void {
   start.onDisk = start.sidecarFile.read();
   start.install = unfinishedInstall(start.design, start, start.onDisk);
   start.sidecar = start.install === null ? start.onDisk : start.install.sidecar;

@@ -1,13 +1,16 @@
 /**
  * The start of a replica: what it checks, in which order, and what it makes durable. Design document: §3.3 and §4.
  *
- * The *sidecar* is the file with the node's keys, its nonce epochs and the cutover index. It lies outside the Raft log,
- * so after a partial restore or with a wrong flag the two may not fit. The node would then silently lose every write
+ * A node has three things on disk: the Raft *log*; the *state* of its state machine, with the writer registry and the
+ * newest snapshot; and the *sidecar*, a file with its keys, its nonce epochs and the cutover index. The keys in it are
+ * encrypted under a key-encryption key, the *KEK*.
+ *
+ * After a partial restore or with a wrong flag, the three may not fit. The node would then silently lose every write
  * that it cannot unwrap (findings H11 and H13e), or reuse nonces (H24). It refuses to start instead.
  *
  * Implements base/start (spec/base/replica.md). The numbers are those of the table in spec/6E-3/start-up-guards.md.
  */
-import { snapshotHasSameCutover, stateHasSameCutover } from '../6E-3/cutover-divergence.js';
+import { snapshotAgreesOnCutover, stateAgreesOnCutover } from '../6E-3/cutover-divergence.js';
 import { flagFitsSidecarAndKek } from '../6E-3/flag-and-sidecar.js';
 import type { StartUp } from '../6E-3/guard-facts.js';
 import type { Guard, Guards } from '../6E-3/guards.js';
@@ -31,11 +34,11 @@ import type { Store } from '../ports/store.js';
 import type { Design } from './design.js';
 import type { ReplicaPorts, StartOptions } from './replica-options.js';
 import {
-  dataConfirmsKeys, loadKeys, logConfirmsSidecar, logLostNoEntries, noPlaintextAboveCutover, readSidecarAndInstall,
+  dataConfirmsKeys, loadKeys, logConfirmsSidecar, logLostNoEntries, noPlaintextAboveCutover, readSidecarAndSnapshot,
   sidecarBelongsToLog, sidecarIsWithinLog,
 } from './start-checks.js';
 import { closeAll, openStores, type Start } from './start-stores.js';
-import { finishSnapshotInstall, giveLogAnIdentity, recordWhatWasProven, takeFreshEpochs } from './start-writes.js';
+import { finishSnapshotInstall, giveLogAnIdentity, rememberConfirmedKeys, takeFreshEpochs } from './start-writes.js';
 import type { ReplicaStateMachine } from './state-machine.js';
 
 export { syncStoreNames } from './start-stores.js';
@@ -44,50 +47,52 @@ export { syncStoreNames } from './start-stores.js';
  * Every step of a start, in order. The first that refuses ends the start, and gives the reason. Only after the last one
  * does the replica apply entries.
  *
- * A `guard` checks what its name says, and runs only if encryption is on. `guardAlways` and `step` run in any case. A
- * step marked "Repair" does nothing in the design as published.
+ * A `guard` is one of the published design's checks. It refuses unless what its name says is true, and runs only if
+ * encryption is on; `guardAlways` runs in any case. A `step` is all else, and always runs. One that is marked "Repair"
+ * does nothing in the design as published.
  *
  * @clause 6E-3/start-up-order base/start base/older-state base/start-raises-epochs 6E-2/start-up-sets-switch
  *   repair/log-identity repair/sidecar-in-place repair/fresh-epoch-at-start repair/key-present repair/snapshot-adoption
  *   repair/no-early-index
  */
 export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
-  // Phase 1: do the files fit together? A refusal here has used up no epoch.
+  // First phase: do the files fit together? A refusal here has used up no epoch.
   // 0. "Open the log and the state, and create what is missing."
   openStores,
-  guard(1, snapshotHasSameCutover), // as the sidecar
-  guardAlways(2, kekIsUsable), // the key-encryption key, which opens the sidecar's keys
-  guardAlways(3, flagFitsSidecarAndKek), // a sidecar needs encryption on; that needs a KEK
-  step('3a', readSidecarAndInstall), // a crash may have interrupted a snapshot's install
-  step('3b', sidecarBelongsToLog), // Repair of H11: both carry one random identity
+  guard(1, snapshotAgreesOnCutover), // It names no other index than the sidecar.
+  guardAlways(2, kekIsUsable),
+  guardAlways(3, flagFitsSidecarAndKek), // A sidecar needs encryption on, which needs a KEK.
+  step('3a', readSidecarAndSnapshot), // It only reads. 10f finishes an interrupted install.
+  step('3b', sidecarBelongsToLog), // Repair of H11: both carry the same random identity.
   step('3c', logLostNoEntries),
   guard(4, kekOpensEveryKey),
-  guard(5, epochsAreLeft), // an epoch has 16 bits
+  guard(5, epochsAreLeft), // An epoch has 16 bits, and must not wrap around.
   guard(6, fsyncWorks),
-  guard(7, nodeIdsDiffer), // in the 16 bits that go into a nonce
-  guard(8, storageEpochIsNotBehind), // the registry's. If it is, the repaired 10g raises it
-  guard(9, cutoverHasKeyAndOneGroup),
-  step('9a', sidecarIsWithinLog), // Repair of H13e: not older than the state, nor past the log
+  guard(7, nodeIdsDiffer), // A nonce has only 16 bits of the node id.
+  // As published, 8 refuses an epoch below the registry's. Repair of N2: it lets that pass, and 10g raises the epoch.
+  guard(8, storageEpochIsNotBehind),
+  guard(9, cutoverHasKeyAndOneGroup), // A cutover needs a raft key, and belongs to one log.
+  step('9a', sidecarIsWithinLog), // Repair of H13e: it is no old copy, nor ahead of the log.
   step('10a', loadKeys),
-  step('10b', noPlaintextAboveCutover), // Repair of H25
-  step('10c', logConfirmsSidecar), // Repair of H11: its cutover index and active keys
-  step('10d', dataConfirmsKeys), // Repair of H11: another cluster has other keys, same ids
+  step('10b', noPlaintextAboveCutover), // Repair of H25.
+  step('10c', logConfirmsSidecar), // Repair: it has the log's cutover index and active keys.
+  step('10d', dataConfirmsKeys), // Repair: its keys are this cluster's, not only their ids.
 
-  // Phase 2: write. Each step is durable, and stays if the start crashes or is refused later.
-  step('10e', giveLogAnIdentity), // Repair of H11: if it has none yet
+  // Second phase: durable writes. They stay if the start crashes or is refused later.
+  step('10e', giveLogAnIdentity), // Repair of H11: a new log gets the identity for 3b.
   step('10f', finishSnapshotInstall),
-  step('10g', takeFreshEpochs), // so that this run repeats no nonce of an earlier one
+  step('10g', takeFreshEpochs), // This run then repeats no nonce of an earlier one.
 
-  // Phase 3: do the new epochs and the sidecar fit the writer registry and the log?
-  guard(11, storageEpochIsFresh), // above the registry's
-  guard(12, sidecarMissedNoKeyChange),
-  guard(13, stateHasSameCutover),
-  guard(14, raftEpochIsFresh), // above the registry's, if a cutover is recorded
-  guard(15, runCanRegister),
+  // Third phase: do the new epochs and the sidecar fit the writer registry and the log?
+  guard(11, storageEpochIsFresh), // It is above this node's epoch in the registry.
+  guard(12, sidecarMissedNoKeyChange), // No applied key entry is newer than the sidecar.
+  guard(13, stateAgreesOnCutover), // This repeats 1 on the snapshot that the state restored.
+  guard(14, raftEpochIsFresh), // This is 11 for the raft key, after a cutover.
+  guard(15, runCanRegister), // The registry would reject an epoch below its own.
 
-  // Phase 4: every guard has passed.
-  step('16', recordWhatWasProven), // Repair of H11 and H13a: for the checks of the next start
-  step('17', setWrapSwitch), // on, exactly if a cutover is recorded
+  // Last phase: every guard has passed.
+  step('16', rememberConfirmedKeys), // Repair: the next start compares the keys with these.
+  step('17', setWrapSwitch), // It is on exactly if the sidecar records a cutover.
 ];
 
 const [, ...stepsAfterOpening] = startSteps;
@@ -189,7 +194,7 @@ export interface Started {
   /** The active raft key; 0: none. */
   readonly raftKey: KeyId;
   readonly wrap: boolean;
-  /** True if the sidecar is ahead of the store, so that the log has yet to confirm it (repair/log-decides). */
+  /** True if the sidecar is ahead of the state, so that the log has yet to confirm it (repair/log-decides). */
   readonly sidecarAhead?: boolean;
   /** Closes all that is open, also if one of them fails. @throws Refusal `store-failure`, the first failure */
   readonly close: () => Promise<void>;

@@ -67,7 +67,7 @@ export function takeFreshEpochs(start: Start): void {
  *
  * @clause repair/log-decides repair/watermark
  */
-export async function recordWhatWasProven(start: Start): Promise<void> {
+export async function rememberConfirmedKeys(start: Start): Promise<void> {
   const { design, log, machine, keys, keyChecks, sidecar, sidecarFile, ports } = start;
   if (design.keepsKeyChecks()) {
     const values = hasNoEntries(log) ? keyChecksOf(machine.body, keys, sidecar) : keyChecks;
