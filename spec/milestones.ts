@@ -100,7 +100,9 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
     sections: [
       {
         number: '3.3', subject: 'the guards', clauses: clausesOf('6E-3'),
-        repairs: ['repair/watermark', 'repair/open-then-classify', 'repair/sidecar-in-place'],
+        repairs: [
+          'repair/watermark', 'repair/open-then-classify', 'repair/sidecar-in-place', 'repair/members-keep-starting',
+        ],
       },
       {
         number: '4', subject: 'comparing the cutover index of sidecar and snapshot',

@@ -2,7 +2,9 @@
  * The encryption entries of one node: which applier takes which entry. The table that the first-byte dispatch is wired with.
  *
  * Implements base/first-byte-dispatch and base/encryption-entry-failure-halts as far as they speak of the applier
- * (spec/base/fsm-dispatch.md, spec/base/apply-entries.md).
+ * (spec/base/fsm-dispatch.md, spec/base/apply-entries.md). It also leads the cutover entry to its applier:
+ *
+ * @clause 6E-1/cutover-recorded
  */
 import type { Applied, ApplierParts, ReplayRule } from '../base/applier.js';
 import { applyBootstrap, type BootstrapParts } from '../base/apply-bootstrap.js';

@@ -9,12 +9,12 @@ import { DESIGN_MAP, pageOf, pageOfMilestone, playerAttributes, playerPage, type
 /** @param brief leaves the code that decided folded */
 export const playerHtml = (run: Playable, brief = false): string => `<cut-run ${playerAttributes(run)}${brief ? ' brief' : ''}></cut-run>`;
 
-/** Fills in what the text asks for: a declaration, a run that is open, a run that the reader opens. */
+/** Fills in what the text asks for: a step of a function, a run that is open, a run that the reader opens. */
 export function openingText(markdown: string, operations: readonly ClauseTag[], sourceOf: (file: string) => Source): string {
-  return markdown.replace(/^<!-- code (\S+) (\S+) -->$/gm, (_, file: string, name: string) => {
+  return markdown.replace(/^<!-- code (\S+) (\S+) step (\d+) -->$/gm, (_, file: string, name: string, step: string) => {
     const tag = operations.find((one) => one.file === file && one.symbol === name);
     if (tag === undefined) throw new Error(`docs/book/pages/opening.md: expected an operation of ${file}, got ${name}`);
-    return `<div class="rule"><p>${file}</p>${declarationHtml(sourceOf(file), tag.line)}</div>`;
+    return `<div class="rule"><p>${file}</p>${declarationHtml(sourceOf(file), tag.line, Number(step))}</div>`;
   }).replace(/^<!-- play own (\S+) as (\S+) -->$/gm, (_, own: string, as: string) => playerHtml({ own, as }, true))
     .replace(/^<!-- run (\S+) as (\S+): (.+) -->$/gm, (_, scenario: string, as: string, title: string) =>
       `<details class="run"><summary>${title}</summary><div data-scenario="${scenario}" data-as="${as}"><a href="${playerPage({ scenario, as })}">Open the run on a page of its own</a></div></details>`);

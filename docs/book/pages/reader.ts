@@ -120,7 +120,9 @@ if (source !== null) {
 
 /** `#L30` on the page of a source file. */
 const numbered = /^#L(\d+)$/.exec(location.hash)?.[1];
-const line = numbered === undefined ? undefined : [...files.values()][0]?.get(Number(numbered));
+let line: Element | null | undefined = [...files.values()][0]?.get(Number(numbered));
+// The text of a joined line is in the first line of its paragraph.
+while (line?.classList.contains('joined') === true) line = line.previousElementSibling;
 line?.classList.add('lit');
 line?.closest('details')?.setAttribute('open', '');
 line?.scrollIntoView({ block: 'center' });

@@ -1,0 +1,44 @@
+/** The place of a source module in the design: the sections of the design document and the findings of its clauses. */
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { clauses, type ClauseId } from '../../../spec/clauses.js';
+import { referenceFiles } from '../../../spec/common/reference-files.js';
+import { sectionsOf } from '../../../spec/milestones.js';
+import { rules } from '../../../spec/rules.js';
+import { isClause, linkBetween, pageOf, pageOfMilestone } from './places.js';
+
+const MAPPED = /^src\/(6E-[123]|repair)\//;
+const FINDING = /\b[HN]\d+[a-z]?\b/g;
+
+/** The modules that have a place in the design. Each gets a page. */
+export const mappedModules = (root: string): string[] => referenceFiles(root).filter((file) => MAPPED.test(file));
+
+/**
+ * The line above the title of a source page: its folder and, for a mapped module, links to its sections and findings.
+ *
+ * @param findingPages the page of each finding
+ */
+export function aboveSource(root: string, file: string, findingPages: ReadonlyMap<string, string>): string {
+  const ids = MAPPED.test(file) ? clausesIn(readFileSync(join(root, file), 'utf8')) : [];
+  const href = (to: string): string => linkBetween(pageOf(file), to);
+  const sections = sectionsOf(ids).map(({ milestone, repairs, numbers }) => {
+    const words = [`${repairs ? 'Repairs' : 'Milestone'} ${milestone}`, ...numbers.map((number) => `§${number}`)];
+    return ` <a class="milestone" href="${href(pageOfMilestone(milestone))}">${words.join(', ')}</a>`;
+  });
+  const named = new Set(ids.flatMap(findingsOf));
+  const findings = [...findingPages].filter(([id]) => named.has(id))
+    .sort(([left], [right]) => left.localeCompare(right, 'en', { numeric: true }))
+    .map(([id, page]) => `<a href="${href(page)}">${id}</a>`);
+  const list = findings.length === 0 ? '' : ` <span class="findings">Findings: ${findings.join(', ')}</span>`;
+  return `<p class="above">${dirname(file)}${sections.join('')}${list}</p>`;
+}
+
+/** The clauses of all `@clause` tags. A module that has only types or plumbing has such a tag in its header. */
+const clausesIn = (text: string): ClauseId[] =>
+  [...text.matchAll(/@clause\s([^@]*?)(?=@|\*\/)/g)].flatMap(([, ids = '']) => ids.split(/\s+/).filter(isClause));
+
+/** The findings that a clause names as its sources, and those that its rules close. */
+const findingsOf = (id: ClauseId): string[] => [
+  ...clauses[id].source.match(FINDING) ?? [],
+  ...Object.values(rules).filter(({ clause }) => clause === id).flatMap(({ holes }) => holes),
+];
