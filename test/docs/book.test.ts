@@ -1,9 +1,10 @@
 /** The book: every clause stands beside its code, and every link leads somewhere. */
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import test from 'ava';
 import MarkdownIt from 'markdown-it';
+import { withParagraphs } from '../../docs/book/code/comment-paragraphs.js';
 import { lineBreaks } from '../../docs/book/code/line-breaks.js';
 import { paintTypeScript } from '../../docs/book/code/paint-typescript.js';
 import { definitionOf } from '../../docs/book/code/tla-definitions.js';
@@ -156,4 +157,28 @@ test('a long line is broken between the largest parts of its statement, and keep
     ['return design.drained(facts.inFlight) ', `? ${one} `, `: ${other};`],
     ['if (design.awaited(entry, facts.applied) && facts.recorded === entry) ', `return ${one};`],
   ]) t.deepEqual(parts(expected.join('')), expected);
+});
+
+test('the page of each module of the milestones and the repairs shows its sections or its findings', (t) => {
+  const above = (file: string) => /<p class="above">.*?<\/p>/.exec(html.get(`src/${file}.html`) ?? '')?.[0] ?? '';
+  const modules = ['6E-1', '6E-2', '6E-3', 'repair']
+    .flatMap((folder) => readdirSync(join(root, 'src', folder)).map((name) => `${folder}/${name}`))
+    .filter((file) => file.endsWith('.ts'));
+  t.true(modules.length > 50);
+  t.deepEqual(modules.filter((file) => !/§\d|>[HN]\d+[a-z]?</.test(above(file))), [], 'give each a @clause tag');
+  t.regex(above('6E-2/apply-hook.ts'), /#milestone-6e-2">Milestone 6E-2, .*§2\.3/);
+  t.regex(above('repair/append-rule.ts'), /Repairs 6E-2, §2\.2.*h2-new-leader\.html">H2</);
+});
+
+test('the lines of a comment are joined into paragraphs, and every line keeps its number', (t) => {
+  const shown = (...lines: string[]) => withParagraphs(paintTypeScript(lines.join('\n')))
+    .map((line) => line.html.replace(/<[^>]+>/g, ''));
+  t.deepEqual(
+    shown('{', '  // 1. One', '  // a < b.', '  // 2. Two', '  f(); // Beside', '  // Below', '}', '// Outside'),
+    ['{', '  // 1. One a &lt; b.', '', '  // 2. Two', '  f(); // Beside', '  // Below', '}', '// Outside']);
+  t.deepEqual(
+    shown('/**', ' * A', ' * b', ' *', ' *     x 1', ' *     y 2', ' * - c', ' *   d', ' * @e f', ' *   g', ' */'),
+    ['/**', ' * A b', '', ' *', ' *     x 1', ' *     y 2', ' * - c d', '', ' * @e f g', '', ' */']);
+  t.deepEqual(shown('f(`', '// a', '// b', '`);'), ['f(`', '// a', '// b', '`);']);
+  t.regex(html.get('spec/6E-2/quiescence-barrier.html') ?? '', /is applied and the wrap switch is on\.[^<]*<\/i>/);
 });

@@ -16,6 +16,7 @@ import { wholeDesignMap } from './design-map.js';
 import { withPlayers } from './finding.js';
 import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
+import { aboveSource, mappedModules } from './module-map.js';
 import { contentsHtml, milestoneWords, openingText, type Listed } from './opening.js';
 import { pageHtml, playPage, type Neighbour, type PageParts } from './page.js';
 import { DESIGN_MAP, MANUAL, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
@@ -48,7 +49,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   }));
 
   const made: Made[] = [];
-  const asked = new Set(api?.sources);
+  const asked = new Set([...mappedModules(root), ...api?.sources ?? []]);
   const write = (parts: Omit<PageParts, 'api'>): void => {
     mkdirSync(dirname(join(target, parts.page)), { recursive: true });
     writeFileSync(join(target, parts.page), pageHtml({ ...parts, api: api !== null }));
@@ -112,7 +113,7 @@ export async function writeBook(root: string, target: string, { api }: { readonl
     }
     const text = path.endsWith('.ts') ? piecesHtml(sourceOf(path), null, (id) => isClause(id) ? `<a href="${linkBetween(env.page, pageOfClause(id))}">${id}</a>` : id, (part) => markdown.renderInline(part, env))
       : `<div class="wide"><pre><code>${paint(read(path), path.slice(path.lastIndexOf('.') + 1)).join('\n')}</code></pre></div>`;
-    write({ page: env.page, title: basename(path), above: `<p class="above">${dirname(path)}</p>`, text, wide: true });
+    write({ page: env.page, title: basename(path), above: aboveSource(root, path, findingPages), text, wide: true });
   }
 
   writeFileSync(join(target, 'play.html'), playPage(read('docs/book/player/play.html'), api !== null));
