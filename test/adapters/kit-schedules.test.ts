@@ -46,6 +46,11 @@ const wrapsAround = (before: string, wait: string, after: string): Edit[] => [
 const installsAfter = (wait: string): Edit =>
   ['base/snapshots.js', RECORD, `void (async () => { ${wait} ${RECORD} })();`];
 
+const compactsStaleCopy: Edit[] = [['adapter.js', '({ node }) => compact(node)', `async ({ node }) => {
+  const reply = compact(node); const { stored } = node.log;
+  ${STAT} node.log.save(stored); return reply;
+}`]];
+
 const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp, ...edits: Edit[]]>> = {
   'subscribes its drain after I/O': [
     'cutover-x-apply',
@@ -115,6 +120,18 @@ const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp,
     store('state: () =>',
       'follow(leader) { node.engine.follow(leader); coordinator.gate.inFlight.clear(); }, state: () =>'),
   ],
+  'listens for a cancellation only after I/O': [
+    'pairs/write/cancel/encrypted/stepwise', /has left, but its write waits for Raft.*\(6E-2\/liveness\)/,
+    writePath('return proposal.applied(signal);', `const applied = proposal.applied();
+      ${STAT} return new Promise((resolve, reject) => {
+        signal.addEventListener('abort', () => reject(signal.reason));
+        applied.then(resolve, reject);
+      });`),
+  ],
+  'compacts its log from a copy that it took before I/O': [
+    'pairs/compaction/write/plaintext/stepwise', /the log lacks it after a compaction.*\(base\/compaction\)/,
+    ...compactsStaleCopy,
+  ],
   'does not await a part of its install': ['install-x-apply', /got other payloads/, installsAfter(STAT)],
   'finishes its install in an immediate': [
     'install-x-apply', /got other payloads/, installsAfter('await new Promise(setImmediate);'),
@@ -168,6 +185,20 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
     t.true((report.schedules?.played ?? 0) > 50);
   });
 }
+
+test.serial('a store with one loop gets no append during its compaction, and is tested in full', async (t) => {
+  const oneLoop: Edit = ['adapter.js', "'compact.beside-loop', ", ''];
+  const report = await judge([...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
+  t.like(report, { failures: [], not_run: undefined, summary: { passed: 7 } });
+});
+
+test.serial('the search goes on after a closed gate', async (t) => {
+  const staysClosed = barrier('gate.open();', 'if (coordinator.wrapOnPropose) gate.open();');
+  const race = ['race/cutover-x-step-down/*'];
+  const { failures, schedules } = await judge([staysClosed], race, '--profile', 'repaired');
+  t.true(failures[0]?.problems?.includes('gate-left-closed'));
+  t.deepEqual(schedules, (await judge([], race)).schedules);
+});
 
 test.serial('a gate that a failed call leaves closed fails a required race only under repaired', async (t) => {
   const edits = [barrier('gate.open();', ''), barrier("await reached('drained');", 'gate.close();')];

@@ -6,6 +6,7 @@ import { isCell, scenarioChecks } from '../../conformance/suite/scenarios/librar
 import { lintScenario } from '../../conformance/suite/scenarios/lint.js';
 import { stepShapes, type Scenario } from '../../conformance/suite/scenarios/schema.js';
 import { allCells, idOf, scenarioOf } from '../../conformance/suite/tables/cells.js';
+import { allRaceCells, isInSubset } from '../../conformance/suite/tables/races.js';
 import { readFlaws } from '../../conformance/suite/tables/flaws.js';
 import type { Cell } from '../../conformance/suite/tables/script.js';
 import { idsOutside, suiteOfRun } from '../../conformance/suite/tables/subset.js';
@@ -67,7 +68,8 @@ test('a run plays the subset, and other cells only if it names them or asks for 
     const watched = new Set(narrowed.invariantChecks.flatMap(({ scenarios }) => scenarios.filter(isCell)));
     return [watched.size, narrowed.cells];
   };
-  const notice = { played: subset.length, total: cells.length };
+  const races = allRaceCells();
+  const notice = { played: subset.length + races.filter(isInSubset).length, total: cells.length + races.length };
   t.deepEqual(planned({}), [subset.length, notice]);
   t.deepEqual(planned({ cells: 'all' }), [cells.length, undefined]);
   t.deepEqual(planned({ run: [`${OUTSIDE}/*`] }), [subset.length + 1, undefined]);

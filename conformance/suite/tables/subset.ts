@@ -1,6 +1,8 @@
 /** Chooses the cells that a run generates, and those that it plays. */
 import { isCell, type Suite } from '../scenarios/library.js';
 import { allCells, idOf, withCells } from './cells.js';
+import { idsOf, isRaceCell, withRaceCells } from './race-scenarios.js';
+import { allRaceCells, isInSubset, type RaceCell } from './races.js';
 import { CHECK_NAMES, type Cell } from './script.js';
 
 /** The options of a run that choose cells. */
@@ -17,17 +19,38 @@ export interface SuiteOfRun {
   readonly narrow: (selected: ReadonlySet<string>) => Suite;
 }
 
-/** A pattern over ids reaches every cell. A clause has hundreds of cells, so `clause:` keeps to the chosen ones. */
+/** A cell of any table. That of a race has a scenario for each kind of kit. */
+interface Candidate<Of> {
+  readonly cell: Of;
+  readonly ids: readonly string[];
+  readonly isDefault: boolean;
+}
+
+const tableCandidates = (): Candidate<Cell>[] =>
+  allCells().map((cell) => ({ cell, ids: [idOf(cell)], isDefault: cell.isDefault }));
+
+const raceCandidates = (): Candidate<RaceCell>[] =>
+  allRaceCells().map((cell) => ({ cell, ids: idsOf(cell), isDefault: isInSubset(cell) }));
+
+/**
+ * A pattern over ids reaches every cell. A clause has hundreds of cells, so `clause:` keeps to the chosen ones. So do
+ * `race/**` and `preempt/**`: only a pattern with `pairs` in it reaches the other races.
+ */
 export function suiteOfRun(suite: Suite, { cells: choice = 'subset', run = [], skip = [] }: Choice = {}): SuiteOfRun {
-  const cells = allCells();
-  const isChosen = (cell: Cell): boolean => choice === 'all' || cell.isDefault;
-  const library = withCells(suite, cells.filter((cell) => isChosen(cell) || mayMatch([...run, ...skip], cell)));
+  const tables = tableCandidates();
+  const races = raceCandidates();
+  const cells = [...tables, ...races];
+  const isChosen = ({ isDefault }: Candidate<unknown>): boolean => choice === 'all' || isDefault;
+  const generated = <Of>(candidates: readonly Candidate<Of>[]): Of[] => candidates
+    .filter((one) => isChosen(one) || one.ids.some((id) => mayMatch([...run, ...skip], id))).map(({ cell }) => cell);
+  const library = withRaceCells(withCells(suite, generated(tables)), generated(races));
 
   const narrow = (selected: ReadonlySet<string>): Suite => {
     const wanted = new Set(library.scenarioChecks.filter(({ id }) => selected.has(id)).map(({ scenario }) => scenario));
-    const named = new Set(cells.filter((cell) => wanted.has(idOf(cell)) && mayMatch(run, cell)));
-    const kept = new Set(cells.filter((cell) => isChosen(cell) || named.has(cell)).map(idOf));
-    const isKept = (id: string): boolean => !isCell(id) || kept.has(id);
+    const named = new Set(cells.flatMap(({ ids }) => ids).filter((id) => wanted.has(id) && mayMatch(run, id)));
+    const chosen = cells.filter(isChosen);
+    const kept = new Set([...chosen.flatMap(({ ids }) => ids), ...named]);
+    const isKept = (id: string): boolean => !(isCell(id) || isRaceCell(id)) || kept.has(id);
     // The invariants alone do not play a cell whose checks are all skipped.
     const isWatched = (id: string): boolean => !isCell(id) || (kept.has(id) && (run.length > 0 || wanted.has(id)));
     return {
@@ -35,22 +58,26 @@ export function suiteOfRun(suite: Suite, { cells: choice = 'subset', run = [], s
       scenarios: library.scenarios.filter(({ scenario }) => isKept(scenario.id)),
       scenarioChecks: library.scenarioChecks.filter(({ scenario }) => isKept(scenario)),
       invariantChecks: library.invariantChecks.map((one) => ({ ...one, scenarios: one.scenarios.filter(isWatched) })),
-      ...choice === 'subset' && named.size === 0 && { cells: { played: kept.size, total: cells.length } },
+      ...choice === 'subset' && named.size === 0 && { cells: { played: chosen.length, total: cells.length } },
     };
   };
   return { library, narrow };
 }
 
 /** Judges a pattern by its text before the first wildcard. `@FILE` may match anything. */
-function mayMatch(patterns: readonly string[], cell: Cell): boolean {
-  const id = `${idOf(cell)}/`;
-  const prefixes = patterns.map((pattern) => pattern.replace(/[^\w/:-].*/s, ''));
+function mayMatch(patterns: readonly string[], scenario: string): boolean {
+  const id = `${scenario}/`;
+  const reaching = isRaceCell(id) ? patterns.filter((pattern) => /^@|pairs/.test(pattern)) : patterns;
+  const prefixes = reaching.map((pattern) => pattern.replace(/[^\w/:-].*/s, ''));
   return prefixes.some((prefix) => id.startsWith(prefix) || prefix.startsWith(id));
 }
 
 /** The ids that a list of known failures may have for the cells that a run has not generated. */
 export function idsOutside({ scenarios }: Suite): string[] {
   const generated = new Set(scenarios.map(({ scenario }) => scenario.id));
-  const others = allCells().map(idOf).filter((id) => !generated.has(id));
-  return others.flatMap((id) => CHECK_NAMES.map((name) => `${id}/${name}`));
+  const others = (ids: readonly string[]): string[] => ids.filter((id) => !generated.has(id));
+  return [
+    ...others(allCells().map(idOf)).flatMap((id) => CHECK_NAMES.map((name) => `${id}/${name}`)),
+    ...others(allRaceCells().flatMap(idsOf)).map((id) => `${id}/safe`),
+  ];
 }

@@ -1,0 +1,17 @@
+/** Every cell of the table of races, on the reference and on the published design. */
+import test from 'ava';
+import { readRaceFlaws } from '../../conformance/suite/tables/race-excuses.js';
+import { allRaceCells } from '../../conformance/suite/tables/races.js';
+import { runReference } from '../support/reference-run.js';
+import { findRaceFlaws, suiteOf } from '../tools/races/find-flaws.js';
+
+const cells = allRaceCells();
+
+test.serial('the reference passes every race', async (t) => {
+  const { report } = await runReference([], { library: suiteOf(cells) });
+  t.like(report, { failures: [], summary: { passed: cells.length }, schedules: { not_reached: 0 } });
+});
+
+test.serial('race-flaws.json has the races that the published design fails (npm run races)', async (t) => {
+  t.deepEqual(await findRaceFlaws(cells), readRaceFlaws());
+});
