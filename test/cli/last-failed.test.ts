@@ -1,0 +1,139 @@
+/** The loop of fixing a store: failures that are named as they happen, and `run --last-failed`. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
+import { playOrder } from '../../conformance/runner/plan/play-order.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { cutcheck, cutcheckProcess } from '../support/command.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-last-failed-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const built = (path: string): string => join(packageRoot(), 'dist/conformance', path);
+const FAULTY = ['--', process.execPath, built('selftest/mutants/main.js'), '--virtual', '--mutant', 'without-strict-greater'];
+const FIXED = ['--', process.execPath, built('adapters/reference/main.js'), '--virtual'];
+const SELECTION = ['--run', 'dispatch/**', '--run', 'halt/again-after-restart/*', '--slow', '30', '--jobs', '1'];
+
+/** Runs with a report directory of their own. */
+function runsIn(name: string) {
+  const out = join(home, name);
+  const file = join(out, 'report.json');
+  const report = (): Report => reportSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+  return {
+    out, report,
+    run: (...args: string[]) => cutcheck(['run', '--out', out, ...args]),
+    edit: (changes: object): void => writeFileSync(file, JSON.stringify({ ...report(), ...changes })),
+  };
+}
+
+const failuresOf = ({ failures }: Report): string[] => failures.map((one) => `${one.check} ${one.case}`).sort();
+
+test.serial('three failures are named at once, and a rerun repeats all with the same seed until they pass', async (t) => {
+  const { run, report } = runsIn('loop');
+  const first = await run(...SELECTION, ...FAULTY);
+  const whole = report();
+  t.is(first.stderr.match(/^cutcheck: failed: /gm)?.length, 3, first.stderr);
+
+  const again = await run('--last-failed', ...FAULTY);
+  t.is(again.code, 1, again.stderr);
+  t.is(report().seed, whole.seed);
+  t.deepEqual(failuresOf(report()), failuresOf(whole));
+  t.true(report().scenarios.run < whole.scenarios.run);
+
+  const fixed = await run('--last-failed', ...FIXED);
+  t.is(fixed.code, 0, fixed.stdout);
+  t.regex(fixed.stdout, /^conformant: .*only a selection\n.*--last-failed repeated \d+ failed checks/);
+  const nothing = await run('--last-failed', ...FIXED);
+  t.like(nothing, { code: 2, stdout: '' });
+  t.regex(nothing.stderr, /nothing to repeat/);
+});
+
+test.serial('a known failure is neither named nor repeated', async (t) => {
+  const { run, report } = runsIn('known');
+  const list = join(home, 'known.txt');
+  await run(...SELECTION, '--baseline', list, '--record', ...FAULTY);
+  t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 0, stderr: '' });
+  t.regex((await run('--last-failed', ...FAULTY)).stderr, /no failure, other than known ones/);
+
+  const check = report().failures.find((one) => one.check.startsWith('dispatch/'))?.check ?? '';
+  writeFileSync(list, readFileSync(list, 'utf8').split('\n').filter((line) => !line.startsWith(`${check} `)).join('\n'));
+  t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 1, stderr: `cutcheck: failed: ${check}\n` });
+  t.is((await run('--last-failed', ...FAULTY)).code, 1);
+  t.like(report(), { partial: { run: [check] }, baseline: { file: list } });
+});
+
+test.serial('a rerun that ends early keeps the failures that it did not reach', async (t) => {
+  const { run, report, out } = runsIn('early');
+  await run(...SELECTION, ...FAULTY);
+  const failures = failuresOf(report());
+
+  t.is((await run('--last-failed', '--fail-fast', ...FAULTY)).code, 1);
+  t.true((report().not_repeated?.length ?? 0) > 0);
+  t.is((await run('--last-failed', '--', join(home, 'no-such-adapter'))).code, 4);
+  // This adapter kills its runner, which leaves no report.
+  await cutcheckProcess(['run', '--out', out, '--last-failed', '--', process.execPath, '-e', 'process.kill(process.ppid, 9)']);
+  t.false(existsSync(join(out, 'report.json')));
+
+  await run('--last-failed', ...FAULTY);
+  t.deepEqual(failuresOf(report()), failures);
+});
+
+test.serial('a random history is repeated alone', async (t) => {
+  const { run, report, edit } = runsIn('history');
+  await run(...SELECTION, ...FAULTY);
+  const failure = { ...report().failures[0], check: 'invariants/i2-no-halt', case: 'explored/seed-2' };
+  edit({ failures: [failure], causes: undefined });
+  t.is((await run('--last-failed', ...FAULTY)).code, 1);
+  t.deepEqual([report().scenarios.run, [...new Set(report().failures.map((one) => one.case))]], [0, [failure.case]]);
+  t.is((await run('--last-failed', ...FIXED)).code, 0);
+});
+
+test.serial('what cannot be repeated is named, and the rerun does not exit with 0', async (t) => {
+  const { run, report, edit } = runsIn('gone');
+  await run(...SELECTION, ...FAULTY);
+  const { failures } = report();
+  edit({ failures: [...failures, { ...failures[0], check: 'extra/deleted/check', case: 'extra/deleted' }], causes: undefined });
+  const partly = await run('--last-failed', ...FIXED);
+  t.is(partly.code, 5, partly.stdout);
+  t.regex(partly.stdout, /^not repeated: extra\/deleted\/check: the suite no longer has it$/m);
+  const none = await run('--last-failed', ...FIXED);
+  t.is(none.code, 2);
+  t.regex(none.stderr, /can repeat none .*extra\/deleted\/check/);
+});
+
+test.serial('a missing report, a conflict and the profile safety get a message, and the report stays', async (t) => {
+  const { run, report, edit } = runsIn('refused');
+  const refusal = async (...args: string[]): Promise<string> => {
+    const { code, stderr } = await run('--last-failed', ...args);
+    t.is(code, 2, stderr);
+    return stderr;
+  };
+  t.regex(await refusal(), /there is no report\.json in /);
+  await run(...SELECTION, '--seed', '01', ...FAULTY);
+  const before = report();
+  t.regex(await refusal(), /expected the adapter after "--".*without-strict-greater/);
+  t.regex(await refusal('--seed', '02', ...FAULTY), /--seed conflicts with --last-failed.*"01"/);
+  t.regex(await refusal('--profile', 'proposal', ...FAULTY), /--profile conflicts/);
+  t.regex(await refusal('--run', 'dispatch/**', ...FAULTY), /cannot be used with/);
+  t.regex(await refusal('--profile', 'safety', ...FAULTY), /not available under the profile safety/);
+  t.deepEqual(report(), before);
+
+  // A report of 0.10.0 has its options only in the log.
+  edit({ invocation: undefined });
+  t.is((await run('--last-failed', '--seed', '01', ...FAULTY)).code, 1);
+  t.true(report().invocation?.options.includes('--slow'));
+  edit({ failures: 'many' });
+  t.regex(await refusal(...FAULTY), /is no report of "cutcheck run" \(failures: /);
+});
+
+test.serial('the scenarios of the best-known flaws are played first, and the order names only scenarios', async (t) => {
+  const { run, out } = runsIn('order');
+  await run('--run', 'admin/codes/*', '--run', 'holes/h2/*', '--slow', '30');
+  const played = readFileSync(join(out, 'events.ndjson'), 'utf8').match(/(?<="type":"scenario","scenario":")[^"]+/g);
+  t.deepEqual([...played ?? []], ['holes/h2', 'admin/codes']);
+  const ids = new Set(loadSuite().scenarios.map(({ scenario }) => scenario.id));
+  t.deepEqual(playOrder().filter((id) => !ids.has(id)), []);
+});

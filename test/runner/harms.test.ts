@@ -1,0 +1,109 @@
+/** Causes in the order of their harm, the findings that they match, and their headings in a list of known failures. */
+import test from 'ava';
+import pc from 'picocolors';
+import { knownIn, parseBaseline } from '../../conformance/driver/baseline-file.js';
+import { groupedByCause } from '../../conformance/driver/cause-groups.js';
+import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
+import { causesOf } from '../../conformance/runner/report/causes.js';
+import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
+import { flawSentence, harmSentence } from '../../conformance/runner/report/findings.js';
+import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
+import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
+import { runReference } from '../support/reference-run.js';
+
+function failed(id: string, clause: string, failure: Partial<Failure>, more: Partial<PlannedCheck> = {}): TalliedCheck {
+  const scenario = id.slice(0, id.lastIndexOf('/'));
+  const answer = { result: 'ok', reasons: [] };
+  const step = { number: 3, node: 'n1', op: 'apply' };
+  return {
+    check: { id, clause, kind: 'scenario', scenario, cases: 1, required: true, run: 'sent', row: 'base', ...more },
+    verdict: 'failed', exercised: true,
+    cases: [{ id: scenario, verdict: 'failed', failure: { kind: 'answer', answer, step, expected: 'a', got: 'b', ...failure } }],
+  };
+}
+
+const causes = (...checks: TalliedCheck[]) => causesOf(checks, { checks, diagnoses: new Map(), end: {} });
+const late = (op: string) => ({ step: { number: 40, node: 'n1', op } });
+const deviations = ['a/one/x', 'a/two/x', 'a/three/x'].map((id) => failed(id, 'base/start', { member: 'epoch' }));
+const HALT = failed('b/halt/x', 'repair/replay', { ...late('apply'), got: 'halted (apply-refused)' });
+
+test('each harm comes before a deviation that is more suspect', (t) => {
+  const race = (problem: 'plaintext' | 'repeated-nonce') => ({ ...late('race'), race: { clause: 'repair/gate', problems: [problem] } });
+  const harmful = [
+    HALT,
+    failed('b/start/x', 'repair/replay', { ...late('open'), got: 'refused (log-range)' }),
+    failed('b/lost/x', 'repair/replay', { ...late('state'), member: 'chain' }),
+    failed('b/answer/x', 'repair/replay', { ...late('state'), member: 'tickets', expected: '"lost"', got: '"done"' }),
+    failed('b/plain/x', 'repair/gate', race('plaintext')),
+    failed('b/nonce/x', 'repair/gate', race('repeated-nonce')),
+  ];
+  t.deepEqual(harmful.map((one) => causes(...deviations, one).map(({ harm }) => harm ?? 'none').join()), [
+    'halt,none', 'refused-start,none', 'lost-write,none', 'wrong-answer,none', 'plaintext,none', 'repeated-nonce,none',
+  ]);
+});
+
+test('an exception, a hang and wrong bytes stay before a halt, and a lenient parser does not', (t) => {
+  const vector = (expected: string) =>
+    failed('toy/wrap/aad', 'base/raft-aad', { expected, step: undefined }, { kind: undefined, format: 'toy' });
+  const firstWith = (other: TalliedCheck) => causes(HALT, other)[0]?.checks[0]?.check.id;
+  t.is(firstWith(failed('a/throws/x', 'base/start', { kind: 'fault', answer: undefined })), 'a/throws/x');
+  t.is(firstWith(failed('a/hangs/x', 'base/start', { kind: 'timed-out', answer: undefined })), 'a/hangs/x');
+  t.is(firstWith(vector('result valid')), 'toy/wrap/aad');
+  t.is(firstWith(vector('result invalid')), 'b/halt/x');
+});
+
+test('no harm is hidden behind the count of further causes, and that of an excused race is named', async (t) => {
+  const { tallied, report } = await runReference([], { run: ['cutover/first-wins/*'] });
+  const names = [...'ghijklmnopqrstuvwxyz'];
+  const halts = names.map((name) => failed(`b/${name}/x`, 'repair/replay', { got: `halted (${name})` }));
+  const printed = causeBlocks(causes(...halts, ...deviations), tallied, pc.createColors(false), []).join('\n');
+  t.is(printed.match(/harm: a replica halted/g)?.length, names.length);
+  t.regex(printed, /and 1 more$/);
+
+  const race = { race: { clause: 'repair/gate', problems: ['halt' as const] } };
+  const sentence = (required: boolean): string =>
+    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] }, report);
+  t.is(sentence(false), 'Known flaws in excused races: a replica halted (preempt/a).');
+  t.is(sentence(true), '');
+});
+
+test('a failure that cannot halt a replica casts no doubt on the halt of a known flaw', async (t) => {
+  const run = ['holes/h2/*', 'intake/callers-at-a-hold/*', 'start/refused-starts/*'];
+  const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
+  t.is(report.causes?.length, 2);
+  t.is(harmSentence(tallied), 'In the scenarios of known flaws, a replica halted (H2).');
+});
+
+test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
+  const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/goes-on/*'] });
+  t.regex(report.causes?.[0]?.finding ?? '', /^This looks like H13a: After its first log compaction/);
+  t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
+});
+
+const HALTS = { summary: 'it halts', checks: ['a/b/c', 'a/d/e', 'invariants/i2'], cases: ['a/b', 'a/d'] };
+const EPOCH = { summary: 'a wrong\nepoch', checks: ['f/g/h', 'invariants/i2'], cases: ['f/g'] };
+const OWN = ['# my list', 'z/z/z answer  # my remark'];
+const RECORDED = [
+  ...OWN, 'a/b/c answer', 'f/g/h answer', 'a/d/e answer', '#problem a/d/e halt', 'invariants/i2 answer',
+  '#case invariants/i2 a/b answer', '#case invariants/i2 f/g answer',
+];
+
+test('a recording groups only the lines that it adds, and the list means the same', (t) => {
+  const grouped = groupedByCause(OWN, RECORDED, [HALTS, EPOCH]);
+  t.deepEqual(grouped, [
+    ...OWN, '#', '# Cause (3 checks): it halts', 'a/b/c answer', 'a/d/e answer', '#problem a/d/e halt',
+    'invariants/i2 answer', '#case invariants/i2 a/b answer',
+    '#', '# Cause (1 check): a wrong\\x0aepoch', 'f/g/h answer', '#case invariants/i2 f/g answer',
+  ]);
+  const meaning = (lines: string[]) =>
+    knownIn(parseBaseline('list', lines.join('\n'), [])).sort((one, other) => one.check.localeCompare(other.check));
+  t.deepEqual(meaning(grouped), meaning(RECORDED));
+  t.deepEqual(groupedByCause(RECORDED, RECORDED, [HALTS, EPOCH]), RECORDED);
+});
+
+test('the heading of a group follows the lines that a later recording deletes', (t) => {
+  const grouped = groupedByCause(OWN, RECORDED, [HALTS, EPOCH]);
+  const without = (pattern: RegExp) => groupedByCause(grouped, grouped.filter((line) => !pattern.test(line)), []);
+  t.true(without(/a\/d/).includes('# Cause (2 checks): it halts'));
+  t.deepEqual(without(/f\/g/), grouped.slice(0, -4));
+});
