@@ -15,7 +15,7 @@ test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const built = (path: string): string => join(packageRoot(), 'dist/conformance', path);
 const FAULTY = ['--', process.execPath, built('selftest/mutants/main.js'), '--virtual', '--mutant', 'without-strict-greater'];
 const FIXED = ['--', process.execPath, built('adapters/reference/main.js'), '--virtual'];
-const SELECTION = ['--run', 'dispatch/**', '--run', 'halt/again-after-restart/*', '--slow', '30', '--jobs', '1'];
+const SELECTION = ['--run', 'dispatch/nothing-recorded/*', '--run', 'halt/**', '--slow', '30', '--jobs', '1'];
 
 /** Runs with a report directory of their own. */
 function runsIn(name: string) {
@@ -29,7 +29,8 @@ function runsIn(name: string) {
   };
 }
 
-const failuresOf = ({ failures }: Report): string[] => failures.map((one) => `${one.check} ${one.case}`).sort();
+const failuresOf = ({ failures }: Report): string[] =>
+  failures.filter(({ required }) => required).map((one) => `${one.check} ${one.case}`).sort();
 
 test.serial('three failures are named at once, and a rerun repeats all with the same seed until they pass', async (t) => {
   const { run, report } = runsIn('loop');
@@ -58,7 +59,7 @@ test.serial('a known failure is neither named nor repeated', async (t) => {
   t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 0, stderr: '' });
   t.regex((await run('--last-failed', ...FAULTY)).stderr, /no failure, other than known ones/);
 
-  const check = report().failures.find((one) => one.check.startsWith('dispatch/'))?.check ?? '';
+  const check = report().failures.find((one) => one.required && one.check.startsWith('halt/'))?.check ?? '';
   writeFileSync(list, readFileSync(list, 'utf8').split('\n').filter((line) => !line.startsWith(`${check} `)).join('\n'));
   t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 1, stderr: `cutcheck: failed: ${check}\n` });
   t.is((await run('--last-failed', ...FAULTY)).code, 1);
@@ -84,7 +85,7 @@ test.serial('a rerun that ends early keeps the failures that it did not reach', 
 test.serial('a random history is repeated alone', async (t) => {
   const { run, report, edit } = runsIn('history');
   await run(...SELECTION, ...FAULTY);
-  const failure = { ...report().failures[0], check: 'invariants/i2-no-halt', case: 'explored/seed-2' };
+  const failure = { ...report().failures[0], required: true, check: 'invariants/i2-no-halt', case: 'explored/seed-2' };
   edit({ failures: [failure], causes: undefined });
   t.is((await run('--last-failed', ...FAULTY)).code, 1);
   t.deepEqual([report().scenarios.run, [...new Set(report().failures.map((one) => one.case))]], [0, [failure.case]]);
@@ -95,7 +96,8 @@ test.serial('what cannot be repeated is named, and the rerun does not exit with 
   const { run, report, edit } = runsIn('gone');
   await run(...SELECTION, ...FAULTY);
   const { failures } = report();
-  edit({ failures: [...failures, { ...failures[0], check: 'extra/deleted/check', case: 'extra/deleted' }], causes: undefined });
+  const deleted = { ...failures[0], required: true, check: 'extra/deleted/check', case: 'extra/deleted' };
+  edit({ failures: [...failures, deleted], causes: undefined });
   const partly = await run('--last-failed', ...FIXED);
   t.is(partly.code, 5, partly.stdout);
   t.regex(partly.stdout, /^not repeated: extra\/deleted\/check: the suite no longer has it$/m);

@@ -40,7 +40,7 @@ test('under proposal, a failing run names the harm, and an accepted deviation co
   const listed = { ...tallied, run: { ...tallied.run, baseline: { file: 'known.txt', known } } };
   t.regex(harmSentence(listed), /a nonce repeated \(H24\)\.$/);
   t.deepEqual(report.causes?.map((cause) => [cause.case, cause.note !== undefined]),
-    [['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
+    [['holes/h3', false], ['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
 });
 
 test('a cutover after a rejected rotation breaks no invariant', async (t) => {

@@ -67,15 +67,19 @@ test('no harm is hidden behind the count of further causes, and that of an excus
   t.is(sentence(true), '');
 });
 
-test('a failure that cannot halt a replica casts no doubt on the halt of a known flaw', async (t) => {
-  const run = ['holes/h2/*', 'intake/callers-at-a-hold/*', 'start/refused-starts/*'];
+test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {
+  const run = ['holes/h2/*', 'intake/callers-at-a-hold/*'];
   const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
-  t.is(report.causes?.length, 2);
+  t.true(report.causes?.some(({ note }) => note !== undefined));
+  const doubtWith = (...others: TalliedCheck[]): boolean =>
+    harmSentence({ ...tallied, checks: [...tallied.checks, ...others] }).endsWith('may be the cause.');
   t.is(harmSentence(tallied), 'In the scenarios of known flaws, a replica halted (H2).');
+  t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
+  t.true(doubtWith(failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' })));
 });
 
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
-  const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/goes-on/*'] });
+  const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
   t.regex(report.causes?.[0]?.finding ?? '', /^This looks like H13a: After its first log compaction/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
 });

@@ -26,7 +26,8 @@ export function findingOfSymptom(
     if (reasons.includes('cutover-divergence') && install !== undefined) return 'H13c';
     return undefined;
   }
-  if (install !== undefined && hasMissedCutover(install, own)) return 'H3';
+  const isAboutMode = 'halted' in last.outcome || /cutover|wrap|encrypted|"plain"/.test(symptom.got);
+  if (install !== undefined && isAboutMode && hasMissedCutover(install, own)) return 'H3';
   if (install !== undefined && 'halted' in last.outcome && reasons.includes('key-not-loaded')) return 'H16';
   return findingOfAppend(symptom, last);
 }
@@ -35,7 +36,8 @@ export function findingOfSymptom(
 function hasMissedCutover({ outcome, log }: Moment, moments: readonly Moment[]): boolean {
   const { applied = '0' } = outcome['ok'] as { readonly applied?: string };
   const cutover = cutoverIn(log ?? []);
-  return cutover !== null && cutover <= BigInt(applied) && moments.flatMap(({ states }) => states).at(-1)?.cutover === '0';
+  const state = moments.flatMap(({ states }) => states).at(-1);
+  return cutover !== null && cutover <= BigInt(applied) && state?.cutover === '0';
 }
 
 /** The leader has appended, after the cutover entry, what halts every replica. */

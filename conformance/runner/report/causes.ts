@@ -87,7 +87,10 @@ const breaksProtocol = ({ symptom }: Group): boolean => symptom?.clause === NO_C
 
 function mayCause({ shown, symptom }: Group, harmful: Group): boolean {
   const isOfClause = ({ clause }: { readonly clause: string }): boolean => clause === symptom?.clause;
-  return hasWrongBytes(shown) || harmful.cases.some(({ symptoms, checks }) =>
+  if (hasWrongBytes(shown)) return true;
+  // Two groups of one clause blame the same rule, so neither explains the other.
+  if (harmful.symptom?.clause === symptom?.clause) return false;
+  return harmful.cases.some(({ symptoms, checks }) =>
     symptoms.some(isOfClause) || checks.some(({ check }) => isOfClause(check)));
 }
 

@@ -5,7 +5,7 @@ import type { Palette } from '../../shared/print.js';
 import { caseText, type Labelled } from './case-text.js';
 import type { Cause } from './causes.js';
 import { matchedFinding } from './findings.js';
-import { HARM_WORDS } from './harms.js';
+import { HARM_WORDS, harmIn } from './harms.js';
 import { caseWords, causeReport } from './report-json.js';
 import { surplusNote } from './symptoms.js';
 import type { Tally } from './tally.js';
@@ -45,7 +45,11 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
   return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer, ...remarks];
 }
 
-const harmLines = ({ harm }: Cause): string[] => harm === undefined ? [] : [`     harm: ${HARM_WORDS[harm]}`];
+function harmLines({ harm, shown, cases }: Cause): string[] {
+  const harmed = [shown, ...cases].find((one) => harmIn([one]) !== undefined);
+  if (harm === undefined || harmed === undefined) return [];
+  return [`     harm: ${HARM_WORDS[harm]}${harmed === shown ? '' : `, in ${harmed.id}`}`];
+}
 
 function causeLines(cause: Cause, tallied: Tally, colors: Palette): string[] {
   const { check, case: id, clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);

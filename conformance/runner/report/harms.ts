@@ -10,7 +10,7 @@ export const HARM_WORDS: Readonly<Record<CauseHarm, string>> = {
   'refused-start': 'a node refused to start',
   'lost-write': 'a write was lost',
   'wrong-answer': 'a writer got the wrong answer',
-  'plaintext': 'plaintext leaked',
+  'plaintext': 'plaintext was written',
   'repeated-nonce': 'a nonce repeated',
 };
 
