@@ -37,6 +37,7 @@ export const PRESUBMIT: TestFiles = {
   'released-safety': 'counterexamples, reports and known failures that a release wrote under the profile safety',
   'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
   'operator-command': 'the commands of an operator on running nodes',
+  'last-failed': 'failures are named at once, and --last-failed repeats them',
   'baseline': 'lists of known failures, and the script for CI',
   'adapter-deaths': 'an adapter that crashes fails the run, whatever is selected',
   'guarded-repairs': 'a list of known failures guards the repairs under proposal',
