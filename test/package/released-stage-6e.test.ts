@@ -44,8 +44,10 @@ async function projectWith(t: ExecutionContext, kit: typeof KITS[number], source
   return project;
 }
 
-function buildGo(cwd: string): string {
-  execFileSync('go', ['build', '-o', 'adapter', '.'], { cwd });
+/** @param rewriter the path of overlay.go, for a build with yield points */
+function buildGo(cwd: string, rewriter?: string): string {
+  const overlay = rewriter === undefined ? '' : execFileSync('go', ['run', rewriter, '.'], { cwd, encoding: 'utf8' });
+  execFileSync('go', ['build', '-overlay', overlay.trim(), '-o', 'adapter', '.'], { cwd });
   return join(cwd, 'adapter');
 }
 
@@ -87,7 +89,7 @@ for (const kit of KITS) {
 /** With the numbers of checks that passed and failed in that release. */
 const EXAMPLES = [
   { release: 'f4d7b6f', passed: 29, failed: 2 }, { release: '0c71452', passed: 31, failed: 2 },
-  { release: '17c0591', passed: 31, failed: 5 },
+  { release: '17c0591', passed: 31, failed: 5 }, { release: '20c93b2', passed: 31, failed: 5 },
 ];
 const EXAMPLE_CHECKS = ['barrier/six-steps', 'admin/whole-cutover', 'holes/h1', 'guards/other-kek']
   .flatMap((scenario) => ['--run', `${scenario}/*`]);
@@ -149,5 +151,18 @@ for (const kit of KITS) {
     buildGo(await projectWith(t, kit, '17c0591/stage-6e/go-template'));
     const project = await projectWith(t, kit, '17c0591/stage-6e/go', 'go-kit');
     t.deepEqual(await racesOf(t, buildGo(join(project, 'go-store'))), ['race']);
+  });
+
+  test.serial(`the example of 20c93b2 is raced with the ${kit} kit`, async (t) => {
+    const project = await projectWith(t, kit, '20c93b2/stage-6e/typescript');
+    linkPackages(project);
+    await node(join(project, 'node_modules/.bin/tsc'), '--project', project, '--noCheck');
+    t.deepEqual(await racesOf(t, process.execPath, join(project, 'dist/adapter.js')), ['race', 'preempt']);
+  });
+
+  withProgram('go', `the Go projects of 20c93b2 build with the overlay of the ${kit} kit, and are raced`, async (t) => {
+    buildGo(await projectWith(t, kit, '20c93b2/stage-6e/go-template'), 'cutcheck/overlay.go');
+    const project = await projectWith(t, kit, '20c93b2/stage-6e/go', 'go-kit');
+    t.deepEqual(await racesOf(t, buildGo(join(project, 'go-store'), '../go-kit/overlay.go')), ['race', 'preempt']);
   });
 }

@@ -1,0 +1,21 @@
+/** A store is not blamed for what its released kit omits. `released-kits-whole` shows that for whole runs. */
+import { failuresOfKit, firstGoStoreOn, STORES_ON_KITS } from '../support/released-kits.js';
+import { withProgram } from '../support/with-program.js';
+
+const INSTALLS = ['tables/pairs/elect/install*/*', 'tables/pairs/write-appended/install-over/*'];
+const COMPACTION = 'compaction/at-once/*';
+
+for (const store of STORES_ON_KITS) {
+  withProgram(store.needs, `${store.title} is not blamed at an install or a compaction`, async (t) => {
+    const { report, ofKit } = await failuresOfKit(store, [...INSTALLS, COMPACTION, 'catch-up/*/*']);
+    t.true(report.summary.passed > 0);
+    t.deepEqual(ofKit, []);
+  });
+}
+
+withProgram('go', 'the run passes a store on the Go kit of 0ccedc5, and says to update the kit', async (t) => {
+  const { report, stdout } = await failuresOfKit(firstGoStoreOn('0ccedc5'), [...INSTALLS, COMPACTION]);
+  t.like(report, { verdict: 'conformant', failures: [] });
+  t.regex(stdout, /does not end the term at a snapshot install.*cutcheck init --update/);
+  t.regex(stdout, /4 not run/);
+});

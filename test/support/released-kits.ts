@@ -1,0 +1,120 @@
+/** Stores on each released Go and TypeScript kit, and the failures that vanish when only the kit is updated. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { report, type Report } from '../../conformance/driver/report-schema.js';
+import { isHistory } from '../../conformance/runner/plan/rerun.js';
+import { editFile, linkPackages } from './example-project.js';
+import { GO_ENV } from './go-store-build.js';
+import { cutcheck, home, json, node } from './released-files.js';
+
+export interface StoreOnKit {
+  readonly title: string;
+  readonly needs: 'go' | 'node';
+  readonly profile: 'repaired' | 'proposal';
+  /** Builds the store on its released kit or on today's, and returns the adapter's command. */
+  build(isUpdated: boolean): Promise<string[]>;
+}
+
+/** 25f217b has the Go kit of 0ccedc5. */
+const GO_KITS = {
+  '7e8c764': 'kits/7e8c764/go-kit', '67fc15a': 'kits/67fc15a/go-kit', '9314957': 'kits/9314957/go-kit',
+  '0ccedc5': '0ccedc5/stage-6e/go/cutcheck', 'f4d7b6f': 'kits/f4d7b6f/go-kit',
+  '0c71452': '0c71452/stage-6e/go/go-kit', '17c0591': '17c0591/stage-6e/go/go-kit',
+  '20c93b2': '20c93b2/stage-6e/go/go-kit',
+} as const;
+type Release = keyof typeof GO_KITS;
+
+/** The releases from 67fc15a to 0ccedc5 have one TypeScript kit. */
+const FIRST_TYPESCRIPT_KITS = {
+  '7e8c764': 'kits/7e8c764/typescript-kit', '0ccedc5': '0ccedc5/stage-6e/typescript/cutcheck',
+} as const;
+
+const WITH_EXAMPLES = ['f4d7b6f', '0c71452', '17c0591', '20c93b2'] as const;
+
+/** It decides nothing itself and has no admin call, so it builds on every kit. */
+export const firstGoStoreOn = (release: Release): StoreOnKit =>
+  goStore(`a Go store without Decides on the kit of ${release}`, 'kits/first-store', release);
+
+export const STORES_ON_KITS: readonly StoreOnKit[] = [
+  ...(Object.keys(GO_KITS) as Release[]).map(firstGoStoreOn),
+  ...WITH_EXAMPLES.map((release) =>
+    goStore(`the Go store of ${release} on its kit`, join(GO_KITS[release], '..'), release)),
+  ...Object.entries(FIRST_TYPESCRIPT_KITS).map(([release, kit]) =>
+    typescriptStore(`a TypeScript replica on the kit of ${release}`, 'f4d7b6f', kit)),
+  ...WITH_EXAMPLES.map((release) => typescriptStore(`the TypeScript example of ${release} on its kit`, release)),
+];
+
+/**
+ * Runs a selection on the released kit, and what has failed once more on today's kit.
+ *
+ * @returns the first run, and its failures that the second does not have
+ */
+export async function failuresOfKit(store: StoreOnKit, selection: readonly string[]) {
+  const released = await runOn(store, false, selection.flatMap((pattern) => ['--run', pattern]));
+  const failures = failuresIn(released.report);
+  if (failures.length === 0) return { ...released, ofKit: [] };
+
+  const patterns = join(mkdtempSync(join(home, 'failed-')), 'patterns.txt');
+  writeFileSync(patterns, [...new Set(released.report.failures.map(patternOf))].join('\n'));
+  const remaining = failuresIn((await runOn(store, true, ['--run', `@${patterns}`])).report);
+  return { ...released, ofKit: failures.filter((failure) => !remaining.includes(failure)) };
+}
+
+/** Selects the scenario or the random history in which a check has failed. */
+const patternOf = ({ case: id }: Report['failures'][number]): string => isHistory(id) ? id : `${id}/**`;
+
+const failuresIn = ({ failures }: Report): string[] => failures.map(({ check, case: id }) => `${check} in ${id}`);
+
+async function runOn(store: StoreOnKit, isUpdated: boolean, options: readonly string[]) {
+  const out = basename(mkdtempSync(join(home, 'report-')));
+  const { code, stdout, stderr } = await cutcheck(
+    'run', ...options, '--profile', store.profile, '--seed', '01', '--jobs', '1', '--slow', '10', '--out', out,
+    '--', ...await store.build(isUpdated),
+  );
+  if (code > 1) throw new Error(`${store.title}: expected a verdict, got exit code ${code}:\n${stdout}${stderr}`);
+  return { stdout, report: report.parse(json(`${out}/report.json`)) };
+}
+
+function goStore(title: string, source: string, release: Release): StoreOnKit {
+  async function build(isUpdated: boolean): Promise<string[]> {
+    const project = copyOf(source);
+    cpSync(join(home, GO_KITS[release]), join(project, 'go-kit'), { recursive: true });
+    if (isUpdated) await update(join(project, 'go-kit'));
+    const go = (...args: string[]): string =>
+      execFileSync('go', args, { cwd: join(project, 'go-store'), env: GO_ENV, encoding: 'utf8' }).trim();
+    const hasOverlay = existsSync(join(home, GO_KITS[release], 'overlay.go'));
+    go('build', '-overlay', hasOverlay ? go('run', '../go-kit/overlay.go', '.') : '', '-o', '../adapter', '.');
+    return [join(project, 'adapter')];
+  }
+  return { title, needs: 'go', profile: 'repaired', build };
+}
+
+/** @param firstKit a kit without leaders, on which the example runs as a replica */
+function typescriptStore(title: string, release: Release, firstKit?: string): StoreOnKit {
+  async function build(isUpdated: boolean): Promise<string[]> {
+    const project = copyOf(`${release}/stage-6e/typescript`);
+    if (firstKit !== undefined) {
+      cpSync(join(home, firstKit), join(project, 'cutcheck'), { recursive: true });
+      const adapter = join(project, 'adapter.ts');
+      editFile(adapter, "{ leaders } from '#kit/leader-operations'", "{ replicas as leaders } from '#kit/replica'");
+      editFile(adapter, "'admin.enable', ", '');
+    }
+    if (isUpdated) await update(project);
+    linkPackages(project);
+    await node(join(project, 'node_modules/.bin/tsc'), '--project', project, '--noCheck');
+    return [process.execPath, join(project, 'dist/adapter.js')];
+  }
+  return { title, needs: 'node', profile: 'proposal', build };
+}
+
+function copyOf(source: string): string {
+  const project = mkdtempSync(join(home, 'project-'));
+  cpSync(join(home, source), project, { recursive: true });
+  return project;
+}
+
+async function update(folder: string): Promise<void> {
+  const { code, stderr } = await cutcheck('init', '--update', folder);
+  if (code !== 0) throw new Error(`cutcheck init --update ${folder} failed: ${stderr}`);
+}
