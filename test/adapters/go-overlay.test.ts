@@ -20,6 +20,45 @@ function project(source: string): string {
 const shell = (cwd: string, command: string) =>
   spawnSync('sh', ['-ec', command], { cwd, env: GO_ENV, encoding: 'utf8' });
 
+/** The text that the overlay, whose name is in the file `overlay`, has for a file. */
+function rewrittenFile(cwd: string, name: string): string {
+  const { Replace: files } = JSON.parse(readFileSync(readFileSync(join(cwd, 'overlay'), 'utf8').trim(), 'utf8')) as
+    { Replace: Record<string, string> };
+  return readFileSync(Object.entries(files).find(([path]) => path.endsWith(name))?.[1] ?? '', 'utf8');
+}
+
+withGo('each program of the corpus prints the same with and without the overlay, and has no data race', (t) => {
+  const cwd = project('test/adapters/go-kit/corpus');
+  t.like(shell(cwd, `go build -race -o plain . && go run cutcheck/overlay.go -race . > overlay
+    go build -race -overlay "$(cat overlay)" -o rewritten .`), { status: 0, stderr: '' });
+
+  const programs = shell(cwd, './plain').stdout.trim().split('\n');
+  t.true(programs.length > 10);
+  for (const program of programs) {
+    const [plain, rewritten] = ['plain', 'rewritten']
+      .map((build) => shell(cwd, `GORACE=atexit_sleep_ms=0 ./${build} ${program}`));
+    t.like(plain, { status: 0, stderr: '' }, program);
+    t.like(rewritten, { status: 0, stderr: '', stdout: plain?.stdout }, program);
+  }
+
+  // Every line that calls an Unlock method, or passes one on, has a point.
+  const unlocks = rewrittenFile(cwd, 'locks.go').split('\n').filter((line) => /[^h]\.R?Unlock\b/.test(line));
+  t.true(unlocks.length > 9);
+  t.deepEqual(unlocks.filter((line) => !line.includes('"the return from ')), []);
+});
+
+withGo('a build with -cover works, and does not claim yield points that the cover tool has dropped', (t) => {
+  const cwd = project('test/adapters/go-kit/leader');
+  const hello = `echo '{"id": 1, "op": "hello", "args": {"dataRoot": "."}}' | GOCOVERDIR=. ./adapter`;
+  const declaresPreempt = (flags: string): boolean => {
+    const { status, stdout, stderr } =
+      shell(cwd, `go build ${flags} -overlay "$(go run cutcheck/overlay.go .)" -o adapter . && ${hello}`);
+    t.is(status, 0, stderr);
+    return stdout.includes('"preempt"');
+  };
+  t.deepEqual(['', '-cover'].map(declaresPreempt), [true, false]);
+});
+
 withGo('it rewrites a test binary with tags and internal packages, and names the rest', (t) => {
   const cwd = project('test/adapters/go-kit/overlay');
   const { status, stdout, stderr } = shell(cwd, `go run cutcheck/overlay.go -tags tagged . > overlay
@@ -28,13 +67,11 @@ withGo('it rewrites a test binary with tags and internal packages, and names the
   t.is(status, 0, stderr);
   t.regex(stdout, /"preempt".*"sum 21"/);
   t.deepEqual(stderr.trim().split('\n').toSorted(), [
-    'cutcheck overlay: len(values) at internal/gate/gate.go:71 cannot be rewritten, so no goroutine is preempted there',
+    'cutcheck overlay: g.Store at internal/gate/gate.go:82 cannot be rewritten, so no goroutine is preempted there',
     'cutcheck overlay: old.go cannot be rewritten, so no goroutine is preempted in it',
   ]);
 
-  const { Replace: files } = JSON.parse(readFileSync(readFileSync(join(cwd, 'overlay'), 'utf8').trim(), 'utf8')) as
-    { Replace: Record<string, string> };
-  const rewritten = readFileSync(Object.entries(files).find(([path]) => path.endsWith('gate.go'))?.[1] ?? '', 'utf8');
+  const rewritten = rewrittenFile(cwd, 'gate.go');
   const operations = [
     'p.Add', 'count.Store', 'group.Done', 'close(values)', 'values <-', 'range values', 'cancel', 'select',
   ];

@@ -31,10 +31,10 @@ func (r *rescue) run() {
 // Sum returns 21.
 func Sum() int {
 	var p pair
-	p.Add(two()) // its argument cannot be wrapped
+	p.Add(two()) // two results cannot be wrapped
 
 	var count atomic.Int64
-	count.Store(1 << count.Load()) // nor can this one
+	count.Store(1 << count.Load()) // nor can a shifted constant
 
 	var group sync.WaitGroup
 	values := make(chan int, 2)
@@ -71,3 +71,12 @@ func constant() int {
 	const size = len(values) // a channel has this name too, and no call is a constant
 	return size
 }
+
+type generic struct{}
+
+func (generic) Store(_, _ int) {}
+
+func twice[T any](value T) (T, T) { return value, value }
+
+// Omitted has an operation whose point would lie on a generic function, which is no value.
+func Omitted(g generic) { g.Store(twice(1)) }

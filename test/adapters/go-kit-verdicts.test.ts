@@ -1,0 +1,93 @@
+/** The Go kit accuses no correct store of an unusual design, and hides no mistake of one. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { runSuite, type Report } from '../../conformance/index.js';
+import { cutcheck } from '../support/command.js';
+import { NO_DECIDES, REPLAYS_IN_OPEN } from '../support/go-habits.js';
+import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+
+const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-verdicts-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+const judge = (edits: readonly Edit[], ...run: string[]): Promise<Report> =>
+  runSuite({ command: [buildGoStore(home, edits)], profile: 'repaired', run, seed: '01', slow: 10 });
+
+const failedChecks = ({ failures }: Report): string[] =>
+  [...new Set(failures.filter(({ required }) => required).map(({ check }) => check))];
+
+const REPLACED_WRITE = 'tables/pairs/write-appended/install-over/*';
+
+withGo('without Decides, a write that an install replaces is unknown, unless the store acknowledges it', async (t) => {
+  t.like(await judge([NO_DECIDES], REPLACED_WRITE, 'barrier/caller-goes-behind-the-append/*'), { verdict: 'conformant' });
+
+  const acknowledges: Edit = ['6e2_intake.go', 'return n.awaitResult(ctx, p)', '_ = n.awaitResult(ctx, p); return nil'];
+  const { failures } = await judge([NO_DECIDES, acknowledges], REPLACED_WRITE);
+  t.true(failures.some(({ expected, required }) => required && /which n1 acknowledged/.test(expected)));
+});
+
+withGo('without Decides, a caller that hears nothing of a refused append fails', async (t) => {
+  const waitsOn: Edit = ['base_leader.go', 'p.index = index', `if errors.Is(err, errLeaderNotReady) { return nil }
+    p.index = index`];
+  t.regex(failedChecks(await judge([NO_DECIDES, waitsOn], 'append/**')).join(), /invariants\/i20/);
+  t.deepEqual(failedChecks(await judge([NO_DECIDES], 'append/**')), []);
+});
+
+const RESTARTS = ['replay/**', 'halt/**', 'compaction/**', 'tables/key-pairs/raft-down/raft-up/*'];
+
+withGo('a store on disk may replay in Open, and the suite sees what that replay does', async (t) => {
+  t.deepEqual(failedChecks(await judge(REPLAYS_IN_OPEN, ...RESTARTS)), []);
+
+  const givesLeasesToNobody: Edit = ['replay.go', 'return n.Again(index, give)', 'return nil'];
+  t.not(failedChecks(await judge([...REPLAYS_IN_OPEN, givesLeasesToNobody], 'replay/**')).length, 0);
+});
+
+const spinLock = (wait: string): Edit[] => [
+  ['stats.go', null, `package main
+
+    import ("runtime"; "sync/atomic")
+
+    var _ = runtime.Gosched
+    var isHeld atomic.Bool
+
+    func countEvent() {
+      for !isHeld.CompareAndSwap(false, true) { ${wait} }
+      isHeld.Store(false)
+    }`],
+  ['6e2_intake.go', 'payload []byte) error {', 'payload []byte) error { countEvent();'],
+  ['6e2_apply_hook.go', 'Apply(index uint64, give cutcheck.Give) error {', 'Apply(index uint64, give cutcheck.Give) error { countEvent();'],
+];
+
+for (const [title, wait] of Object.entries({ 'that yields': 'runtime.Gosched()', 'that never yields': '' })) {
+  withGo(`a spin lock ${title} passes with the default time limits`, async (t) => {
+    const command = [buildPreemptible(home, spinLock(wait))];
+    const { verdict, causes = [] } = await runSuite({ command, run: ['preempt/write-x-write/*'], seed: '01' });
+    t.deepEqual([verdict, causes], ['conformant', []]);
+  });
+}
+
+withGo('a data race fails the run with both lines, also in a process that ends at a planned crash', async (t) => {
+  const racy: Edit[] = [
+    ['racy.go', null, [
+      'package main', 'import "time"', 'var shared int',
+      'func write() { shared = 1 }',
+      'func read() int { return shared }',
+      'func init() { go write(); time.Sleep(50 * time.Millisecond); println(read()) }',
+    ].join('\n')],
+  ];
+  // Without its exit status, only the report itself shows the race.
+  const command = ['env', 'GORACE=exitcode=0 atexit_sleep_ms=0', buildGoStore(home, racy, ['-race'])];
+  const { verdict, failures } = await runSuite({ command, run: ['compaction/at-once/*'], slow: 10 });
+  t.is(verdict, 'nonconformant');
+  t.regex(failures[0]?.got ?? '', /^data race between the read at \S*racy\.go:5 and the write at \S*racy\.go:4$/);
+});
+
+withGo('--figures says so if the adapter was built without the race detector', async (t) => {
+  const figuresOf = async (flags: string[]): Promise<string> => {
+    const run = ['run', '--figures', '--slow', '10', '--run', 'disk/log/*', '--', buildGoStore(home, [], flags)];
+    return (await cutcheck(run, { cwd: home })).stdout;
+  };
+  t.regex(await figuresOf([]), /data races: not looked for\. Build with -race/);
+  t.notRegex(await figuresOf(['-race']), /data races/);
+});
