@@ -34,13 +34,18 @@ withGo('without Decides, a caller that hears nothing of a refused append fails',
   t.deepEqual(failedChecks(await judge([NO_DECIDES], 'append/**')), []);
 });
 
-const RESTARTS = ['replay/**', 'halt/**', 'compaction/**', 'tables/key-pairs/raft-down/raft-up/*'];
+const RESTARTS = ['entries/leases/*', 'replay/**', 'halt/**', 'compaction/**', 'tables/key-pairs/raft-down/raft-up/*'];
 
 withGo('a store on disk may replay in Open, and the suite sees what that replay does', async (t) => {
   t.deepEqual(failedChecks(await judge(REPLAYS_IN_OPEN, ...RESTARTS)), []);
 
   const givesLeasesToNobody: Edit = ['replay.go', 'return n.Again(index, give)', 'return nil'];
-  t.not(failedChecks(await judge([...REPLAYS_IN_OPEN, givesLeasesToNobody], 'replay/**')).length, 0);
+  t.not(failedChecks(await judge([...REPLAYS_IN_OPEN, givesLeasesToNobody], 'entries/leases/*')).length, 0);
+});
+
+withGo('a leader may ask itself for its capabilities, as it asks any member', async (t) => {
+  const asksItself: Edit[] = [['6e1_capability.go', 'if nodeID(member.Node) == n.id {\n\t\t\tcontinue', 'if false {\ncontinue']];
+  t.deepEqual(failedChecks(await judge(asksItself, 'admin/**', 'holes/h15/*')), []);
 });
 
 const spinLock = (wait: string): Edit[] => [
@@ -56,31 +61,30 @@ const spinLock = (wait: string): Edit[] => [
       isHeld.Store(false)
     }`],
   ['6e2_intake.go', 'payload []byte) error {', 'payload []byte) error { countEvent();'],
-  ['6e2_apply_hook.go', 'Apply(index uint64, give cutcheck.Give) error {', 'Apply(index uint64, give cutcheck.Give) error { countEvent();'],
+  ['6e2_apply_hook.go', 'e := n.log.at(index)', 'countEvent(); e := n.log.at(index)'],
 ];
 
 for (const [title, wait] of Object.entries({ 'that yields': 'runtime.Gosched()', 'that never yields': '' })) {
   withGo(`a spin lock ${title} passes with the default time limits`, async (t) => {
     const command = [buildPreemptible(home, spinLock(wait))];
-    const { verdict, causes = [] } = await runSuite({ command, run: ['preempt/write-x-write/*'], seed: '01' });
-    t.deepEqual([verdict, causes], ['conformant', []]);
+    const report = await runSuite({ command, profile: 'repaired', run: ['preempt/write-x-write/*'], seed: '01' });
+    t.like(report, { verdict: 'conformant', causes: [] });
   });
 }
 
-withGo('a data race fails the run with both lines, also in a process that ends at a planned crash', async (t) => {
+withGo('a data race fails the run with both lines, whatever the exit status', async (t) => {
   const racy: Edit[] = [
     ['racy.go', null, [
       'package main', 'import "time"', 'var shared int',
       'func write() { shared = 1 }',
-      'func read() int { return shared }',
+      '//go:noinline', 'func read() int { return shared }',
       'func init() { go write(); time.Sleep(50 * time.Millisecond); println(read()) }',
     ].join('\n')],
   ];
-  // Without its exit status, only the report itself shows the race.
   const command = ['env', 'GORACE=exitcode=0 atexit_sleep_ms=0', buildGoStore(home, racy, ['-race'])];
-  const { verdict, failures } = await runSuite({ command, run: ['compaction/at-once/*'], slow: 10 });
+  const { verdict, failures } = await runSuite({ command, profile: 'repaired', run: ['disk/log/*'], slow: 10 });
   t.is(verdict, 'nonconformant');
-  t.regex(failures[0]?.got ?? '', /^data race between the read at \S*racy\.go:5 and the write at \S*racy\.go:4$/);
+  t.regex(failures[0]?.got ?? '', /^data race between the read at \S*racy\.go:6 and the write at \S*racy\.go:4$/);
 });
 
 withGo('--figures says so if the adapter was built without the race detector', async (t) => {

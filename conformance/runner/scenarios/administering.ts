@@ -8,7 +8,7 @@ import { adminResponse, type AdminNextMessage, type AdminResponseMessage, type C
 import type { OperationName } from '../../protocol/operations.js';
 import { printable } from '../../../spec/common/text.js';
 import { writtenOut, type Outcome } from '../../suite/scenarios/match.js';
-import { besideOf, groupOf } from '../../suite/scenarios/payloads.js';
+import { besideOf, groupOf, nodeOf } from '../../suite/scenarios/payloads.js';
 import type { AdminOp, Pattern, Step } from '../../suite/scenarios/schema.js';
 import { neverCame, type Cluster } from '../cluster/cluster.js';
 import type { Names } from './leading.js';
@@ -45,7 +45,7 @@ export class Administering {
   /** @throws NotDriven, Interrupted */
   async perform(step: AdminStep): Promise<Performed> {
     const before = this.#cluster.book.log(step.on).entries;
-    const told = await this.#do(step);
+    const told = await this.#answerOwnProbe(step, await this.#do(step));
     return 'outcome' in told ? { outcome: told.outcome, parts: [this.#cluster.part(step.on, step.op, told.outcome, before)] } : told;
   }
 
@@ -70,6 +70,24 @@ export class Administering {
         return response ? ask('sidecar.resync', { response }) : { stop: neverCame('answer of', step.from) };
       }
     }
+  }
+
+  /**
+   * A leader may ask itself for its capabilities like any other member, or look them up. Scenarios are written for the
+   * second, so the first gets its answer at once.
+   */
+  async #answerOwnProbe(step: AdminStep, told: Told): Promise<Told> {
+    const ok = okOf(told);
+    if (ok === null || !('call' in step)) return told;
+    const call = this.#calls.get(step.call);
+    const member = nodeOf(step.on);
+    if (call?.asked.includes(member) !== true) return told;
+
+    const report = await this.#asked(step.on);
+    if (report !== null && 'stop' in report) return report;
+    const answered = await this.#cluster.answered(step.on, 'capability', { call: call.id, member, report });
+    const next = okOf(this.#goesOn(step.call, call, answered))?.['next'];
+    return next === undefined ? answered : { outcome: { ok: { ...ok, next } } };
   }
 
   /** Other members than those that were told last are another configuration. */

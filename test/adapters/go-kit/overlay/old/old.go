@@ -1,13 +1,11 @@
 // Package old has a language version without generics, which a yield point needs.
 package old
 
-import "sync"
+import "sync/atomic"
 
-var mu sync.Mutex
+var count int32
 
 func Touch() {
-	mu.Lock()
-	mu.Unlock()
-	mu.Lock()
-	mu.Unlock()
+	atomic.AddInt32(&count, 1)
+	atomic.AddInt32(&count, 1)
 }
