@@ -17,5 +17,5 @@ withProgram('go', 'the run passes a store on the Go kit of 0ccedc5, and says to 
   const { report, stdout } = await failuresOfKit(firstGoStoreOn('0ccedc5'), [...INSTALLS, COMPACTION]);
   t.like(report, { verdict: 'conformant', failures: [] });
   t.regex(stdout, /does not end the term at a snapshot install.*cutcheck init --update/);
-  t.regex(stdout, /4 not run/);
+  t.regex(stdout, /4 checks whose situation did not arise/);
 });
