@@ -16,6 +16,7 @@ import { MOVED_PAGES } from '../../conformance/shared/manual.js';
 import { failureKind } from '../../conformance/driver/events.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { withCells } from '../../conformance/suite/tables/cells.js';
+import { withRaceCells } from '../../conformance/suite/tables/race-scenarios.js';
 import { clauses } from '../../spec/clauses.js';
 import { reasons, type ReasonRow } from '../../spec/reasons.js';
 import { parsePage, registry } from '../../spec/registry.js';
@@ -165,7 +166,7 @@ test('every page counts the findings as their own pages do', (t) => {
 });
 
 test('a pattern of --run on a page matches a check', (t) => {
-  const { checks, scenarioChecks, invariantChecks } = withCells(loadSuite());
+  const { checks, scenarioChecks, invariantChecks } = withRaceCells(withCells(loadSuite()));
   const known = [...checks, ...scenarioChecks, ...invariantChecks].map(({ id }) => id).concat([...safetyCases().keys()]);
   const named = documents.flatMap((page) => [...read(page).matchAll(/--run '?([a-z0-9][^\s'`)]*)/g)].map(([, pattern = '']) => ({ page, pattern }))).filter(({ pattern }) => !/^(extra\/|clause:)/.test(pattern));
   t.true(named.length > 5);
