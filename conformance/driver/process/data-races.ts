@@ -1,5 +1,4 @@
 /** Finds the reports of Go's race detector in the stderr of an adapter that was built with `-race`. */
-import { StringDecoder } from 'node:string_decoder';
 import type { Exception } from '../events.js';
 import { exceptionOf } from './stack-trace.js';
 
@@ -18,13 +17,13 @@ const ACCESS = /^(?:previous )?((?:atomic )?(?:read|write)) (?:of size \d+ )?at 
  * status, so the reports themselves count.
  */
 export class DataRaces {
-  readonly #decoder = new StringDecoder();
+  readonly #decoder = new TextDecoder();
   #unread = '';
   #first: Exception | undefined;
 
   /** Returns the reports that this chunk of stderr completes. */
   push(chunk: Buffer, directory: string): Exception[] {
-    const [before = '', ...begun] = (this.#unread + this.#decoder.write(chunk)).split(BEGINNING);
+    const [before = '', ...begun] = (this.#unread + this.#decoder.decode(chunk, { stream: true })).split(BEGINNING);
     const last = begun.at(-1);
     const isOpen = last !== undefined && !last.includes(END) && last.length < LONGEST_REPORT;
     this.#unread = isOpen ? BEGINNING + last : (last ?? before).slice(-BEGINNING.length);
