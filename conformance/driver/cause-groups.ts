@@ -10,7 +10,7 @@
  * The heading is a comment, and the place of a line has no meaning. So every version reads a grouped list alike.
  */
 import { count, printable } from '../../spec/common/text.js';
-import { listedCase } from './known-failures.js';
+import { isByCase, listedCase } from './known-failures.js';
 
 export interface ListedCause {
   /** What is wrong. */
@@ -80,24 +80,30 @@ function checksIn(lines: readonly string[]): number {
   return new Set((own.length > 0 ? own : entries).map(({ check }) => check)).size;
 }
 
-/** The number of checks below each heading, in the order of the headings. A group ends at a blank line too. */
-function groupSizes(lines: readonly string[]): number[] {
+/** The lines below each heading, in the order of the headings. A group ends at a blank line too. */
+function groupsIn(lines: readonly string[]): string[][] {
   return lines.flatMap((line, at) => {
     if (!HEADING.test(line)) return [];
     const end = lines.findIndex((next, nextAt) => nextAt > at && (HEADING.test(next) || next.trim() === ''));
-    return checksIn(lines.slice(at + 1, end < 0 ? undefined : end));
+    return [lines.slice(at + 1, end < 0 ? undefined : end).filter((next) => entryOf(next) !== null)];
   });
 }
 
+/** The cause of a group is fixed, and what is left are invariants that other causes break too. */
+const REMAINDER = 'invariants whose failing cases stand under other causes';
+
+const isRemainder = (lines: readonly string[]): boolean =>
+  lines.flatMap((line) => entryOf(line) ?? []).every(({ check, isCheck }) => isCheck && isByCase(check));
+
 /** If this run has deleted lines of an earlier group, its heading gets the new count, or goes with the last line. */
 function withCurrentHeadings(before: readonly string[], after: readonly string[]): string[] {
-  const earlier = groupSizes(before);
-  const current = groupSizes(after);
+  const earlier = groupsIn(before);
+  const current = groupsIn(after);
   const lines: string[] = [];
   for (const line of after) {
-    const [was, now = 0] = HEADING.test(line) ? [earlier.shift(), current.shift()] : [0];
-    if (was === now) lines.push(line);
-    else if (now > 0) lines.push(heading(now, line.replace(HEADING, '')));
+    const [was = [], now = []] = HEADING.test(line) ? [earlier.shift(), current.shift()] : [];
+    if (now.length >= was.length) lines.push(line);
+    else if (now.length > 0) lines.push(heading(checksIn(now), isRemainder(now) ? REMAINDER : line.replace(HEADING, '')));
     else if (lines.at(-1) === RULE) lines.pop();
   }
   return lines;

@@ -109,5 +109,6 @@ test('the heading of a group follows the lines that a later recording deletes', 
   const grouped = groupedByCause(OWN, RECORDED, [HALTS, EPOCH]);
   const without = (pattern: RegExp) => groupedByCause(grouped, grouped.filter((line) => !pattern.test(line)), []);
   t.true(without(/a\/d/).includes('# Cause (2 checks): it halts'));
+  t.regex(without(/a\/[bd]/).join('\n'), /^# Cause \(1 check\): invariants whose .*\ninvariants\/i2 answer\n#\n/m);
   t.deepEqual(without(/f\/g/), grouped.slice(0, -4));
 });

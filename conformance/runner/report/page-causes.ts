@@ -119,7 +119,8 @@ export const CAUSES_STYLE = `
 .milestones :is(th:first-child, .facts) { text-align: left } .milestones .facts { padding-top: 0 }
 .milestones b { color: var(--bad) }
 .cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
-.cause .harm { color: var(--bad) } .cause .finding { display: block; margin-left: 1.1rem; color: var(--soft) }
+.cause .harm { color: var(--bad); white-space: nowrap }
+.cause .finding { display: block; margin-left: 1.1rem; color: var(--soft) }
 .cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
 .cause > details > article { margin: 1rem 0 } .cause pre { white-space: pre-wrap }
 .cause header p { margin: .2rem 0 0 } .cause cut-run { margin-top: .6rem } cut-run + div li { cursor: pointer }
