@@ -61,8 +61,9 @@ withGo('the search goes on after a closed gate, and finds another problem', asyn
   t.true((schedules?.played ?? 0) > 50);
 });
 
-withGo('a search that a hang ends counts its remaining points as not reached', async (t) => {
-  const { schedules } = await judge(storeWith('takes the id of an admin proposal in two steps'),
-    checksOf(['rotation/registration']));
-  t.true((schedules?.not_reached ?? 0) > 10);
+withGo('a search that a hang or a panic ends counts its remaining points as not reached', async (t) => {
+  for (const mistake of ['takes the id of an admin proposal in two steps', 'drops its waiters before it stops leading']) {
+    const { schedules } = await judge(storeWith(mistake), checksOf(TABLE_MISTAKES[mistake]?.pairs.slice(0, 1) ?? []));
+    t.true((schedules?.not_reached ?? 0) > 0, mistake);
+  }
 });

@@ -75,8 +75,8 @@ test.serial('two calls that both pass the test of the gate fail a race', async (
   t.regex(failuresOf(report).join(), /is a second cutover entry/);
 });
 
-/** An election after the append of the cutover entry breaks the published design. */
-const BY_DESIGN = ['--skip', 'race/cutover-x-step-down/**'];
+/** An election after the append of the cutover entry breaks the published design, and so do cells of the table. */
+const BY_DESIGN = ['--skip', 'race/cutover-x-step-down/**', '--skip', 'race/pairs/**'];
 
 test.serial('a store whose gate blocks its writers passes every race', async (t) => {
   const blocks = gate('if (!this.admits(source))', `

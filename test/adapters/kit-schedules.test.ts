@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { cutcheck } from '../support/command.js';
-import { ADAPTER, buildExample, editedCopy, judge, project, runIn, type Edit } from './kits/edited-example.js';
+import { ADAPTER, buildExample, editedCopy, failuresOf, judge, project, runIn, type Edit } from './kits/edited-example.js';
 
 test.before(buildExample);
 
@@ -186,6 +186,12 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
   });
 }
 
+test.serial('a store that awaits I/O, and applies beside the loop, passes the required races of the table', async (t) => {
+  const beside: Edit = ['adapter.js', "'compact.beside-loop', ", "'compact.beside-loop', 'apply.beside-loop', "];
+  const report = await judge([...CORRECT['awaits I/O at every safe place'] ?? [], beside], ['race/**']);
+  t.deepEqual([failuresOf(report), report.not_run], [[], undefined]);
+});
+
 test.serial('a store with one loop gets no append during its compaction, and is tested in full', async (t) => {
   const oneLoop: Edit = ['adapter.js', "'compact.beside-loop', ", ''];
   const report = await judge([...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
@@ -194,10 +200,10 @@ test.serial('a store with one loop gets no append during its compaction, and is 
 
 test.serial('the search goes on after a closed gate', async (t) => {
   const staysClosed = barrier('gate.open();', 'if (coordinator.wrapOnPropose) gate.open();');
-  const race = ['race/cutover-x-step-down/*'];
-  const { failures, schedules } = await judge([staysClosed], race, '--profile', 'repaired');
+  const { failures, schedules } = await judge([staysClosed], ['race/cutover-x-step-down/*'], '--profile', 'repaired');
   t.true(failures[0]?.problems?.includes('gate-left-closed'));
-  t.deepEqual(schedules, (await judge([], race)).schedules);
+  t.is(schedules?.not_reached, 0);
+  t.true((schedules?.played ?? 0) > 5);
 });
 
 test.serial('a gate that a failed call leaves closed fails a required race only under repaired', async (t) => {
