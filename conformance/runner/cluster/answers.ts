@@ -1,5 +1,5 @@
 /** What a request to a node can come to. */
-import type { FailureKind } from '../../driver/events.js';
+import type { FailureKind, ScheduleCounts } from '../../driver/events.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 
 /** Something that ends a scenario before its last step. `got` says what came. */
@@ -12,6 +12,8 @@ export interface Stop {
   readonly panic?: true;
   /** An older kit cannot go on from here. The remaining checks are not run. */
   readonly isKitLimit?: true;
+  /** The counts of the search for a race that it has ended. */
+  readonly schedules?: ScheduleCounts;
 }
 
 /** The result of a request. */

@@ -123,7 +123,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
     ...(byKit.length > 0 && { by_kit: byKit }),
-    ...totalSchedules(played.moments),
+    ...totalSchedules([...played.moments, played.stopped ?? {}]),
   });
   if (verdicts.some(({ failure }) => failure !== null)) {
     for (const event of context.record?.(scenario.id, scenario, played, verdicts) ?? []) emit(event);
