@@ -44,7 +44,9 @@ const milestoneRow = z.object({
 export type MilestoneRow = z.infer<typeof milestoneRow>;
 
 /** The worst first. */
-export const causeHarm = z.enum(['halt', 'refused-start', 'lost-write', 'wrong-answer', 'plaintext', 'repeated-nonce']);
+export const causeHarm = z.enum([
+  'halt', 'refused-start', 'lost-write', 'missing-fsync', 'wrong-answer', 'plaintext', 'repeated-nonce',
+]);
 export type CauseHarm = z.infer<typeof causeHarm>;
 
 const cause = z.object({

@@ -9,6 +9,7 @@ export const HARM_WORDS: Readonly<Record<CauseHarm, string>> = {
   'halt': 'a replica halted',
   'refused-start': 'a node refused to start',
   'lost-write': 'a write was lost',
+  'missing-fsync': 'a power loss can undo what was acknowledged',
   'wrong-answer': 'a writer got the wrong answer',
   'plaintext': 'plaintext was written',
   'repeated-nonce': 'a nonce repeated',
@@ -49,8 +50,7 @@ const isOfValidInput = ({ expected, other_reasons: isOfReasons }: Failure): bool
 function harmsOfFailure(check: PlannedCheck, failure: Failure): CauseHarm[] {
   const { kind, race, step, member = '', expected, got } = failure;
   if (race !== undefined) return race.problems.flatMap((problem) => RACE_HARMS[problem] ?? []);
-  // A power loss takes what was acknowledged before its fsync.
-  if (SYNCED_ROLES.has(check.id)) return ['lost-write'];
+  if (SYNCED_ROLES.has(check.id)) return ['missing-fsync'];
   const isOf = (outcome: 'refused' | 'halted'): boolean =>
     kind === 'setup' ? got.includes(` returned ${outcome}`) : isUnexpected(outcome, failure);
   if (step?.op === 'open' && isOf('refused')) return ['refused-start'];
