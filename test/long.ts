@@ -25,6 +25,7 @@ export const PRESUBMIT: TestFiles = {
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
   'go-kit-verdicts': 'the Go kit accuses no correct store of an unusual design, and hides no mistake of one',
   'released-kits': 'a store is not blamed for what its released kit omits',
+  'go-habits': 'a store with the habits of elastickv fails only where its flaw is triggered, in a selection',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'transient-faults': 'a fault that occurs only once fails the run',
@@ -61,6 +62,7 @@ export const PRESUBMIT: TestFiles = {
 export const FULL_ONLY: TestFiles = {
   'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass a whole run',
   'released-kits-whole': 'on each released Go and TypeScript kit, no failure of a whole run is caused by the kit',
+  'go-habits-whole': 'the required failures of a store with the habits of elastickv all follow from its flaw',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
