@@ -1,9 +1,11 @@
-/** The table of the fields of `state` says what the runner does, and the kits' own lists agree with the schemas. */
+/**
+ * The table of the fields of `state` says what the runner does, and the TypeScript kit's list agrees with the schema.
+ * kit-replies.test.ts checks the Python kit's list, and the Go kit's is generated.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
-import { publishedSchemas } from '../../conformance/cli/json-schema.js';
 import { stateReply, type StateMessage } from '../../conformance/protocol/operations.js';
 import { STATE_FIELDS, stateFieldsWith, type StateField } from '../../conformance/protocol/state-fields.js';
 import { NO_LEEWAY, stateDifference, type Twin } from '../../conformance/runner/audit/differences.js';
@@ -53,38 +55,6 @@ test("the TypeScript kit's State has each field of the schema that the kit does 
   const declared = [...declaration.matchAll(/^ {2}readonly (\w+)\??:/gm)].map(([, name]) => name);
   // The kit is the Raft core, and makes `log` from `first` and `last`.
   const [byKit, ofLog] = [['log', 'role', 'tickets'], ['first', 'last']];
-  t.deepEqual(declared.sort(), [...Object.keys(stateReply.shape).filter((name) => !byKit.includes(name)), ...ofLog].sort());
-});
-
-interface Schema {
-  $ref?: string;
-  $defs?: Record<string, Schema>;
-  type?: string;
-  properties?: Record<string, Schema>;
-  items?: Schema;
-  additionalProperties?: Schema;
-  anyOf?: Schema[];
-  oneOf?: Schema[];
-}
-
-/** The integers below a schema, each with the name of the nearest field. Inputs of vectors are left out. */
-function* integersOf(schema: Schema, root: Schema, name = ''): Generator<{ name: string; isWide: boolean }> {
-  const definition = schema.$ref?.split('/').at(-1);
-  if (definition?.endsWith('64')) yield { name, isWide: true };
-  else if (definition !== undefined) yield* integersOf(root.$defs![definition]!, root, name);
-  if (schema.type === 'integer') yield { name, isWide: false };
-  for (const [field, inner] of Object.entries(schema.properties ?? {})) {
-    if (!field.endsWith('.input')) yield* integersOf(inner, root, field);
-  }
-  for (const inner of [schema.items, schema.additionalProperties, ...schema.anyOf ?? [], ...schema.oneOf ?? []]) {
-    if (inner) yield* integersOf(inner, root, name);
-  }
-}
-
-test('the Python kit writes each 64-bit integer of an answer as text, and no smaller one', (t) => {
-  const wide = new Set(/^WIDE = \{([^}]*)/m.exec(template('python/cutcheck/serve.py'))?.[1]?.match(/\w+/g));
-  const integers = [...publishedSchemas()].filter(([file]) => /^(operations\/.*\.ok\.|formats\/|reply\.)/.test(file))
-    .flatMap(([, schema]) => [...integersOf(schema, schema)]);
-  t.true(integers.some(({ name, isWide }) => name === 'lease_ms' && isWide));
-  t.deepEqual(integers.filter(({ name, isWide }) => wide.has(name) !== isWide), [], 'correct WIDE in serve.py');
+  const byStore = Object.keys(stateReply.shape).filter((name) => !byKit.includes(name));
+  t.deepEqual(declared.sort(), [...byStore, ...ofLog].sort());
 });

@@ -58,7 +58,7 @@ WIDE = {
     "proposal_id", "raft_applied_index", "raft_envelope_cutover_index", "raft_index", "read_ts", "request_id", "restored",
     "restored_cutover", "set_index", "sidecar_cutover", "sidecar_index", "sidecar_index_after", "start_after",
     "start_ceiling_ms", "start_cutover", "start_lease_ms", "storage_cutover", "storage_envelope_cutover_index",
-    "term", "through", "write_count",
+    "lost_entry", "term", "through", "write_count",
 }
 
 
