@@ -62,7 +62,26 @@ const capitalized = (text: string): string => text.charAt(0).toUpperCase() + tex
 /** A limit of the profile is the same in every report, so the page links to the spec instead. */
 const isOfProfile = (gap: string): boolean => /: (beyond the profile|the model of the disk has none)$/.test(gap);
 
-function runBlocks({ run, digest }: Result): string[] {
+/** The gaps and notes that every recorded run of a store has. The page gives them once. */
+function sharedBy(results: readonly Result[]): Pick<Digest, 'not_tested' | 'notes'> {
+  const digests = results.flatMap(({ digest }) => digest ?? []);
+  const inAll = (field: 'not_tested' | 'notes'): string[] =>
+    (digests[0]?.[field] ?? []).filter((text) => digests.every((digest) => digest[field].includes(text)));
+  return { not_tested: inAll('not_tested'), notes: inAll('notes') };
+}
+
+const noteLine = (note: string): string => `**Note:** ${plain(note.replace(/^Note, /, ''))}`;
+
+function gapBlocks(heading: string, all: readonly string[]): string[] {
+  const gaps = all.filter((gap) => !isOfProfile(gap));
+  return gaps.length === 0 ? [] : [heading, bullets(gaps.map(plain))];
+}
+
+/** Properties with the same result share a row. */
+const propertyRows = ({ properties }: Digest): string[][] => [...new Set(Object.values(properties))].map((result) =>
+  [Object.keys(properties).filter((name) => properties[name] === result).join(', '), result].map(plain));
+
+function runBlocks({ run, digest }: Result, shared: ReturnType<typeof sharedBy>): string[] {
   const flags = run.args.length === 0 ? '' : ` Flags of the adapter: \`${shellWords(run.args)}\`.`;
   const head = [
     `### ${run.id}`,
@@ -72,10 +91,9 @@ function runBlocks({ run, digest }: Result): string[] {
   const { played, seconds, lines } = digest;
   const glue = lines.glue === 0 ? '' : `, and ${lines.glue} of reusable glue`;
   const adapterTime = seconds.adapter === null ? '' : `, ${seconds.adapter} s in the adapter`;
-  const gaps = digest.not_tested.filter((gap) => !isOfProfile(gap));
   return [
     ...head,
-    table(['property', 'result'], Object.entries(digest.properties).map((row) => row.map(plain))),
+    table(['property', 'result'], propertyRows(digest)),
     bullets([
       `**Played:** ${count(played.scenarios, 'scenario')} and ${count(played.schedules, 'schedule')}, of which `
         + `${played.failed} failed. [Known failures](recorded/${run.id}.txt).`,
@@ -83,14 +101,15 @@ function runBlocks({ run, digest }: Result): string[] {
       `**Cost:** ${lines.adapter} lines of Go${glue}. CPU time: ${seconds.runner} s in the runner${adapterTime}.`,
       `**Recorded:** ${digest.date}, with cutcheck ${digest.cutcheck} and ${plain(digest.go)}, on `
         + `${plain(digest.machine)}.`,
-      ...digest.notes.map((note) => `**Note:** ${plain(note.replace(/^Note, /, ''))}`),
+      ...digest.notes.filter((note) => !shared.notes.includes(note)).map(noteLine),
     ]),
-    ...gaps.length === 0 ? [] : ['Not tested:', bullets(gaps.map(plain))],
+    ...gapBlocks('Not tested in this run:', digest.not_tested.filter((gap) => !shared.not_tested.includes(gap))),
   ];
 }
 
 export function runsPage(store: Store): string {
   const results = resultsOf(store);
+  const shared = sharedBy(results);
   const findings = store.findings.flatMap((finding) => findingBlocks(store, finding, results));
   return pageOf([
     `<!-- Made by "npm run generate" from store.json and recorded/. -->\n# Runs on ${plain(store.title)}`,
@@ -100,11 +119,13 @@ export function runsPage(store: Store): string {
     ...unexplainedBlocks(results),
     ...findings.length === 0 ? [] : ['## Counterexamples', ...findings],
     '## Runs',
-    wrapped('Each run lists what it has not tested, apart from what the profile '
+    wrapped('The lists of what was not tested leave out what the profile '
       + "[never tests](../../../../spec/safety/properties.md#never-tested). The adapter's CPU time is that of all "
       + 'child processes of the runner, strace among them, without the build.'),
     wrapped("A note is no violation. Where it speaks of a backup, that is a copy of the node's directory, and not the "
       + "store's own backup tool."),
-    ...results.flatMap(runBlocks),
+    ...shared.notes.length === 0 ? [] : ['In every run:', bullets(shared.notes.map(noteLine))],
+    ...gapBlocks('Not tested in any run:', shared.not_tested),
+    ...results.flatMap((result) => runBlocks(result, shared)),
   ]);
 }
