@@ -5,6 +5,7 @@ import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { referenceFiles } from '../../../spec/common/reference-files.js';
 import { sectionsOf } from '../../../spec/milestones.js';
 import { rules } from '../../../spec/rules.js';
+import { moduleLink, modulesOf } from './clause-model.js';
 import { isClause, linkBetween, pageOf, pageOfMilestone } from './places.js';
 
 const MAPPED = /^src\/(6E-[123]|repair)\//;
@@ -14,7 +15,7 @@ const FINDING = /\b[HN]\d+[a-z]?\b/g;
 export const mappedModules = (root: string): string[] => referenceFiles(root).filter((file) => MAPPED.test(file));
 
 /**
- * The line above the title of a source page: its folder and, for a mapped module, links to its sections and findings.
+ * The line above the title of a source page: its folder and, for a mapped module, its sections, findings and models.
  *
  * @param findingPages the page of each finding
  */
@@ -29,9 +30,13 @@ export function aboveSource(root: string, file: string, findingPages: ReadonlyMa
   const findings = [...findingPages].filter(([id]) => named.has(id))
     .sort(([left], [right]) => left.localeCompare(right, 'en', { numeric: true }))
     .map(([id, page]) => `<a href="${href(page)}">${id}</a>`);
-  const list = findings.length === 0 ? '' : ` <span class="findings">Findings: ${findings.join(', ')}</span>`;
-  return `<p class="above">${dirname(file)}${sections.join('')}${list}</p>`;
+  const models = modulesOf(ids).map((module) => moduleLink(pageOf(file), module));
+  const lists = listHtml('Findings', findings) + listHtml('Models', models);
+  return `<p class="above">${dirname(file)}${sections.join('')}${lists}</p>`;
 }
+
+const listHtml = (title: string, links: readonly string[]): string =>
+  links.length === 0 ? '' : ` <span class="related">${title}: ${links.join(', ')}</span>`;
 
 /** The clauses of all `@clause` tags. A module that has only types or plumbing has such a tag in its header. */
 const clausesIn = (text: string): ClauseId[] =>
