@@ -6,7 +6,12 @@ export const SMALL: readonly string[] = [
   // adapters, cli, docs
   'l2-adapter', 'safety-kit', 'command', 'print', 'safety-names', 'saved-files',
   'docs', 'own-run', 'player-columns', 'player-report', 'readme-adapter', 'results-page',
+  'kit-replies', 'printing-stores', 'python-chain', 'python-panics', 'reference', 'reference-choices',
+  'reference-races', 'state-fields', 'empty-event-loop', 'kit-update', 'spelling', 'protocol-types',
+  // models, package
+  'design-names', 'rule-answers', 'build', 'exports', 'generate', 'house',
   // reference
+  'key-changes', 'bit-flips', 'key-checks', 'log-decides', 'second-copies',
   'appliers', 'crypto', 'entries', 'files', 'kek', 'nonces', 'raft-core', 'sidecar', 'stores', 'entry-point',
   'acknowledged', 'batches', 'differing-members', 'group-id', 'group-lasts', 'group', 'grown-groups', 'node-queue',
   'open-snapshots', 'snapshot-transfers', 'solo', 'admin-service', 'leader-change', 'leader', 'replica-faults',
@@ -15,7 +20,11 @@ export const SMALL: readonly string[] = [
   'audit', 'history', 'rehearse-answers', 'rehearse-reports',
   'causes', 'chain', 'disk-model', 'judging', 'last-words', 'plaintext', 'prepared', 'replay', 'safety-connection',
   'safety-protocol', 'scenario-run',
+  'diagnosis', 'exceptions', 'failure-story', 'flaws', 'known-races', 'messages', 'permitted-starts',
+  'repaired-vectors', 'safety-own-log', 'safety-page', 'stable-lists', 'store-differences', 'sync-rules',
+  'verdict-rule',
   // selftest, suite
+  'example-mutations', 'first-milestone', 'guard-mistakes', 'cutover-index', 'tables',
   'edits', 'rules', 'selftest',
   'coherence', 'leader-scenarios', 'oracle', 'scenario-patterns', 'scenarios', 'vector-cases', 'vector-import',
   'vectors',

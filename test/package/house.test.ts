@@ -20,10 +20,18 @@ const sources = (folder: string): string[] => readdirSync(join(root, folder), { 
   .filter((name) => name.endsWith('.ts')).map((name) => join(folder, name)).sort();
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
+const scanned = new Map<string, string[]>();
+
+/** The specifiers that a file imports. Each file is scanned once. */
+function modulesOf(file: string): string[] {
+  const modules = scanned.get(file) ?? ts.preProcessFile(read(file)).importedFiles.map(({ fileName }) => fileName);
+  scanned.set(file, modules);
+  return modules;
+}
+
 /** Files of the project that a file imports, as paths from the root. */
-const imports = (file: string): string[] => ts.preProcessFile(read(file)).importedFiles
-  .filter(({ fileName }) => fileName.startsWith('.'))
-  .map(({ fileName }) => normalize(join(dirname(file), fileName)).replace(/\.js$/, '.ts'));
+const imports = (file: string): string[] => modulesOf(file).filter((name) => name.startsWith('.'))
+  .map((name) => normalize(join(dirname(file), name)).replace(/\.js$/, '.ts'));
 
 const STREET = ['spec', 'src/ports', 'src/base', 'src/6E-1', 'src/6E-2', 'src/6E-3', 'src/repair', 'src/node', 'src/group', 'src/server', 'src'];
 const placeOnStreet = (file: string): number => STREET.findIndex((room) => file.startsWith(`${room}/`));
@@ -138,7 +146,7 @@ test('runner, rehearsals and TLC leave children and signals to conformance/share
 test('the node meets its network in src/server alone', (t) => {
   for (const file of ['spec', 'src', 'conformance'].flatMap(sources)) {
     if (/^(src\/server|conformance\/cli\/node)\//.test(file)) continue;
-    const modules = ts.preProcessFile(read(file)).importedFiles.map(({ fileName }) => fileName);
+    const modules = modulesOf(file);
     // The suite may reach for what it drives; the core has no network at all.
     const foreign = file.startsWith('conformance/') ? /^@grpc\// : /^(@grpc\/|node:(net|tls|http|http2|https|dgram)$)/;
     for (const name of modules) t.notRegex(name, foreign, file);
@@ -161,7 +169,7 @@ test('commands print through conformance/shared/print.ts alone, so that no text 
 
 test('nobody goes out and comes in again by the name of the package', (t) => {
   for (const file of ['spec', 'src', 'conformance', 'docs'].flatMap(sources)) {
-    const byName = ts.preProcessFile(read(file)).importedFiles.map(({ fileName }) => fileName).filter((name) => /^cutcheck(\/|$)/.test(name));
+    const byName = modulesOf(file).filter((name) => /^cutcheck(\/|$)/.test(name));
     // The skeleton is copied out of the house, and imports as its readers do.
     if (/^conformance\/adapters\/(safety\/templates|typescript-store)\//.test(file)) continue;
     t.deepEqual(byName, file.startsWith('conformance/adapters/skeleton/') ? ['cutcheck/protocol'] : [], file);
@@ -188,8 +196,9 @@ test('no file has grown beyond one thing', (t) => {
   }
 });
 
+const tags = clauseTags(root);
+
 test('every exported operation of src/ names the clauses that it implements, and they exist', (t) => {
-  const tags = clauseTags(root);
   t.true(tags.length > 50);
   for (const { file, symbol, clauses: ids, line } of tags) {
     const where = `${relative(root, file) || file}:${line} ${symbol}`;
@@ -199,7 +208,7 @@ test('every exported operation of src/ names the clauses that it implements, and
 });
 
 test('every clause is named by an operation', (t) => {
-  const named = new Set(clauseTags(root).flatMap((tag) => tag.clauses));
+  const named = new Set(tags.flatMap((tag) => tag.clauses));
   // The properties of the profile `safety` hold of a whole store. The runner names them.
   for (const property of PROPERTY_IDS) named.add(clauseOf(property));
   for (const clause of Object.values(clauses)) {
