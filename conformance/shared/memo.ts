@@ -1,9 +1,12 @@
-/** Caches for pure functions, so that a program with several runs prepares the suite once. Callers share the results. */
+/** Caches for pure functions, so that a program with several runs prepares the suite once. Results are shared. */
 
 /** Calls `make` at the first use. */
 export function once<Value>(make: () => Value): () => Value {
-  const cached = memoized(make);
-  return () => cached(make);
+  let made: { readonly value: Value } | undefined;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
 }
 
 /** Calls `make` once for each object, and keeps the result as long as that object lives. */

@@ -8,6 +8,7 @@ import { MILESTONES, type Milestone } from '../../../spec/milestones.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
 import type { Profile } from '../../protocol/messages.js';
 import { stateColumn } from '../../protocol/state-fields.js';
+import { memoized } from '../../shared/memo.js';
 import { kindExpected, outcomesOf } from './follow.js';
 import { profileOf } from './library.js';
 import { checksOf } from './lint.js';
@@ -42,7 +43,14 @@ export interface ScenarioStages {
   readonly checks: ReadonlyMap<string, Stage>;
 }
 
-export function stagesOf(scenario: Scenario, profile: Profile): ScenarioStages {
+const STAGES_UNDER = {
+  proposal: memoized((scenario: Scenario) => findStages(scenario, 'proposal')),
+  repaired: memoized((scenario: Scenario) => findStages(scenario, 'repaired')),
+};
+
+export const stagesOf = (scenario: Scenario, profile: Profile): ScenarioStages => STAGES_UNDER[profile](scenario);
+
+function findStages(scenario: Scenario, profile: Profile): ScenarioStages {
   const steps: Stage[] = [];
   const checks = new Map<string, Stage>();
   let reached: Stage = 'base';

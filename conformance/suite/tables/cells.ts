@@ -3,6 +3,7 @@
  *
  * `loadSuite` has only the hand-written scenarios, so a command that needs no cell does not pay for them.
  */
+import { memoized, once } from '../../shared/memo.js';
 import { isAuditOp } from '../scenarios/audit-steps.js';
 import { invariantChecks, isCell, scenarioChecks, type Suite } from '../scenarios/library.js';
 import { checksOf } from '../scenarios/lint.js';
@@ -26,8 +27,8 @@ const HARMS = ['I2', 'I13', 'I14'] as const;
 /** The version that added the audit. */
 const AUDITED_SINCE = '0.10.0';
 
-export const allCells = (): Cell[] =>
-  [...waitCells(), ...lastEntryCells(), ...keyEntryCells(), ...pairCells(), ...keyPairCells(), ...epochCells()];
+export const allCells = once((): Cell[] =>
+  [...waitCells(), ...lastEntryCells(), ...keyEntryCells(), ...pairCells(), ...keyPairCells(), ...epochCells()]);
 
 export const idOf = ({ path }: Cell): string => `tables/${path.join('/')}`;
 
@@ -59,10 +60,12 @@ export function scenarioOf(cell: Cell, flaws: Flaws, script = cell.write()): Sce
   };
 }
 
+const checksOfCell = memoized(scenarioChecks);
+
 function loadCell(cell: Cell, flaws: Flaws): LoadedScenario {
   const script = cell.write();
   const scenario = scenarioOf(cell, flaws, script);
-  const checks = scenarioChecks(scenario);
+  const checks = checksOfCell(scenario);
   const excused = new Set(checks.filter(({ profile }) => profile === 'repaired').map(({ spec }) => spec.check));
   const isExcusedAudit = (step: WrittenStep): boolean =>
     'op' in step && isAuditOp(step.op) && checksOf(step).every(({ check }) => excused.has(check));
@@ -73,13 +76,16 @@ function loadCell(cell: Cell, flaws: Flaws): LoadedScenario {
   return { scenario, file: scenario.id, ...isNeeded && { repairSteps } };
 }
 
+const recordedFlaws = once(readFlaws);
+const loadAsRecorded = memoized((cell: Cell) => loadCell(cell, recordedFlaws()));
+
 /** The suite with these cells after its other scenarios. */
-export function withCells(suite: Suite, cells = allCells(), flaws = readFlaws()): Suite {
-  const added = cells.map((cell) => loadCell(cell, flaws));
+export function withCells(suite: Suite, cells = allCells(), flaws?: Flaws): Suite {
+  const added = cells.map((cell) => flaws === undefined ? loadAsRecorded(cell) : loadCell(cell, flaws));
   const scenarios = [...suite.scenarios, ...added];
   return {
     ...suite, scenarios,
-    scenarioChecks: [...suite.scenarioChecks, ...added.flatMap(({ scenario }) => scenarioChecks(scenario))],
+    scenarioChecks: [...suite.scenarioChecks, ...added.flatMap(({ scenario }) => checksOfCell(scenario))],
     invariantChecks: invariantChecks(scenarios.map(({ scenario }) => scenario)),
   };
 }
