@@ -89,8 +89,11 @@ FairSpec ==
     /\ \A n \in Node : WF_vars(Commit(n))
 
 ---------------------------------------------------------------------------
-\* The gate opens again and again, and whoever has called gets an answer: spec/repair/invariants.md
+\* The gate opens again and again, and every caller gets an answer: 6E-2/liveness.  A proposal has its answer when it is
+\* refused, or when its entry is applied, which CatchesUp demands.
 
 GateOpens == \A n \in Node : []<>(~GateStops(n, "user"))
-CallerAnswered == \A c \in Calls : []<>(~Active(c) \/ call[c].answer # "none")
+CallerAnswered ==
+    /\ \A c \in Calls : []<>(~Active(c) \/ call[c].answer # "none")
+    /\ \A n \in Node, k \in Caller : []<>(~Waiting(n, k))
 =============================================================================

@@ -59,4 +59,7 @@ Next ==
     \/ \E n \in Node, s \in 1..MaxLog : Install(n, s)
 
 Spec == Init /\ [][Next]_vars
+
+\* Progress properties, such as CatchesUp, assume that the replica keeps applying.
+FairSpec == Spec /\ \A n \in Node : WF_vars(Apply(n))
 =============================================================================

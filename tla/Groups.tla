@@ -90,4 +90,17 @@ I3_SameMode ==
         i <= node[n].applied[g] /\ i <= node[m].applied[g] => MustUnwrap(i, Recorded(n, g)) = MustUnwrap(i, Recorded(m, g))
 
 I13_NoSealedBytes == \A n \in Node : node[n].status # "fed"
+
+\* Progress properties: what must happen.
+
+\* A process passes the next entry of each group to the state machine, and can go on.
+PayloadsApplied ==
+    \A n \in Node, g \in Group : \A i \in {node[n].applied[g] + 1} \intersect DOMAIN log[g] :
+        Dispatch(log[g][i], i, Recorded(n, g)) = "apply" /\ ENABLED (Apply(n, g) /\ node'[n].applied[g] = i)
+
+AppliedInOrder == [][\A n \in Node, g \in Group : node'[n].applied[g] - node[n].applied[g] \in {0, 1}]_node
+
+\* A process that has applied the whole log of a group can write to it, unless MaxLog stops it.
+WritesResume ==
+    \A n \in Node, g \in Group : node[n].applied[g] = Len(log[g]) /\ Len(log[g]) < MaxLog => ENABLED (Write(n, g) /\ log' # log)
 =============================================================================

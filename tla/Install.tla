@@ -105,4 +105,14 @@ I13_NoSealedBytes == status # "fed"
 
 \* A situation that has to come up: it died on the way, and has finished the installation.
 NeverGoesOn == ~(memory.step = 2 /\ deaths > 0 /\ disk.applied < S)
+
+\* Progress properties: what must happen.
+
+\* The replica can take the next step of an installation.  Outside of one, it can apply its next entry.
+PayloadsApplied ==
+    IF memory.step # 0 THEN ENABLED InstallStep
+    ELSE disk.applied < disk.last => ENABLED (Apply /\ disk'.applied = disk.applied + 1)
+
+\* The applied index moves by one entry, or to the end of the snapshot.
+AppliedInOrder == [][disk'.applied - disk.applied \in {0, 1} \/ (disk'.applied = S /\ disk.copy)]_disk
 =============================================================================

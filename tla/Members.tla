@@ -139,4 +139,16 @@ I13_NoSealedBytes == \A n \in Node : node[n].status # "fed"
 
 \* A situation that has to come up.
 NeverJoinsAfterCutover == log # <<>> => joining = {}
+
+\* Progress properties: what must happen.
+
+\* A member that runs can apply its next entry.
+PayloadsApplied ==
+    \A n \in members : node[n].status = "runs" /\ node[n].applied < Len(log) =>
+        ENABLED (Apply(n) /\ node'[n].applied = node[n].applied + 1)
+
+\* Only a node that has left starts over.
+AppliedInOrder == [][\A n \in members : node'[n].applied - node[n].applied \in {0, 1}]_node
+
+WritesResume == Len(log) \in 1..(MaxLog - 1) => ENABLED (Write /\ log' # log)
 =============================================================================

@@ -9,13 +9,13 @@
 (*                                                                         *)
 (* - The leader is stable (H1, H2).  LeaderMayChange = TRUE drops this.    *)
 (* - No node crashes.  A crash would lose the gate and the call, which are *)
-(*   in memory.  Barrier.tla and Cutover.tla have crashes and restarts.    *)
+(*   in memory.  RepairedBarrier.tla drops all five assumptions.           *)
 (* - There is one call (H5).  A retry would append a second cutover entry. *)
 (* - The call never times out (H6).  That would open the gate early.       *)
 (* - There are no admin entries, such as key rotations (H7).  They would   *)
 (*   pass the closed gate.  A rotation would also void the cutover entry.  *)
 (*                                                                         *)
-(* `npm run prove` proves the theorem at the end.  TLC checks GateReopens. *)
+(* `npm run prove` proves the theorem at the end.  TLC checks the rest.    *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 
@@ -143,7 +143,19 @@ NoEncryptedBeforeCutover == \A i \in 1..Len(log) : log[i] = "encrypted" => Cutov
 NoSwitchBeforeCommit == wrap => CutoverUpTo(applied)
 Safe == NoPlaintextAfterCutover /\ NoEncryptedBeforeCutover /\ NoSwitchBeforeCommit
 
+\* What must happen.  The call starts and ends although writes keep coming, and by then the cutover entry is applied.
 GateReopens == gate = "closed" ~> gate = "open"
+CallCompletes == <>(phase = "done")
+DoneMeansApplied == phase = "done" => CutoverUpTo(applied)
+
+\* An open gate lets writes through, unless MaxLog stops them.  Each one returns, and the log is applied in order.
+WritesResume ==
+    \A c \in Client :
+        IF inFlight[c] # "none" THEN ENABLED (FinishWrite(c) /\ log' = Append(log, inFlight[c]))
+        ELSE gate = "open" /\ Len(log) < MaxLog => ENABLED (AcceptWrite(c) /\ inFlight'[c] # "none")
+CallerAnswered == \A c \in Client : []<>(inFlight[c] = "none")
+CatchesUp == []<>(applied = Len(log))
+AppliedInOrder == [][applied' \in {applied, applied + 1} /\ applied' <= Len(log) /\ SubSeq(log', 1, Len(log)) = log]_vars
 
 \* The inductive invariant.  From the drain until step 6, the gate is closed and no write is in flight.
 Inv ==

@@ -138,7 +138,7 @@ OutlivesTerm == ~PendTermCheck
 ---------------------------------------------------------------------------
 \* The append rule (repair/append-rule), which the leader checks atomically with the append
 
-MayAppendBehind(pending) == AppendBehindNone => ~pending                               \* nothing after an unapplied cutover entry
+MayAppendBehind(pending) == AppendBehindNone => ~pending                               \* no proposal after an unapplied cutover entry
 MayAppendCutover(recorded) == (OneCutoverEntry /\ Recheck) => recorded = None          \* no second cutover entry
 FormIsDue(form, recorded) == SealedWhenApplied => form = (IF recorded = None THEN "plain" ELSE "sealed")  \* encrypted iff a cutover is recorded
 

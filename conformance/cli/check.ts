@@ -10,11 +10,12 @@ import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import { differenceOf, expectedFile, gaveResult, recordedRow, wordsOfResult, type ExpectedFile, type ExpectedRow } from '../models/tlc/expected.js';
 import { toItf } from '../models/tlc/itf.js';
-import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from '../models/tlc/libraries.js';
 import { OTHER_BUILD } from '../models/tlc/read.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
-import { annotation, checkedText, traceDiagram, traceLines, verdictLine } from '../models/tlc/told.js';
+import {
+  annotation, checkedText, checkerLines, narrowingLines, traceDiagram, traceLines, verdictLine,
+} from '../models/tlc/told.js';
 import { tell } from '../shared/exit.js';
 import { checkOutputFile } from './output-file.js';
 import { columns, printJson, printLines, printText } from '../shared/print.js';
@@ -22,9 +23,10 @@ import { parseJson } from '../shared/read-json.js';
 import { readText } from '../shared/read-text.js';
 import { checkText } from './spec-file.js';
 import { milliseconds } from './time.js';
+import { toolsOf, withTlcOptions, type TlcOptions } from './tlc-options.js';
 
-interface Flags {
-  readonly config?: string; readonly lib: readonly string[]; readonly with?: string; readonly jar?: string; readonly tlc?: string; readonly workers?: string; readonly for?: string; readonly record?: boolean;
+interface Flags extends TlcOptions {
+  readonly config?: string; readonly workers?: string; readonly for?: string; readonly record?: boolean;
   readonly json?: boolean; readonly itf?: string; readonly mermaid?: boolean; readonly junit?: string; readonly annotations?: boolean;
   readonly distributed?: string;
 }
@@ -45,13 +47,10 @@ Exit codes:
   101  no Java    102  no TLC    103  another download than expected`;
 
 export function register(program: Command): void {
-  program.command('check').description('check your own TLA+ spec with TLC, and print only what each step of a counterexample changed')
+  const command = program.command('check').description('check your own TLA+ spec with TLC, and print only what each step of a counterexample changed')
     .argument('<spec>', 'a .tla file, or a .json file with expected results')
-    .option('--config <file>', 'the configuration')
-    .option('--lib <path>', 'also use the modules in a folder or a jar; may be repeated', (path: string, before: readonly string[]) => [...before, path], [])
-    .option('--with <modules>', 'also use the community modules: "community"')
-    .option('--jar <file>', 'use this build of TLC, as TLA2TOOLS_JAR does')
-    .option('--tlc <version>', 'use the current pre-release of TLC, which is downloaded once: "1.8"')
+    .option('--config <file>', 'the configuration');
+  withTlcOptions(command)
     .option('--workers <n>', 'TLC worker threads; with more than one, a counterexample may not be the shortest. A configuration with a PROPERTY always gets one')
     .option('--for <time>', 'simulate for this long, such as 10m, instead of checking exhaustively')
     .option('--distributed <hosts>', 'run distributed TLC with one worker for each host, such as a,b,b; --workers '
@@ -80,23 +79,20 @@ async function check(spec: string, flags: Flags): Promise<void> {
 
 const configOf = (module: string, config = module.replace(/\.tla$/, '.cfg')): string => config;
 
-async function runner({ lib, with: modules, jar: file, tlc, workers, for: time, distributed }: Flags): Promise<(module: string, config?: string) => Promise<TlcResult>> {
-  if (modules !== undefined && modules !== 'community') throw new UsageError(`--with: expected "community", got "${modules}"`);
+async function runner(flags: Flags): Promise<(module: string, config?: string) => Promise<TlcResult>> {
+  const { workers, for: time, distributed } = flags;
   if (workers !== undefined && !/^([1-9]\d{0,2}|auto)$/.test(workers)) throw new UsageError(`--workers: expected a whole number above 0 or "auto", got "${workers}"`);
-  if (tlc !== undefined && tlc !== '1.8') throw new UsageError(`--tlc: expected "1.8", got "${tlc}"`);
   if (distributed !== undefined && (time !== undefined || workers === 'auto')) {
     const other = time === undefined ? '--workers auto' : '--for';
     throw new UsageError(`--distributed: it checks all states with a fixed number of threads; leave out ${other}`);
   }
-  const preRelease = tlc !== undefined || (modules !== undefined && communityChoosesTlc(file ?? null, false, tell));
-  const jar = await chosenJar(file ?? null, preRelease, tell);
+  const { tools, preRelease } = await toolsOf(flags);
   const simulation = time === undefined ? {} : { deadlineMs: milliseconds(time), endless: true, flags: ['-simulate'] };
-  const libraries = librariesOf([...lib, process.env['TLA2TOOLS_LIB'] ?? '', ...modules === undefined ? [] : [await fetched(COMMUNITY, process.env['COMMUNITY_MODULES_URL'], { onFetch: tell })]]);
   return async (module, config) => {
     const path = configOf(module, config);
     checkText(module, 'a module of TLA+');
     checkText(path, 'a configuration of TLC');
-    const run = { module, config: path, libraries, ...jar !== undefined && { jar } };
+    const run = { module, config: path, ...tools };
     const result = await withSignals((signal) => distributed === undefined
       ? runTlc({ ...run, signal, workers: workers === 'auto' ? workers : Number(workers ?? 1), ...simulation })
       : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1), onLostWorker: tell }));
@@ -118,7 +114,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
     warningLines(result).forEach(tell);
   } else {
     const steps = trace === null ? [] : traceLines(trace);
-    printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result)]);
+    printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result), ...checkerLines(result)]);
   }
   annotate(flags, module, result);
   process.exitCode = !gaveResult(result) ? BROKEN : verdict === 'holds' || verdict === 'nothing-found' ? 0 : 1;
@@ -127,7 +123,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
 const warningLines = ({ warnings }: TlcResult): string[] => warnings.map((warning) => `warning: ${warning}`);
 
 const checkedLines = (result: TlcResult): string[] =>
-  result.verdict === 'broken' ? [] : [`checked: ${checkedText(result)}`];
+  result.verdict === 'broken' ? [] : [`checked: ${checkedText(result)}`, ...narrowingLines(result)];
 
 function annotate({ annotations = process.env['GITHUB_ACTIONS'] === 'true', json = false }: Flags, module: string, result: TlcResult): void {
   const line = annotations && !json ? annotation(module, result) : null;
@@ -178,6 +174,8 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
         name, gaveResult(result) ? wordsOfResult(result) : 'no result', result.distinct ?? '–',
         (result.milliseconds / 1000).toFixed(1), result.verdict === 'broken' ? '–' : checkedText(result),
       ])),
+      ...judged.flatMap(({ name, result }) => narrowingLines(result).map((line) => `${name}: ${line}`)),
+      ...checkerLines(...judged.map(({ result }) => result)),
       ...judged.flatMap(({ result }) => warningLines(result)),
       ...wrong.map(({ name, problem }) => `DIFFERS  ${name}: ${problem ?? ''}`),
       ...record ? judged.filter(({ result }) => !gaveResult(result)).map(({ name, result }) => `NOT RECORDED  ${name}: ${wordsOfResult(result)}`) : [],
@@ -194,7 +192,7 @@ function writeJunit(file: string, all: readonly Judged[]): void {
     const one = suite.testCase().className('TLC').name(name).time(result.milliseconds / 1_000);
     const text = [...result.trace === null ? [] : traceLines(result.trace), problem ?? ''].join('\n');
     if (problem !== null) one.failure(text, result.verdict).stacktrace(text);
-    one.standardOutput([...warningLines(result), ...checkedLines(result)].join('\n'));
+    one.standardOutput([...warningLines(result), ...checkedLines(result), ...checkerLines(result)].join('\n'));
   }
   writeFileSync(file, root.build());
 }

@@ -4,8 +4,8 @@ import { shellWords } from '../../spec/common/text.js';
 import { designName, designNames, scenariosOfTest } from '../../spec/design-names.js';
 import { MILESTONES, milestones } from '../../spec/milestones.js';
 import { COMPOSITIONS, modelSwitch, rules, type RuleId } from '../../spec/rules.js';
-import { LIVENESS, MODEL_NAMES } from '../models/models.js';
-import { propertiesOf, propertyNamed, sentenceOf, TLA_NAMES } from '../models/properties.js';
+import { MODEL_NAMES, TLA_NAMES } from '../models/models.js';
+import { propertiesOf, propertyNamed, sentenceOf } from '../models/properties.js';
 import { evidenceOf, failingCommand, suiteEvidence } from '../models/rule-evidence.js';
 import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { pagePath } from '../shared/manual.js';
@@ -21,7 +21,7 @@ export const designMeaningOf = (name: string): string[] | null =>
 
 /** The names to suggest for a misspelt one. */
 export const designMeanings = (): string[] => [
-  ...RULE_IDS, ...Object.keys(LIVENESS), ...designNames.map(({ name }) => name),
+  ...RULE_IDS, ...Object.keys(TLA_NAMES).filter((id) => !/^I\d/.test(id)), ...designNames.map(({ name }) => name),
   ...SHORT_MODELS.flatMap(({ name, properties }) => [name, ...Object.keys(properties)]),
 ];
 
@@ -46,7 +46,9 @@ function propertyLines(name: string): string[] | null {
   if (id === undefined) return null;
   const commands = MODEL_NAMES.filter((model) => propertiesOf(model).includes(id))
     .map((model) => `  cutcheck model ${model} --property ${id}`);
-  return [`property ${id} (${TLA_NAMES[id]} in the models)`, '', sentenceOf(id), '', 'To check it:', ...commands];
+  const ofShort = SHORT_MODELS.filter(({ properties }) => Object.hasOwn(properties, TLA_NAMES[id]))
+    .map((model) => `  cutcheck model ${model.name} --property ${TLA_NAMES[id]}`);
+  return [`property ${id} (${TLA_NAMES[id]} in the models)`, '', sentenceOf(id), '', 'To check it:', ...commands, ...ofShort];
 }
 
 function shortModelLines(given: string): string[] | null {
@@ -54,14 +56,16 @@ function shortModelLines(given: string): string[] | null {
   if (model === undefined) return null;
   return [
     `model ${model.name}: ${model.subject}`, pagePath(model.module), '',
-    'Properties:', ...Object.entries(model.properties).map(([name, sentence]) => `  ${name}: ${sentence}`), '',
-    'Safe is proved without bounds, under these assumptions:', ...model.assumptions.map((one) => `  ${one}`), '',
+    `Properties: ${Object.keys(model.properties).join(', ')}`,
+    'To read what one requires: cutcheck explain PROPERTY', '',
+    `${model.proved ? 'Safe is proved without bounds' : 'TLC checks them within bounds'}, under these assumptions:`,
+    ...model.assumptions.map((one) => `  ${one}`), '',
     ...SHORT_CONFIGURATIONS.filter((one) => one.model === model)
-      .map(({ name, says, breaks }) => `${breaks === null ? 'To check it' : `If ${says}`}: cutcheck model ${name}`),
+      .map(({ name, says }) => `${name === model.name ? 'To check it' : `If ${says}`}: cutcheck model ${name}`),
   ];
 }
 
-/** Both short models have a property `Safe`, and one named `Inv`. */
+/** Several short models may have a property of one name, such as `Safe`. */
 function shortPropertyLines(given: string): string[] | null {
   const lines = SHORT_MODELS.flatMap((model) => Object.entries(model.properties)
     .filter(([property]) => property.toLowerCase() === given.toLowerCase())

@@ -10,7 +10,7 @@ import { whyItHolds } from '../models/rule-evidence.js';
 import { hasStory, sequenceDiagram, story } from '../models/story.js';
 import { toItf } from '../models/tlc/itf.js';
 import type { TlcResult, Trace } from '../models/tlc/result.js';
-import { traceDiagram, traceLines } from '../models/tlc/told.js';
+import { checkerLines, narrowingLines, traceDiagram, traceLines } from '../models/tlc/told.js';
 import { toScenario } from '../models/to-scenario.js';
 import { toKeep } from '../models/traces.js';
 import { tell } from '../shared/exit.js';
@@ -97,6 +97,8 @@ function linesWithoutTrace({ question, result }: Answer, followUps: readonly Con
     `${titleOf(question)}: ${verdictText(result)} · ${(result.milliseconds / 1000).toFixed(1)} s`,
     ...passed(result) ? checkedLines(question, followUps) : [],
     `searched: ${boundsText(question)}`,
+    ...passed(result) ? narrowingLines(result) : [],
+    ...checkerLines(result),
     ...idle.length === 0 ? [] : [`never happened: ${idle.join(', ')}`],
     ...passed(result) ? whyItHolds(question, followUps) : [],
   ];
@@ -126,7 +128,7 @@ export function tellAnswer(answer: Answer, followUps: readonly Configuration[], 
     printLines(linesWithoutTrace(answer, followUps));
   } else if (format.toScenario === true) printText(scenarioOf(answer));
   else if (format.mermaid === true) printText(hasStory(trace) ? sequenceDiagram(trace) : traceDiagram(trace));
-  else printLines(counterexampleLines(answer, trace));
+  else printLines([...counterexampleLines(answer, trace), ...checkerLines(result)]);
   if (verdict === 'broken') process.exitCode = BROKEN;
   else process.exitCode = passed(result) ? 0 : 1;
 }

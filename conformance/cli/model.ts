@@ -11,19 +11,20 @@ import { InputError, UsageError } from '../../spec/common/errors.js';
 import { checkAll, runConfiguration, wordsOf, type Checked } from '../models/check.js';
 import { readableConfigurationText } from '../models/configuration.js';
 import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
-import { INVARIANTS, LIVENESS, MODEL_NAMES } from '../models/models.js';
+import { MODEL_NAMES, models, MODULES, TLA_NAMES } from '../models/models.js';
 import { runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
 import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { toKeep, traceFile, TRACES, traceText } from '../models/traces.js';
-import { listed } from '../../spec/common/text.js';
+import { listed, shellWords } from '../../spec/common/text.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withSignals } from '../shared/processes.js';
 import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
+import { checkerLines } from '../models/tlc/told.js';
 import { BROKEN, checkedLines, tellAnswer, type AnswerFormat } from './model-answer.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
@@ -55,7 +56,7 @@ export function register(program: Command): void {
     .option('--design <name>', `the design to check (${Object.keys(COMPOSITIONS).join(', ')}; default: repaired)`)
     .option('--drop <rule...>', 'drop these rules from the design, and check the property that each protects', several, [])
     .option('--bound <word=value...>', 'bound the model, such as nodes=3 terms=3 calls=2 proposals=1 crashes=1 snapshots=true callers=write+admin', several, [])
-    .option('--property <id>', `check only this property: ${[...Object.keys(INVARIANTS), ...Object.keys(LIVENESS)].join(', ')}; or one that your --module defines. "cutcheck explain I1" says what a property means`)
+    .option('--property <id>', `check only this property: ${Object.keys(TLA_NAMES).join(', ')}; or one that your --module defines. "cutcheck explain I1" says what a property means`)
     .option('--module <file>', 'use your own module, which extends that of the model')
     .option('--workers <n>', 'TLC worker threads; with more than one, the depth is not exact')
     .option('--coverage', 'always list the actions and branches that never happened, which nearly doubles the time; '
@@ -76,10 +77,12 @@ Exit codes:
   2    usage or input error
   ${BROKEN}    TLC gave no result
   101  no Java    102  no TLC    103  another TLC than expected`)
+    .allowExcessArguments()
     .action(model);
 }
 
-async function model(given: string | undefined, options: Options): Promise<void> {
+async function model(given: string | undefined, options: Options, { args }: Command): Promise<void> {
+  checkArguments(args, options);
   const name = nameIn(NAMES, given ?? '') ?? given;
   try {
     if (options.list === true) return list(options);
@@ -96,6 +99,20 @@ async function model(given: string | undefined, options: Options): Promise<void>
     tell(error.message);
     process.exitCode = error instanceof SanyError ? BROKEN : error.exitCode;
   }
+}
+
+/** `--config` takes a file in `check` and in TLC, and none here. */
+function checkArguments(args: readonly string[], { config = false, module }: Options): void {
+  const file = args.find((one) => /\.cfg$/i.test(one) && (args.length > 1 || !shortConfigurationNamed(one)));
+  if (config && file !== undefined) {
+    const name = args.find((one) => one !== file) ?? '';
+    const short = shortConfigurationNamed(name)?.model.module;
+    const own = MODEL_NAMES.find((one) => one === name.split('/')[0]);
+    const spec = module ?? (short !== undefined ? join(packageRoot(), short) : own && models[own].module) ?? 'SPEC.tla';
+    const command = shellWords(['cutcheck', 'check', spec, '--config', file, ...module === undefined ? [] : ['--lib', MODULES]]);
+    throw new UsageError(`--config prints a configuration, and takes no file. To run ${file}: ${command}`);
+  }
+  if (args.length > 1) throw new UsageError(`expected one name, got ${args.length}: ${args.join(' ')}`);
 }
 
 function list({ json = false }: Options): void {
@@ -146,12 +163,13 @@ async function checkSet(name: string | undefined, options: Options): Promise<voi
   const wrong = checked.filter(({ problem }) => problem !== null);
   const seconds = Math.round((performance.now() - begun) / 100) / 10;
   if (json) {
-    printJson({ configurations: checked.map(({ configuration, result, row, problem }) => ({ name: configuration.name, row, problem, milliseconds: result.milliseconds, generated: result.generated })), seconds });
+    printJson({ configurations: checked.map(({ configuration, result, row, problem }) => ({ name: configuration.name, row, problem, milliseconds: result.milliseconds, generated: result.generated, tlc: result.tlc })), seconds });
   } else {
     printLines([
       ...columns(['configuration', 'result', 'states', 's'], checked.map(({ configuration, result, row }) =>
         [configuration.name, row === null ? 'no answer' : row.comes_to === 'holds' ? 'holds' : wordsOf(row), result.distinct ?? '–', (result.milliseconds / 1000).toFixed(1)])),
       ...name === undefined ? [] : checked.flatMap(limitsOf),
+      ...checkerLines(...checked.map(({ result }) => result)),
       ...wrong.map((one) => `WRONG  ${one.configuration.name}: ${one.problem ?? ''}`),
       `${checked.length} configurations: ${checked.length - wrong.length} as expected, ${wrong.length} not · ${seconds} s`,
     ]);

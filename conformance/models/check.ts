@@ -7,10 +7,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Progress, TlcResult } from './tlc/result.js';
-import { runTlc, type TlcRun } from './tlc/run.js';
+import { runOwnModel, type TlcRun } from './tlc/run.js';
 import { configurationText, moduleOf, type Configuration } from './configuration.js';
 import type { Planned } from './configurations.js';
-import { INVARIANTS, MODULES, type ModelName } from './models.js';
+import { MODULES, type ModelName } from './models.js';
+import { propertyNamed } from './properties.js';
 import { comparable, inputHash, type RecordRow } from './record.js';
 
 export interface RunOptions {
@@ -25,7 +26,7 @@ export interface RunOptions {
 }
 
 /** One run of TLC on one configuration, in its ordinary mode or in another. */
-export async function runConfiguration(configuration: Configuration, options: RunOptions = {}, run: (run: TlcRun) => Promise<TlcResult> = runTlc): Promise<TlcResult> {
+export async function runConfiguration(configuration: Configuration, options: RunOptions = {}, run: (run: TlcRun) => Promise<TlcResult> = runOwnModel): Promise<TlcResult> {
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-model-'));
   try {
     const config = join(own, 'model.cfg');
@@ -36,8 +37,6 @@ export async function runConfiguration(configuration: Configuration, options: Ru
   }
 }
 
-const NAMES = new Map<string, string>(Object.entries(INVARIANTS).map(([id, name]) => [name, id]));
-
 /** The result of a run, in the form of the record. */
 export function rowOf(configuration: Configuration & Pick<Planned, 'workers'>, result: TlcResult): RecordRow | string {
   const { name, asks } = configuration;
@@ -45,7 +44,7 @@ export function rowOf(configuration: Configuration & Pick<Planned, 'workers'>, r
   const how = { seconds: Math.round(result.milliseconds / 100) / 10, of: inputHash(configuration) };
   if (verdict === 'holds' && distinct !== null && depth !== null) return { name, comes_to: 'holds', distinct, ...(configuration.workers === undefined && { depth }), ...how };
   if (verdict !== 'violated' || violated === null || trace === null) return result.problem ?? `TLC ended with "${verdict}"`;
-  const breaks = 'liveness' in asks ? asks.liveness : 'refines' in asks ? 'refines' : NAMES.get(violated.name ?? '') ?? violated.name ?? '';
+  const breaks = 'liveness' in asks ? asks.liveness : 'refines' in asks ? 'refines' : propertyNamed(violated.name) ?? violated.name ?? '';
   // The length of a counterexample to liveness depends on the run.
   return 'liveness' in asks ? { name, comes_to: 'breaks', breaks, ...how } : { name, comes_to: 'breaks', breaks, steps: trace.states.length - 1, ...distinct !== null && { distinct }, ...how };
 }

@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import type { ClauseId } from '../../spec/clauses.js';
 import { rules, type RuleId } from '../../spec/rules.js';
 import { INVARIANTS as WATCHED } from '../suite/scenarios/schema.js';
-import { models, type ModelName } from './models.js';
-import { TLA_NAMES } from './properties.js';
+import { models, TLA_NAMES, type ModelName } from './models.js';
+import { propertiesOf } from './properties.js';
 import { evidenceOf, failingCommand } from './rule-evidence.js';
 
 export interface ClauseModel {
@@ -41,10 +41,12 @@ const DEFINITIONS: Readonly<Partial<Record<ClauseId, readonly [ModelName, ...str
   '6E-2/barrier-5-switch': ['barrier', 'SwitchStep'],
   '6E-2/barrier-6-open': ['barrier', 'OpenStep'],
   '6E-2/admin-exempt': ['barrier', 'HoldStops', 'ProposeStep'],
+  '6E-2/liveness': ['barrier', 'CallerAnswered', 'LeaderServes', 'GateOpens'],
   '6E-2/wrap-switch': ['barrier', 'FormAtAcceptance', 'Take'],
   '6E-2/start-up-sets-switch': ['dispatch', 'SwitchAtStart', 'Restart'],
   '6E-3/cutover-divergence': ['dispatch', 'StartRefusedBeside', 'Started'],
   'repair/append-rule': ['cutover', 'Admit'],
+  'repair/honest-outcomes': ['barrier', 'FateOfCall', 'AnswersAreTrue', 'CallSucceeds'],
   'repair/switch-by-apply': ['dispatch', 'SwitchAfterApply', 'AppliedTo'],
   'repair/snapshot-adoption': ['dispatch', 'Installed'],
 };
@@ -78,8 +80,7 @@ export function modelsOf(clause: ClauseId): ClauseModel[] {
 /** The models of several clauses, each once, with all properties that it checks. */
 export function modelsOfAll(ids: readonly ClauseId[]): Omit<ClauseModel, 'definitions' | 'commands'>[] {
   return [...new Map(ids.flatMap(modelsOf).map(({ model, module }) => [model, module]))].map(([model, module]) => {
-    const { outcomes, restated, liveness } = models[model];
-    const names = [...outcomes, ...restated, ...liveness].map((id) => TLA_NAMES[id]);
+    const names = propertiesOf(model).map((id) => TLA_NAMES[id]);
     return { model, module, properties: names.sort((left, right) => left.localeCompare(right, 'en', { numeric: true })) };
   });
 }

@@ -6,7 +6,10 @@ import { modelSwitch } from '../../spec/rules.js';
 import { designs, MODELLED, RULE_GROUPS, type ModelledRule } from '../../spec/rule-switches.js';
 import type { Composition } from '../../spec/rules.js';
 import { tlaText } from './tlc/values.js';
-import { boundConstants, INVARIANTS, LIVENESS, models, MODULES, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
+import {
+  boundConstants, INVARIANTS, isInvariant, isLiveness, LIVENESS, models, MODULES, TLA_NAMES,
+  type Bounds, type InvariantId, type LivenessId, type ModelName, type PropertyId,
+} from './models.js';
 
 export interface Configuration {
   /** Permanent: the record knows it by this name. */
@@ -22,6 +25,8 @@ export interface Configuration {
   readonly asks: { readonly invariants: readonly InvariantId[] } | { readonly liveness: LivenessId } | { readonly refines: string; readonly module: string } | { readonly reaches: string; readonly inStep?: boolean; readonly fair?: boolean };
   /** A liveness property that is checked in the same run as the invariants of `asks`. */
   readonly withLiveness?: LivenessId;
+  /** Further properties of any kind that are checked in the same run. */
+  readonly alsoChecks?: readonly PropertyId[];
   /** Another formula than `Spec` for the behaviours. */
   readonly specification?: string;
   /** Other values of constants. */
@@ -52,7 +57,7 @@ export function switchLines(design: Composition, dropped: readonly ModelledRule[
 /** The lines of a `.cfg`, apart from the switches. */
 function partsOf(configuration: Configuration): { specification: string; bounds: string[]; checks: string[] } {
   const { model: name, bounds, asks, withLiveness, constants = {}, graph = false } = configuration;
-  const { specification = 'Spec' } = configuration;
+  const { specification = 'Spec', alsoChecks = [] } = configuration;
   const model = models[name];
   const bound = boundConstants(model, bounds).map(([constant, value]): [string, typeof value] => [constant, constants[constant] ?? value]);
   const lines = bound.flatMap(([constant, value]) => {
@@ -60,13 +65,15 @@ function partsOf(configuration: Configuration): { specification: string; bounds:
     const nodes = Array.from({ length: value.nodes }, (_, at) => `n${at + 1}`);
     return [...nodes.map((node) => `  ${node} = ${node}`), `  ${constant} = {${nodes.join(', ')}}`];
   });
-  const lively = 'liveness' in asks || withLiveness !== undefined || ('reaches' in asks && asks.fair === true);
+  const lively = 'liveness' in asks || withLiveness !== undefined || alsoChecks.some(isLiveness)
+    || ('reaches' in asks && asks.fair === true);
   const checks = [
     // TLC's answers about what comes true are wrong under symmetry.
     ...model.symmetric && !lively && !graph ? ['SYMMETRY Exchangeable'] : [],
     ...graph ? ['ACTION_CONSTRAINT Sound']
       : 'invariants' in asks ? asks.invariants.map((id) => `INVARIANT ${INVARIANTS[id]}`)
         : 'refines' in asks ? [`PROPERTY ${asks.refines}`] : 'reaches' in asks ? [`${asks.inStep === true ? 'PROPERTY' : 'INVARIANT'} ${asks.reaches}`] : [`PROPERTY ${LIVENESS[asks.liveness]}`],
+    ...alsoChecks.map((id) => `${isInvariant(id) ? 'INVARIANT' : 'PROPERTY'} ${TLA_NAMES[id]}`),
     ...withLiveness === undefined ? [] : [`PROPERTY ${LIVENESS[withLiveness]}`],
   ];
   return { specification: `SPECIFICATION ${lively ? 'FairSpec' : specification}`, bounds: lines, checks };

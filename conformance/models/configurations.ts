@@ -2,13 +2,15 @@
  * The configurations, made from the rule table: each design as a whole, each without a rule that bears weight there, the milestones apart, and
  * the situations that have to come up at all.
  */
+import { join } from 'node:path';
 import { FOLLOWS, LEADS_TWICE } from '../../spec/rule-models.js';
 import type { ModelEvidence } from '../../spec/rule-row.js';
 import { designs, MODELLED, OF_KEYS, OF_MEMBERS, type ModelledRule } from '../../spec/rule-switches.js';
 import { COMPOSITIONS, rules, type Composition, type RuleId } from '../../spec/rules.js';
 import type { Configuration } from './configuration.js';
-import { MODEL_NAMES, models, OF_RAFT, type Bounds, type InvariantId, type LivenessId, type ModelName } from './models.js';
-import { isLiveness } from './properties.js';
+import {
+  isLiveness, MODEL_NAMES, models, MODULES, OF_RAFT, type Bounds, type InvariantId, type LivenessId, type ModelName,
+} from './models.js';
 
 /** `quick` ones run in the tests; `full` ones when they are asked for. */
 export type Extent = 'quick' | 'full';
@@ -36,6 +38,20 @@ const asked = (model: ModelName, design: Composition): readonly InvariantId[] =>
 const whole = (model: ModelName, design: Composition, bounds: Partial<Bounds> = {}): Planned => ({
   name: `${model}/${design}`, model, design, dropped: [], bounds, asks: { invariants: asked(model, design) }, extent: 'quick', expects: 'holds', says: COMPOSITIONS[design],
 });
+
+const repaired = (model: ModelName): Planned =>
+  whole(model, 'repaired', model === 'cutover' ? { nodes: 3, snapshots: true } : {});
+
+/** With every property that the model states. TLC's liveness check is unsound under symmetry. */
+function withAllProperties(planned: Planned, name: string, says: string): Planned {
+  const { progress, liveness, symmetric } = models[planned.model];
+  const alsoChecks = [...progress, ...symmetric ? [] : liveness];
+  return { ...planned, name: `${planned.name}-${name}`, alsoChecks, extent: 'full', says };
+}
+
+/** These come first in the list, so they become the `.cfg` files of the models. */
+const committed = MODEL_NAMES
+  .map((model) => withAllProperties(repaired(model), 'all-properties', 'the whole design, with what must happen'));
 
 /** The design in which a rule bears weight, without it. */
 function withoutRule(id: RuleId, evidence: ModelEvidence): Planned {
@@ -78,6 +94,11 @@ const harder: readonly Planned[] = [
   ...(['repaired', 'base-a', 'base-b'] as const).map((design): Planned =>
     ({ ...whole('cutover', design, HARDER), name: `cutover/${design}-loses-tails`, extent: design === 'repaired' ? 'quick' : 'full', says: `${COMPOSITIONS[design]}; leaders step down, and crashes take what was not synced` })),
   { ...whole('cutover', 'repaired', { deaths: 1 }), name: 'cutover/repaired-every-step', constants: { Answers: true }, says: 'the whole, with the steps of a call that change nothing any more' },
+  {
+    ...whole('cutover', 'repaired'), name: 'cutover/repaired-true-answers', constants: { Answers: true }, extent: 'full',
+    asks: { invariants: ['answers-are-true'] }, alsoChecks: [...models.cutover.progress, 'call-succeeds'],
+    bounds: { ...HARDER, rotations: 0 }, says: 'what must happen, with answers, step-downs and lost log tails',
+  },
   { ...whole('cutover', 'repaired', { nodes: 3 }), name: 'cutover/repaired-refines', asks: refines, says: 'what is committed is plaintext up to one entry, and encrypted after it' },
   { ...whole('cutover', 'proposal'), name: 'cutover/proposal-refines', asks: refines, expects: { breaks: 'refines' }, says: 'the same of the proposal' },
 ];
@@ -131,6 +152,35 @@ const refinementsOfBarrier: readonly Planned[] = [
   withoutAssumption('admin', 'H7', { callers: ['write', 'admin'] }),
 ];
 
+const THREE_TERMS = { terms: 3, deaths: 0, rotations: 0, callers: ['write'] } as const;
+const REELECTION = join(MODULES, 'Reelection.tla');
+const reelection: readonly Planned[] = [
+  {
+    ...withAllProperties(whole('barrier', 'repaired', THREE_TERMS), 'reelection', 'a deposed leader is elected again'),
+    module: REELECTION,
+  },
+  {
+    ...reaches('barrier', 'NeverWritesWhenReelected', 'a deposed leader is elected again, and writes', THREE_TERMS),
+    module: REELECTION, extent: 'full',
+  },
+];
+
+const refinesRepaired = { refines: 'RefinesRepairedBarrier', module: 'RepairedRefinement.tla' } as const;
+const refinementsOfRepaired: readonly Planned[] = [
+  {
+    ...whole('barrier', 'repaired'), name: 'barrier/repaired-refines', asks: refinesRepaired, extent: 'full',
+    says: 'the whole design refines the short model of the repaired barrier',
+  },
+  {
+    ...whole('barrier', 'repaired', { ...THREE_TERMS, proposals: 2 }), name: 'barrier/repaired-reelection-refines',
+    asks: refinesRepaired, extent: 'full', says: 'the same in three terms, with writes on both sides of the cutover',
+  },
+  {
+    ...whole('barrier', 'proposal'), name: 'barrier/proposal-refines-repaired', asks: refinesRepaired, extent: 'full',
+    expects: { breaks: 'refines' }, says: 'the design document does not refine it',
+  },
+];
+
 /** For an invariant that no other configuration breaks first. */
 const witness = (id: InvariantId, design: Composition, rule: ModelledRule, bounds: Partial<Bounds>): Planned => ({
   ...whole('cutover', design, bounds), name: `cutover/breaks-${id.toLowerCase()}`, dropped: [rule], witness: true,
@@ -169,6 +219,7 @@ const installs: readonly Planned[] = [
 /** If a majority stays up: with one of three nodes down for ever, at any moment. */
 const cutsOver: Planned = {
   ...whole('cutover', 'repaired', { nodes: 3, proposals: 0, callers: [], rotations: 0 }), name: 'cutover/repaired-cuts-over', asks: { liveness: 'cuts-over' }, says: 'if a majority stays up, the cluster cuts over in the end',
+  alsoChecks: ['payloads-applied', 'applied-in-order', 'leader-serves'],
 };
 
 const keysAndGroups: readonly Planned[] = [
@@ -211,7 +262,7 @@ export const keepsTrace = ({ model, expects, asks, witness: only }: Planned): bo
 
 /** All of them, by their permanent names. */
 export const configurations: readonly Planned[] = [
-  ...MODEL_NAMES.map((model) => whole(model, 'repaired', model === 'cutover' ? { nodes: 3, snapshots: true } : {})),
+  ...committed, ...MODEL_NAMES.map(repaired),
   whole('cutover', 'base-a', { deaths: 1 }), whole('cutover', 'base-b', { calls: 2, deaths: 1, rotations: 0 }),
   exhaustive, exhaustiveTails,
   ...MODEL_NAMES.flatMap((model) => (Object.keys(rules) as RuleId[]).flatMap((id) => {
@@ -219,5 +270,5 @@ export const configurations: readonly Planned[] = [
     return typeof evidence === 'string' || evidence.model !== model ? [] : [withoutRule(id, evidence)];
   })),
   ...asWritten, ...lively, cutsOver, ...harder, ...situations, ...installs, ...keysAndGroups, ...wholeMinusEach,
-  ...refinementsOfProof, ...refinementsOfBarrier, twoProposals, ...witnesses,
+  ...refinementsOfProof, ...refinementsOfBarrier, twoProposals, ...witnesses, ...reelection, ...refinementsOfRepaired,
 ];

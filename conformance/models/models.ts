@@ -17,15 +17,35 @@ export const INVARIANTS = {
   'nonce-once': 'NonceOnce', 'fresh-epoch': 'FreshEpoch',
   // Of Raft itself, on which the model of the cutover builds.
   'type-ok': 'TypeOK', 'election-safety': 'ElectionSafety', 'log-matching': 'LogMatching', 'leader-completeness': 'LeaderCompleteness', 'committed-stays': 'CommittedStays',
+  // Progress properties that one state decides.
+  'payloads-applied': 'PayloadsApplied', 'writes-resume': 'WritesResume', 'leader-serves': 'LeaderServes',
+  'accepted-writes-appended': 'AcceptedWritesAppended', 'answers-are-true': 'AnswersAreTrue',
 } as const;
 export type InvariantId = keyof typeof INVARIANTS;
 
 /** What Raft itself promises. */
 export const OF_RAFT = ['type-ok', 'election-safety', 'log-matching', 'leader-completeness', 'committed-stays'] as const satisfies readonly InvariantId[];
 
+/** What must hold of every step. */
+export const ACTION_PROPERTIES = {
+  'applied-in-order': 'AppliedInOrder', 'only-leases-replayed': 'OnlyLeasesReplayed', 'call-succeeds': 'CallSucceeds',
+} as const;
+export type ActionPropertyId = keyof typeof ACTION_PROPERTIES;
+
 /** What must come true again and again, under the fairness that the module states. */
-export const LIVENESS = { 'gate-opens': 'GateOpens', 'caller-answered': 'CallerAnswered', 'leader-writes': 'LeaderWrites', 'cuts-over': 'CutsOver' } as const;
+export const LIVENESS = {
+  'gate-opens': 'GateOpens', 'caller-answered': 'CallerAnswered', 'leader-writes': 'LeaderWrites',
+  'cuts-over': 'CutsOver', 'catches-up': 'CatchesUp',
+} as const;
 export type LivenessId = keyof typeof LIVENESS;
+
+export type PropertyId = InvariantId | ActionPropertyId | LivenessId;
+
+/** The name of each property in the modules. */
+export const TLA_NAMES: Readonly<Record<PropertyId, string>> = { ...INVARIANTS, ...ACTION_PROPERTIES, ...LIVENESS };
+
+export const isLiveness = (id: string): id is LivenessId => Object.hasOwn(LIVENESS, id);
+export const isInvariant = (id: string): id is InvariantId => Object.hasOwn(INVARIANTS, id);
 
 /** The words by which a search is bounded. */
 export interface Bounds {
@@ -68,6 +88,8 @@ export interface Model {
   readonly outcomes: readonly InvariantId[];
   /** Those that restate rules. */
   readonly restated: readonly InvariantId[];
+  /** What must happen, as far as single states and steps show it. Only the intact design `repaired` promises it. */
+  readonly progress: readonly (InvariantId | ActionPropertyId)[];
   readonly liveness: readonly LivenessId[];
   /** Constants that are the same in all its configurations. */
   readonly constants: Readonly<Record<string, boolean | number | string>>;
@@ -83,47 +105,57 @@ export const MODULES = join(packageRoot(), 'tla');
 
 const FORMS = ['empty', 'none', 'plain', 'wrong', 'lease', 'cutover', 'stale', 'sealed', 'sealed-cutover', 'damaged'] as const;
 
+const OF_REPLICA = ['payloads-applied', 'applied-in-order', 'only-leases-replayed'] as const;
+const OF_LEADER = ['writes-resume', 'accepted-writes-appended', 'leader-serves'] as const;
+
 export const models: Readonly<Record<ModelName, Model>> = {
   dispatch: {
     name: 'dispatch', module: join(MODULES, 'Dispatch.tla'), question: 'One replica and its log: does strict > survive replay, and what must be durable first?',
     bounds: { entries: 3, deaths: 1, snapshots: true, callers: [], forms: FORMS },
-    outcomes: ['I2', 'I13', 'I10', 'I6', 'I7'], restated: ['I8'], liveness: [], symmetric: false,
+    outcomes: ['I2', 'I13', 'I10', 'I6', 'I7'], restated: ['I8'], liveness: ['catches-up'], symmetric: false,
+    progress: OF_REPLICA,
     constants: { MaxCall: 0, MaxProposal: 0, Answers: false },
   },
   barrier: {
     name: 'barrier', module: join(MODULES, 'Barrier.tla'), question: 'One leader and its calls: who may open the gate, what does a caller hear, and does every caller get an answer?',
     bounds: { terms: 2, calls: 2, proposals: 1, deaths: 1, rotations: 2, callers: ['write', 'admin'] },
-    outcomes: ['I2', 'I13', 'I10', 'I1', 'I4', 'I6'], restated: ['I5', 'I8', 'I11', 'I12'], liveness: ['gate-opens', 'caller-answered'], symmetric: false,
+    outcomes: ['I2', 'I13', 'I10', 'I1', 'I4', 'I6'], restated: ['I5', 'I8', 'I11', 'I12'], liveness: ['gate-opens', 'caller-answered', 'catches-up'], symmetric: false,
+    progress: [...OF_REPLICA, ...OF_LEADER, 'answers-are-true', 'call-succeeds'],
     constants: { Answers: true },
   },
   cutover: {
     name: 'cutover', module: join(MODULES, 'Cutover.tla'), question: 'The whole design, on several nodes: does a replica ever halt, or pass wrapped bytes to its state machine?',
     bounds: { nodes: 2, terms: 2, calls: 1, proposals: 1, deaths: 0, rotations: 1, snapshots: false, stepdowns: false, tails: false, callers: ['write'] },
     outcomes: ['I2', 'I13', 'I10', 'I1', 'I3', 'I4', 'I6', 'I7', ...OF_RAFT], restated: ['I5', 'I8'], liveness: ['cuts-over'], symmetric: true, fair: join(MODULES, 'Progress.tla'),
+    progress: [...OF_REPLICA, ...OF_LEADER],
     constants: { Answers: false, Data: 'new' },
   },
   keys: {
     name: 'keys', module: join(MODULES, 'Keys.tla'), question: 'The keys, epochs and nonces of one node: can a nonce repeat, can a key be missing, and can the node always start again and write?',
     bounds: { entries: 5, terms: 1, deaths: 1, rotations: 1, snapshots: true, forms: ['rotation', 'cutover'], lost: ['store', 'image'] },
     outcomes: ['I2', 'I9', 'I10', 'nonce-once'], restated: ['fresh-epoch'], liveness: ['leader-writes'], symmetric: false,
+    progress: [],
     constants: { RowEpoch: 0 },
   },
   groups: {
     name: 'groups', module: join(MODULES, 'Groups.tla'), question: 'Two Raft groups in the same processes: what must be stored for each group?',
     bounds: { nodes: 2, entries: 3, deaths: 1 },
     outcomes: ['I2', 'I13', 'I3'], restated: [], liveness: [], symmetric: false,
+    progress: ['payloads-applied', 'applied-in-order', 'writes-resume'],
     constants: { PerGroup: true },
   },
   members: {
     name: 'members', module: join(MODULES, 'Members.tla'), question: 'Members that join, leave, or do not support the cutover: does one of them halt, or misread an entry?',
     bounds: { nodes: 2, entries: 2, deaths: 1 },
     outcomes: ['I2', 'I13'], restated: [], liveness: [], symmetric: false,
+    progress: ['payloads-applied', 'applied-in-order', 'writes-resume'],
     constants: {},
   },
   install: {
     name: 'install', module: join(MODULES, 'Install.tla'), question: 'The durable steps in which a replica installs a snapshot: why is each of them needed?',
     bounds: { deaths: 2, omitted: [] },
     outcomes: ['I2', 'I13'], restated: [], liveness: [], symmetric: false, nameless: true,
+    progress: ['payloads-applied', 'applied-in-order'],
     constants: {},
   },
 };

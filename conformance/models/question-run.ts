@@ -9,7 +9,7 @@ import { covers, runConfiguration, type RunOptions } from './check.js';
 import type { Configuration } from './configuration.js';
 import { configurations } from './configurations.js';
 import type { TlcResult } from './tlc/result.js';
-import { runTlc } from './tlc/run.js';
+import { runOwnModel } from './tlc/run.js';
 
 /** Up to this many distinct states, a second run takes seconds. */
 export const SMALL_STATES = 20_000;
@@ -20,7 +20,7 @@ export function knownSmall({ model, bounds }: Configuration): boolean {
 }
 
 /** An exhaustive search with one worker. The result has coverage if the question is small and holds. */
-export async function runQuestion(question: Configuration, options: RunOptions, run = runTlc): Promise<TlcResult> {
+export async function runQuestion(question: Configuration, options: RunOptions, run = runOwnModel): Promise<TlcResult> {
   const withCoverage = (): Promise<TlcResult> => runConfiguration(question, { ...options, coverage: true }, run);
   if (knownSmall(question)) return await withCoverage();
   const first = await runConfiguration(question, { ...options, workers: 1 }, run);

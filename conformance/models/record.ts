@@ -15,26 +15,47 @@ export const recordRow = z.discriminatedUnion('comes_to', [
 ]);
 export type RecordRow = z.infer<typeof recordRow>;
 
-const texts = new Map<string, string>();
+/** A last section of a module, whose definitions only some configurations use. It begins with one of these comments. */
+const APPENDIX = /^\n\\\* (?:For traces only:|Progress properties\b)[^]*?(?=^====)/m;
+const DEFINED = /^(\w+)(?:\([^)]*\))? *==/gm;
+/** These act on a search even if nothing names them. */
+const STATEMENT = /\b(?:ASSUME|ASSUMPTION|AXIOM|CONSTANTS?|VARIABLES?|INSTANCE)\b/;
 
-/** Definitions at the end of a module that only name steps. No row uses them, so they change no result. */
-const TRACE_NAMES = /^\n\\\* For traces only:[^]*?(?=^====)/m;
+const withoutLayout = (text: string): string => withoutComments(text).replace(/\s+$/gm, '\n');
+
+interface ModuleText { readonly main: string; readonly appendices: string }
+const texts = new Map<string, ModuleText>();
 
 /** A module and those of ours that it extends, as TLC reads them: without comments. */
-function moduleText(module: string): string {
+function moduleText(module: string): ModuleText {
   let text = texts.get(module);
   if (text === undefined) {
-    const own = withoutComments(readFileSync(module, 'utf8').replace(TRACE_NAMES, '')).replace(/\s+$/gm, '\n');
-    const others = [...own.matchAll(/\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g)].flatMap(([, names = '']) => names.split(/\s*,\s*/));
-    text = own + others.map((name) => join(MODULES, `${name}.tla`)).filter((path) => existsSync(path)).map(moduleText).join('');
+    const source = readFileSync(module, 'utf8');
+    const own = { main: withoutLayout(source.replace(APPENDIX, '')), appendices: withoutLayout(APPENDIX.exec(source)?.[0] ?? '') };
+    const others = [...(own.main + own.appendices).matchAll(/\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g)]
+      .flatMap(([, names = '']) => names.split(/\s*,\s*/))
+      .map((name) => join(MODULES, `${name}.tla`)).filter((path) => existsSync(path));
+    const all = [own, ...others.map(moduleText)];
+    text = { main: all.map(({ main }) => main).join(''), appendices: all.map(({ appendices }) => appendices).join('') };
     texts.set(module, text);
   }
   return text;
 }
 
-/** A hash of what a result depends on: the modules that TLC reads, and the configuration. TLC comes to the same result for the same input, and need not run again. */
-export const inputHash = (configuration: Configuration): string =>
-  createHash('sha256').update(moduleText(moduleOf(configuration))).update(configurationText(configuration)).digest('hex').slice(0, 16);
+/**
+ * A hash of what a result depends on: the modules that TLC reads, and the configuration. TLC comes to the same result
+ * for the same input, and need not run again.
+ *
+ * The appendices count only if the search can depend on them: they have a statement, or the rest of the input names one
+ * of their definitions. So a new property does not outdate the long searches that do not check it.
+ */
+export function inputHash(configuration: Configuration): string {
+  const { main, appendices } = moduleText(moduleOf(configuration));
+  const input = main + configurationText(configuration);
+  const named = new Set(input.match(/\w+/g));
+  const isUsed = STATEMENT.test(appendices) || [...appendices.matchAll(DEFINED)].some(([, name = '']) => named.has(name));
+  return createHash('sha256').update(isUsed ? input + appendices : input).digest('hex').slice(0, 16);
+}
 
 /** The row, marked as outdated exactly if TLC ran on another input than that of the configuration. */
 export function dated(configuration: Configuration, row: RecordRow): RecordRow {

@@ -4,17 +4,31 @@
  */
 import type { Composition } from '../../spec/rules.js';
 import { InputError } from '../../spec/common/errors.js';
-import type { Profile } from '../protocol/messages.js';
+import { printable } from '../../spec/common/text.js';
+import { outcomes, type Profile } from '../protocol/messages.js';
 import { events, type EventOf } from '../driver/events.js';
 import { readTranscript, recordedLine, type Exchange } from '../driver/transcripts.js';
 import { dataKey } from '../suite/oracle/keys.js';
+import { isCell } from '../suite/scenarios/library.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
 import { observe } from './observed.js';
-import { verifyTraces, type Seen, type TraceRun } from './trace.js';
+import { differsInOpenChoice, LEFT_OPEN } from './open-choices.js';
+import { verifyTraces, type Seen, type TraceRun, type Verified } from './trace.js';
 
 /** A scenario that the model does not cover, or not in the way in which it went. */
-export interface Outside { readonly scenario: string; readonly why: string }
-export interface Recording { readonly profile: Profile; /** By case, in the order in which they came. */ readonly cases: ReadonlyMap<string, readonly Exchange[]> }
+export interface Outside {
+  readonly scenario: string;
+  readonly why: string;
+  /** The model covers the scenario, but the store broke down in it. That fails the validation. */
+  readonly fault?: true;
+}
+export interface Recording {
+  readonly profile: Profile;
+  /** By case, in the order in which they came. */
+  readonly cases: ReadonlyMap<string, readonly Exchange[]>;
+  /** By case, how the adapter's process crashed during or right after it. */
+  readonly crashes?: ReadonlyMap<string, string>;
+}
 
 const ONLY_6E = 'The models and their counterexamples cover Stage 6E adapters only, not the profile "safety"; '
   + 'for another design, give your own events and model with --module';
@@ -27,6 +41,7 @@ export function readRecording(name: string, text: string): Recording {
   }
   let profile: Profile | null = null;
   const types = new Set<string>();
+  const crashes = new Map<string, string>();
   const cases = new Map<string, Exchange[]>();
   const asked = new Map<string, { request: EventOf<'request'>; answer: EventOf<'reply'> | EventOf<'breakdown'> | null }>();
   const put = (id: string, exchange: Exchange): void => {
@@ -48,6 +63,9 @@ export function readRecording(name: string, text: string): Recording {
     } else if (event.type === 'reply' || event.type === 'breakdown') {
       const exchange = asked.get(`${event.process} ${event.id}`);
       if (exchange !== undefined) exchange.answer ??= event;
+      if (event.type === 'breakdown' && event.case !== undefined) {
+        crashes.set(event.case, `the adapter crashed: ${printable(event.detail, 200)}`);
+      }
     }
   }
   // A run of the profile `safety` records only when its processes start and stop.
@@ -56,7 +74,7 @@ export function readRecording(name: string, text: string): Recording {
       + ONLY_6E);
   }
   if (profile === null) throw new InputError(`${name}: expected events.ndjson of a report, or the transcript of a failing case, got a file that does not name its profile. ${ONLY_6E}`);
-  return { profile, cases };
+  return { profile, cases, crashes };
 }
 
 function eventIn(name: string, line: string, number: number): ReturnType<typeof events.parse> {
@@ -69,19 +87,42 @@ function eventIn(name: string, line: string, number: number): ReturnType<typeof 
 }
 
 /** What was seen in the scenarios that the model covers, and which it does not. */
-export function seenIn({ cases }: Recording, scenarios: readonly Scenario[]): { readonly seen: readonly Seen[]; readonly outside: readonly Outside[] } {
+export function seenIn({ cases, crashes }: Recording, scenarios: readonly Scenario[]): { readonly seen: readonly Seen[]; readonly outside: readonly Outside[] } {
   const known = new Map(scenarios.map((scenario) => [scenario.id, scenario]));
   const outside: Outside[] = [];
   const seen: Seen[] = [];
   for (const [id, exchanges] of cases) {
-    const found = seenOf(id, exchanges, known.get(id));
-    if (typeof found === 'string') outside.push({ scenario: id, why: found });
+    const scenario = known.get(id);
+    const fault = scenario?.model === undefined ? undefined
+      : exchanges.map(faultIn).find((one) => one !== undefined) ?? crashes?.get(id);
+    const found = fault ?? seenOf(id, exchanges, scenario);
+    if (fault !== undefined) outside.push({ scenario: id, why: fault, fault: true });
+    else if (typeof found === 'string') outside.push({ scenario: id, why: found });
     else seen.push(found);
   }
   return { seen, outside };
 }
 
+/** The suite's own failures to send a request. */
+const NOT_THE_STORE = ['not-sent', 'suite-fault', 'not-run'];
+
+/** How the store broke down at a request: it panicked, its process ended or hung, or its reply was malformed. */
+function faultIn(exchange: Exchange): string | undefined {
+  if ('files' in exchange || exchange.answer === null) return undefined;
+  const { request: { op, node = 'the adapter', step }, answer } = exchange;
+  const at = `"${op}"${step === undefined ? '' : ` in step ${step}`}`;
+  if (answer.type === 'breakdown') {
+    const isExcused = op === 'crash.now' || NOT_THE_STORE.includes(answer.kind);
+    return isExcused ? undefined : `${node} did not answer ${at}: ${printable(answer.detail, 200)}`;
+  }
+  if (answer.malformed !== undefined) return `${node} gave a malformed reply to ${at}: ${printable(answer.malformed, 200)}`;
+  if (answer.reply?.['fault'] === undefined) return undefined;
+  const message = outcomes.fault.safeParse(answer.reply['fault']).data?.message ?? 'no message';
+  return `${node} answered ${at} with a fault: ${printable(message, 200)}`;
+}
+
 function seenOf(id: string, exchanges: readonly Exchange[], scenario: Scenario | undefined): Seen | string {
+  if (isCell(id)) return 'cells of the scenario tables, which are not marked with a model';
   if (scenario === undefined) return id.includes('@') ? 'a scenario that ran with a crash, or a second time' : 'a scenario that the suite does not have';
   if (scenario.model === undefined) return 'a scenario that is not marked with a model';
   const keys = new Map(Object.entries(scenario.keys).map(([name, number]) => [number, dataKey(name)]));
@@ -98,5 +139,15 @@ export async function verifyRecording(
   const recording = readRecording(file.name, file.text);
   const design = options.design ?? recording.profile;
   const { seen, outside } = seenIn(recording, scenarios);
-  return { design, outside, ...await verifyTraces(seen, { design }, options.signal) };
+  const run = await verifyTraces(seen, { design }, options.signal);
+  const open = options.design === undefined ? leftOpenIn(recording.profile, seen, run) : [];
+  return {
+    ...run, design, verified: run.verified.filter((one) => !open.includes(one)),
+    outside: [...outside, ...open.map(({ scenario }) => ({ scenario, why: LEFT_OPEN }))],
+  };
 }
+
+/** The traces that the model rejects only for a choice that the profile leaves to the store. */
+export const leftOpenIn = (profile: Profile, seen: readonly Seen[], { verified }: TraceRun): Verified[] =>
+  profile !== 'proposal' ? [] : verified.filter((one) =>
+    seen.some((trace) => trace.scenario === one.scenario && differsInOpenChoice(trace, one)));

@@ -1,6 +1,5 @@
 /**
- * The two short models, which `npm run prove` proves. Unlike the others, they have no rule switches, and their
- * configurations are files in `tla/`.
+ * The three short models. Unlike the others, they have no rule switches, and their configurations are files in `tla/`.
  */
 import type { ClauseId } from '../../spec/clauses.js';
 
@@ -9,34 +8,55 @@ export interface ShortModel {
   /** Path from the root. */
   readonly module: string;
   readonly subject: string;
-  /** Everything that the module's theorem assumes about the system. */
+  /** `npm run prove` proves its property `Safe`. */
+  readonly proved: boolean;
+  /** Its search is long enough to repay Java's optimizing compiler. */
+  readonly large?: true;
+  /** Everything that the module assumes about the system. */
   readonly assumptions: readonly string[];
   /** What each property requires, by its name in the module. */
   readonly properties: Readonly<Record<string, string>>;
-  /** The configurations that have a counterexample, by the name of their `.cfg` file. */
-  readonly variants: Readonly<Record<string, { readonly says: string; readonly breaks: string }>>;
+  /** Further configurations, by the name of their `.cfg` file. `breaks` is null for one that holds. */
+  readonly variants: Readonly<Record<string, { readonly says: string; readonly breaks: string | null }>>;
   /** For a clause: the property that depends on it, then the definitions that model it. */
   readonly clauses: Readonly<Partial<Record<ClauseId, readonly [property: string, ...definitions: string[]]>>>;
 }
 
+/** The properties that both modules of the barrier state. */
+const OF_BARRIER = {
+  NoPlaintextAfterCutover: 'every proposal after the cutover entry is encrypted',
+  NoEncryptedBeforeCutover: 'no entry before the cutover entry is encrypted',
+  GateReopens: 'a closed gate eventually opens (gate-opens in the larger models)',
+  WritesResume: 'an open gate lets writes through, also after the cutover',
+  CallerAnswered: 'every caller eventually gets an answer',
+  CatchesUp: 'the leader eventually applies its whole log',
+  AppliedInOrder: 'the leader applies one entry after the other',
+};
+
+const RAFT = 'Raft guarantees log matching and leader completeness';
+const SIDECAR = 'the sidecar is written before the applied index, and is never lost or rolled back';
+const AGREEMENT = 'replicas agree on whether a cutover entry takes effect';
+const KEYS = 'every replica has the key, and no entry is corrupted';
+
 export const SHORT_MODELS: readonly ShortModel[] = [
   {
     name: 'QuiescenceBarrier', module: 'tla/QuiescenceBarrier.tla',
-    subject: 'the six steps of the barrier on one leader',
+    subject: 'the six steps of the barrier on one leader', proved: true,
     assumptions: [
       'the leader is stable', 'no node crashes', 'there is one cutover call', 'the call never times out',
       'there are no admin entries, such as key rotations',
     ],
     properties: {
-      NoPlaintextAfterCutover: 'every entry after the cutover entry is encrypted',
-      NoEncryptedBeforeCutover: 'no entry before the cutover entry is encrypted',
+      ...OF_BARRIER,
       NoSwitchBeforeCommit: 'the leader encrypts only after it has applied the cutover entry',
-      GateReopens: 'a closed gate eventually opens (gate-opens in the larger models)',
+      CallCompletes: 'the call starts and ends, although writes keep coming',
+      DoneMeansApplied: 'the call ends only after the leader has applied the cutover entry',
       Safe: 'NoPlaintextAfterCutover, NoEncryptedBeforeCutover and NoSwitchBeforeCommit all hold',
       Inv: 'Safe holds, and from the drain until step 6 the gate is closed and no write is in flight',
     },
     variants: {
       LateLeaderChange: { says: 'the leader changes after the cutover (H1)', breaks: 'NoPlaintextAfterCutover' },
+      RepairedLateChange: { says: 'the leader changes after the cutover, with the repair of H1', breaks: null },
       LeaderChange: { says: 'the leader changes during the barrier (H2)', breaks: 'NoPlaintextAfterCutover' },
       NoExemption: { says: 'the gate stops the cutover entry too', breaks: 'GateReopens' },
     },
@@ -53,19 +73,18 @@ export const SHORT_MODELS: readonly ShortModel[] = [
   },
   {
     name: 'DispatchSafety', module: 'tla/DispatchSafety.tla',
-    subject: 'dispatch by index under the append rule',
+    subject: 'dispatch by index under the append rule', proved: true, large: true,
     assumptions: [
       'leaders follow the append rule, which the design document lacks',
-      'Raft guarantees log matching and leader completeness',
-      'the sidecar is written before the applied index, and is never lost or rolled back',
-      'a node that installs a snapshot records its cutover index in the same step',
-      'replicas agree on whether a cutover entry takes effect',
-      'every replica has the key, and no entry is corrupted',
+      RAFT, SIDECAR, 'a node that installs a snapshot records its cutover index in the same step', AGREEMENT, KEYS,
     ],
     properties: {
       Safe: 'a committed entry, no-ops aside, is encrypted exactly if a cutover entry precedes it, '
         + 'and replicas decrypt exactly those entries',
       Inv: 'Safe holds, every log has that order, and a node that has applied the cutover entry has recorded its index',
+      PayloadsApplied: 'a replica can apply its next committed entry',
+      AppliedInOrder: 'a replica passes over no entry, unless a snapshot covers it',
+      WritesResume: 'a node that has applied the cutover entry can append encrypted writes',
     },
     variants: {},
     clauses: {
@@ -74,6 +93,37 @@ export const SHORT_MODELS: readonly ShortModel[] = [
       '6E-2/unset-cutover-is-infinity': ['Safe', 'Unwraps'],
       'repair/append-rule': ['Safe', 'Propose'],
       'repair/snapshot-adoption': ['Safe', 'Install'],
+    },
+  },
+  {
+    name: 'RepairedBarrier', module: 'tla/RepairedBarrier.tla',
+    subject: 'the barrier that the reference runs, with leader changes, restarts, retries and timeouts', proved: false,
+    assumptions: [RAFT, SIDECAR, AGREEMENT, KEYS],
+    properties: {
+      ...OF_BARRIER,
+      SwitchFollowsLog: 'the leader encrypts exactly if it has applied the cutover entry',
+      AcceptedWritesAppended: 'the append rule never has to refuse a write that the leader has accepted',
+      AnswersAreTrue: 'each answer of a call is true of the log',
+      CallSucceeds: 'without a timeout, a restart, a key rotation or a leader change, a call answers "applied"',
+    },
+    variants: {
+      NoAppendRule: { says: 'there is no append rule (H7)', breaks: 'NoPlaintextAfterCutover' },
+      NoSwitchByApply: { says: 'only step 5 turns the switch on (H1)', breaks: 'SwitchFollowsLog' },
+      NoGateFollowsLog: { says: 'the gate ignores an unapplied cutover entry (H2)', breaks: 'AcceptedWritesAppended' },
+      NoRetryReadsLog: { says: 'a retry ignores the entry of an earlier call (H5)', breaks: 'CallSucceeds' },
+      NoAbortUnblocks: { says: 'a timeout leaves writes blocked (H12)', breaks: 'GateReopens' },
+      NoHonestOutcomes: { says: 'a timeout after the append reports a failure (H6)', breaks: 'AnswersAreTrue' },
+    },
+    clauses: {
+      '6E-2/barrier-1-block': ['AcceptedWritesAppended', 'Step1Block', 'AcceptWrite'],
+      '6E-2/barrier-2-drain': ['AcceptedWritesAppended', 'Step2Drain', 'FinishWrite'],
+      '6E-2/barrier-3-propose': ['CallerAnswered', 'Step3Propose', 'MayAppend'],
+      '6E-2/barrier-4-wait': ['CallSucceeds', 'Step4Wait'],
+      '6E-2/barrier-5-switch': ['SwitchFollowsLog', 'Step5Switch', 'Apply'],
+      '6E-2/barrier-6-open': ['CallerAnswered', 'Step6Open'],
+      'repair/switch-by-apply': ['SwitchFollowsLog', 'Apply', 'ChangeLeader'],
+      'repair/gate': ['GateReopens', 'AcceptWrite', 'Pending', 'Timeout'],
+      'repair/honest-outcomes': ['AnswersAreTrue', 'Fate', 'Timeout'],
     },
   },
 ];
@@ -85,7 +135,7 @@ export interface ShortConfiguration {
   /** Path of the `.cfg` from the root. */
   readonly file: string;
   readonly says: string;
-  /** Null for the configuration that keeps all assumptions. */
+  /** Null if it holds. */
   readonly breaks: string | null;
 }
 
@@ -110,8 +160,9 @@ export interface ShortClauseModel {
   readonly properties: readonly string[];
 }
 
+/** The repaired barrier comes before the published one, since the book shows the first model beside the reference. */
 export const shortModelsOf = (clause: ClauseId): ShortClauseModel[] =>
-  SHORT_MODELS.flatMap(({ name, module, clauses }) => {
+  SHORT_MODELS.toReversed().flatMap(({ name, module, clauses }) => {
     const [property, ...definitions] = clauses[clause] ?? [];
     return property === undefined ? [] : [{ model: name, module, definitions, properties: [property] }];
   });

@@ -55,6 +55,7 @@ export function toScenario(trace: KeptTrace): ScenarioFile {
     title: titleOf(trace),
     level, since: '0.3.0',
     ...hole.length > 0 && { hole: [...hole] },
+    model: 'cutover',
     ...made,
   };
 }

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import type { Composition } from '../../spec/rules.js';
 import type { ModelledRule } from '../../spec/rule-switches.js';
 import { printedReader } from './tlc/own-trace.js';
-import { runTlc } from './tlc/run.js';
+import { runOnTraceData } from './tlc/trace-data.js';
 import { tlaText as text } from './tlc/values.js';
 import { switchLines } from './configuration.js';
 import { models } from './models.js';
@@ -26,7 +26,14 @@ export interface Verified {
   /** The first event that no behaviour of the model explains; null: all are explained. */
   readonly refused: { readonly number: number; readonly observed: Observed; readonly differences: readonly Difference[] } | null;
 }
-export interface TraceRun { readonly verified: readonly Verified[]; readonly milliseconds: number; /** Why TLC gave no answer. */ readonly problem: string | null }
+export interface TraceRun {
+  readonly verified: readonly Verified[];
+  readonly milliseconds: number;
+  /** Why TLC gave no answer. */
+  readonly problem: string | null;
+  /** The build of TLC that ran. */
+  readonly tlc?: string | undefined;
+}
 
 export interface Design { readonly design: Composition; readonly dropped?: readonly ModelledRule[] }
 
@@ -35,8 +42,8 @@ const MODULE = join(dirname(models.cutover.module), 'TraceCutover.tla');
 const union = <T>(seen: readonly Seen[], of: (extent: Extent) => readonly T[]): T[] => [...new Set(seen.flatMap(({ extent }) => of(extent)))].sort();
 const most = (seen: readonly Seen[], of: (extent: Extent) => number): number => Math.max(0, ...seen.map(({ extent }) => of(extent)));
 
-/** The module TraceData: one sequence, in which a scenario ends with an event that is none; and the numbers with which scenarios begin. */
-export function traceModule(seen: readonly Seen[]): { readonly module: string; readonly beginnings: readonly number[] } {
+/** The definitions of the module TraceData: one sequence, in which a scenario ends with an event that is none; and the numbers with which scenarios begin. */
+function traceData(seen: readonly Seen[]): { readonly definitions: string; readonly beginnings: readonly number[] } {
   const beginnings: number[] = [];
   const lines: string[] = [];
   for (const { events } of seen) {
@@ -47,7 +54,7 @@ export function traceModule(seen: readonly Seen[]): { readonly module: string; r
   const classes = callers.length === 0 ? '<<>>' : text(Object.fromEntries(callers.map((caller) => [caller, classOfCaller(caller)])));
   return {
     beginnings,
-    module: `---- MODULE TraceData ----\nBeginnings == {${beginnings.join(', ')}}\nClassOfCaller == ${classes}\nTrace == <<\n${lines.join(',\n')}\n>>\n====\n`,
+    definitions: `Beginnings == {${beginnings.join(', ')}}\nClassOfCaller == ${classes}\nTrace == <<\n${lines.join(',\n')}\n>>`,
   };
 }
 
@@ -58,7 +65,9 @@ function configurationOf(seen: readonly Seen[], { design, dropped = [] }: Design
     `  Node = ${names(union(seen, ({ nodes }) => nodes))}`, `  Caller = ${names(union(seen, ({ callers }) => callers))}`,
     `  MaxCall = ${most(seen, ({ calls }) => calls)}`, `  MaxProposal = ${most(seen, ({ proposals }) => proposals)}`, `  MaxDeath = ${most(seen, ({ deaths }) => deaths)}`,
     // A trace has no elections, and no leader in it sends a snapshot by itself.
-    '  MaxTerm = 0', '  Snapshots = FALSE', '  StepsDown = FALSE', '  TailLost = FALSE', '  Answers = TRUE', '  Data = "new"', '  ClassOf <- ClassOfProposal', '',
+    '  MaxTerm = 0', '  Snapshots = FALSE', '  StepsDown = FALSE', '  TailLost = FALSE', '  Answers = TRUE', '  Data = "new"', '  ClassOf <- ClassOfProposal',
+    // TLC would list all permutations of the nodes before it starts.
+    '  Exchangeable = {}', '',
   ].join('\n');
 }
 
@@ -67,13 +76,13 @@ export async function verifyTraces(seen: readonly Seen[], design: Design, signal
   if (seen.length === 0) return { verified: [], milliseconds: 0, problem: null };
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-trace-'));
   try {
-    const { module, beginnings } = traceModule(seen);
+    const { definitions, beginnings } = traceData(seen);
     const config = join(own, 'trace.cfg');
-    await Promise.all([writeFile(join(own, 'TraceData.tla'), module), writeFile(config, configurationOf(seen, design))]);
+    await writeFile(config, configurationOf(seen, design));
     const explained = new Set<number>();
     const differences = new Map<number, Map<string, Difference>>();
-    const { verdict, problem, milliseconds } = await runTlc({
-      module: MODULE, config, include: [own], small: true, ...signal !== undefined && { signal },
+    const { verdict, problem, milliseconds, tlc } = await runOnTraceData(definitions, {
+      module: MODULE, config, small: true, ...signal !== undefined && { signal },
       onPrinted: printedReader(({ kind, at, what, model }) => {
         if (kind === 'explained') explained.add(at);
         else differences.set(at, (differences.get(at) ?? new Map<string, Difference>()).set(`${what} ${model}`, { what, model }));
@@ -89,7 +98,7 @@ export async function verifyTraces(seen: readonly Seen[], design: Design, signal
         refused: observed === undefined ? null : { number: at + 1, observed, differences: [...differences.get(first + at)?.values() ?? []] },
       };
     });
-    return { verified, milliseconds, problem: null };
+    return { verified, milliseconds, problem: null, tlc };
   } finally {
     await rm(own, { recursive: true, force: true });
   }

@@ -34,6 +34,8 @@ export function toKeep(configuration: Configuration, result: TlcResult): KeptTra
   const { name, model, design, dropped, asks } = configuration;
   const row = rowOf(configuration, result);
   if ((model !== 'dispatch' && model !== 'cutover') || !('invariants' in asks) || typeof row === 'string' || row.comes_to === 'holds' || result.trace === null) return null;
+  // A scenario can show only an invariant that the suite watches.
+  if (!Object.hasOwn(INVARIANTS, row.breaks)) return null;
   return keptTrace.parse({
     configuration: name, model, design, dropped, breaks: row.breaks, states: result.trace.states.map(({ action, variables }) => ({ action, variables: modelState.parse(variables) })),
   });

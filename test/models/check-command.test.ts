@@ -27,13 +27,13 @@ const SPECS = {
 async function run(t: ExecutionContext, cwd: string, args: readonly string[], code: number, env = {}): Promise<string> {
   const { code: status, stdout, stderr } = await cutcheck(args, { cwd, env: { GITHUB_ACTIONS: '', ...env } });
   t.is(status, code, stdout + stderr);
-  return code === 2 ? stderr : stdout;
+  return code === 2 ? stderr : args[0] === 'trace' ? stdout.replace(/^checker: .*\n/m, '') : stdout;
 }
 
 withTlc('a counterexample shows what each step changed, and the verdict is one line', async (t, folder) => {
   write(folder, SPECS);
   const told = await run(t, folder, ['check', 'Logs.tla', '--itf', 'trace.itf.json', '--junit', 'junit.xml'], 1, { GITHUB_ACTIONS: 'true' });
-  t.regex(told, /^ {2}3\. Put\n {5}log\.n2\.last: 1 → 2\n {5}log\.n2\.data: <<"n1">> → <<"n1", "n1">>\nLogs\.tla: breaks Small after 2 steps · 8 distinct states · [\d.]+ s\nchecked: Small\n::error file=Logs\.tla,line=9::breaks Small\n$/m);
+  t.regex(told, /^ {2}3\. Put\n {5}log\.n2\.last: 1 → 2\n {5}log\.n2\.data: <<"n1">> → <<"n1", "n1">>\nLogs\.tla: breaks Small after 2 steps · 8 distinct states · [\d.]+ s\nchecked: Small\nchecker: TLC .*\n::error file=Logs\.tla,line=9::breaks Small\n$/m);
   t.like(JSON.parse(readFileSync(join(folder, 'trace.itf.json'), 'utf8')), { vars: ['lead', 'log'] });
   t.regex(readFileSync(join(folder, 'junit.xml'), 'utf8'), /<testcase classname="TLC" name="Logs\.cfg".*\n.*<failure/);
   t.regex(await run(t, folder, ['check', 'Logs.tla', '--mermaid'], 1), /^flowchart TD\n(.*\n){3} {2}s1 -->\|"Put"\| s2\n/);
@@ -114,7 +114,7 @@ Small == count < 3
   t.is(await run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla'], 0), 'Count.tla allows all 3 events\n');
   t.is(await run(t, folder, ['trace', 'verify', 'good.ndjson', '--module', 'Count.tla', '--config', 'small.cfg'], 1), 'Count.tla: the events violate Small\n');
   t.is(await run(t, folder, ['trace', 'verify', 'bad.ndjson', '--module', 'Count.tla'], 1), 'Count.tla does not allow event 2 of 2: {"count":3}\n  the model has: count = 2\n');
-  t.regex(await run(t, folder, ['trace', 'verify', 'odd.ndjson', '--module', 'Count.tla'], 2), /odd\.ndjson: line 1: count: expected whole numbers/);
+  t.regex(await run(t, folder, ['trace', 'verify', 'odd.ndjson', '--module', 'Count.tla'], 2), /odd\.ndjson: line 1: count: expected a whole number/);
 });
 
 withTlc('what the model has is told whole, also where TLC breaks it over lines', async (t, folder) => {

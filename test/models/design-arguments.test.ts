@@ -46,7 +46,7 @@ withTlc('cutover does not state gate-opens, and still finds the deadlock without
 withTlc('without drain the design holds, and the answer has a command that fails', async (t) => {
   const { status, stdout } = run('cutcheck model barrier --drop drain --bound terms=1 calls=1 crashes=0');
   t.is(status, 0);
-  t.regex(stdout, /holds in all .*\nchecked: .*I1, .*\nnot checked: gate-opens[^]*\ndrain is masked/);
+  t.regex(stdout, /holds in all .*\nchecked: .*I1, .*\nnot checked: .*gate-opens[^]*\ndrain is masked/);
   const failing = run(stdout.trimEnd().split('\n').at(-1)?.trim() ?? '');
   t.is(failing.status, 1);
   t.regex(failing.stdout, /breaks I1 in 8 steps/);

@@ -3,7 +3,8 @@
  *
  * TLC runs on the whole designs each time, and on another configuration only when its input is no longer that of the record.
  */
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { questionOf } from '../../conformance/cli/model-question.js';
@@ -12,6 +13,7 @@ import { configurations } from '../../conformance/models/configurations.js';
 import { ENVIRONMENT, FAIRNESS, withoutEnvironmentRule } from '../../conformance/models/environment.js';
 import { stateGraph } from '../../conformance/models/graph.js';
 import { INVARIANTS, LIVENESS, MODEL_NAMES, MODULES } from '../../conformance/models/models.js';
+import { propertyNamed } from '../../conformance/models/properties.js';
 import { runQuestion, SMALL_STATES } from '../../conformance/models/question-run.js';
 import { inputHash, parseRecord } from '../../conformance/models/record.js';
 import { rulesRead } from '../../conformance/models/rules-read.js';
@@ -21,6 +23,7 @@ import { UsageError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withTlc, write } from '../support/with-tlc.js';
 import { BARRIER, STEPS, withoutRule } from '../tools/prove/rules.js';
+import { EDITS } from './model-edits.js';
 
 const quick = configurations.filter(({ extent }) => extent === 'quick');
 const record = new Map(parseRecord(readFileSync(join(packageRoot(), 'tla/record.json'), 'utf8')).map((row) => [row.name, row]));
@@ -37,10 +40,29 @@ test('no row of the record is outdated', (t) => {
   t.deepEqual(outdated, [], 'run "cutcheck model NAME --record" for each');
 });
 
-test('every invariant fails in a current row of the record, or without a rule of Raft', (t) => {
+test('a change of a progress property changes the hash of exactly those searches that can depend on it', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'cutcheck-test-hash-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  let modules = 0;
+  const hash = (main: string, appendix: string, checks: string): string => {
+    modules += 1;
+    write(folder, { [`${modules}.tla`]: `${main}\n\n\\* Progress properties\n${appendix}\n====\n` });
+    const module = join(folder, `${modules}.tla`);
+    return inputHash({ name: '', model: 'barrier', design: 'repaired', dropped: [], bounds: {}, asks: { reaches: checks }, module });
+  };
+  const differs = (main: string, checks: string, more = ''): boolean =>
+    hash(main, `${more}Live == 1`, checks) !== hash(main, `${more}Live == 2`, checks);
+  t.false(differs('Safe == 1', 'Safe'));
+  t.true(differs('Safe == 1', 'Live'));
+  t.true(differs('Safe == Live', 'Safe'));
+  t.true(differs('Safe == 1', 'Safe', 'ASSUME FALSE\n'));
+});
+
+test('every invariant fails in a current row of the record, after an edit, or without a rule of Raft', (t) => {
   const recorded = [...record.values()]
     .flatMap((row) => row.comes_to === 'breaks' && !row.outdated ? [row.breaks] : []);
-  const broken = [...recorded, ...ENVIRONMENT.map(({ breaks }) => breaks)];
+  const edited = Object.values(EDITS).flat().map(({ result }) => 'breaks' in result ? propertyNamed(result.breaks) : null);
+  const broken = [...recorded, ...edited, ...ENVIRONMENT.map(({ breaks }) => breaks)];
   t.deepEqual(Object.keys(INVARIANTS).filter((id) => !broken.includes(id)), []);
 });
 

@@ -135,5 +135,5 @@ withTlc('a valid file passes, a stray last character warns, and the result names
   t.deepEqual(result.warnings, []);
   const { status, stdout } = run(folder, 'cli/main', 'check', 'Count.tla');
   t.is(status, 0);
-  t.regex(stdout, /^warning: Count\.cfg: line 4, column 13: .*\nCount\.tla: holds .*\nchecked: Ok\n$/);
+  t.regex(stdout, /^warning: Count\.cfg: line 4, column 13: .*\nCount\.tla: holds .*\nchecked: Ok\nchecker: TLC .*\n$/);
 });

@@ -1,7 +1,8 @@
 /** Traces against the model: what the reference does is explained. What is not, trace-rules.test.ts shows of each rule. */
 import test from 'ava';
 import { readRecording, seenIn, verifyRecording } from '../../conformance/models/recording.js';
-import { verifyTraces, type Seen } from '../../conformance/models/trace.js';
+import { differsInOpenChoice } from '../../conformance/models/open-choices.js';
+import { verifyTraces, type Seen, type Verified } from '../../conformance/models/trace.js';
 import { baseCommand } from '../../conformance/driver/process/bundled.js';
 import { known, played } from '../support/recorded.js';
 import { withTlc } from '../support/with-tlc.js';
@@ -9,12 +10,12 @@ import { withTlc } from '../support/with-tlc.js';
 const SOME = ['barrier/six-steps', 'barrier/second-call', 'holes/h3', 'leader/crashed-behind-the-append', 'entries/leases', 'halt/again-after-restart'];
 
 withTlc('what the reference does, the model explains; what it has no word for is told', async (t) => {
-  const text = await played(baseCommand('repaired'), [...SOME, 'barrier/stale-key']);
+  const text = await played(baseCommand('repaired'), [...SOME, 'append/rotated-key']);
   const { verified, outside, problem, design } = await verifyRecording({ name: 'events.ndjson', text }, known);
   t.deepEqual([design, problem], ['repaired', null]);
   t.deepEqual(verified.map(({ scenario, refused }) => [scenario, refused]).sort(), SOME.map((id) => [id, null]).sort());
   t.true(verified.every(({ events }) => events > 10));
-  t.deepEqual(outside, [{ scenario: 'barrier/stale-key', why: 'a scenario that is not marked with a model' }]);
+  t.deepEqual(outside, [{ scenario: 'append/rotated-key', why: 'a scenario that is not marked with a model' }]);
 });
 
 withTlc('a wrong word in an answer is refused at its own event', async (t) => {
@@ -26,6 +27,48 @@ withTlc('a wrong word in an answer is refused at its own event', async (t) => {
   const { verified: [verified] } = await verifyTraces([{ ...whole as Seen, events: changed }], { design: 'repaired' });
   t.is(verified?.refused?.number, at + 1);
   t.deepEqual(verified?.refused?.differences, [{ what: 'applied', model: '6' }]);
+});
+
+test('a breakdown of the store in a marked scenario is a fault, and an interrupted run is none', async (t) => {
+  const lines = (await played(baseCommand('repaired'), ['barrier/six-steps'])).split('\n');
+  const at = lines.findIndex((line) => line.includes('"op":"apply"'));
+  const { process, id } = JSON.parse(lines[at] ?? '') as { process: number; id: number };
+  const faultsAfter = (...answers: object[]): string[] => {
+    const text = [...lines.slice(0, at + 1), ...answers.map((one) => JSON.stringify({ process, id, ms: 1, ...one }))];
+    return seenIn(readRecording('events', text.join('\n')), known).outside.flatMap(({ fault, why }) => fault ? [why] : []);
+  };
+  t.regex(faultsAfter({ type: 'reply', reply: { id, fault: { message: 'unwrap' } } }).join(), /"apply" .* fault: unwrap/);
+  t.regex(faultsAfter({ type: 'breakdown', kind: 'exited', detail: 'code 2' }).join(), /did not answer "apply".*code 2/);
+  t.regex(faultsAfter({ type: 'reply', malformed: 'no outcome' }).join(), /malformed/);
+  t.deepEqual(faultsAfter({ type: 'reply', reply: { id, unknown: {} } }), []);
+  t.deepEqual(faultsAfter(), []);
+});
+
+withTlc('leader-not-ready is allowed only until the leader has applied its no-op', async (t) => {
+  const { seen } = seenIn(readRecording('events', await played(baseCommand('repaired'), ['barrier/six-steps'])), known);
+  const [whole] = seen as [Seen];
+  const refusalAfter = (does: string, notReady: boolean): Seen => {
+    const events = whole.events.slice(0, whole.events.findIndex(({ event }) => event.does === does) + 1);
+    const on = events.at(-1)?.event.on ?? '';
+    const event = { does: 'refuses proposal', caller: 'lease9', registered: true, notReady, on };
+    const extent = { ...whole.extent, callers: [...whole.extent.callers, 'lease9'] };
+    return { ...whole, extent, events: [...events, { event, op: 'propose', step: null }] };
+  };
+  const traces = [refusalAfter('leads', true), refusalAfter('leads', false), refusalAfter('takes', true)];
+  const { verified } = await verifyTraces(traces, { design: 'repaired' });
+  t.deepEqual(verified.map(({ refused }) => refused?.observed.event.does),
+    [undefined, 'refuses proposal', 'refuses proposal']);
+});
+
+test('under the published design, only a difference after a timeout or the like is left open', (t) => {
+  const isOpen = (...deeds: string[]): boolean => {
+    const events = deeds.map((does) => ({ event: { does, on: 'n1' }, op: '', step: null }));
+    return differsInOpenChoice({ events } as unknown as Seen, { refused: { number: 3 } } as Verified);
+  };
+  t.true(isOpen('begins', 'expires', 'says'));
+  t.true(isOpen('takes', 'follows', 'says'));
+  t.false(isOpen('leads', 'begins', 'says'));
+  t.false(isOpen('leads', 'begins', 'says', 'expires'));
 });
 
 test('a file that is no recording is refused with its line', (t) => {

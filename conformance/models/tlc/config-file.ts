@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { InputError } from '../../../spec/common/errors.js';
 import { printable } from '../../../spec/common/text.js';
 import { lexConfig } from './config-lexer.js';
-import { checkedIn, readConfig, type Config } from './config.js';
+import { checkedIn, narrowingIn, readConfig, type Config } from './config.js';
 import { ResultReader } from './read.js';
 import type { TlcResult } from './result.js';
 
@@ -58,6 +58,7 @@ export async function withWholeConfig(
   return {
     ...result,
     checked: result.verdict === 'broken' ? [] : checkedIn(config),
+    narrowedBy: narrowingIn(config),
     warnings: earlyEnd === null || result.warnings.includes(earlyEnd.message)
       ? result.warnings : [earlyEnd.message, ...result.warnings],
   };

@@ -37,5 +37,17 @@ export const configText = (config: Config): string => [...config].filter(([, wor
 export const checkedIn = (config: Config): string[] =>
   [...config.get('INVARIANT') ?? [], ...config.get('PROPERTY') ?? []];
 
+const NARROWING = ['CONSTRAINT', 'ACTION_CONSTRAINT', 'VIEW', 'SYMMETRY'] as const;
+
+/** What makes TLC leave out states, or take several for one: `CONSTRAINT Bound`. */
+export const narrowingIn = (config: Config): string[] =>
+  NARROWING.flatMap((directive) => (config.get(directive) ?? []).map((name) => `${directive} ${name}`));
+
+/** For each `Name <- Other`, the definition that replaces the name. */
+export function overridesIn(config: Config): ReadonlyMap<string, string> {
+  const constants = (config.get('CONSTANT') ?? []).join(' ');
+  return new Map([...constants.matchAll(/(\w+) ?<- ?(\w+)/g)].map(([, name = '', other = '']) => [name, other]));
+}
+
 /** TLC looks for deadlocks unless it is told not to. */
 export const looksForDeadlocks = (config: Config): boolean => config.get('CHECK_DEADLOCK')?.at(-1) !== 'FALSE';

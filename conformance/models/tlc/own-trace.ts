@@ -4,14 +4,13 @@
  * The events become the module TraceData, with the operator `Trace`, a sequence of records. The module given extends it, walks through it, and prints
  * `<<"explained", number>>` for each event that a behaviour explains, and `<<"differs", number, what, value>>` where it has another value.
  */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { z } from 'zod';
 import { InputError } from '../../../spec/common/errors.js';
+import { printable } from '../../../spec/common/text.js';
 import { parseJson } from '../../shared/read-json.js';
-import { runTlc, type TlcRun } from './run.js';
-import { tlaText, type TlaValue } from './values.js';
+import type { TlcRun } from './run.js';
+import { runOnTraceData } from './trace-data.js';
+import { SMALLEST_INTEGER, tlaText, tlaValue, type TlaValue } from './values.js';
 
 /** What a trace module prints of an event. */
 export const PRINTED = /^<< ?"(explained|differs)", (\d+)(?:, "([^"]*)", (.*?))? ?>>$/;
@@ -30,20 +29,40 @@ export function printedReader(take: (printed: Printed) => void): (line: string) 
   };
 }
 
-const NAME = /^[A-Za-z_]\w*$/;
-/** What TLA+ has a word for: whole numbers, and records whose members have names. */
-const value: z.ZodType<TlaValue> = z.lazy(() => z.union([
-  z.int(), z.boolean(), z.string(), z.array(value), z.record(z.string().regex(NAME), value),
-], { error: 'expected whole numbers, strings, true, false, lists, and objects whose members are names' }));
-const event = z.record(z.string().regex(NAME), value);
+const event = z.record(z.string(), tlaValue);
+const LARGEST_INTEGER = -SMALLEST_INTEGER - 1;
+const MAX_DEPTH = 50;
+/** TLC's lexer reads only Latin-1. A backquote begins a passage that swallows the closing quote. */
+const UNREADABLE = /[^\t\n\f\r -_a-~\u00a0-\u00ff]/u;
+
+/** The first part of a value that TLC cannot hold, as "field: what was expected, and what came". */
+function problemIn(value: unknown, path: readonly string[]): string | undefined {
+  const at = (problem: string): string => `${printable(path.join('.'), 100)}: ${problem}`;
+  if (value === null) return at('expected a value, got null, which TLA+ does not have; leave the field out');
+  if (typeof value === 'number' && !(Number.isInteger(value) && value >= SMALLEST_INTEGER && value <= LARGEST_INTEGER)) {
+    return at(`expected a whole number from ${SMALLEST_INTEGER} to ${LARGEST_INTEGER}, got ${value}; write it as a string`);
+  }
+  if (typeof value === 'string') {
+    const code = UNREADABLE.exec(value)?.[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
+    return code === undefined ? undefined
+      : at(`expected printable Latin-1 without a backquote, got U+${code}; encode the text, for example in hex`);
+  }
+  if (typeof value !== 'object') return undefined;
+  if (path.length >= MAX_DEPTH) return at(`expected at most ${MAX_DEPTH} levels of lists and objects, got more`);
+  return Object.entries(value)
+    .map(([name, one]) => problemIn(name, [...path, name]) ?? problemIn(one, [...path, name]))
+    .find((problem) => problem !== undefined);
+}
 
 /** One event a line. @throws InputError */
 export function eventsOf(name: string, text: string): TlaValue[] {
   const found = text.split(/\r\n?|\n/).flatMap((line, at) => {
     if (line.trim() === '') return [];
-    const read = event.safeParse(parseJson(name, line, at + 1));
-    if (!read.success) throw new InputError(`${name}: line ${at + 1}: ${read.error.issues[0]?.path.join('.') ?? ''}: ${read.error.issues[0]?.message ?? ''}`);
-    return [read.data];
+    const json = parseJson(name, line, at + 1);
+    const isObject = typeof json === 'object' && json !== null && !Array.isArray(json);
+    const problem = isObject ? problemIn(json, []) : `expected a JSON object, got ${printable(line, 40)}`;
+    if (problem !== undefined) throw new InputError(`${name}: line ${at + 1}: ${problem}`);
+    return [event.parse(json)];
   });
   if (found.length === 0) throw new InputError(`${name}: expected an event on each line, found none`);
   return found;
@@ -60,27 +79,28 @@ export interface Explained {
   readonly silent: boolean;
   readonly problem: string | null;
   readonly warnings?: readonly string[];
+  /** The build of TLC that ran. */
+  readonly tlc?: string | undefined;
 }
 
 /** @throws SetUpError, InputError; the reason of the signal when that ended it */
 export async function explain(events: readonly TlaValue[], run: TlcRun): Promise<Explained> {
-  const own = await mkdtemp(join(tmpdir(), 'cutcheck-trace-'));
-  try {
-    await writeFile(join(own, 'TraceData.tla'), `---- MODULE TraceData ----\nTrace == <<\n${events.map(tlaText).join(',\n')}\n>>\n====\n`);
-    const explained = new Set<number>();
-    const differs = new Map<string, { at: number; what: string; model: string }>();
-    const { verdict, problem, violated, warnings } = await runTlc({
-      // A trace that ends is no deadlock, and another one may go on.
-      ...run, flags: ['-deadlock', ...run.flags ?? []], libraries: [...run.libraries ?? [], own],
-      onPrinted: printedReader(({ kind, at, what, model }) => {
-        if (kind === 'explained') explained.add(at);
-        else differs.set(`${at} ${what} ${model}`, { at, what, model });
-      }),
-    });
-    const next = events.findIndex((_, at) => !explained.has(at + 1));
-    const until = next < 0 ? events.length : next;
-    return { explained: until, differs: [...differs.values()].filter(({ at }) => at === until + 1), breaks: verdict === 'violated' ? violated?.name ?? 'a property' : null, silent: explained.size + differs.size === 0, problem: verdict === 'broken' ? problem : null, warnings };
-  } finally {
-    await rm(own, { recursive: true, force: true });
-  }
+  const explained = new Set<number>();
+  const differs = new Map<string, { at: number; what: string; model: string }>();
+  const definitions = `Trace == <<\n${events.map(tlaText).join(',\n')}\n>>`;
+  const { verdict, problem, violated, warnings, tlc } = await runOnTraceData(definitions, {
+    // A trace that ends is no deadlock, and another one may go on.
+    ...run, flags: ['-deadlock', ...run.flags ?? []],
+    onPrinted: printedReader(({ kind, at, what, model }) => {
+      if (kind === 'explained') explained.add(at);
+      else differs.set(`${at} ${what} ${model}`, { at, what, model });
+    }),
+  });
+  const next = events.findIndex((_, at) => !explained.has(at + 1));
+  const until = next < 0 ? events.length : next;
+  return {
+    explained: until, differs: [...differs.values()].filter(({ at }) => at === until + 1),
+    breaks: verdict === 'violated' ? violated?.name ?? 'a property' : null, silent: explained.size + differs.size === 0,
+    problem: verdict === 'broken' ? problem : null, warnings, tlc,
+  };
 }

@@ -8,7 +8,7 @@ import type { Progress, TlcResult, Trace, TraceState, Violated } from './result.
 import { readState, ValueError } from './values.js';
 
 /** Messages by what they tell. */
-const PROGRESS = 2200, DONE = 2186, HOLDS = 2193, DEADLOCK = 2114, TRACE_BEGINS = [2121, 2264], WHERE = 2103;
+const PROGRESS = 2200, DONE = 2186, HOLDS = 2193, DEADLOCK = 2114, TRACE_BEGINS = [2121, 2264], WHERE = 2103, VERSION = 2262;
 /** Symmetry or a constraint beside a temporal property: TLC may miss what breaks that. */
 const UNSOUND = [2279, 2284];
 /** Another garbage collector would be faster: small runs choose theirs on purpose. And what is lost with a worker that was lost. */
@@ -70,6 +70,7 @@ export class ResultReader {
   #action = '';
   #traces = 0;
   #where = '';
+  #tlc: string | undefined;
   #lasso: Trace['lasso'] = null;
   #violated: Violated | null = null;
   #counts: ReturnType<typeof counts> = { generated: null, distinct: null, queue: null };
@@ -91,6 +92,7 @@ export class ResultReader {
     else if (kind === 3 && !HARMLESS.test(text)) this.#warnings.push(sentence(text));
     switch (code) {
       case 0: this.#parserLine(text.trim()); break;
+      case VERSION: this.#tlc = text.trim().replace(/^.*?Version/, 'TLC'); break;
       case 2107: case 2108: this.#state(text); break;
       case 2216: case 2217: if (this.#traces === 1) this.#state(text); break;
       case 2218: this.#lasso = { kind: 'stuttering' }; break;
@@ -116,7 +118,7 @@ export class ResultReader {
       trace: this.#states.length > 0 ? { states: this.#states, lasso: this.#lasso } : null,
       ...this.#counts, depth: this.#depth, milliseconds: Math.round(milliseconds),
       coverage: [...this.#coverage].map(([action, often]) => ({ action, ...often })), branches: [...this.#branches.values()],
-      warnings: this.#warnings,
+      warnings: this.#warnings, ...this.#tlc !== undefined && { tlc: this.#tlc },
     };
   }
 
@@ -131,6 +133,7 @@ export class ResultReader {
     if (this.#violated !== null || this.#seen.has(DEADLOCK)) return null;
     if (exitCode !== 0) return `TLC ended with exit code ${exitCode}, and did not say what is violated`;
     if (behaves && this.#counts.generated === 0) return 'no state satisfies the initial predicate, so nothing was checked';
+    if (behaves && this.#counts.distinct === 0) return 'no initial state satisfies the CONSTRAINT, so nothing was searched';
     return null;
   }
 

@@ -48,6 +48,11 @@ export const tlcResult = z.object({
   warnings: z.array(z.string()),
   checked: z.array(z.string()).optional()
     .describe('The invariants and properties of the configuration. Empty if the run is broken.'),
+  initialOnly: z.array(z.string()).optional()
+    .describe('The state predicates under `PROPERTY`. TLC checks those in the initial states only.'),
+  narrowedBy: z.array(z.string()).optional()
+    .describe('The constraints, the view and the symmetry of the configuration, such as `CONSTRAINT Bound`.'),
+  tlc: z.string().optional().describe('The build that ran, as it names itself: `TLC 2.18 of 20 March 2023`.'),
 });
 export type TlcResult = z.infer<typeof tlcResult>;
 

@@ -1,9 +1,9 @@
 /** The syntax tree of a TLA+ module as SANY, the parser of TLC, exports it: names are resolved, levels are known. */
 import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join, resolve as absolute } from 'node:path';
 import { parseXml, XmlElement } from '@rgrove/parse-xml';
-import { findJar } from './jar.js';
+import { jarAt } from './jar.js';
 import { findJava, quickStart } from './java.js';
 import { runLines } from './process.js';
 
@@ -61,20 +61,25 @@ export class SanyError extends Error {
   override readonly name = 'SanyError';
 }
 
+/** Another jar of TLC than the default, and folders and jars with further modules. */
+export interface Tools { readonly jar?: string; readonly libraries?: readonly string[] }
+
 /**
  * @param include folders with further modules
  * @throws SetUpError without Java or TLC; SanyError
  */
-export async function parseModule(path: string, include: readonly string[] = []): Promise<Module> {
-  const [java, jar, module] = await Promise.all([findJava(), findJar(), realpath(path)]);
+export async function parseModule(path: string, include: readonly string[] = [], tools: Tools = {}): Promise<Module> {
+  const [java, jar, module] = await Promise.all([findJava(), jarAt(tools.jar), realpath(path)]);
+  // SANY runs in the folder of the module.
+  const classPath = [jar.path, ...tools.libraries ?? []].map((one) => absolute(one)).join(delimiter);
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-sany-'));
   try {
     const lines: string[] = [];
     const { exitCode, stderr } = await runLines(java.command, {
       args: [
-        ...quickStart(), `-Djava.io.tmpdir=${own}`, '-Dfile.encoding=UTF-8', '-cp', jar.path,
+        ...quickStart(), `-Djava.io.tmpdir=${own}`, '-Dfile.encoding=UTF-8', '-cp', classPath,
         // Without -o it would download a schema.
-        'tla2sany.xml.XMLExporter', '-o', ...[dirname(module), ...include].flatMap((folder) => ['-I', folder]), module,
+        'tla2sany.xml.XMLExporter', '-o', ...[dirname(module), ...include].flatMap((folder) => ['-I', absolute(folder)]), module,
       ],
       cwd: dirname(module), onLine: (line) => lines.push(line),
     });

@@ -23,7 +23,17 @@ export function verdictLine(name: string, result: TlcResult): string {
 }
 
 /** The invariants and properties of a result, in words. */
-export const checkedText = ({ checked = [] }: TlcResult): string => checked.join(', ') || 'no invariant or property';
+export const checkedText = ({ checked = [], initialOnly = [] }: TlcResult): string =>
+  checked.map((name) => initialOnly.includes(name) ? `${name} (in the initial states only)` : name).join(', ')
+  || 'no invariant or property';
+
+/** What narrowed the search, if anything did. */
+export const narrowingLines = ({ narrowedBy = [] }: TlcResult): string[] =>
+  narrowedBy.length === 0 ? [] : [`narrowed by: ${narrowedBy.join(', ')}`];
+
+/** The build of TLC behind some results. Each build has its own bugs: docs/tlc.md. */
+export const checkerLines = (...results: readonly { readonly tlc?: string | undefined }[]): string[] =>
+  [...new Set(results.flatMap(({ tlc }) => tlc === undefined ? [] : [`checker: ${tlc}`]))];
 
 const shown = (text: string): string => text.replace(/[&<>"#;`]/g, (sign) => `#${sign.charCodeAt(0)};`);
 

@@ -26,11 +26,22 @@ export const tlaValue: z.ZodType<TlaValue> = z.lazy(() => z.union([z.number(), z
 /** The text of a value, arrays as sequences and objects as records: what `plain` reads. */
 export function tlaText(value: TlaValue): string {
   if (typeof value === 'boolean') return value ? 'TRUE' : 'FALSE';
-  if (typeof value === 'number') return `${value}`;
+  // TLC negates a positive number, and has none of this size.
+  if (typeof value === 'number') return value === SMALLEST_INTEGER ? `(${value + 1} - 1)` : `${value}`;
   if (typeof value === 'string') return JSON.stringify(value);
   if (isList(value)) return `<<${value.map(tlaText).join(', ')}>>`;
-  return `[${Object.entries(value).map(([member, one]) => `${member} |-> ${tlaText(one)}`).join(', ')}]`;
+  const fields = Object.entries(value);
+  // A record is a function on strings. The empty function is the empty sequence.
+  if (fields.length === 0) return '<<>>';
+  return fields.every(([name]) => PLAIN_NAME.test(name))
+    ? `[${fields.map(([name, one]) => `${name} |-> ${tlaText(one)}`).join(', ')}]`
+    : `(${fields.map(([name, one]) => `${tlaText(name)} :> ${tlaText(one)}`).join(' @@ ')})`;
 }
+
+/** TLC's integers have 32 bits. */
+export const SMALLEST_INTEGER = -(2 ** 31);
+/** An identifier that can be no keyword: those have capitals only, or begin with WF_ or SF_. */
+const PLAIN_NAME = /^[A-Z]?[a-z]\w*$/;
 const isList = (value: TlaValue): value is readonly TlaValue[] => Array.isArray(value);
 
 /** The text is no value that is known here. */

@@ -8,7 +8,7 @@ import { modelSwitch, rules, type RuleId } from '../../../spec/rules.js';
 import type { ModelEvidence } from '../../../spec/rule-row.js';
 import { wordsOf } from '../../../conformance/models/check.js';
 import { configurations, type Planned } from '../../../conformance/models/configurations.js';
-import { INVARIANTS, models } from '../../../conformance/models/models.js';
+import { models, TLA_NAMES } from '../../../conformance/models/models.js';
 import { parseRecord, type RecordRow } from '../../../conformance/models/record.js';
 import { extendedBy } from '../code/tla-definitions.js';
 import { pageOf } from './places.js';
@@ -41,6 +41,7 @@ export function moduleText(module: string): string {
 
 const FIRST = 'DispatchSafety.tla';
 const SECOND = 'QuiescenceBarrier.tla';
+const THIRD = 'RepairedBarrier.tla';
 const LIBRARIES = ['EncryptedLog.tla', 'Rules.tla', 'Replica.tla', 'Invariants.tla'];
 
 /** Pages by file name: one for each module, and one that lists them above the table of results. */
@@ -54,12 +55,13 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
     return `# ${module}\n\n${extended.length === 0 ? '' : `Extends ${extended.join(', ')}.\n\n`}${moduleText(read(module))}\n`;
   };
   const checked = Object.values(models).map(({ module, question }) => ({ module: basename(module), question }));
-  const others = modules.filter((name) => ![FIRST, SECOND, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
+  const others = modules.filter((name) => ![FIRST, SECOND, THIRD, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
   const list = [
     '# Models', '',
     `Start with ${link(FIRST)}. It shows why dispatch by index is safe, for any number of nodes and any log length.`,
     `${link(SECOND)} shows the six steps of the barrier, and why a change of leader breaks them.`,
     'Both are [proved under assumptions](tla/README.md#what-is-proved).',
+    `${link(THIRD)} shows the barrier that the reference runs, and what each repair is for.`,
     '[The guide](tla/README.md) explains how to check the models, and [what is not modelled](tla/README.md#what-is-not-modelled).', '',
     '## Modules', '', ...checked.map(({ module, question }) => `- ${link(module)}. ${question}`), '',
     `They build on ${LIBRARIES.map(link).join(', ')}.`, '', `Refinement, liveness and trace validation: ${others.map(link).join(', ')}.`, '',
@@ -93,6 +95,6 @@ function tableOf(record: readonly RecordRow[]): string {
     '## Each rule, dropped from the whole', '', 'Most of these hold. [The guide](tla/README.md#rules-are-switches) says why.', '', ...table(({ dropped, extent }) => dropped.length > 0 && extent === 'full'),
     '## Reachability', '', 'These states must be reachable, so that no property holds vacuously.', '', ...table(({ expects }) => expects === 'reached'),
     '## Rules that no model shows', '', '| rule | switch | why |', '|---|---|---|', ...without.map(([id, why]) => `| ${code(id)} (${code(rules[id].clause)}) | ${code(modelSwitch(id))} | ${why} |`), '',
-    '## Properties', '', ...Object.entries(INVARIANTS).map(([id, name]) => `- ${id}: ${code(name)}`), '',
+    '## Properties', '', ...Object.entries(TLA_NAMES).map(([id, name]) => `- ${id}: ${code(name)}`), '',
   ].join('\n');
 }

@@ -1,0 +1,60 @@
+/** The committed configurations notice a design mistake in any action of the short modules, Barrier and Dispatch. */
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { checkedIn, configText, readConfig, type Config } from '../../conformance/models/tlc/config.js';
+import { wordsOfResult } from '../../conformance/models/tlc/expected.js';
+import { runOwnModel } from '../../conformance/models/tlc/run.js';
+import { definitionOf } from '../../docs/book/code/tla-definitions.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { withTlc, write } from '../support/with-tlc.js';
+import { EDITS, type Edit } from './model-edits.js';
+
+const root = packageRoot();
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+/** The operators that `Next` names, which begin with a capital letter and follow a colon or a disjunction. */
+function actionsOf(module: string, name = 'Next'): string[] {
+  const body = definitionOf(root, `tla/${module}.tla`, name).text.replace(/^.*?==/, '\\/');
+  return [...body.matchAll(/(?::|\\\/) +([A-Z]\w+)/g)]
+    .flatMap(([, action = '']) => action === 'Steps' ? actionsOf(module, action) : [action]);
+}
+
+/** The file that an edit changes, with its new text. */
+function editedFile(module: string, { action, within = action, change: [text, replacement] }: Edit) {
+  const definition = definitionOf(root, `tla/${module}.tla`, within);
+  const parts = definition.text.split(text);
+  if (parts.length !== 2) throw new Error(`${within}: expected "${text}" once, got it ${parts.length - 1} times`);
+  return { [definition.module]: read(definition.module).replace(definition.text, () => parts.join(replacement)) };
+}
+
+/** The committed configuration, cut down to the property that the edit breaks and, where that is enough, one call. */
+function configOf(module: string, { config = module, result, retries }: Edit): Config {
+  const text = read(`tla/${config}.cfg`);
+  const committed = readConfig(retries === true ? text : text.replace('MaxCall = 2', 'MaxCall = 1'));
+  if ('harmless' in result) return committed;
+  const only = (directive: 'INVARIANT' | 'PROPERTY') =>
+    [directive, (committed.get(directive) ?? []).filter((name) => name === result.breaks)] as const;
+  return new Map([...committed, only('INVARIANT'), only('PROPERTY')]);
+}
+
+for (const [module, edits] of Object.entries(EDITS)) {
+  test(`${module}: each action has an edit, which fits its text and names a committed property`, (t) => {
+    t.deepEqual([...new Set(edits.map(({ action }) => action))].sort(), actionsOf(module).sort());
+    for (const edit of edits) {
+      t.notThrows(() => editedFile(module, edit));
+      t.not(checkedIn(configOf(module, edit)).length, 0, edit.mistake);
+    }
+  });
+
+  for (const edit of edits) {
+    const { action, mistake, result } = edit;
+    const expected = 'breaks' in result ? `breaks ${result.breaks}` : 'holds';
+    withTlc(`${module}: if ${action} ${mistake}, it ${expected}`, async (t, folder) => {
+      cpSync(join(root, 'tla'), join(folder, 'tla'), { recursive: true });
+      write(folder, { ...editedFile(module, edit), 'edit.cfg': configText(configOf(module, edit)) });
+      const run = { module: join(folder, `tla/${module}.tla`), config: join(folder, 'edit.cfg'), small: true };
+      t.is(wordsOfResult(await runOwnModel(run)), expected);
+    });
+  }
+}

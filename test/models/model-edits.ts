@@ -1,0 +1,131 @@
+/** Design mistakes as edits of the models' actions. Each violates a property, or has a reason why it is harmless. */
+
+export interface Edit {
+  /** The action that the mistake changes. */
+  readonly action: string;
+  readonly mistake: string;
+  /** A text that occurs once in the action's definition, or in that of `within`, and what replaces it. */
+  readonly change: readonly [text: string, replacement: string];
+  readonly within?: string;
+  /** The `.cfg` file, if it is not named after the module. */
+  readonly config?: string;
+  /** The mistake shows only with a second call. */
+  readonly retries?: true;
+  readonly result: { readonly breaks: string } | { readonly harmless: string };
+}
+
+const tla = String.raw;
+type Details = Pick<Edit, 'within' | 'config' | 'retries'>;
+
+const breaks = (property: string, action: string, mistake: string, change: Edit['change'], details?: Details): Edit =>
+  ({ action, mistake, change, result: { breaks: property }, ...details });
+const harmless = (action: string, mistake: string, change: Edit['change'], reason: string): Edit =>
+  ({ action, mistake, change, result: { harmless: reason } });
+
+/** Adds a condition to a definition. */
+const onlyIf = (condition: string): Edit['change'] => [') ==', tla`) == (${condition}) /\ `];
+/** Gives an operator another value in one case. */
+const except = (condition: string, value: string): Edit['change'] => [') ==', `) == IF ${condition} THEN ${value} ELSE `];
+
+const QUIESCENCE_BARRIER = [
+  breaks('WritesResume', 'AcceptWrite', 'accepts no write after the switch', onlyIf('~wrap')),
+  breaks('WritesResume', 'FinishWrite', 'drops every write', ['{Append(log, inFlight[c]), log}', '{log}']),
+  breaks('CallerAnswered', 'FinishWrite', 'never finishes an encrypted write', onlyIf('~wrap')),
+  breaks('CatchesUp', 'Apply', 'stops after the cutover entry', ['applied < Len(log)', tla`applied < Len(log) /\ ~wrap`]),
+  breaks('AppliedInOrder', 'Apply', 'jumps to the end of the log', ['applied + 1', 'Len(log)']),
+  breaks('CallCompletes', 'Step1Block', 'waits for a moment without writes',
+    ['phase = "idle"', tla`phase = "idle" /\ inFlight = NoWrites`]),
+  breaks('NoPlaintextAfterCutover', 'Step2Drain', 'waits for one client only',
+    ['inFlight = NoWrites', tla`\E c \in Client : inFlight[c] = "none"`]),
+  breaks('NoEncryptedBeforeCutover', 'Step3Propose', 'encrypts the cutover entry', ['"cutover"', '"encrypted"']),
+  breaks('DoneMeansApplied', 'Step4Wait', 'waits only for the append', ['(applied)', '(Len(log))']),
+  breaks('NoPlaintextAfterCutover', 'Step5Switch', 'leaves the switch off', ['TRUE', 'wrap']),
+  breaks('GateReopens', 'Step6Open', 'leaves the gate closed', ['"open"', 'gate']),
+  breaks('GateReopens', 'ChangeLeader', 'keeps the closed gate of the old leader', ['"open"', 'gate'],
+    { config: 'RepairedLateChange' }),
+];
+
+const DISPATCH_SAFETY = [
+  breaks('Inv', 'Replicate', 'truncates applied entries', ['applied[n] <= k', 'TRUE'], { within: 'Receives' }),
+  breaks('Inv', 'Commit', 'replaces committed entries', ['Holds(n, Len(committed))', 'TRUE']),
+  breaks('WritesResume', 'Propose', 'appends no encrypted write', onlyIf('form # "sealed"')),
+  breaks('PayloadsApplied', 'Apply', 'stops at an encrypted entry', onlyIf('log[n][i] # "sealed"')),
+  breaks('AppliedInOrder', 'Apply', 'passes over entries', ['i = applied[n] + 1', 'i > applied[n]']),
+  breaks('Inv', 'Replay', 'loses the sidecar', [
+    'UNCHANGED <<log, committed, recorded, failed>>',
+    tla`recorded' = [recorded EXCEPT ![n] = 0] /\ UNCHANGED <<log, committed, failed>>`,
+  ]),
+  breaks('Inv', 'Install', 'does not adopt the cutover index', [tla`recorded[m] \in 1..k`, 'FALSE']),
+];
+
+const REPAIRED_BARRIER = [
+  breaks('WritesResume', 'AcceptWrite', 'accepts no write on a later leader', onlyIf(tla`~wrap \/ faults = 0`)),
+  breaks('AcceptedWritesAppended', 'FinishWrite', 'refuses encrypted writes',
+    ['IF MayAppend(inFlight[p])', tla`IF MayAppend(inFlight[p]) /\ ~wrap`]),
+  breaks('CallerAnswered', 'FinishWrite', 'never answers an overtaken admin proposal', onlyIf('MayAppend(inFlight[p])')),
+  breaks('CatchesUp', 'Commit', 'commits nothing after the cutover', ['committed < Len(log)', tla`committed < Len(log) /\ ~wrap`]),
+  breaks('SwitchFollowsLog', 'Apply', 'switches at a stale entry', ['= "cutover"', tla`\in {"cutover", "stale"}`]),
+  breaks('CallerAnswered', 'Step1Block', 'waits for a moment without writes',
+    onlyIf(tla`\A p \in Client : inFlight[p] = "none"`)),
+  breaks('AcceptedWritesAppended', 'Step2Drain', 'does not wait', ['inFlight[p] = "none"', 'TRUE']),
+  breaks('GateReopens', 'Step3Propose', 'keeps the block', [tla`blocked' = FALSE`, tla`blocked' = blocked`]),
+  breaks('CallSucceeds', 'Step3Propose', 'always refuses', ['MayAppend("plaintext")', 'FALSE']),
+  breaks('AnswersAreTrue', 'Step4Wait', 'takes a stale entry for a cutover', ['CutoverUpTo(applied)', 'TRUE']),
+  breaks('SwitchFollowsLog', 'Step5Switch', 'toggles the switch', ['TRUE', '~wrap']),
+  harmless('Step5Switch', 'leaves the switch alone', ['TRUE', 'wrap'], 'applying the cutover entry has turned it on'),
+  breaks('CallSucceeds', 'Step6Open', 'answers "unknown"', ['"applied"', '"unknown"']),
+  breaks('AnswersAreTrue', 'Timeout', 'answers "applied"', ['Answered(c, Fate(c))', 'Answered(c, "applied")']),
+  breaks('AnswersAreTrue', 'ChangeLeader', 'answers "applied"', ['(Fate)', '(LAMBDA c : "applied")']),
+  breaks('SwitchFollowsLog', 'Restart', 'starts with the switch off', ['CutoverUpTo(applied)', 'FALSE']),
+];
+
+const BARRIER = [
+  breaks('WritesResume', 'Take', 'accepts no write on a later leader', onlyIf(tla`~node[n].wraps \/ node[n].term = 1`)),
+  breaks('WritesResume', 'Take', 'accepts no write when it is elected again',
+    onlyIf(tla`~node[n].wraps \/ node[n].term < 3`), { config: 'Reelection' }),
+  breaks('AcceptedWritesAppended', 'Take', 'ignores the gate', ['~GateStops(n, SourceTag(k))', 'TRUE']),
+  breaks('CallerAnswered', 'Admit', 'never answers an overtaken admin proposal',
+    onlyIf(tla`\A v \in node[n].waiting : v.by = k => FormIsDue(v.form, node[n].recorded)`)),
+  breaks('AcceptedWritesAppended', 'Admit', 'refuses encrypted proposals',
+    ['FormIsDue(w.form, node[n].recorded)', tla`FormIsDue(w.form, node[n].recorded) /\ w.form = "plain"`]),
+  breaks('LeaderServes', 'Cancel', 'leaves the write counted', [tla`@ \ {w}`, tla`@ \ {w}, ![n].counted = 9`]),
+  harmless('Cancel', 'ignores the cancellation', onlyIf('FALSE'), 'Admit still answers the caller'),
+  breaks('LeaderServes', 'Begin', 'waits for a moment without writes', onlyIf('~InFlight(n)')),
+  breaks('AnswersAreTrue', 'Begin', 'takes a stale entry for a cutover',
+    ['AlreadyActive(node[n].recorded)', tla`AlreadyActive(node[n].recorded) \/ Has(n, 1, "stale")`], { retries: true }),
+  breaks('AcceptedWritesAppended', 'DrainStep', 'does not wait', ['Drained(InFlight(n))', 'TRUE']),
+  breaks('CallSucceeds', 'ProposeStep', 'always refuses', ['MayAppendCutover(node[n].recorded)', 'FALSE']),
+  breaks('AnswersAreTrue', 'WaitStep', 'takes a stale entry for a cutover', ['node[n].recorded = None', 'FALSE']),
+  breaks('CallerAnswered', 'SwitchStep', 'waits for a switch that is off', onlyIf('~node[n].wraps')),
+  breaks('CallSucceeds', 'OpenStep', 'answers "unknown"', ['"applied"', '"unknown"']),
+  breaks('AnswersAreTrue', 'Expire', 'answers "applied" after the append', ['"unknown"', '"applied"']),
+  breaks('GateOpens', 'Expire', 'keeps the gate closed', ['HoldAfter(@, c, "expired")', '@']),
+  breaks('PayloadsApplied', 'Apply', 'applies uncommitted entries', except('TRUE', 'node[n].applied < Len(log[n])'),
+    { within: 'MayApply' }),
+  breaks('AnswersAreTrue', 'Restart', 'answers "applied"', ['"unknown"', '"applied"'], { within: 'StartedCalls' }),
+  breaks('CatchesUp', 'Commit', 'commits nothing after the cutover', onlyIf('node[n].recorded = None')),
+  breaks('AnswersAreTrue', 'Depose', 'answers "applied" after losing the term',
+    except(tla`appended /\ end = "term-lost"`, '"applied"'), { within: 'FateOfCall' }),
+  breaks('AnswersAreTrue', 'Depose', 'lets the calls go on', ['EndCalls({n}, "term-lost")', 'call']),
+  breaks('I8_AppliedMeansSealing', 'Elect', 'turns the switch off', ['@ + 1]', '@ + 1, ![n].wraps = FALSE]']),
+];
+
+const DISPATCH = [
+  breaks('I2_NoHalt', 'Deliver', 'delivers plaintext after the cutover', ['"damaged"', '"damaged", "plain"']),
+  breaks('PayloadsApplied', 'Apply', 'skips every encrypted entry', except('form = "sealed"', '"skip"'), { within: 'Dispatch' }),
+  breaks('PayloadsApplied', 'Apply', 'passes over a damaged entry', ['Halted(n)', '[@ EXCEPT !.applied = i]']),
+  breaks('CatchesUp', 'Apply', 'retries a damaged entry forever', ['Halted(n)', '@']),
+  breaks('AppliedInOrder', 'Apply', 'skips the entry after a no-op',
+    ['"skip" -> [@ EXCEPT !.applied = i]', '"skip" -> [@ EXCEPT !.applied = Len(log[n])]']),
+  breaks('OnlyLeasesReplayed', 'Restart', 'applies everything again', ['!.counted = 0', '!.counted = 0, !.applied = r.base'],
+    { within: 'Started' }),
+  breaks('I7_SnapshotCarriesCutover', 'CrashInApply', 'writes the store first, and starts',
+    ['Started([@ EXCEPT !.recorded = RecordedAfter("cutover", i, @)]', 'Started([@ EXCEPT !.applied = i]']),
+  breaks('AppliedInOrder', 'Install', 'keeps the log that the snapshot covers', ['!.base = s', '!.base = @']),
+];
+
+/** By the name of the module. */
+export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
+  QuiescenceBarrier: QUIESCENCE_BARRIER, DispatchSafety: DISPATCH_SAFETY, RepairedBarrier: REPAIRED_BARRIER,
+  Barrier: BARRIER, Dispatch: DISPATCH,
+};
