@@ -11,10 +11,10 @@ import { register as log } from '../../conformance/cli/node/log.js';
 import { register as node } from '../../conformance/cli/node/node.js';
 import { register as rehearse } from '../../conformance/cli/node/rehearse.js';
 
-const HEAD = `This page has the options of \`run\`, and the exit codes of all commands. \`cutcheck COMMAND --help\` has the other options.
+const HEAD = `This page has the options of \`run\`, and the exit codes of the commands that test a store or a model. \`cutcheck COMMAND --help\` has the rest.
 
 Every command exits with 2 for a wrong option or input file, and with 70 for a bug in cutcheck. A run that SIGHUP, SIGINT, SIGQUIT or SIGTERM ends exits
-with 129, 130, 131 or 143. The other exit codes follow each command.
+with 129, 130, 131 or 143.
 `;
 
 /** The lines of a help that the head of the page replaces. */
@@ -48,13 +48,13 @@ const explainedOptions = (command: Command, options: readonly Option[]): string[
 
 const fenced = (text: string): string[] => text === '' ? [] : ['```text', text, '```', ''];
 
-function part(command: Command): string[] {
+function part(command: Command, hasExitCodes: boolean): string[] {
   const [name, description] = [`cutcheck ${command.name()}`, command.description()];
   const options = command.options.filter(({ hidden }) => !hidden);
   return [
     `## \`${name}\``, '', ...wrapped(`${description.slice(0, 1).toUpperCase()}${description.slice(1)}.`), '',
     ...command.name() === 'run' ? [...fenced(`${name} ${command.usage()}`), ...explainedOptions(command, options)] : [],
-    ...[...new Set([command, ...command.commands].map(exitCodesOf))].flatMap(fenced),
+    ...hasExitCodes ? [...new Set([command, ...command.commands].map(exitCodesOf))].flatMap(fenced) : [],
   ];
 }
 
@@ -62,11 +62,12 @@ function part(command: Command): string[] {
 export async function cliPage(): Promise<string> {
   const program = new CommandLine('cutcheck');
   for (const load of Object.values(COMMANDS)) (await load()).register(program);
+  const testing = [...program.commands];
   for (const register of [node, admin, group, rehearse, audit, log]) register(program);
   return [
     '<!-- Made by `npm run generate` from the help of the commands; change it there. -->',
     '# Commands', '', HEAD,
-    ...program.commands.flatMap(part),
+    ...program.commands.flatMap((command) => part(command, testing.includes(command))),
     '## Design variants', '', '`--composition` selects one of these variants of the bundled reference.', '',
     '| name | design |', '|---|---|',
     ...Object.entries(COMPOSITIONS).map(([name, meaning]) => `| \`${name}\` | ${meaning} |`), '',

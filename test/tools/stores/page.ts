@@ -160,7 +160,11 @@ const runBlocks = (stores: readonly Store[]): string[] => [
   paragraph('Each adapter imports its store as a pinned Go module. A verdict covers the part that runs under the',
     "suite's model of Raft, and says nothing about the rest of that product. A store with files gets a sample of",
     `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. "J1 or J3" marks a failure`,
-    'whose message fits both. The links say what each run has not tested.'),
+    'whose message fits both.'),
+  paragraph('The links lead to the details of each run. Those list what it has not tested, apart from what the profile',
+    "[never tests](../spec/safety/properties.md#never-tested). The adapter's CPU time is that of all child processes",
+    'of the runner, strace among them, without the build. A note is no violation. Where it speaks of a backup, that',
+    "is a copy of the node's directory, and not the store's own backup tool."),
   table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
 ];

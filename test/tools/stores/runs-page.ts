@@ -119,11 +119,7 @@ export function runsPage(store: Store): string {
     ...unexplainedBlocks(results),
     ...findings.length === 0 ? [] : ['## Counterexamples', ...findings],
     '## Runs',
-    wrapped('The lists of what was not tested leave out what the profile '
-      + "[never tests](../../../../spec/safety/properties.md#never-tested). The adapter's CPU time is that of all "
-      + 'child processes of the runner, strace among them, without the build.'),
-    wrapped("A note is no violation. Where it speaks of a backup, that is a copy of the node's directory, and not the "
-      + "store's own backup tool."),
+    `The page of results says [how to read these](${RESULTS}#the-runs).`,
     ...shared.notes.length === 0 ? [] : ['In every run:', bullets(shared.notes.map(noteLine))],
     ...gapBlocks('Not tested in any run:', shared.not_tested),
     ...results.flatMap((result) => runBlocks(result, shared)),
