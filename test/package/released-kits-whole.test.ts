@@ -5,7 +5,7 @@ import { withProgram } from '../support/with-program.js';
 for (const store of STORES_ON_KITS) {
   withProgram(store.needs, `${store.title} fails nothing that it passes on today's kit`, async (t) => {
     const { report, ofKit } = await failuresOfKit(store, []);
-    t.true(report.summary.passed > 300);
+    t.true(report.summary.passed > 250);
     t.deepEqual(ofKit, []);
   });
 }

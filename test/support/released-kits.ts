@@ -90,6 +90,16 @@ function goStore(title: string, source: string, release: Release): StoreOnKit {
   return { title, needs: 'go', profile: 'repaired', build };
 }
 
+/** The first kits take no function for the reasons. They look up the `code` of an error, and follow its `cause`. */
+const REASONS_AS_CODES = `
+import { Refused } from '#kit/serve';
+import { Refusal } from 'cutcheck/base/errors';
+import { reasons } from 'cutcheck/spec/reasons';
+import { StoreError } from './base/errors.js';
+const table = Object.fromEntries(Object.keys(reasons).map((reason) => [reason, reason]));
+Object.defineProperty(StoreError.prototype, 'code', { get() { return this.reason; } });
+Object.defineProperty(Refusal.prototype, 'cause', { get() { return new Refused(this.reasons); } });`;
+
 /** @param firstKit a kit without leaders, on which the example runs as a replica */
 function typescriptStore(title: string, release: Release, firstKit?: string): StoreOnKit {
   async function build(isUpdated: boolean): Promise<string[]> {
@@ -99,6 +109,8 @@ function typescriptStore(title: string, release: Release, firstKit?: string): St
       const adapter = join(project, 'adapter.ts');
       editFile(adapter, "{ leaders } from '#kit/leader-operations'", "{ replicas as leaders } from '#kit/replica'");
       editFile(adapter, "'admin.enable', ", '');
+      editFile(adapter, 'reasons: reasonsOf', 'reasons: table');
+      editFile(adapter, "import { reasonsOf } from './base/errors.js';", REASONS_AS_CODES);
     }
     if (isUpdated) await update(project);
     linkPackages(project);
