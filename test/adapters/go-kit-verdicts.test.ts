@@ -20,7 +20,8 @@ const failedChecks = ({ failures }: Report): string[] =>
 const REPLACED_WRITE = 'tables/pairs/write-appended/install-over/*';
 
 withGo('without Decides, a write that an install replaces is unknown, unless the store acknowledges it', async (t) => {
-  t.like(await judge([NO_DECIDES], REPLACED_WRITE, 'barrier/caller-goes-behind-the-append/*'), { verdict: 'conformant' });
+  const correct = await judge([NO_DECIDES], REPLACED_WRITE, 'barrier/caller-goes-behind-the-append/*');
+  t.is(correct.verdict, 'conformant');
 
   const acknowledges: Edit = ['6e2_intake.go', 'return n.awaitResult(ctx, p)', '_ = n.awaitResult(ctx, p); return nil'];
   const { failures } = await judge([NO_DECIDES, acknowledges], REPLACED_WRITE);
@@ -44,7 +45,7 @@ withGo('a store on disk may replay in Open, and the suite sees what that replay 
 });
 
 withGo('a leader may ask itself for its capabilities, as it asks any member', async (t) => {
-  const asksItself: Edit[] = [['6e1_capability.go', 'if nodeID(member.Node) == n.id {\n\t\t\tcontinue', 'if false {\ncontinue']];
+  const asksItself: Edit[] = [['6e1_capability.go', '== n.id {\n\t\t\tcontinue', '== 0 {\ncontinue']];
   t.deepEqual(failedChecks(await judge(asksItself, 'admin/**', 'holes/h15/*')), []);
 });
 

@@ -43,7 +43,8 @@ export async function failsOnlyByItsFlaw(t: ExecutionContext, home: string, run:
 
 /** The number of the first step that cancels a call; Infinity if there is none, or only in the ending of a cell. */
 function firstOwnCancel(id: string): number {
-  const steps = withCellsFor(id, loadSuite()).scenarios.find(({ scenario }) => scenario.id === id)?.scenario.steps ?? [];
+  const { scenarios } = withCellsFor(id, loadSuite());
+  const steps = scenarios.find(({ scenario }) => scenario.id === id)?.scenario.steps ?? [];
   const ending = steps.findIndex((step) => checksOf(step).some(({ check }) => check === 'as-found'));
   const cancel = steps.slice(0, ending < 0 ? undefined : ending)
     .findIndex((step) => 'op' in step && ['cutover.expire', 'admin.expire'].includes(step.op));

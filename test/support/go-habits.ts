@@ -7,11 +7,12 @@ export const NO_DECIDES: Edit = ['main.go', 'Log: true, Halts: true, Outcomes: t
 /** Finding H12: a cutover call that fails at its proposal leaves the gate closed. */
 export const KEEPS_GATE_CLOSED: readonly Edit[] = [
   ['6e2_barrier.go', 'type cutoverCall struct {', 'type cutoverCall struct {\nkeepsGate bool'],
-  ['6e2_barrier.go', 'if err := n.submit(ctx, p); err != nil {', 'if err := n.submit(ctx, p); err != nil {\ncall.keepsGate = true'],
+  ['6e2_barrier.go', 'if err := n.submit(ctx, p); err != nil {',
+    'if err := n.submit(ctx, p); err != nil {\ncall.keepsGate = true'],
   ['6e2_barrier.go', 'if l.blockedBy == call {', 'if l.blockedBy == call && !call.keepsGate {'],
 ];
 
-/** Like a store on etcd's raft, it keeps a commit index beside its log, and replays up to there before `Open` returns. */
+/** Like a store on etcd's raft, it keeps a commit index beside its log, and replays up to there in `Open`. */
 export const REPLAYS_IN_OPEN: readonly Edit[] = [
   ['replay.go', null, `package main
 
@@ -44,5 +45,6 @@ export const REPLAYS_IN_OPEN: readonly Edit[] = [
     if err != nil { return nil, err }
     n.replay(start.Replay)
     return n, nil`],
-  ['6e2_apply_hook.go', 'if n.repaired && next.Cutover == index {', 'n.saveCommit(index)\nif n.repaired && next.Cutover == index {'],
+  ['6e2_apply_hook.go', 'if n.repaired && next.Cutover == index {',
+    'n.saveCommit(index)\nif n.repaired && next.Cutover == index {'],
 ];

@@ -112,7 +112,9 @@ func (s *server) admin(n *node, args AdminArgs) (reply AdminReply, err error) {
 func (s *server) getCapability(store Admin) *AdminNext {
 	report, err := store.GetCapability()
 	if err != nil {
-		return &AdminNext{Is: "answer", Code: store.Code(err), Outcome: "not-appended", Reasons: s.named(err), Detail: err.Error()}
+		return &AdminNext{
+			Is: "answer", Code: store.Code(err), Outcome: "not-appended", Reasons: s.named(err), Detail: err.Error(),
+		}
 	}
 	return &AdminNext{Is: "answer", Code: "OK", Outcome: "not-appended", Response: &AdminResponse{
 		EncryptionCapable: report.EncryptionCapable, BuildSha: report.BuildSha, SidecarPresent: report.SidecarPresent,

@@ -24,7 +24,7 @@ var (
 	kitPrefix      = strings.TrimSuffix(runtime.FuncForPC(reflect.ValueOf(clone).Pointer()).Name(), "clone")
 )
 
-// DeclareYieldPoints says that the build has yield points. Each file that the overlay has rewritten calls it at the start.
+// DeclareYieldPoints says that the build has yield points. Each rewritten file calls it at the start.
 func DeclareYieldPoints() { hasYieldPoints = true }
 
 // Yield is a yield point, and returns its second argument. The overlay calls it; your code need not.

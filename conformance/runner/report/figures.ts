@@ -29,7 +29,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
 /** It is no gap of the run, since one build has the detector and another plays the rest. */
 function raceDetectorLines({ hello }: Tally): string[] {
   if (hello?.level !== 'L2' || hello.kit?.name !== 'Go kit' || hello.kit.raceDetector === true) return [];
-  const state = hello.kit.raceDetector === false ? 'not looked for' : 'this kit does not say whether they were looked for';
+  const state = hello.kit.raceDetector === false ? 'not looked for' : 'this kit does not report the detector';
   return labelled('data races: ', `${state}. Build with -race too, and run 'race/**' and 'preempt/**'`);
 }
 
