@@ -2,10 +2,16 @@
 import { failuresOfKit, STORES_ON_KITS } from '../support/released-kits.js';
 import { withProgram } from '../support/with-program.js';
 
+/**
+ * The example's own answer. The first kits pass this request on to a halted store, which writes the header. Later kits
+ * refuse it in the store's place, and the report marks the check as theirs.
+ */
+const HEADER_WHEN_HALTED = 'halt/writes-no-snapshot/no-header-after-a-halt in halt/writes-no-snapshot';
+
 for (const store of STORES_ON_KITS) {
   withProgram(store.needs, `${store.title} fails nothing that it passes on today's kit`, async (t) => {
     const { report, ofKit } = await failuresOfKit(store, []);
     t.true(report.summary.passed > 250);
-    t.deepEqual(ofKit, []);
+    t.deepEqual(ofKit, store.title.startsWith('a TypeScript replica') ? [HEADER_WHEN_HALTED] : []);
   });
 }
