@@ -85,7 +85,7 @@ export function readLastRun(
 }
 
 const NOT_UNDER_SAFETY = '--last-failed is not available under the profile safety, whose failures are repeated from '
-  + 'their shrunk counterexamples; run the "cutcheck replay" command that is printed with each, or select a case with --run';
+  + 'their shrunk counterexamples; run the command that is printed with each, or select a case with --run';
 
 /** Does the work of a run in `out`. If a rerun leaves no report, even when it is killed, its failures are kept. */
 export async function keepingFailures<Of>(out: string, isRerun: boolean, work: () => Promise<Of>): Promise<Of> {

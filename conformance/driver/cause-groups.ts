@@ -102,8 +102,9 @@ function withCurrentHeadings(before: readonly string[], after: readonly string[]
   const lines: string[] = [];
   for (const line of after) {
     const [was = [], now = []] = HEADING.test(line) ? [earlier.shift(), current.shift()] : [];
+    const summary = isRemainder(now) ? REMAINDER : line.replace(HEADING, '');
     if (now.length >= was.length) lines.push(line);
-    else if (now.length > 0) lines.push(heading(checksIn(now), isRemainder(now) ? REMAINDER : line.replace(HEADING, '')));
+    else if (now.length > 0) lines.push(heading(checksIn(now), summary));
     else if (lines.at(-1) === RULE) lines.pop();
   }
   return lines;

@@ -258,7 +258,8 @@ class Judging {
     const implied = impliedChecks(judged, this.#selection, withInvariants);
     const plan = planFor(judged, hello, profile, this.#selection.selected, crash, implied);
     const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
-    const planned = this.#options.run.some(isHistory) ? withHistoryChecks(plan.event.checks, implied) : plan.event.checks;
+    const hasHistory = this.#options.run.some(isHistory);
+    const planned = hasHistory ? withHistoryChecks(plan.event.checks, implied) : plan.event.checks;
     const notes = [...syncs.notes, ...olderKitNotes(hello), ...plan.event.notes];
     this.#log.add({ ...plan.event, checks: [...planned, ...syncs.checks], notes });
     this.#hello = hello;

@@ -17,7 +17,10 @@ export function listedCauses(tallied: Tally): ListedCause[] {
     checks: cause.cases.flatMap(({ checks }) => checks.map(({ check }) => check.id)),
     cases: cause.cases.map(({ id }) => id),
   });
-  return [...required.map((cause) => listed(cause, '')), ...repairs.map((cause) => listed(cause, 'a missing repair: '))];
+  return [
+    ...required.map((cause) => listed(cause, '')),
+    ...repairs.map((cause) => listed(cause, 'a missing repair: ')),
+  ];
 }
 
 function summaryOf(cause: Cause, tallied: Tally): string {

@@ -8,6 +8,7 @@
  */
 import { compareWith, type Compared, type Differing } from '../../driver/known-failures.js';
 import { knownIn, stamped, versionOf, writeBaselineText, type BaselineFile } from '../../driver/baseline-file.js';
+import { groupedByCause, type ListedCause } from '../../driver/cause-groups.js';
 import { isSchedule } from '../cases/cases.js';
 import { CRASH_CASES } from '../crash/coverage.js';
 import { fits, hasWildcard, isReuse } from '../oracle/patterns.js';
@@ -159,6 +160,14 @@ export class KnownFailures {
     const added = [...messages.keys()].filter((check) => !this.#messages.has(check))
       .flatMap((check) => [`${check} answer`, ...messageLines(check)]);
     const flag = isNondeterministic && !this.isNondeterministic ? ['#nondeterministic'] : [];
-    writeBaselineText(this.#file, [...kept, ...added, ...flag].map((line) => `${line}${end}`).join(''));
+    const grouped = groupedByCause(lines.map(({ text }) => text), [...kept, ...added], causesOf(failures));
+    writeBaselineText(this.#file, [...grouped, ...flag].map((line) => `${line}${end}`).join(''));
   }
+}
+
+/** Failures with the same message have one cause. */
+function causesOf(failures: readonly Failure[]): ListedCause[] {
+  const summaryOf = ({ violation, pattern }: Failure): string => `${violation.property} is violated: ${pattern}`;
+  return [...new Set(failures.map(summaryOf))].map((summary) =>
+    ({ summary, checks: failures.filter((one) => summaryOf(one) === summary).map(({ check }) => check), cases: [] }));
 }
