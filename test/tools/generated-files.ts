@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
-import { moduleOf, readableConfigurationText, type Configuration } from '../../conformance/models/configuration.js';
+import { moduleOf, readableConfigurationText } from '../../conformance/models/configuration.js';
 import { configurations } from '../../conformance/models/configurations.js';
 import { scenariosOfRules } from '../../conformance/models/to-scenario.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
@@ -30,15 +30,11 @@ export async function playedFiles(root: string): Promise<ReadonlyMap<string, str
   return new Map([...findings, ...await pictures(root, scenarios), ['README.md', readme]]);
 }
 
-/** Invariants alone would pass a barrier that deadlocks. */
-const withGateOpens = (one: Configuration): Configuration =>
-  one.name === 'barrier/repaired' ? { ...one, withLiveness: 'gate-opens' } : one;
-
 /** Beside each module of the record, its first configuration that holds. So any tool for TLA+ runs it in a clone. */
 function modelConfigs(): ReadonlyMap<string, string> {
   const holding = configurations.filter(({ expects }) => expects === 'holds');
   return new Map(holding.reverse()
-    .map((one) => [`tla/${basename(moduleOf(one), '.tla')}.cfg`, readableConfigurationText(withGateOpens(one))]));
+    .map((one) => [`tla/${basename(moduleOf(one), '.tla')}.cfg`, readableConfigurationText(one)]));
 }
 
 export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => new Map([
