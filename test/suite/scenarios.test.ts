@@ -23,6 +23,7 @@ import { goodLeaderScenario, goodScenario, type Json } from '../support/good-sce
 import { runs } from '../long.js';
 import { hasRace } from '../../conformance/suite/scenarios/made-names.js';
 import { withCells } from '../../conformance/suite/tables/cells.js';
+import { withRaceCells } from '../../conformance/suite/tables/race-scenarios.js';
 import { manyCommands } from '../support/many-commands.js';
 
 const KEK = Buffer.alloc(32, 0x42);
@@ -297,7 +298,7 @@ test('published scenarios: what suspends an invariant does what the design could
     const facts = unnatural(expandScenario(scenario, { kek: KEK }));
     t.true(facts.length > 0, scenario.id);
   }
-  for (const { invariant, scenarios, level } of suite.invariantChecks.filter(({ crashes }) => !crashes)) {
+  for (const { invariant, scenarios, level } of suite.invariantChecks.filter(({ profile }) => profile === 'repaired')) {
     t.true(scenarios.length > 0, invariant);
     t.deepEqual(scenarios, suite.scenarios.filter(({ scenario }) => scenario.level >= level && !hasRace(scenario) && !scenario.suspends.includes(invariant)
       && (invariant !== 'I15' || randomTextsOf(scenario).length > 0)
@@ -358,7 +359,7 @@ test('commands: list, show and explain know scenarios, and bad ones end with 2',
     ['list', '--json'], ['show', first?.id ?? '', '--json'], ['explain', first?.clause ?? '', '--all'], ['list', '--scenarios', dirname(directory)], ['vectors', 'counts', '--json'],
   ], root);
   const rows = JSON.parse(list?.stdout ?? '') as { id: string; kind: string }[];
-  const whole = withCells(suite);
+  const whole = withRaceCells(withCells(suite));
   t.is(rows.filter(({ kind }) => kind === 'scenario').length, whole.scenarioChecks.length);
   t.is(rows.filter(({ kind }) => kind === 'invariant').length, whole.invariantChecks.length);
   t.is((JSON.parse(show?.stdout ?? '') as { what: string }).what, 'check');
