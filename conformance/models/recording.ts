@@ -11,9 +11,9 @@ import { readTranscript, recordedLine, type Exchange } from '../driver/transcrip
 import { dataKey } from '../suite/oracle/keys.js';
 import { isCell } from '../suite/scenarios/library.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
-import { observe } from './observed.js';
+import { observe, type Declared } from './observed.js';
 import { differsInOpenChoice, LEFT_OPEN } from './open-choices.js';
-import { verifyTraces, type Seen, type TraceRun, type Verified } from './trace.js';
+import { verifyWithEitherCount, type Seen, type TraceRun, type Verified } from './trace.js';
 
 /** A scenario that the model does not cover, or not in the way in which it went. */
 export interface Outside {
@@ -28,6 +28,8 @@ export interface Recording {
   readonly cases: ReadonlyMap<string, readonly Exchange[]>;
   /** By case, how the adapter's process crashed during or right after it. */
   readonly crashes?: ReadonlyMap<string, string>;
+  /** A transcript does not have it. */
+  readonly declared?: Declared;
 }
 
 const ONLY_6E = 'The models and their counterexamples cover Stage 6E adapters only, not the profile "safety"; '
@@ -40,6 +42,7 @@ export function readRecording(name: string, text: string): Recording {
     return { profile: head.profile, cases: new Map([[head.case, exchanges]]) };
   }
   let profile: Profile | null = null;
+  let declared: Declared = {};
   const types = new Set<string>();
   const crashes = new Map<string, string>();
   const cases = new Map<string, Exchange[]>();
@@ -55,6 +58,7 @@ export function readRecording(name: string, text: string): Recording {
     const event = eventIn(name, line, at + 1);
     types.add(event.type);
     if (event.type === 'run') profile = event.profile;
+    else if (event.type === 'hello') declared = event.declared;
     else if (event.type === 'files') put(event.case, { files: event });
     else if (event.type === 'request' && event.case !== undefined) {
       const exchange = { request: event, answer: null };
@@ -74,7 +78,7 @@ export function readRecording(name: string, text: string): Recording {
       + ONLY_6E);
   }
   if (profile === null) throw new InputError(`${name}: expected events.ndjson of a report, or the transcript of a failing case, got a file that does not name its profile. ${ONLY_6E}`);
-  return { profile, cases, crashes };
+  return { profile, cases, crashes, declared };
 }
 
 function eventIn(name: string, line: string, number: number): ReturnType<typeof events.parse> {
@@ -87,7 +91,7 @@ function eventIn(name: string, line: string, number: number): ReturnType<typeof 
 }
 
 /** What was seen in the scenarios that the model covers, and which it does not. */
-export function seenIn({ cases, crashes }: Recording, scenarios: readonly Scenario[]): { readonly seen: readonly Seen[]; readonly outside: readonly Outside[] } {
+export function seenIn({ cases, crashes, declared }: Recording, scenarios: readonly Scenario[]): { readonly seen: readonly Seen[]; readonly outside: readonly Outside[] } {
   const known = new Map(scenarios.map((scenario) => [scenario.id, scenario]));
   const outside: Outside[] = [];
   const seen: Seen[] = [];
@@ -95,7 +99,7 @@ export function seenIn({ cases, crashes }: Recording, scenarios: readonly Scenar
     const scenario = known.get(id);
     const fault = scenario?.model === undefined ? undefined
       : exchanges.map(faultIn).find((one) => one !== undefined) ?? crashes?.get(id);
-    const found = fault ?? seenOf(id, exchanges, scenario);
+    const found = fault ?? seenOf(id, exchanges, scenario, declared);
     if (fault !== undefined) outside.push({ scenario: id, why: fault, fault: true });
     else if (typeof found === 'string') outside.push({ scenario: id, why: found });
     else seen.push(found);
@@ -121,12 +125,12 @@ function faultIn(exchange: Exchange): string | undefined {
   return `${node} answered ${at} with a fault: ${printable(message, 200)}`;
 }
 
-function seenOf(id: string, exchanges: readonly Exchange[], scenario: Scenario | undefined): Seen | string {
+function seenOf(id: string, exchanges: readonly Exchange[], scenario: Scenario | undefined, declared?: Declared): Seen | string {
   if (isCell(id)) return 'cells of the scenario tables, which are not marked with a model';
   if (scenario === undefined) return id.includes('@') ? 'a scenario that ran with a crash, or a second time' : 'a scenario that the suite does not have';
   if (scenario.model === undefined) return 'a scenario that is not marked with a model';
   const keys = new Map(Object.entries(scenario.keys).map(([name, number]) => [number, dataKey(name)]));
-  const observation = observe(exchanges, (key) => keys.get(key));
+  const observation = observe(exchanges, (key) => keys.get(key), declared);
   return 'outside' in observation ? observation.outside : { scenario: id, ...observation };
 }
 
@@ -139,7 +143,7 @@ export async function verifyRecording(
   const recording = readRecording(file.name, file.text);
   const design = options.design ?? recording.profile;
   const { seen, outside } = seenIn(recording, scenarios);
-  const run = await verifyTraces(seen, { design }, options.signal);
+  const run = await verifyWithEitherCount(seen, design, options.signal);
   const open = options.design === undefined ? leftOpenIn(recording.profile, seen, run) : [];
   return {
     ...run, design, verified: run.verified.filter((one) => !open.includes(one)),

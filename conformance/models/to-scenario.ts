@@ -49,13 +49,15 @@ export function toScenario(trace: KeptTrace): ScenarioFile {
   const { model, design, dropped } = trace;
   const hole = holesOf(dropped[0]);
   const { level, ...made } = model === 'dispatch' ? dispatchSteps(trace) : cutoverSteps(trace);
+  // No leader appends a wrapped second cutover entry, so stores may differ in whether it closes a follower's gate.
+  const isValidated = !dropped.includes('first-cutover-wins');
   return {
     $schema: 'urn:cutcheck:schema:scenario:1',
     id: `${FROM_MODELS}/${dropped.length === 0 ? design : dropped.join('-and-')}`,
     title: titleOf(trace),
     level, since: '0.3.0',
     ...hole.length > 0 && { hole: [...hole] },
-    model: 'cutover',
+    ...isValidated && { model: 'cutover' },
     ...made,
   };
 }

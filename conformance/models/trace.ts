@@ -8,7 +8,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Composition } from '../../spec/rules.js';
-import type { ModelledRule } from '../../spec/rule-switches.js';
+import { designs, type ModelledRule } from '../../spec/rule-switches.js';
 import { printedReader } from './tlc/own-trace.js';
 import { runOnTraceData } from './tlc/trace-data.js';
 import { tlaText as text } from './tlc/values.js';
@@ -35,7 +35,12 @@ export interface TraceRun {
   readonly tlc?: string | undefined;
 }
 
-export interface Design { readonly design: Composition; readonly dropped?: readonly ModelledRule[] }
+export interface Design {
+  readonly design: Composition;
+  readonly dropped?: readonly ModelledRule[];
+  /** How long a write counts as in flight, if not as in the design. The spec allows both: 6E-2/barrier-2-drain. */
+  readonly countedUntil?: 'append' | 'apply';
+}
 
 const MODULE = join(dirname(models.cutover.module), 'TraceCutover.tla');
 
@@ -58,10 +63,12 @@ function traceData(seen: readonly Seen[]): { readonly definitions: string; reado
   };
 }
 
-function configurationOf(seen: readonly Seen[], { design, dropped = [] }: Design): string {
+function configurationOf(seen: readonly Seen[], { design, dropped = [], countedUntil }: Design): string {
+  const switches = switchLines(design, dropped)
+    .map((line) => countedUntil !== undefined && line.includes('CountedUntil') ? `  CountedUntil = "${countedUntil}"` : line);
   const names = (words: readonly string[]): string => `{${words.map((word) => `"${word}"`).join(', ')}}`;
   return [
-    'SPECIFICATION TraceSpec', 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switchLines(design, dropped),
+    'SPECIFICATION TraceSpec', 'CHECK_DEADLOCK FALSE', 'CONSTANTS', ...switches,
     `  Node = ${names(union(seen, ({ nodes }) => nodes))}`, `  Caller = ${names(union(seen, ({ callers }) => callers))}`,
     `  MaxCall = ${most(seen, ({ calls }) => calls)}`, `  MaxProposal = ${most(seen, ({ proposals }) => proposals)}`, `  MaxDeath = ${most(seen, ({ deaths }) => deaths)}`,
     // A trace has no elections, and no leader in it sends a snapshot by itself.
@@ -69,6 +76,18 @@ function configurationOf(seen: readonly Seen[], { design, dropped = [] }: Design
     // TLC would list all permutations of the nodes before it starts.
     '  Exchangeable = {}', '',
   ].join('\n');
+}
+
+/** Like `verifyTraces`, but a trace may also follow the other way to count writes. The design's own names the event. */
+export async function verifyWithEitherCount(seen: readonly Seen[], design: Composition, signal?: AbortSignal) {
+  const first = await verifyTraces(seen, { design }, signal);
+  const rejected = seen.filter((_one, at) => first.verified[at]?.refused != null);
+  const countedUntil = designs[design].readings.CountedUntil === 'append' ? 'apply' : 'append';
+  const second = await verifyTraces(rejected, { design, countedUntil }, signal);
+  const verified = first.verified.map((one) =>
+    second.verified.find(({ scenario, refused }) => scenario === one.scenario && refused === null) ?? one);
+  const milliseconds = first.milliseconds + second.milliseconds;
+  return { ...first, verified, milliseconds, problem: first.problem ?? second.problem } satisfies TraceRun;
 }
 
 /** @throws SetUpError when there is no Java or no jar */
