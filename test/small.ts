@@ -7,7 +7,7 @@ export const SMALL: readonly string[] = [
   'l2-adapter', 'safety-kit', 'command', 'print', 'safety-names', 'saved-files',
   'docs', 'own-run', 'player-columns', 'player-report', 'readme-adapter', 'results-page',
   'kit-replies', 'printing-stores', 'python-chain', 'python-panics', 'reference', 'reference-choices',
-  'reference-races', 'state-fields', 'empty-event-loop', 'kit-update', 'spelling', 'protocol-types',
+  'reference-races', 'state-fields', 'empty-event-loop', 'kit-update', 'short-answers', 'spelling', 'protocol-types',
   // models, package
   'design-names', 'rule-answers', 'build', 'exports', 'generate', 'house',
   // reference
