@@ -114,6 +114,7 @@ export const FULL_ONLY: TestFiles = {
   'proof': 'the translator to SMT agrees with TLC',
   'model-edits': 'a design mistake in any action of the models breaks a property',
   'short-models': 'the committed configurations of the short models',
+  'trace-variants': 'the model allows the traces of each conformant variant of our stores',
   'symmetry': 'verdicts are the same with and without SYMMETRY',
   'second-models': 'the models under a second checker',
   'check-command': 'cutcheck check on specs of all shapes',
