@@ -136,12 +136,12 @@ Next == /\\ at <= Len(Trace) /\\ log' = log /\\ at' = at + 1
 
 withTlc('a question to the models is searched where the rule can matter, and says how far', async (t, folder) => {
   const told = await run(t, folder, ['model', 'cutover', '--drop', 'startup-init'], 1);
-  t.regex(told, /breaks I8 in 7 steps\nI8 requires: the wrap switch .*\nsearched: nodes=2 terms=2 calls=2 proposals=1 crashes=1 rotations=1 snapshots=false stepdowns=false tails=false callers=write\n$/);
+  t.regex(told, /breaks I8 in 7 steps\nI8 requires: the wrap switch .*\nsearched: nodes=2 terms=2 calls=2 proposals=1 crashes=1 rotations=1 snapshots=false stepdowns=false tails=false callers=write\nchecker: TLC .*\n$/);
   t.regex(await run(t, folder, ['model', 'members', '--drop', 'asked-when-they-join'], 1), /5\. n2 does not support the cutover, and halts at the cutover entry\.\n.*breaks I2 in 5 steps\n/);
   t.regex(await run(t, folder, ['model', 'members', '--drop', 'strict-greater'], 2), /the model members does not have the rule strict-greater; it has: yes-attests/);
   t.regex(await run(t, folder, ['model', 'cutover', '--drop', 'yes-attests'], 2), /does not have the rule yes-attests, but "members" does/);
   // If there is only one node, it has no other to ask.
-  t.regex(await run(t, folder, ['model', 'members', '--drop', 'yes-attests', '--bound', 'nodes=1'], 0), /holds in all .*\n.*\n.*\nnever happened: Add, Join, Leave, Wipe\nyes-attests needs other bounds/);
+  t.regex(await run(t, folder, ['model', 'members', '--drop', 'yes-attests', '--bound', 'nodes=1'], 0), /holds in all .*\n(.*\n){4}never happened: Add, Join, Leave, Wipe\nyes-attests needs other bounds/);
   // With two nodes, no leader could step down.
   t.regex(await run(t, folder, ['model', 'cutover', '--bound', 'stepdowns=true', '--config'], 0), /Node = \{n1, n2, n3\}/);
 });

@@ -57,7 +57,7 @@ Step == deaths' = deaths
   });
   const ask = (more: string): string => run(folder, cutcheck(`model cutover --module Mine.tla --property ${more}`));
   t.regex(ask('X --bound terms=1'), /^cutover, repaired: holds in all [^]*exit 0$/);
-  t.regex(ask('X --design proposal'), /^cutover, proposal: breaks X in \d+ steps\n.*\nexit 1$/m);
+  t.regex(ask('X --design proposal'), /^cutover, proposal: breaks X in \d+ steps\n.*\nchecker: .*\nexit 1$/m);
   t.regex(ask('Text --config'), /^SPECIFICATION Spec\n[^]*\nINVARIANT Text\n/);
   t.regex(ask('Step'), /got the action Step; define \[\]\[Step\]_vars\n[^]*exit 2$/);
 });
@@ -65,14 +65,14 @@ Step == deaths' = deaths
 withTlc('cutover takes I11 and I12, and they can fail there', async (t, folder) => {
   const ask = (more: string): string => run(folder, cutcheck(`model cutover --property ${more}`));
   t.regex(ask('I12 --bound proposals=0'), /^cutover, repaired: holds in all [^]*exit 0$/);
-  t.regex(ask('I12 --drop honest-outcomes'), /breaks I12 in \d+ steps\n.*\n.*\nexit 1$/);
-  t.regex(ask('I11 --drop apply-installs-wrap'), /breaks I11 in \d+ steps\n.*\n.*\nexit 1$/);
+  t.regex(ask('I12 --drop honest-outcomes'), /breaks I12 in \d+ steps\n.*\n.*\nchecker: .*\nexit 1$/);
+  t.regex(ask('I11 --drop apply-installs-wrap'), /breaks I11 in \d+ steps\n.*\n.*\nchecker: .*\nexit 1$/);
 });
 
 withTlc('an answer without coverage says so, and --coverage adds it', async (t, folder) => {
   const ask = (more: string): string => run(folder, cutcheck(`model members --bound nodes=1 ${more}`));
   t.regex(ask('--workers 1'), /actions were not counted; --coverage lists/);
-  t.regex(ask('--workers 1 --coverage'), /^members, repaired: holds .*\n.*\n.*\nnever happened: Add/);
+  t.regex(ask('--workers 1 --coverage'), /^members, repaired: holds .*\n(.*\n){4}never happened: Add/);
   t.regex(ask('--simulate 1 --coverage'), /--coverage: it needs a full search[^]*exit 2$/);
 });
 
