@@ -12,7 +12,7 @@ import { newsOf } from './baseline.js';
 import { NO_CLAUSE, type Symptom } from '../../driver/events.js';
 import type { CauseHarm } from '../../driver/report-schema.js';
 import { failedCases, type FailedCase, type Run } from './failed-cases.js';
-import { harmIn, hasWrongBytes } from './harms.js';
+import { forbidsHarm, harmIn, hasWrongBytes } from './harms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
 export interface Cause {
@@ -85,14 +85,19 @@ function harmFirst(groups: readonly Group[]): Group[] {
 /** The adapter hangs or answers garbage, so that it cannot be driven. */
 const breaksProtocol = ({ symptom }: Group): boolean => symptom?.clause === NO_CLAUSE && symptom.source === 'unreached';
 
-function mayCause({ shown, symptom }: Group, harmful: Group): boolean {
-  const isOfClause = ({ clause }: { readonly clause: string }): boolean => clause === symptom?.clause;
-  if (hasWrongBytes(shown)) return true;
+function mayCause(harmless: Group, harmful: Group): boolean {
+  if (hasWrongBytes(harmless.shown)) return true;
   // Two groups of one clause blame the same rule, so neither explains the other.
-  if (harmful.symptom?.clause === symptom?.clause) return false;
-  return harmful.cases.some(({ symptoms, checks }) =>
-    symptoms.some(isOfClause) || checks.some(({ check }) => isOfClause(check)));
+  if (harmful.symptom?.clause === harmless.symptom?.clause) return false;
+  if (violatesClauseOf(harmful, harmless)) return true;
+  // An invariant about a node's state names no mistake. A vector, or a check in whose case it also breaks, may name it.
+  const isUnexplained = harmful.symptom?.source === 'invariant' && !forbidsHarm(harmful.symptom.clause);
+  return isUnexplained && (harmless.symptom?.source === 'vector' || violatesClauseOf(harmless, harmful));
 }
+
+/** Does a case of the first group also violate the clause that the second blames? */
+const violatesClauseOf = ({ cases }: Group, { symptom }: Group): boolean => cases.some(({ symptoms, checks }) =>
+  [...symptoms, ...checks.map(({ check }) => check)].some(({ clause }) => clause === symptom?.clause));
 
 /** Only checks of `proposal` fail, by their answers, and no other check objects to one of the same answers. */
 function isAcceptedAsRepaired({ id, checks, symptoms }: FailedCase, run: Run): boolean {

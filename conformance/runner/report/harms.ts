@@ -29,6 +29,8 @@ const CLAUSE_HARMS: Readonly<Record<string, CauseHarm>> = {
   'repair/nonce-once': 'repeated-nonce',
 };
 
+export const forbidsHarm = (clause: string): boolean => clause === 'repair/no-halt' || clause in CLAUSE_HARMS;
+
 /** The worst harm in the first of these cases that has any. */
 export function harmIn(cases: readonly FailedCase[]): CauseHarm | undefined {
   for (const { id, checks } of cases) {
