@@ -88,5 +88,6 @@ test('the readable configuration has the lines of the hashed one, with bounds an
   }
   const barrier = read('Barrier.cfg');
   t.regex(barrier, /MaxTerm[^]*INVARIANT[^]*Rules for the barrier\n {2}GateUsers/);
-  t.deepEqual(readConfig(barrier).get('PROPERTY'), ['GateOpens']);
+  t.deepEqual(readConfig(barrier).get('PROPERTY'),
+    ['AppliedInOrder', 'OnlyLeasesReplayed', 'CallSucceeds', 'GateOpens', 'CallerAnswered', 'CatchesUp']);
 });
