@@ -71,7 +71,7 @@ withGo('a preemption finds a window without a delay, and its replay repeats that
   const { code, stdout } = await cutcheck(['replay', transcript, '--slow', '10', '--', store], { cwd: home });
   t.is(code, 1);
   t.regex(stdout.replace(/\s+/g, ' '),
-    /n\.mu\.Lock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
+    /n\.mu\.Unlock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
 });
 
 withGo('a run without the overlay names the option', async (t) => {

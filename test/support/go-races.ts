@@ -68,7 +68,7 @@ export interface ForcedRace {
 }
 
 const split = (...edits: readonly Edit[]): Edit[] => withWindow('', edits);
-const PLAINTEXT = /preempted before n\.mu\.Lock .*window\.go:4.* is plaintext/;
+const PLAINTEXT = /preempted before the return from n\.mu\.Unlock .*window\.go:4.* is plaintext/;
 
 /** None of these sleeps or yields in its window. */
 export const FORCED_RACES: Readonly<Record<string, ForcedRace>> = {
@@ -95,7 +95,7 @@ export const FORCED_RACES: Readonly<Record<string, ForcedRace>> = {
   },
   'lets select choose between a slot and the closed gate': {
     edits: [...withGate('channels'), ['gate.go', 'if _, closed = g.isClosed(); closed {', 'if closed {']],
-    pair: 'write-x-cutover', says: /before select.*plaintext/,
+    pair: 'write-x-cutover', says: /before (select|the return from) .*gate\.go.*plaintext/,
   },
   'takes two locks in both orders': {
     edits: [
@@ -104,7 +104,7 @@ export const FORCED_RACES: Readonly<Record<string, ForcedRace>> = {
         'n.unlocked(func() { n.stats.Lock(); n.mu.Lock(); n.mu.Unlock(); n.stats.Unlock() })'),
       before('6e2_barrier.go', '// 2. Drain.', 'n.stats.Lock(); n.stats.Unlock()'),
     ],
-    pair: 'write-x-cutover', says: /preempted before n\.mu\.Lock.*State never returns/,
+    pair: 'write-x-cutover', says: /preempted before .*n\.mu\.(Lock|Unlock).*State never returns/,
   },
   'forgets to uncount a write whose caller has just left': {
     edits: [before('6e2_intake.go', 'defer delete(l.pending, p.id)', 'if ctx.Err() != nil { return ctx.Err() }')],
@@ -132,6 +132,7 @@ export const FORCED_RACES: Readonly<Record<string, ForcedRace>> = {
       ['base_leader.go', 'end: end,', 'end: end, first: make(chan int),'],
       before('6e2_intake.go', ACCEPT, 'if len(payload) < 20 && !l.used { n.window(); l.used = true; close(l.first) }'),
     ),
-    pair: 'plain-write-x-write', says: /close of closed channel.*after a preemption before n\.mu\.Lock/,
+    pair: 'plain-write-x-write',
+    says: /close of closed channel.*after a preemption before the return from n\.mu\.Unlock/,
   },
 };
