@@ -41,7 +41,8 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     limitSentences(tallied, excused, figures),
   ];
   const advice = tallied.plan === null ? [] : [
-    flawSentence(tallied, report), nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
+    flawSentence(tallied, report, isGreen && !figures && tallied.run.selection.run.length === 0),
+    nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
   return [
@@ -116,7 +117,11 @@ function crashSentence({ hello }: Tally, { crashes }: Report): string {
 function limitSentences(tallied: Tally, excused: readonly Excused[], figures: boolean): string[] {
   const gaps = gapsOf(tallied).map(({ what }) => what);
   const limits = [gaps.length === 0 ? '' : `Not tested: ${gaps.join(', ')}.`, excusedSentence(excused)];
-  return figures || limits.every((sentence) => sentence === '') ? limits : [...limits, 'See --figures.'];
+  if (figures || limits.every((sentence) => sentence === '')) return limits;
+  // The hint is not worth a third line.
+  const withHint = [...limits, 'See --figures.'];
+  const linesOf = (sentences: readonly string[]): number => wrap(sentences.join(' ').trim(), SUMMARY_COLUMNS).length;
+  return linesOf(limits) === 2 && linesOf(withHint) === 3 ? limits : withHint;
 }
 
 /** What to do about a run that did not pass; empty otherwise. */
