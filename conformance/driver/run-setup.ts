@@ -16,7 +16,9 @@ export type Options = OptionsOfAnyKind & { readonly signal: AbortSignal };
 export interface CommonOptions extends ReferenceFlags {
   /** Write the failures into the list of known failures, if the run has a verdict. */
   readonly record?: boolean;
-  /** Looks at the system calls of the adapter, whether its log is synced before it answers. It starts the adapter then. */
+  /**
+   * Looks at the system calls of the adapter, whether its log is synced before it answers. It starts the adapter then.
+   */
   readonly traced?: TracedSyncs;
   /** So long crashes are made, in ms; left out: until all were. */
   readonly crashMs?: number;

@@ -17,7 +17,8 @@ export function differsInOpenChoice({ events }: Seen, { refused }: Verified): bo
 }
 
 function opensChoice(event: Observed['event'], earlier: readonly Observed['event'][]): boolean {
-  const hasDone = (...deeds: string[]): boolean => earlier.some(({ on, does }) => on === event.on && deeds.includes(does));
+  const hasDone = (...deeds: string[]): boolean =>
+    earlier.some(({ on, does }) => on === event.on && deeds.includes(does));
   switch (event.does) {
     case 'expires': return true;
     case 'begins': case 'refuses call': return hasDone('begins');

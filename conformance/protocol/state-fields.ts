@@ -1,4 +1,6 @@
-/** How the runner treats each field of the answer to `state`. A field of `stateReply` without a row does not compile. */
+/**
+ * How the runner treats each field of the answer to `state`. A field of `stateReply` without a row does not compile.
+ */
 import type { ClauseId } from '../../spec/clauses.js';
 import type { Milestone } from '../../spec/milestones.js';
 import type { StateMessage } from './operations.js';

@@ -29,7 +29,7 @@ export function capabilityOf(node: AdminNode): AdminMessage<'CapabilityReport'> 
 }
 
 /**
- * Before a node answers "yes", it writes a sidecar if it has none. With a sidecar, a later start without the KEK is refused
+ * Before a node answers "yes", it writes a sidecar if it has none. With one, a later start without the KEK is refused
  * (6E-3/flag-and-sidecar), so the "yes" stays true. As published, it writes none.
  *
  * @clause repair/kept-yes

@@ -13,7 +13,8 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-race-table-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 let built: string | undefined;
-const storeWith = (mistake: string) => ['env', `MISTAKE=${mistake}`, built ??= buildPreemptible(home, allTableMistakes())];
+const storeWith = (mistake: string) => ['env', `MISTAKE=${mistake}`,
+  built ??= buildPreemptible(home, allTableMistakes())];
 
 const SUBSET = allRaceCells().filter(isInSubset).map(pathOf);
 const checksOf = (pairs: readonly string[]) =>
@@ -62,7 +63,8 @@ withGo('the search goes on after a closed gate, and finds another problem', asyn
 });
 
 withGo('a search that a hang or a panic ends counts its remaining points as not reached', async (t) => {
-  for (const mistake of ['takes the id of an admin proposal in two steps', 'drops its waiters before it stops leading']) {
+  for (const mistake of ['takes the id of an admin proposal in two steps',
+    'drops its waiters before it stops leading']) {
     const { schedules } = await judge(storeWith(mistake), checksOf(TABLE_MISTAKES[mistake]?.pairs.slice(0, 1) ?? []));
     t.true((schedules?.not_reached ?? 0) > 0, mistake);
   }

@@ -13,7 +13,8 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-last-failed-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const built = (path: string): string => join(packageRoot(), 'dist/conformance', path);
-const FAULTY = ['--', process.execPath, built('selftest/mutants/main.js'), '--virtual', '--mutant', 'without-strict-greater'];
+const FAULTY = ['--', process.execPath, built('selftest/mutants/main.js'), '--virtual', '--mutant',
+  'without-strict-greater'];
 const FIXED = ['--', process.execPath, built('adapters/reference/main.js'), '--virtual'];
 const SELECTION = ['--run', 'dispatch/nothing-recorded/*', '--run', 'halt/**', '--slow', '30', '--jobs', '1'];
 
@@ -32,7 +33,7 @@ function runsIn(name: string) {
 const failuresOf = ({ failures }: Report): string[] =>
   failures.filter(({ required }) => required).map((one) => `${one.check} ${one.case}`).sort();
 
-test.serial('three failures are named at once, and a rerun repeats all with the same seed until they pass', async (t) => {
+test.serial('three failures are named at once, and a rerun repeats all with their seed until they pass', async (t) => {
   const { run, report } = runsIn('loop');
   const first = await run(...SELECTION, ...FAULTY);
   const whole = report();
@@ -60,7 +61,8 @@ test.serial('a known failure is neither named nor repeated', async (t) => {
   t.regex((await run('--last-failed', ...FAULTY)).stderr, /no failure, other than known ones/);
 
   const check = report().failures.find((one) => one.required && one.check.startsWith('halt/'))?.check ?? '';
-  writeFileSync(list, readFileSync(list, 'utf8').split('\n').filter((line) => !line.startsWith(`${check} `)).join('\n'));
+  writeFileSync(list, readFileSync(list, 'utf8').split('\n').filter((line) =>
+    !line.startsWith(`${check} `)).join('\n'));
   t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 1, stderr: `cutcheck: failed: ${check}\n` });
   t.is((await run('--last-failed', ...FAULTY)).code, 1);
   t.like(report(), { partial: { run: [check] }, baseline: { file: list } });
@@ -75,7 +77,8 @@ test.serial('a rerun that ends early keeps the failures that it did not reach', 
   t.true((report().not_repeated?.length ?? 0) > 0);
   t.is((await run('--last-failed', '--', join(home, 'no-such-adapter'))).code, 4);
   // This adapter kills its runner, which leaves no report.
-  await cutcheckProcess(['run', '--out', out, '--last-failed', '--', process.execPath, '-e', 'process.kill(process.ppid, 9)']);
+  await cutcheckProcess(['run', '--out', out, '--last-failed', '--', process.execPath, '-e',
+    'process.kill(process.ppid, 9)']);
   t.false(existsSync(join(out, 'report.json')));
 
   await run('--last-failed', ...FAULTY);

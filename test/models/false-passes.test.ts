@@ -38,7 +38,8 @@ withTlc('a state predicate under PROPERTY is reported as checked in the initial 
   const result = await runTlc({ module: join(folder, 'Count.tla'), config: join(folder, 'Count.cfg'), small: true });
   t.like(result, { verdict: 'holds', initialOnly: ['Small', 'Named', 'Instantiated'], narrowedBy: [] });
 
-  write(folder, { 'other/Count.tla': COUNT['Count.tla'] ?? '', 'other/Count.cfg': `${SPEC} Replaced <- Small PROPERTY Replaced` });
+  write(folder, { 'other/Count.tla': COUNT['Count.tla'] ?? '',
+    'other/Count.cfg': `${SPEC} Replaced <- Small PROPERTY Replaced` });
   const output = await run(folder, 'check other/Count.tla --lib .');
   t.regex(output, /^warning: PROPERTY Replaced is a state predicate.* under INVARIANT$/m);
   t.regex(output, /\nchecked: Replaced \(in the initial states only\)\nchecker: TLC \d.*\nexit 0$/);
@@ -56,7 +57,8 @@ withTlc('a search without a state has no result, and a narrowed one says so', as
 
 withTlc('a missing module and a later keyword name the option that helps', async (t, folder) => {
   write(folder, {
-    ...COUNT, 'Count.cfg': `${SPEC} POSTCONDITION Small`, ...moduleOf('Folds2', 'EXTENDS SequencesExt'), 'Folds2.cfg': '',
+    ...COUNT, 'Count.cfg': `${SPEC} POSTCONDITION Small`, ...moduleOf('Folds2', 'EXTENDS SequencesExt'),
+    'Folds2.cfg': '',
   });
   t.regex(await run(folder, 'check Count.tla'), /POSTCONDITION needs TLC 1\.8: try --tlc 1\.8[^]*exit 6$/);
   t.regex(await run(folder, 'check Folds2.tla'), /SequencesExt is a community module, try --with community[^]*exit 6$/);
@@ -84,7 +86,8 @@ withTlc('the events are validated, and no other definition of Trace', async (t, 
   const counts = 'Trace[at].count = at';
   write(folder, {
     'events.ndjson': '{"count":1}\n{"count":3}\n', ...moduleOf('TraceData', STUB),
-    ...moduleOf('Events', 'EXTENDS TraceData\nOwn == <<[count |-> 1], [count |-> 2]>>'), ...traceModule('Events', counts),
+    ...moduleOf('Events', 'EXTENDS TraceData\nOwn == <<[count |-> 1], [count |-> 2]>>'),
+    ...traceModule('Events', counts),
   });
   t.regex(await run(folder, VERIFY), /does not allow event 2 of 2[^]*checker: TLC[^]*exit 1$/);
   write(folder, { 'Steps.cfg': 'INIT Init NEXT Next CONSTANT Trace <- Own' });
@@ -94,7 +97,8 @@ withTlc('the events are validated, and no other definition of Trace', async (t, 
 });
 
 withTlc('every value that is accepted arrives as it was written', async (t, folder) => {
-  const event = { low: -(2 ** 31), one: -1, none: {}, IF: 1, WF_x: 2, 'a-b': { '': 3 }, acute: 'é', grave: 'è', text: '"\\\n' };
+  const event = { low: -(2 ** 31), one: -1, none: {}, IF: 1, WF_x: 2, 'a-b': { '': 3 }, acute: 'é', grave: 'è',
+    text: '"\\\n' };
   write(folder, {
     'events.ndjson': JSON.stringify(event),
     ...traceModule('TraceData', tla`\E e \in {Trace[at]} : e.low + 2147483647 + 1 = 0 /\ e.one + 1 = 0 /\ DOMAIN e.none = {}`
@@ -106,8 +110,10 @@ withTlc('every value that is accepted arrives as it was written', async (t, fold
 test('a value that TLC cannot hold is refused with its line and field', (t) => {
   for (const [event, message] of Object.entries({
     '{"stamp":2147483648}': /stamp: expected a whole number/, '{"a":[{"b":0.5}]}': /a\.0\.b: expected a whole number/,
-    '{"a":{"b":null}}': /a\.b: .* got null/, '{"name":"日"}': /name: .* got U\+65E5/, '{"sql":"`"}': /sql: .* got U\+0060/,
-    '{"\\u0000":1}': /got U\+0000/, '[1]': /expected a JSON object/, [`{"a":${'['.repeat(60)}${']'.repeat(60)}}`]: /levels/,
+    '{"a":{"b":null}}': /a\.b: .* got null/, '{"name":"日"}': /name: .* got U\+65E5/,
+    '{"sql":"`"}': /sql: .* got U\+0060/,
+    '{"\\u0000":1}': /got U\+0000/, '[1]': /expected a JSON object/,
+    [`{"a":${'['.repeat(60)}${']'.repeat(60)}}`]: /levels/,
   })) {
     const error = t.throws(() => eventsOf('events', `{}\n\n${event}`), { message }, event);
     t.regex(error.message, /^events: line 3: /);

@@ -25,13 +25,15 @@ const harmless = (action: string, mistake: string, change: Edit['change'], reaso
 /** Adds a condition to a definition. */
 const onlyIf = (condition: string): Edit['change'] => [') ==', tla`) == (${condition}) /\ `];
 /** Gives an operator another value in one case. */
-const except = (condition: string, value: string): Edit['change'] => [') ==', `) == IF ${condition} THEN ${value} ELSE `];
+const except = (condition: string, value: string): Edit['change'] =>
+  [') ==', `) == IF ${condition} THEN ${value} ELSE `];
 
 const QUIESCENCE_BARRIER = [
   breaks('WritesResume', 'AcceptWrite', 'accepts no write after the switch', onlyIf('~wrap')),
   breaks('WritesResume', 'FinishWrite', 'drops every write', ['{Append(log, inFlight[c]), log}', '{log}']),
   breaks('CallerAnswered', 'FinishWrite', 'never finishes an encrypted write', onlyIf('~wrap')),
-  breaks('CatchesUp', 'Apply', 'stops after the cutover entry', ['applied < Len(log)', tla`applied < Len(log) /\ ~wrap`]),
+  breaks('CatchesUp', 'Apply', 'stops after the cutover entry',
+    ['applied < Len(log)', tla`applied < Len(log) /\ ~wrap`]),
   breaks('AppliedInOrder', 'Apply', 'jumps to the end of the log', ['applied + 1', 'Len(log)']),
   breaks('CallCompletes', 'Step1Block', 'waits for a moment without writes',
     ['phase = "idle"', tla`phase = "idle" /\ inFlight = NoWrites`]),
@@ -62,8 +64,10 @@ const REPAIRED_BARRIER = [
   breaks('WritesResume', 'AcceptWrite', 'accepts no write on a later leader', onlyIf(tla`~wrap \/ faults = 0`)),
   breaks('AcceptedWritesAppended', 'FinishWrite', 'refuses encrypted writes',
     ['IF MayAppend(inFlight[p])', tla`IF MayAppend(inFlight[p]) /\ ~wrap`]),
-  breaks('CallerAnswered', 'FinishWrite', 'never answers an overtaken admin proposal', onlyIf('MayAppend(inFlight[p])')),
-  breaks('CatchesUp', 'Commit', 'commits nothing after the cutover', ['committed < Len(log)', tla`committed < Len(log) /\ ~wrap`]),
+  breaks('CallerAnswered', 'FinishWrite', 'never answers an overtaken admin proposal',
+    onlyIf('MayAppend(inFlight[p])')),
+  breaks('CatchesUp', 'Commit', 'commits nothing after the cutover',
+    ['committed < Len(log)', tla`committed < Len(log) /\ ~wrap`]),
   breaks('SwitchFollowsLog', 'Apply', 'switches at a stale entry', ['= "cutover"', tla`\in {"cutover", "stale"}`]),
   breaks('CallerAnswered', 'Step1Block', 'waits for a moment without writes',
     onlyIf(tla`\A p \in Client : inFlight[p] = "none"`)),
@@ -112,12 +116,14 @@ const BARRIER = [
 
 const DISPATCH = [
   breaks('I2_NoHalt', 'Deliver', 'delivers plaintext after the cutover', ['"damaged"', '"damaged", "plain"']),
-  breaks('PayloadsApplied', 'Apply', 'skips every encrypted entry', except('form = "sealed"', '"skip"'), { within: 'Dispatch' }),
+  breaks('PayloadsApplied', 'Apply', 'skips every encrypted entry', except('form = "sealed"', '"skip"'),
+    { within: 'Dispatch' }),
   breaks('PayloadsApplied', 'Apply', 'passes over a damaged entry', ['Halted(n)', '[@ EXCEPT !.applied = i]']),
   breaks('CatchesUp', 'Apply', 'retries a damaged entry forever', ['Halted(n)', '@']),
   breaks('AppliedInOrder', 'Apply', 'skips the entry after a no-op',
     ['"skip" -> [@ EXCEPT !.applied = i]', '"skip" -> [@ EXCEPT !.applied = Len(log[n])]']),
-  breaks('OnlyLeasesReplayed', 'Restart', 'applies everything again', ['!.counted = 0', '!.counted = 0, !.applied = r.base'],
+  breaks('OnlyLeasesReplayed', 'Restart', 'applies everything again',
+    ['!.counted = 0', '!.counted = 0, !.applied = r.base'],
     { within: 'Started' }),
   breaks('I7_SnapshotCarriesCutover', 'CrashInApply', 'writes the store first, and starts',
     ['Started([@ EXCEPT !.recorded = RecordedAfter("cutover", i, @)]', 'Started([@ EXCEPT !.applied = i]']),

@@ -101,7 +101,8 @@ for (const [name, edits] of Object.entries(EXAMPLES)) {
 const ACCEPTS = 'ctx, stop := l.during(ctx)';
 const GO_STORES: Readonly<Record<string, readonly GoEdit[]>> = {
   'as it is': [],
-  'that waits for its no-op': [['6e2_intake.go', ACCEPTS, `if !n.leaderReady() { return errLeaderNotReady }; ${ACCEPTS}`]],
+  'that waits for its no-op': [['6e2_intake.go', ACCEPTS,
+    `if !n.leaderReady() { return errLeaderNotReady }; ${ACCEPTS}`]],
 };
 
 const withGoAndTlc: typeof withTlc = spawnSync('go', ['version']).status === 0

@@ -18,7 +18,8 @@ function failed(id: string, clause: string, failure: Partial<Failure>, more: Par
   return {
     check: { id, clause, kind: 'scenario', scenario, cases: 1, required: true, run: 'sent', row: 'base', ...more },
     verdict: 'failed', exercised: true,
-    cases: [{ id: scenario, verdict: 'failed', failure: { kind: 'answer', answer, step, expected: 'a', got: 'b', ...failure } }],
+    cases: [{ id: scenario, verdict: 'failed',
+      failure: { kind: 'answer', answer, step, expected: 'a', got: 'b', ...failure } }],
   };
 }
 
@@ -28,7 +29,8 @@ const deviations = ['a/one/x', 'a/two/x', 'a/three/x'].map((id) => failed(id, 'b
 const HALT = failed('b/halt/x', 'repair/replay', { ...late('apply'), got: 'halted (apply-refused)' });
 
 test('each harm comes before a deviation that is more suspect', (t) => {
-  const race = (problem: 'plaintext' | 'repeated-nonce') => ({ ...late('race'), race: { clause: 'repair/gate', problems: [problem] } });
+  const race = (problem: 'plaintext' | 'repeated-nonce') =>
+    ({ ...late('race'), race: { clause: 'repair/gate', problems: [problem] } });
   const harmful = [
     HALT,
     failed('b/start/x', 'repair/replay', { ...late('open'), got: 'refused (log-range)' }),
@@ -62,9 +64,15 @@ test('no harm is hidden behind the count of further causes, and that of an excus
 
   const race = { race: { clause: 'repair/gate', problems: ['halt' as const] } };
   const sentence = (required: boolean): string =>
-    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] }, report);
+    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] },
+      report);
   t.is(sentence(false), 'Known flaws in excused races: a replica halted (preempt/a).');
   t.is(sentence(true), '');
+  const withFlaw = {
+    ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' })],
+    scenarios: tallied.scenarios.map((one) => ({ ...one, flaw: { findings: ['H2'], harms: ['halt' as const] } })),
+  };
+  t.regex(flawSentence(withFlaw, report, true), /a replica halted \(also in 1 race\)/);
 });
 
 test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {

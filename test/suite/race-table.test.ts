@@ -70,7 +70,8 @@ test('proposal excuses a cell for a recorded failure or a released pair, and req
 
 test('the reference plays a compaction, an install and a cancellation', async (t) => {
   const library = suiteOf(at(
-    'compaction/write/plaintext/stepwise', 'install/write/gated/pipelined/write-first', 'write/cancel/encrypted/stepwise',
+    'compaction/write/plaintext/stepwise', 'install/write/gated/pipelined/write-first',
+    'write/cancel/encrypted/stepwise',
   ));
   const { report } = await runReference([], { library });
   t.like(report, { failures: [], summary: { passed: 3 }, schedules: { not_reached: 0 } });

@@ -33,7 +33,8 @@ export const TABLE_MISTAKES: Readonly<Record<string, TableMistake>> = {
     pairs: ['write/cancel'], says: /has left, but its write waits for Raft/,
   },
   'looks for the cutover entry in a log that may be compacted': {
-    edits: (on) => [before('6e2_barrier.go', 'return n.sidecar.Cutover, nil', `if ${on} && p.index <= n.log.SnapshotIndex {
+    edits: (on) => [before('6e2_barrier.go', 'return n.sidecar.Cutover, nil',
+      `if ${on} && p.index <= n.log.SnapshotIndex {
       return 0, nil
     }`)],
     pairs: ['cutover/compaction'], says: /the log is compacted.*succeeded with the index 0/,

@@ -1,4 +1,6 @@
-/** TLC checks a state predicate under PROPERTY in the initial states only, and does not say so. SANY knows which it is. */
+/**
+ * TLC checks a state predicate under PROPERTY in the initial states only, and does not say so. SANY knows which it is.
+ */
 import { overridesIn, type Config } from './config.js';
 import type { TlcResult } from './result.js';
 import { LEVEL, parseModule, SanyError, type Tools } from './sany.js';

@@ -50,7 +50,8 @@ export function allRaceCells(): RaceCell[] {
   return keysOf(RACERS).flatMap((parked) => keysOf(RACERS).flatMap((meanwhile) => {
     const changesTerm = CHANGES_OF_TERM.includes(parked) || CHANGES_OF_TERM.includes(meanwhile);
     return keysOf(SITUATIONS).flatMap((situation) => keysOf(ORDERS).flatMap((order) =>
-      (changesTerm ? keysOf(SEQUELS) : [undefined]).map((sequel) => ({ parked, meanwhile, situation, order, sequel }))));
+      (changesTerm ? keysOf(SEQUELS) : [undefined]).map((sequel) =>
+        ({ parked, meanwhile, situation, order, sequel }))));
   }));
 }
 
@@ -138,5 +139,6 @@ export function isInSubset({ parked, meanwhile, situation, order, sequel }: Race
   const column = keysOf(RACERS).indexOf(meanwhile);
   const letter = order === 'pipelined' ? situation.charAt(0).toUpperCase() : situation.charAt(0);
   const isCallFirst = (row + column) % 2 === 0;
-  return SUBSET[parked].split(' ')[column] === letter && (sequel === undefined || (sequel === 'call-first') === isCallFirst);
+  return SUBSET[parked].split(' ')[column] === letter
+    && (sequel === undefined || (sequel === 'call-first') === isCallFirst);
 }

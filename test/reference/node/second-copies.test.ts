@@ -57,7 +57,7 @@ const call = (design: Design, node: object, proposerNodeId: bigint) => answerOf(
   return done === true ? 'active' : 'waits';
 });
 
-test('the first of the nine checks that fails answers the call, also on a node that only has checkCutover', async (t) => {
+test('the first failed check of the nine answers the call, also on a node that only has checkCutover', async (t) => {
   for (const checks of subsets([1, 2, 3, 4, 5, 6, 7, 8])) {
     const { facts, design, node, proposerNodeId } = failing(checks);
     const expected = ANSWERS[(checks[0] ?? 9) - 1];

@@ -2,7 +2,7 @@
  * The steps of a Raft node in a schedule. Only orders that a real node can produce are played.
  *
  * Raft runs in one loop, so none of its steps begins while another is still inside the store. The exceptions are those
- * that the adapter declares: an apply and a compaction may run beside that loop. An append or an election takes at least
+ * that the adapter declares: an apply and a compaction may run beside it. An append or an election takes at least
  * one turn of the event loop.
  */
 import type { Invocation } from './invocation.ts';
@@ -219,7 +219,9 @@ export class RaftSteps {
     this.#racers.leave();
   }
 
-  /** It skips a term, in which another leader has kept this log, and has appended nothing that survives but its no-op. */
+  /**
+   * It skips a term, in which another leader has kept this log, and has appended nothing that survives but its no-op.
+   */
   async #lead(): Promise<void> {
     const { core } = this.#node;
     this.#noteAppended(await core.lead(core.term + 2n), false);
