@@ -102,6 +102,8 @@ test.serial('a higher applied index at a start is a gap only if the log lacks th
   const claims = (first: (log: Fields) => unknown): Fault => ({ op, node }, ok, earlier) => {
     const own = earlier.filter((one) => one.node === 'n1').map((one) => one.op);
     if (node !== 'n1' || own.filter((one) => one === 'open').length !== 3) return;
+    // Its chain would not fit that index, and break I13 first.
+    delete ok['chain'];
     const log = ok['log'] as Fields;
     if (op === 'state' && own.at(-2) === 'open') Object.assign(ok, { applied: log['last'], log: first(log) });
     const isReplay = op === 'apply' && own.indexOf('apply', own.lastIndexOf('open')) === own.length - 1;
