@@ -137,7 +137,7 @@ test('the first page, the bar and the head of a chapter lead to milestones, mode
 
 test('the barrier and the apply hook link their models, and light the definition of each clause', (t) => {
   for (const [page, module, anchor, lit] of [
-    ['quiescence-barrier', 'RepairedBarrier', '6e-2barrier-2-drain', '<i class=f>Step2Drain</i> =='],
+    ['quiescence-barrier', 'RepairedBarrier', '6e-2barrier-2-drain', '<i class=f>Step2Drain</i>(c) =='],
     ['apply-hook', 'Dispatch', '6e-2dispatch-is-strict', 'i &gt; recorded'],
   ] as const) {
     const text = html.get(`spec/6E-2/${page}.html`) ?? '';

@@ -277,6 +277,7 @@ test('what stops a scenario is printed once, with the checks behind it', async (
     ' {5}fails on n1 in extra/toy/stops',
     ' {7}expected the set-up needs n1 to accept a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
+    ' {7}group {4}the members are n1 and n2',
     ' {5}again: .*--run extra/toy/stops/one.*',
     ' {5}accounts for 2 checks: extra/toy/stops/one, extra/toy/stops/two', '', 'nonconformant: ',
   ].join('\\n')));
