@@ -89,7 +89,7 @@ withTlc('a property before a comment is named, and ALIAS names the TLC that it n
   t.regex(check(`${BASE}PROPERTIES Ends Never\\* a comment\nCHECK_DEADLOCK FALSE\\* too\n`), /: breaks Never after /);
   // TLC fails differently after each of these.
   for (const before of ['', 'INVARIANT Small\n', 'CHECK_DEADLOCK FALSE\n']) {
-    t.regex(check(`${BASE}${before}ALIAS Shown\n`), /no result: .*\(ALIAS needs TLC 1\.8: try --tlc 1\.8\).*\nexit 6$/);
+    t.regex(check(`${BASE}${before}ALIAS Shown\n`), /no result: .*\(ALIAS needs TLC 1\.8: try --tlc 1\.8\).*\nchecker: TLC .*\nexit 6$/);
   }
 });
 
