@@ -91,7 +91,7 @@ test('book opens a milestone in the design map, and a guide', async (t) => {
   const [address = '', anchor] = milestone?.stdout.split('\n')[0]?.split('#') ?? [];
   t.deepEqual([fileURLToPath(address), anchor], [join(packageRoot(), 'dist/book/docs/design-map.html'), 'milestone-6e-2']);
   t.true(readFileSync(fileURLToPath(address), 'utf8').includes('id="milestone-6e-2"'));
-  t.regex(guide?.stdout ?? '', /^file:.*\/docs\/server\.html#back-up-and-restore\n/);
+  t.regex(guide?.stdout ?? '', /^file:.*\/src\/server\/README\.html#back-up-and-restore\n/);
   t.like(unknown, { code: 2, stderr: 'cutcheck: expected one of the milestones 6E-1, 6E-2, 6E-3, got "6E-9"\n' });
 });
 

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
 import { packageRoot, packageVersion } from '../../../spec/common/package-root.js';
-import { loadScenarios } from '../../../conformance/suite/scenarios/load.js';
+import { loadScenarios, type LoadedScenario } from '../../../conformance/suite/scenarios/load.js';
+import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import { barHtml } from '../pages/page.js';
 import type { Content } from './content.js';
 import { decisionsOf } from './decisions.js';
@@ -26,13 +27,23 @@ const forBundle = (source: string): string => source.replace("import { z } from 
   .replace(/\.describe\('(?:[^'\\]|\\.)*'\)/g, '')
   .replace(/(?<=\.meta\(\{\s*id: '\w+'),\s*description: '(?:[^'\\]|\\.)*'/g, '');
 
-/** The player shows a clause's sentence, and links to its page for the sources. */
+/** The player shows a clause's sentence, and links to its page for the sources and the rest. */
 const withoutSources = (clauses: string): string =>
-  clauses.replace(/"source": ".*",/g, '').replace(/"links": \[[^\]]*\],/g, '');
+  clauses.replace(/"source": ".*",|"implemented": \w+,|"(links|free|aliases)": \[[^\]]*\],/g, '');
+
+/** These fields only say what format a scenario has, which runs include it, and which documents cite it. */
+const NOT_PLAYED = new Set(['$schema', 'since', 'verification', 'crashable', 'model', 'milestone']);
+
+const forPlaying = ({ scenario }: LoadedScenario): Scenario =>
+  Object.fromEntries(Object.entries(scenario).filter(([field]) => !NOT_PLAYED.has(field))) as Scenario;
 
 /** Each schema of zod gets these two methods when it is made. */
 const NO_JSON_SCHEMA = `const method = () => () => { throw new Error('a page writes no JSON Schema'); };
   export { method as createToJSONSchemaMethod, method as createStandardJSONSchemaMethod };`;
+
+/** A page runs only the reference, which has neither an older Go kit nor Go's race detector. */
+const NO_GO = `export const OlderKit = { of: () => null };
+  export class DataRaces { push() { return []; } behind() {} }`;
 
 const platform: Plugin = {
   name: 'platform',
@@ -46,6 +57,8 @@ const platform: Plugin = {
     // A page answers no vectors.
     onResolve({ filter: /^\.\/vectors\.js$/ }, ({ path }) => ({ path, namespace: 'vectors' }));
     onLoad({ filter: /./, namespace: 'vectors' }, () => ({ contents: 'export const vectorAnswerer = () => ({ formats: {} });', loader: 'js' }));
+    onResolve({ filter: /^\.\/(older-kits|data-races)\.js$/ }, ({ path }) => ({ path, namespace: 'go' }));
+    onLoad({ filter: /./, namespace: 'go' }, () => ({ contents: NO_GO }));
     // No module here does anything when it is loaded: of what nobody uses nothing stays.
     onResolve({ filter: /^\.\.?\// }, ({ path, resolveDir }) => resolveDir.startsWith(join(root, 'dist')) ? { path: join(resolveDir, path), sideEffects: false } : undefined);
     onLoad({ filter: /\/dist\/(conformance|docs)\/.*\.js$/ }, ({ path }) => ({ contents: forBundle(readFileSync(path, 'utf8')), loader: 'js' }));
@@ -69,7 +82,7 @@ const platform: Plugin = {
 
 /** What content.ts declares. */
 const content: Content = {
-  scenarios: loadScenarios().map(({ scenario }) => scenario), decisions: decisionsOf(root), style: readFileSync(join(root, 'docs/book/player/style.css'), 'utf8'),
+  scenarios: loadScenarios().map(forPlaying), decisions: decisionsOf(root), style: readFileSync(join(root, 'docs/book/player/style.css'), 'utf8'),
 };
 const { metafile } = await build({
   metafile: true,
