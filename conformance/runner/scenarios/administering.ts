@@ -34,6 +34,8 @@ export class Administering {
   readonly #cluster: Cluster;
   readonly #names: Names;
   readonly #calls = new Map<string, Call>();
+  /** The calls of `members.add`. Each asks only the node that joins, and the scenario answers for that one. */
+  readonly #joins = new Set<string>();
   /** By Raft group, the configuration that was told last. */
   readonly #configurations = new Map<string, { readonly index: number; readonly members: string }>();
 
@@ -78,7 +80,8 @@ export class Administering {
    */
   async #answerOwnProbe(step: AdminStep, told: Told): Promise<Told> {
     const ok = okOf(told);
-    if (ok === null || !('call' in step)) return told;
+    if (step.op === 'members.add') this.#joins.add(step.call);
+    if (ok === null || !('call' in step) || this.#joins.has(step.call)) return told;
     const call = this.#calls.get(step.call);
     const member = nodeOf(step.on);
     if (call?.asked.includes(member) !== true) return told;
