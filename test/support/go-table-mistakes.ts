@@ -66,10 +66,10 @@ export const TABLE_MISTAKES: Readonly<Record<string, TableMistake>> = {
     edits: (on) => [before('base_leader.go', 'n.leader = nil', `if ${on} { n.leader.pending = nil; n.window() }`)],
     pairs: ['step-down/write'], says: /nil map.*after a preemption before .*window\.go/,
   },
-  'leads before it has a table of waiters': {
+  'leads before it has the context of its term': {
     edits: (on) => [['base_leader.go', 'map[uint64]*proposal{}}', `map[uint64]*proposal{}}
-      if waiters := n.leader.pending; ${on} { n.leader.pending = nil; n.window(); n.leader.pending = waiters }`]],
-    pairs: ['election/registration'], says: /nil map.*after a preemption before .*window\.go/,
+      if ${on} { n.leader.ctx = nil; n.window(); n.leader.ctx = ctx }`]],
+    pairs: ['election/registration'], says: /nil.*after a preemption before .*window\.go/,
   },
   'replaces its log by a copy from before the compaction': {
     edits: (on) => [before('base_snapshot.go', 'return reply, n.saveLog(n.log.compacted(next.Applied,', `if ${on} {
