@@ -53,7 +53,9 @@ withTlc('without drain the design holds, and the answer has a command that fails
 });
 
 withTlc('in plain TLC, both models of the barrier deadlock without the exemption', async (t, folder) => {
-  write(folder, { 'edited.cfg': read('Barrier.cfg').replace('SourceExempt = TRUE', 'SourceExempt = FALSE') });
+  // `LeaderServes` would end the search before TLC gets to the deadlock.
+  const edited = read('Barrier.cfg').replace('SourceExempt = TRUE', 'SourceExempt = FALSE');
+  write(folder, { 'edited.cfg': edited.replace('INVARIANT LeaderServes', '') });
   for (const [module, config] of [
     ['QuiescenceBarrier.tla', join(MODULES, 'NoExemption.cfg')], ['Barrier.tla', join(folder, 'edited.cfg')],
   ] as const) {
