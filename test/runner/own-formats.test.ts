@@ -53,8 +53,8 @@ test('in another layout, an envelope before the cutover may halt a replica only 
   const refusal =
     new Refusal('raft-unwrap-failed', { clause: 'base/raft-unwrap', field: 'key', expected: '', got: '' });
   const sniffing = ownLayoutAdapter(aead, { strayEnvelope: (...args) => strayEnvelope(...args) && refusal });
-  // The translator learns the raft key in the first scenario, and then gives the second its envelopes in this layout.
-  const { report } = await judged(sniffing, ['dispatch/around-the-cutover/*', 'dispatch/nothing-recorded/*']);
+  // The translator learns the raft key in the scenario that is played first, and uses it in the second.
+  const { report } = await judged(sniffing, ['replay/rejected-bootstrap/*', 'dispatch/nothing-recorded/*']);
   const failed = report.failures.filter(({ required }) => required).map(({ check }) => check);
   t.deepEqual(failed, ['dispatch/nothing-recorded/sealed-look-is-not-opened']);
 });
