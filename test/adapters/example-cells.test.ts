@@ -37,7 +37,8 @@ test.serial('the example passes every required cell, and all news to a list of 0
   t.deepEqual(failures.filter(({ required }) => required), []);
 
   const differing = baseline?.differing ?? [];
-  t.deepEqual(differing.filter(({ is, since }) => is !== 'new' || since !== '0.10.0'), []);
+  const versionOf = (check: string): string => check.startsWith('race/pairs/') ? '0.11.0' : '0.10.0';
+  t.deepEqual(differing.filter(({ check, is, since }) => is !== 'new' || since !== versionOf(check)), []);
   t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/new-leader/restarted'));
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });
