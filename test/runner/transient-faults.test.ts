@@ -108,17 +108,33 @@ test.serial('a race that goes wrong in one schedule fails', async (t) => {
   }
 });
 
-test.serial('a random history that goes wrong once fails the run', async (t) => {
-  const fault = inPlays([1], changing('n1', 'state', (ok) => ok['chain'] = '00'));
+async function playHistory(seed: number, fault: Fault) {
   const histories: RunOptions['histories'] = (emit, signal) => tellFirst(emit, {
     command: baseCommand('repaired'), start: filtered(fault), profile: 'repaired', slow: 60, signal,
-    checks: suite.invariantChecks, only: 1,
+    checks: suite.invariantChecks, only: seed,
   });
   const { report } = await runReference([], { run: ['cutover/first-wins/**'], histories });
+  return report;
+}
+
+test.serial('a random history that goes wrong once fails the run', async (t) => {
+  const report = await playHistory(1, inPlays([1], changing('n1', 'state', (ok) => ok['chain'] = '00')));
   t.is(report.verdict, 'nonconformant');
   t.deepEqual(report.failures.map((one) => `${nameOf(one.check)} ${one.case}`),
     ['i13-no-sealed-bytes explored/seed-1']);
 });
+
+// Near the end of history 4, a disk fails and the reference halts. In history 6 it refuses to start on an older state.
+for (const seed of [4, 6]) {
+  test.serial(`damage that stops the reference excuses no earlier halt: history ${seed}`, async (t) => {
+    const haltsAtOnce: Fault = ({ op }, _, earlier) =>
+      op === 'apply' && earlier.filter((one) => one.op === 'apply').length === 1
+        ? { halted: { index: '1', reasons: ['store-failure'] } }
+        : undefined;
+    t.true(failedIn(await playHistory(seed, haltsAtOnce)).includes('i2-no-halt'));
+    t.deepEqual(failedIn(await playHistory(seed, () => undefined)), []);
+  });
+}
 
 test.serial('explore does not excuse a difference because the next play lacks it', async (t) => {
   const explored = await explore({

@@ -8,10 +8,12 @@ import { isFree, partsBehind } from './freedoms.js';
 import type { Told } from './player.js';
 import { firstIllegalStep } from './raft-safety.js';
 
+type StoreViolation = Broken & { readonly invariant: Invariant };
+
 export interface Finding {
   /** Findings of one kind are taken for the same mistake. */
   readonly kind: string;
-  readonly breaks: (Broken & { readonly invariant: Invariant }) | null;
+  readonly breaks: StoreViolation | null;
   readonly difference: Difference | null;
 }
 
@@ -19,9 +21,36 @@ export interface Finding {
 export function findingOf(due: Told, came: Told): Finding | null {
   const end = firstIllegalStep(came.played);
   const difference = firstDifference(due, came, end);
-  const [broken] = [...came.broken].filter(([, { step }]) => step < end).filter(([invariant, { op, step }]) => !due.broken.has(invariant) && !(op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true))).sort(([, one], [, other]) => one.step - other.step);
-  if (broken !== undefined) return { kind: `breaks ${broken[0]}`, breaks: { invariant: broken[0], ...broken[1] }, difference };
+  const [breaks] = violationsOfStore(due, came).filter(({ step }) => step < end);
+  if (breaks !== undefined) return { kind: `breaks ${breaks.invariant}`, breaks, difference };
   return difference === null ? null : { kind: kindOf(difference), breaks: null, difference };
+}
+
+/** The first violation of each invariant, unless the history explains it. The earliest comes first. */
+function violationsOfStore(due: Told, came: Told): StoreViolation[] {
+  const startsWithOlderCopy = ({ op, step }: Broken): boolean =>
+    op === 'open' && [...differences(due, came)].some((one) => one.step === step && one.older === true);
+  return [...came.broken]
+    .flatMap(([invariant, violation]): StoreViolation[] => {
+      const ofReference = due.broken.get(invariant);
+      if (ofReference === undefined) return [{ invariant, ...violation }];
+      return precedesDamage(due, violation, ofReference) ? [{ invariant, ...violation, since: '0.11.0' }] : [];
+    })
+    .filter((violation) => !startsWithOlderCopy(violation))
+    .sort((one, other) => one.step - other.step);
+}
+
+/**
+ * Under `repaired`, the reference breaks an invariant only after damage: a failing disk, or a start with older files or
+ * without a KEK. That excuses nothing that came before. Under `proposal`, a flaw of the design may show at any step.
+ */
+function precedesDamage({ hello, followed }: Told, ofStore: Broken, ofReference: Broken): boolean {
+  const stepsOf = (wanted: string, { node, step: last }: Broken): number[] => followed
+    .filter(({ number, step }) => number <= last && step.on === node && 'op' in step && step.op === wanted)
+    .map(({ number }) => number);
+  // Stores differ in which write meets a failing disk, so this one may halt where the reference goes on.
+  if (hello.profile === 'proposal' || stepsOf('disk.fail', ofStore).length > 0) return false;
+  return ofStore.step < Math.max(...stepsOf('open', ofReference), ...stepsOf('disk.fail', ofReference));
 }
 
 /** Whether `other` departs from `due` in the same way as the store, and has answered like the store up to there. */
