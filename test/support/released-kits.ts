@@ -55,14 +55,14 @@ export async function failuresOfKit(store: StoreOnKit, selection: readonly strin
   const failures = failuresIn(released.report);
   if (failures.length === 0) return { ...released, ofKit: [] };
 
+  const cases = released.report.failures.map((failure) => failure.case);
   const patterns = join(mkdtempSync(join(home, 'failed-')), 'patterns.txt');
-  writeFileSync(patterns, [...new Set(released.report.failures.map(patternOf))].join('\n'));
-  const remaining = failuresIn((await runOn(store, true, ['--run', `@${patterns}`])).report);
+  writeFileSync(patterns, [...new Set(cases)].map((id) => `${id}/**`).join('\n'));
+  // Only a whole run plays random histories.
+  const updated = await runOn(store, true, cases.some(isHistory) ? [] : ['--run', `@${patterns}`]);
+  const remaining = failuresIn(updated.report);
   return { ...released, ofKit: failures.filter((failure) => !remaining.includes(failure)) };
 }
-
-/** Selects the scenario or the random history in which a check has failed. */
-const patternOf = ({ case: id }: Report['failures'][number]): string => isHistory(id) ? id : `${id}/**`;
 
 const failuresIn = ({ failures }: Report): string[] => failures.map(({ check, case: id }) => `${check} in ${id}`);
 
