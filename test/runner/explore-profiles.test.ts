@@ -41,7 +41,7 @@ test('a leader may write without registering only if its own rotation has writte
 
 test.serial('under repaired, a store that answers as another design fails', async (t) => {
   const { code, stdout } =
-    await cutcheck(['explore', '--composition', 'upstream', '--seed', '14', '--histories', '1'], { cwd: home });
+    await cutcheck(['explore', '--composition', 'upstream', '--seed', '31', '--histories', '1'], { cwd: home });
   t.regex(stdout, /^DIFFERS .*\n +answers as the reference does in the composition/m);
   t.is(code, 1);
 });

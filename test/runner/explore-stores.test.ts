@@ -74,8 +74,8 @@ test('no store of another design is accused, nor one that does what the spec lea
 
 test('another composition explains a difference, and no broken invariant', async (t) => {
   const options = { command: baseCommand('upstream'), start, profile: 'repaired', slow: 20, histories: 1 } as const;
-  // It breaks an invariant in most histories. In that of seed 14 it only differs.
-  const explored = await Promise.all([1, 14].map((from) => explore({ ...options, from }) as Promise<Explored>));
+  // It breaks an invariant in most histories. In that of seed 31 it only differs.
+  const explored = await Promise.all([1, 31].map((from) => explore({ ...options, from }) as Promise<Explored>));
   const kinds = explored.flatMap((one) => one.kinds);
   t.true(kinds.some(({ as }) => as !== null), 'one is explained');
   t.true(kinds.some(({ finding }) => finding.breaks !== null), 'one breaks an invariant');
