@@ -1,9 +1,16 @@
 /** A fault that occurs only once fails the run, wherever the runner plays something again. */
 import test from 'ava';
-import { baseCommand } from '../../conformance/driver/process/bundled.js';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import type { Profile } from '../../conformance/protocol/messages.js';
+import { Able } from '../../conformance/runner/explore/able.js';
+import { scenarioOf } from '../../conformance/runner/explore/drawn.js';
 import { explore } from '../../conformance/runner/explore/explore.js';
+import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { Player, type Told } from '../../conformance/runner/explore/player.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
+import { follow } from '../../conformance/suite/scenarios/follow.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../support/reference-run.js';
 import { both, changing, failedIn, filtered, inPlays, nameOf, type Fault } from '../support/reply-filter.js';
@@ -108,12 +115,12 @@ test.serial('a race that goes wrong in one schedule fails', async (t) => {
   }
 });
 
-async function playHistory(seed: number, fault: Fault) {
+async function playHistory(seed: number, fault: Fault, options: Partial<RunOptions> = {}) {
   const histories: RunOptions['histories'] = (emit, signal) => tellFirst(emit, {
     command: baseCommand('repaired'), start: filtered(fault), profile: 'repaired', slow: 60, signal,
     checks: suite.invariantChecks, only: seed,
   });
-  const { report } = await runReference([], { run: ['cutover/first-wins/**'], histories });
+  const { report } = await runReference([], { run: ['cutover/first-wins/**'], histories, ...options });
   return report;
 }
 
@@ -124,17 +131,51 @@ test.serial('a random history that goes wrong once fails the run', async (t) => 
     ['i13-no-sealed-bytes explored/seed-1']);
 });
 
+const haltsAtOnce: Fault = ({ op }, _, earlier) =>
+  op === 'apply' && earlier.filter((one) => one.op === 'apply').length === 1
+    ? { halted: { index: '1', reasons: ['store-failure'] } }
+    : undefined;
+
 // Near the end of history 4, a disk fails and the reference halts. In history 6 it refuses to start on an older state.
 for (const seed of [4, 6]) {
   test.serial(`damage that stops the reference excuses no earlier halt: history ${seed}`, async (t) => {
-    const haltsAtOnce: Fault = ({ op }, _, earlier) =>
-      op === 'apply' && earlier.filter((one) => one.op === 'apply').length === 1
-        ? { halted: { index: '1', reasons: ['store-failure'] } }
-        : undefined;
     t.true(failedIn(await playHistory(seed, haltsAtOnce)).includes('i2-no-halt'));
     t.deepEqual(failedIn(await playHistory(seed, () => undefined)), []);
   });
 }
+
+test.serial('a halt before the damage is marked as new to an older list', async (t) => {
+  // Without a selection, since that leaves the invariants out if the list names no version.
+  const whole = { run: [], library: suiteOf(cells.filter((one) => idOf(one) === AUDITED)) };
+  for (const stamp of [{}, { version: '0.10.0' }]) {
+    const baseline = { file: 'known.txt', known: [], ...stamp };
+    t.like(await playHistory(4, haltsAtOnce, { ...whole, baseline }),
+      { baseline: { differing: [{ check: 'invariants/i2-no-halt', is: 'new', since: '0.11.0' }] } });
+  }
+});
+
+test.serial('a halt is excused on a failing disk, from the damaged start on, and under proposal', async (t) => {
+  const start = startsInProcess(servedInProcess);
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 60 });
+  t.teardown(() => player.end());
+  const drawn = await player.draw(4, new Able(await player.hello()));
+  const followed = follow(scenarioOf({ level: 'L1', steps: [
+    { on: 'n2', op: 'open' }, { on: 'n1', op: 'open' }, { on: 'n1', op: 'disk.fail', what: 'fsm' },
+    { on: 'n2', op: 'close' }, { on: 'n2', op: 'open' }, { on: 'n2', op: 'apply' },
+  ] }));
+  const haltsAt = (node: string, step: number, profile: Profile): Told => ({
+    ...drawn, followed, hello: { ...drawn.hello, profile }, played: { ...drawn.played, moments: [] },
+    broken: new Map([['I2', { node, step, op: 'apply', expected: 'no halt', got: 'a halt' }]]),
+  });
+  const isAccused = (node: string, step: number, profile: Profile = 'repaired') =>
+    findingOf(haltsAt('n2', 6, profile), haltsAt(node, step, profile)) !== null;
+
+  t.true(isAccused('n1', 2));
+  t.true(isAccused('n2', 4));
+  t.false(isAccused('n1', 4), 'its disk has failed');
+  t.false(isAccused('n2', 5), 'it replays in its start what halts the reference afterwards');
+  t.false(isAccused('n1', 2, 'proposal'));
+});
 
 test.serial('explore does not excuse a difference because the next play lacks it', async (t) => {
   const explored = await explore({

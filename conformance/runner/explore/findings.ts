@@ -1,4 +1,4 @@
-/** What was found in a history: where a store breaks an invariant that the reference keeps, or else where it first differs from the reference. */
+/** What a history shows: the store's first unexcused violation, or else its first difference from the reference. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Broken } from '../cluster/violation.js';
 import { brokeDown } from '../scenarios/run.js';
