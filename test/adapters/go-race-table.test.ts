@@ -13,8 +13,10 @@ const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-race-table-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 let built: string | undefined;
-const storeWith = (mistake: string) => ['env', `MISTAKE=${mistake}`,
-  built ??= buildPreemptible(home, allTableMistakes())];
+function storeWith(mistake: string): string[] {
+  built ??= buildPreemptible(home, allTableMistakes());
+  return ['env', `MISTAKE=${mistake}`, built];
+}
 
 const SUBSET = allRaceCells().filter(isInSubset).map(pathOf);
 const checksOf = (pairs: readonly string[]) =>
