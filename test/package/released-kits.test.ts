@@ -1,4 +1,5 @@
 /** A store is not blamed for what its released kit omits. `released-kits-whole` shows that for whole runs. */
+import { cutcheck, json } from '../support/released-files.js';
 import { failuresOfKit, firstGoStoreOn, STORES_ON_KITS } from '../support/released-kits.js';
 import { withProgram } from '../support/with-program.js';
 
@@ -14,8 +15,12 @@ for (const store of STORES_ON_KITS) {
 }
 
 withProgram('go', 'the run passes a store on the Go kit of 0ccedc5, and says to update the kit', async (t) => {
-  const { report, stdout } = await failuresOfKit(firstGoStoreOn('0ccedc5'), [...INSTALLS, COMPACTION]);
-  t.like(report, { verdict: 'conformant', failures: [] });
+  const adapter = await firstGoStoreOn('0ccedc5').build(false);
+  const selection = [...INSTALLS, COMPACTION].flatMap((pattern) => ['--run', pattern]);
+  const options = ['--profile', 'repaired', '--seed', '01', '--jobs', '1', '--slow', '10', '--out', 'older-kit'];
+  const { code, stdout } = await cutcheck('run', ...selection, ...options, '--', ...adapter);
+  t.is(code, 0);
+  t.like(json('older-kit/report.json'), { verdict: 'conformant', failures: [] });
   t.regex(stdout, /does not end the term at a snapshot install.*cutcheck init --update/);
   t.regex(stdout, /4 checks whose situation did not arise/);
 });

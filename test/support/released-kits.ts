@@ -1,12 +1,14 @@
 /** Stores on each released Go and TypeScript kit, and the failures that vanish when only the kit is updated. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { report, type Report } from '../../conformance/driver/report-schema.js';
-import { isHistory } from '../../conformance/runner/plan/rerun.js';
+import { cpSync, existsSync, mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Report } from '../../conformance/driver/report-schema.js';
+import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
+import { judgeStage6E, type Stage6EOptions } from '../../conformance/runner/run-suite.js';
+import { cutcheck } from './command.js';
 import { editFile, linkPackages } from './example-project.js';
 import { GO_ENV } from './go-store-build.js';
-import { cutcheck, home, json, node } from './released-files.js';
+import { home, node } from './released-files.js';
 
 export interface StoreOnKit {
   readonly title: string;
@@ -46,34 +48,29 @@ export const STORES_ON_KITS: readonly StoreOnKit[] = [
 ];
 
 /**
- * Runs a selection on the released kit, and what has failed once more on today's kit.
+ * Runs a selection on the released kit, and repeats only its failures on today's kit.
  *
- * @returns the first run, and its failures that the second does not have
+ * @returns the report of the first run, and its failures that the second does not have
  */
 export async function failuresOfKit(store: StoreOnKit, selection: readonly string[]) {
-  const released = await runOn(store, false, selection.flatMap((pattern) => ['--run', pattern]));
-  const failures = failuresIn(released.report);
-  if (failures.length === 0) return { ...released, ofKit: [] };
+  const report = await runOn(store, false, selection);
+  if (report.failures.length === 0) return { report, ofKit: [] };
 
-  const cases = released.report.failures.map((failure) => failure.case);
-  const patterns = join(mkdtempSync(join(home, 'failed-')), 'patterns.txt');
-  writeFileSync(patterns, [...new Set(cases)].map((id) => `${id}/**`).join('\n'));
-  // Only a whole run plays random histories.
-  const updated = await runOn(store, true, cases.some(isHistory) ? [] : ['--run', `@${patterns}`]);
-  const remaining = failuresIn(updated.report);
-  return { ...released, ofKit: failures.filter((failure) => !remaining.includes(failure)) };
+  // Unlike a selection, a rerun can name a random history. Unlike --last-failed, this one includes optional checks.
+  const failures = report.failures.map(({ check, case: id }) => ({ check, case: id }));
+  const remaining = failuresIn(await runOn(store, true, [], { rerun: { failures, run: selection } }));
+  return { report, ofKit: failuresIn(report).filter((failure) => !remaining.includes(failure)) };
 }
 
 const failuresIn = ({ failures }: Report): string[] => failures.map(({ check, case: id }) => `${check} in ${id}`);
 
-async function runOn(store: StoreOnKit, isUpdated: boolean, options: readonly string[]) {
-  const out = basename(mkdtempSync(join(home, 'report-')));
-  const { code, stdout, stderr } = await cutcheck(
-    'run', ...options, '--profile', store.profile, '--seed', '01', '--jobs', '1', '--slow', '10', '--out', out,
-    '--', ...await store.build(isUpdated),
-  );
-  if (code > 1) throw new Error(`${store.title}: expected a verdict, got exit code ${code}:\n${stdout}${stderr}`);
-  return { stdout, report: report.parse(json(`${out}/report.json`)) };
+async function runOn(store: StoreOnKit, isUpdated: boolean, run: readonly string[], more: Stage6EOptions = {}) {
+  const command = await store.build(isUpdated);
+  const { signal } = new AbortController();
+  const options = { command, run, signal, profile: store.profile, seed: '01', jobs: 1, slow: 10 };
+  const report = await judgeStage6E(options, { ...more, cache: true });
+  if (stage6EExitCode(report) > 1) throw new Error(`${store.title}: expected a verdict, got: ${report.headline}`);
+  return report;
 }
 
 function goStore(title: string, source: string, release: Release): StoreOnKit {
@@ -127,6 +124,6 @@ function copyOf(source: string): string {
 }
 
 async function update(folder: string): Promise<void> {
-  const { code, stderr } = await cutcheck('init', '--update', folder);
+  const { code, stderr } = await cutcheck(['init', '--update', folder]);
   if (code !== 0) throw new Error(`cutcheck init --update ${folder} failed: ${stderr}`);
 }
