@@ -56,7 +56,7 @@ export async function failuresOfKit(store: StoreOnKit, selection: readonly strin
   const report = await runOn(store, false, selection);
   if (report.failures.length === 0) return { report, ofKit: [] };
 
-  // Unlike a selection, a rerun can name a random history. Unlike --last-failed, this one includes optional checks.
+  // Unlike a selection, a rerun can name a random history. Unlike --last-failed, it also repeats what is not required.
   const failures = report.failures.map(({ check, case: id }) => ({ check, case: id }));
   const remaining = failuresIn(await runOn(store, true, [], { rerun: { failures, run: selection } }));
   return { report, ofKit: failuresIn(report).filter((failure) => !remaining.includes(failure)) };
