@@ -42,7 +42,7 @@ test('the frozen paths export the values of the release, and functions take as m
 });
 
 test('every value that 9314957 and later releases export is there, and functions take as many arguments', async (t) => {
-  const surfaces = ['9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2']
+  const surfaces = ['9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2', '0ee94b4']
     .map((commit) => JSON.parse(read(`test/released/surface-${commit}.json`)) as { modules: typeof released });
   for (const [path, names] of surfaces.flatMap(({ modules }) => Object.entries(modules))) {
     const kinds = Object.entries(await import(`cutcheck${path.slice(1)}`))

@@ -90,6 +90,7 @@ for (const kit of KITS) {
 const EXAMPLES = [
   { release: 'f4d7b6f', passed: 29, failed: 2 }, { release: '0c71452', passed: 31, failed: 2 },
   { release: '17c0591', passed: 31, failed: 5 }, { release: '20c93b2', passed: 31, failed: 5 },
+  { release: '0ee94b4', passed: 31, failed: 5 },
 ];
 const EXAMPLE_CHECKS = ['barrier/six-steps', 'admin/whole-cutover', 'holes/h1', 'guards/other-kek']
   .flatMap((scenario) => ['--run', `${scenario}/*`]);
@@ -152,17 +153,21 @@ for (const kit of KITS) {
     const project = await projectWith(t, kit, '17c0591/stage-6e/go', 'go-kit');
     t.deepEqual(await racesOf(t, buildGo(join(project, 'go-store'))), ['race']);
   });
+}
 
-  test.serial(`the example of 20c93b2 is raced with the ${kit} kit`, async (t) => {
-    const project = await projectWith(t, kit, '20c93b2/stage-6e/typescript');
+const WITH_OVERLAY = KITS.flatMap((kit) => ['20c93b2', '0ee94b4'].map((release) => ({ release, kit })));
+
+for (const { release, kit } of WITH_OVERLAY) {
+  test.serial(`the example of ${release} is raced with the ${kit} kit`, async (t) => {
+    const project = await projectWith(t, kit, `${release}/stage-6e/typescript`);
     linkPackages(project);
     await node(join(project, 'node_modules/.bin/tsc'), '--project', project, '--noCheck');
     t.deepEqual(await racesOf(t, process.execPath, join(project, 'dist/adapter.js')), ['race', 'preempt']);
   });
 
-  withProgram('go', `the Go projects of 20c93b2 build with the overlay of the ${kit} kit, and are raced`, async (t) => {
-    buildGo(await projectWith(t, kit, '20c93b2/stage-6e/go-template'), 'cutcheck/overlay.go');
-    const project = await projectWith(t, kit, '20c93b2/stage-6e/go', 'go-kit');
+  withProgram('go', `the Go projects of ${release} build with the ${kit} kit's overlay, and are raced`, async (t) => {
+    buildGo(await projectWith(t, kit, `${release}/stage-6e/go-template`), 'cutcheck/overlay.go');
+    const project = await projectWith(t, kit, `${release}/stage-6e/go`, 'go-kit');
     t.deepEqual(await racesOf(t, buildGo(join(project, 'go-store'), '../go-kit/overlay.go')), ['race', 'preempt']);
   });
 }

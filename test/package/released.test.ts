@@ -65,7 +65,7 @@ test('every command of the releases is there, with its flags', async (t) => {
   for (const [command, flags] of Object.entries(listed('commands.json') as typeof today)) {
     t.deepEqual(flags.filter((flag) => today[command]?.includes(flag) !== true), [], `cutcheck ${command}: these are gone`);
   }
-  const surfaces = ['67fc15a', '9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2']
+  const surfaces = ['67fc15a', '9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2', '0ee94b4']
     .map((commit) => listed(`surface-${commit}.json`) as { flags: typeof today });
   for (const [command, flags] of surfaces.flatMap((surface) => Object.entries(surface.flags))) {
     // The list was read from the help texts, and that of `admin` names an option of its subcommands.

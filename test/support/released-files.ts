@@ -13,10 +13,11 @@ process.on('exit', () => rmSync(home, { recursive: true, force: true }));
 /** The releases after the first, whose data directories are in folders of these names. */
 export const LATER = [
   '8273916', '7e8c764', '67fc15a', '9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2',
+  '0ee94b4',
 ] as const;
 const SUITE_FILES = [
   'safety-25f217b', 'stage-6e-0ccedc5', 'stage-6e-f4d7b6f', 'stage-6e-0c71452', 'safety-0c71452', 'stage-6e-17c0591',
-  'stage-6e-20c93b2', 'kits',
+  'stage-6e-20c93b2', 'stage-6e-0ee94b4', 'kits',
 ];
 for (const archive of ['stored', ...LATER.map((commit) => `stored-${commit}`), ...SUITE_FILES]) {
   execFileSync('tar', ['-xzf', join(released, `${archive}.tar.gz`), '-C', home]);

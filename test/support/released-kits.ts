@@ -23,7 +23,7 @@ const GO_KITS = {
   '7e8c764': 'kits/7e8c764/go-kit', '67fc15a': 'kits/67fc15a/go-kit', '9314957': 'kits/9314957/go-kit',
   '0ccedc5': '0ccedc5/stage-6e/go/cutcheck', 'f4d7b6f': 'kits/f4d7b6f/go-kit',
   '0c71452': '0c71452/stage-6e/go/go-kit', '17c0591': '17c0591/stage-6e/go/go-kit',
-  '20c93b2': '20c93b2/stage-6e/go/go-kit',
+  '20c93b2': '20c93b2/stage-6e/go/go-kit', '0ee94b4': '0ee94b4/stage-6e/go/go-kit',
 } as const;
 type Release = keyof typeof GO_KITS;
 
@@ -32,7 +32,7 @@ const FIRST_TYPESCRIPT_KITS = {
   '7e8c764': 'kits/7e8c764/typescript-kit', '0ccedc5': '0ccedc5/stage-6e/typescript/cutcheck',
 } as const;
 
-const WITH_EXAMPLES = ['f4d7b6f', '0c71452', '17c0591', '20c93b2'] as const;
+const WITH_EXAMPLES = ['f4d7b6f', '0c71452', '17c0591', '20c93b2', '0ee94b4'] as const;
 
 /** It decides nothing itself and has no admin call, so it builds on every kit. */
 export const firstGoStoreOn = (release: Release): StoreOnKit =>
