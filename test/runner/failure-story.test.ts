@@ -14,7 +14,7 @@ const library = withCells(suite, allCells().filter((cell) => CELLS.test(idOf(cel
 
 const asProposed = (...run: string[]) => runReference(['--composition', 'proposal'], { run });
 
-test('all three outputs blame the same node at the same step, and the harm comes first and last', async (t) => {
+test('all three outputs blame the same node at the same step', async (t) => {
   const { report, tallied } = await asProposed('holes/h1/*');
   const printed = consoleOf(tallied, report, null, pc.createColors(false));
   const html = causeSections(newCauses(tallied), tallied).join('');
@@ -27,8 +27,21 @@ test('all three outputs blame the same node at the same step, and the harm comes
   }
   for (const text of [printed, junit]) t.true(text.includes(`${story.length}. n1, n2 and n3 halt at entry 5`), text);
   t.is(html.match(/<li>/g)?.length, story.length);
-  t.regex(printed,
-    /^In the scenarios of known flaws, a replica halted \(H1\)\.\n\nFAIL [^]*\nnonconformant[^]*worst is H1: /);
+});
+
+test('the console names the finding of one scenario once, and only --figures adds the excuses', async (t) => {
+  const runs = [
+    ['repaired', 'holes/h1/*', 'H1'], ['repaired', 'holes/h3/no-replica-halts', 'H3'],
+    ['repaired', 'holes/h13e/*', 'H13e'], ['proposal', 'holes/h2/*', 'H2'],
+  ] as const;
+  for (const [profile, pattern, finding] of runs) {
+    const { report, tallied } = await runReference(['--composition', 'proposal'], { run: [pattern], profile });
+    const printed = (figures: boolean): string => consoleOf(tallied, report, null, pc.createColors(false), { figures });
+    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b/g), [finding], printed(false));
+    t.notRegex(printed(false), /excused|worst/i);
+    t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
+    t.true(profile === 'repaired' || report.excused !== undefined);
+  }
 });
 
 test('the repair is that of the failed check', async (t) => {

@@ -38,7 +38,7 @@ test('under proposal, a failing run names the harm, and an accepted deviation co
     /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. .* may be the cause\. +FAIL .* The worst is H2: /);
   const known = report.failures.map(({ check }) => ({ check, fails: '', remark: '' }));
   const listed = { ...tallied, run: { ...tallied.run, baseline: { file: 'known.txt', known } } };
-  t.regex(harmSentence(listed), /a nonce repeated \(H24\)\.$/);
+  t.regex(harmSentence(listed, report), /a nonce repeated \(H24\)\.$/);
   t.deepEqual(report.causes?.map((cause) => [cause.case, cause.note !== undefined]),
     [['holes/h3', false], ['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
 });

@@ -6,7 +6,7 @@ import { groupedByCause } from '../../conformance/driver/cause-groups.js';
 import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
-import { flawSentence, harmSentence } from '../../conformance/runner/report/findings.js';
+import { flawSentence } from '../../conformance/runner/report/findings.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { runReference } from '../support/reference-run.js';
@@ -72,7 +72,7 @@ test('no harm is hidden behind the count of further causes, and that of an excus
     ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' })],
     scenarios: tallied.scenarios.map((one) => ({ ...one, flaw: { findings: ['H2'], harms: ['halt' as const] } })),
   };
-  t.regex(flawSentence(withFlaw, report, true), /a replica halted \(also in 1 race\)/);
+  t.regex(flawSentence(withFlaw, { ...report, holesExposed: ['H1', 'H2'] }, 'brief'), /a replica halted \(also in 1 race\)/);
 });
 
 test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {
@@ -80,8 +80,8 @@ test('a safe deviation, which cannot halt a replica, casts no doubt on the halt 
   const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   t.true(report.causes?.some(({ note }) => note !== undefined));
   const doubtWith = (...others: TalliedCheck[]): boolean =>
-    harmSentence({ ...tallied, checks: [...tallied.checks, ...others] }).endsWith('may be the cause.');
-  t.is(harmSentence(tallied), 'In the scenarios of known flaws, a replica halted (H2).');
+    flawSentence({ ...tallied, checks: [...tallied.checks, ...others] }, report).includes('may be the cause.');
+  t.regex(flawSentence(tallied, report), /^This store has the known flaw H2: [^.]*\. --profile repaired shows it\.$/);
   t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
   t.true(doubtWith(failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' })));
 });

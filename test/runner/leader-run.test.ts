@@ -275,7 +275,7 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
     '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
     ' {5}fails on n1 in extra/toy/stops',
-    ' {7}expected the set-up needs n1 to accept a client write',
+    ' {7}expected n1 accepts a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
     ' {7}group {4}the members are n1 and n2',
     ' {5}again: .*--run extra/toy/stops/one.*',

@@ -77,10 +77,11 @@ export function wrongAppend(halt: Moment, moments: readonly Moment[]): { moment:
   const isApplied = BigInt(moment.states.at(-1)?.applied ?? 0) >= (cutover ?? 0n);
   const rule = mustBeWrapped ? ruleAfter(cutover, entry, isApplied)
     : 'wraps nothing up to and including the cutover entry';
+  const inability = mustBeWrapped ? 'cannot decrypt it' : 'cannot decode it';
   const fault = {
     clause: 'repair/seal-matches-index',
     expected: `${leader} ${rule}`,
-    got: `${leader} appends ${entryName(entry.index, halt.log)}, so ${halt.node} rightly halts there`,
+    got: `${leader} appends ${entryName(entry.index, halt.log)}, so ${halt.node} ${inability}, and halts`,
     signature: `append ${entry.form} ${isApplied ? 'after' : 'before'} the apply`,
   };
   return { moment, fault };
@@ -151,7 +152,7 @@ export function wrongRefusal(
     isOfReason: gate === undefined,
     isOfSetUp: true,
     unexpected: 'refused' in outcome ? `refusal (${why.join(', ')})` : `answer "${kindOf(outcome)}"`,
-    expected: `the set-up needs ${node} to ${actionOf(step, steps)}`,
+    expected: `${node} ${actionOf(step, steps)}`,
     got: 'refused' in outcome ? `${node} refuses (${why.join(', ')})` : `the answer is "${kindOf(outcome)}"`,
     signature: gate?.signature ?? `${op} refused ${why.join()}`,
     ...wait !== undefined && { unexpected: 'wait', got: wait },
@@ -168,26 +169,26 @@ function closedGate(step: Step, earlier: readonly Moment[]): Pick<StepFault, 'cl
   return { clause: '6E-2/barrier-6-open', signature: 'gate closed' };
 }
 
-/** What the step asks of the node, as an infinitive. */
+/** What the step asks of the node, in the present tense. */
 function actionOf(step: Step, steps: readonly Followed[]): string {
-  if (!('op' in step)) return 'have the file';
+  if (!('op' in step)) return 'has the file';
   switch (step.op) {
-    case 'open': return 'start';
-    case 'propose': return `accept ${CALLERS[step.source][1]}`;
+    case 'open': return 'starts';
+    case 'propose': return `accepts ${CALLERS[step.source][1]}`;
     case 'admit': {
       const proposal = steps.find((one) => namesMadeBy(one.step).includes(step.ticket))?.step;
       const payload = proposal !== undefined && 'payload' in proposal ? proposal.payload : undefined;
-      return payload !== undefined && 'hex' in payload ? `append the payload ${payload.hex}` : 'append the proposal';
+      return payload !== undefined && 'hex' in payload ? `appends the payload ${payload.hex}` : 'appends the proposal';
     }
-    case 'append': case 'replicate': return 'store the entries';
-    case 'cutover.begin': return 'begin the cutover';
-    case 'cutover.step': return 'continue the cutover';
-    case 'snapshot.take': return 'take a snapshot';
-    case 'snapshot.install': return 'install the snapshot';
-    case 'admin': return `accept the call ${step.rpc}`;
-    case 'members.add': return `admit ${step.member}`;
-    case 'capability': case 'admin.poll': return 'continue the call';
-    default: return `accept the request "${step.op}"`;
+    case 'append': case 'replicate': return 'stores the entries';
+    case 'cutover.begin': return 'begins the cutover';
+    case 'cutover.step': return 'continues the cutover';
+    case 'snapshot.take': return 'takes a snapshot';
+    case 'snapshot.install': return 'installs the snapshot';
+    case 'admin': return `accepts the call ${step.rpc}`;
+    case 'members.add': return `admits ${step.member}`;
+    case 'capability': case 'admin.poll': return 'continues the call';
+    default: return `accepts the request "${step.op}"`;
   }
 }
 

@@ -29,7 +29,7 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
     : labelled('     looks like: ', `${like.wrong} (a guess, under ${like.clause}; see "cutcheck explain ${like.id}")`);
   // A pass has only its summary, which names the worst flaw.
   const isBrief = causes.length === 0 && report.verdict !== 'nonconformant' && !figures;
-  const harm = isBrief ? '' : wrap(harmSentence(tallied), SUMMARY_COLUMNS).join('\n');
+  const harm = isBrief ? '' : wrap(harmSentence(tallied, report), SUMMARY_COLUMNS).join('\n');
   const blocks =
     [...harm === '' ? [] : [harm], ...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
   const summary = summaryLines(tallied, report, colors, { out, records, figures, causes: causes.length });

@@ -14,7 +14,7 @@ import { packageRoot } from '../../../spec/common/package-root.js';
 import { knownBy } from './baseline.js';
 import { causesOf, newCauses } from './causes.js';
 import { errorLines, excusedSentence, invariantLines } from './excused.js';
-import { flawSentence, harmSentence } from './findings.js';
+import { flawSentence, harmSentence, isNamedByCause } from './findings.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Report } from '../../driver/report-schema.js';
@@ -59,6 +59,12 @@ function compositionOf({ run: { again: { command, options }, profile } }: Tally)
   return options.find((_, at) => options[at - 1] === '--composition') ?? profile;
 }
 
+/** The version and level of the store, and the seed and time of the run. */
+function runFacts({ implementation: by, seed, started }: Report): string {
+  const store = by === null ? [] : [printable(`${by.name} ${by.version ?? ''}`.trim(), 100), `level ${by.level}`];
+  return [...store, `seed ${seed}`, started].join(' · ');
+}
+
 /** @param own scenarios that the player does not bring along, by their ids */
 export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyMap<string, Recording>, scenarios: Scenarios, own: Readonly<Record<string, object>> = {}): string {
   const isKnown = knownBy(tallied);
@@ -67,8 +73,10 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   const known = causeSections(causesOf(failing.filter(isKnown), tallied), tallied);
   const { excused = [] } = report;
   const excuses = [excusedSentence(excused), ...invariantLines(excused), ...errorLines(excused, tallied)];
-  const remarks = [excuses.join(' ').trim(), flawSentence(tallied, report)];
-  const harm = harmSentence(tallied);
+  const flaws = flawSentence(tallied, report);
+  const remarks = [excuses.join(' ').trim(), flaws];
+  const namesOnlyFinding = report.holesExposed.length === 1 && (flaws !== '' || isNamedByCause(tallied, report));
+  const harm = harmSentence(tallied, report);
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, composition: compositionOf(tallied), recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
@@ -84,9 +92,9 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     ...milestoneHtml(report.milestones ?? [], tallied.run),
     ...gapsHtml(tallied),
     ...remarks.filter((remark) => remark !== '').map((remark) => `<p>${text(remark)}</p>`),
-    ...report.holesExposed.length === 0 ? [] : [`<p>Known flaws of the published design in this store: ${text(report.holesExposed.join(', '))}</p>`],
+    ...report.holesExposed.length === 0 || namesOnlyFinding ? [] : [`<p>Known flaws of the published design in this store: ${text(report.holesExposed.join(', '))}</p>`],
     ...report.notes.map((note) => `<p class="facts">Note: ${text(note)}</p>`),
-    `<p class="facts">${text(report.headline)} · seed ${text(report.seed)} · ${text(report.started)}</p>`,
+    `<p class="facts">${text(runFacts(report))}</p>`,
     ...known.length === 0 ? [] : [`<details class="known"><summary>Known failures, listed in ${text(report.baseline?.file ?? '')}</summary>`, ...known, '</details>'],
     ...tallied.plan === null ? [] : testedPart(tallied, report, scenarios, plays !== null), '</main>',
     ...plays === null ? [] : [

@@ -38,10 +38,11 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   const paragraphs = tallied.plan === null ? [] : [
     [selectionSentence(tallied), rerunSentence(tallied)],
     [cellSentence(report), scheduleSentence(report), crashSentence(tallied, report)],
-    limitSentences(tallied, excused, figures),
+    limitSentences(tallied, figures || showsExcuses(tallied, causes) ? excused : [], figures),
   ];
+  const isBrief = isGreen && tallied.run.selection.run.length === 0;
   const advice = tallied.plan === null ? [] : [
-    flawSentence(tallied, report, isGreen && !figures && tallied.run.selection.run.length === 0),
+    flawSentence(tallied, report, figures ? 'full' : isBrief ? 'brief' : 'usual'),
     nextStep(tallied, report, causes), hasNews(baseline) ? ageSentence(tallied) : '',
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
@@ -112,6 +113,10 @@ function crashSentence({ hello }: Tally, { crashes }: Report): string {
   const hasPoints = hello?.caps.includes('crash.points') === true && hello.crashPoints.length > 0;
   return `No crash was tested: ${hasPoints ? 'no crash point was reached' : 'the adapter declares no crash point'}.`;
 }
+
+/** Excuses qualify a pass. Beside a failure, or for a single scenario, they only distract. */
+const showsExcuses = ({ scenarios }: Tally, causes: number): boolean =>
+  causes === 0 && new Set(scenarios.map(({ scenario }) => scenario)).size !== 1;
 
 /** What was not tested, and what is excused. */
 function limitSentences(tallied: Tally, excused: readonly Excused[], figures: boolean): string[] {
