@@ -109,11 +109,11 @@ test('a refusal or halt after the last check fails, unless --run ends at that ch
     t.is((await run(trailing, { apply }, { run: ['extra/toy/trailing/**'] })).code, 1);
     const selected = await run(trailing, { apply }, { run: ['extra/toy/trailing/*'] });
     t.is(selected.code, 0);
-    t.regex(selected.printed, /Excused by --run: (1 invariant, )?1 scenario that stopped early/);
+    t.regex(selected.figures, /Excused by --run: (1 invariant, )?1 scenario that stopped early/);
   }
   const leftOut = await run(repair, { apply: halts }, { run: ['extra/toy/repair/first'] });
   t.is(leftOut.code, 0);
-  t.regex(leftOut.printed, /Excused by --run: 1 check, 1 invariant\./);
+  t.regex(leftOut.figures, /Excused by --run: 1 check, 1 invariant\./);
   t.regex(leftOut.figures,
     /\nBroken invariants, excused by --run: I2\.\nFailed checks, .*: extra\/toy\/repair\/second\./);
   t.is((await run(repair, { close: refuses }, { profile: 'proposal' })).code, 0);
@@ -132,9 +132,9 @@ test('--run judges the invariants of its scenarios, and each excuse is shown', a
     '--run': { baseline: { ...list, version: undefined } },
   };
   for (const [excuse, options] of Object.entries(excuses)) {
-    const { code, printed, figures, report } = await run(trailing, neverWraps, { ...selection, ...options });
+    const { code, figures, report } = await run(trailing, neverWraps, { ...selection, ...options });
     t.deepEqual([code, report.summary.passed, report.summary.failed], [0, 1, options === listed ? 1 : 0], excuse);
-    t.true(printed.includes(`Excused by ${excuse}: 1 invariant.`), printed);
+    t.true(figures.includes(`Excused by ${excuse}: 1 invariant.`), figures);
     t.true(figures.includes(`\nBroken invariants, excused by ${excuse}: I8.\n`), figures);
   }
   const repaired = await run(trailing, {}, { ...selection, ...listed });
