@@ -54,6 +54,7 @@ const cause = z.object({
   name: z.string().optional().describe('If no clause is to blame: what happened, such as an exception or a hang.'),
   harm: causeHarm.optional().describe('The worst that the store suffered from it. Absent: no harm was seen.'),
   exception: exception.optional(),
+  schedule: z.string().optional().describe('The forced schedule in which the adapter threw, exited or hung, in words.'),
   message: z.string().optional().describe('The `detail` with which the store refused or halted.'),
   group: z.string().optional().describe('If a step of the set-up was refused: the members of the Raft group.'),
   rule: z.string().optional().describe('The sentence of the clause.'),

@@ -14,6 +14,8 @@ export interface Stop {
   readonly isKitLimit?: true;
   /** The counts of the search for a race that it has ended. */
   readonly schedules?: ScheduleCounts;
+  /** The schedule of that race which got no answer, in words. */
+  readonly schedule?: string;
 }
 
 /** The result of a request. */

@@ -11,6 +11,7 @@ import type { TranscriptHead } from '../../driver/transcripts.js';
 import { invariantChecks, needsOf, scenarioChecks } from '../../suite/scenarios/library.js';
 import type { LoadedScenario } from '../../suite/scenarios/load.js';
 import { stepWords } from '../../suite/scenarios/step-words.js';
+import { withEveryPoint } from '../../suite/tables/subset.js';
 import { changes, type Change } from './changes.js';
 import { Directories } from '../../driver/directories.js';
 import { kekOf } from '../../driver/process/handshake.js';
@@ -66,7 +67,9 @@ export interface Replayed {
 }
 
 /** @throws NotDriven, Interrupted */
-export async function replayScenario(loaded: LoadedScenario, options: ReplayOptions): Promise<Replayed> {
+export async function replayScenario(source: LoadedScenario, options: ReplayOptions): Promise<Replayed> {
+  // A fix may have moved the point at which a race has failed.
+  const loaded = withEveryPoint(source);
   const { scenario } = loaded;
   let silent = false;
   const onEvent = (event: ReplayEvent): void => { if (!silent) options.onEvent(event); };

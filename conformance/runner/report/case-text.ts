@@ -11,7 +11,7 @@ export interface CaseText {
   readonly story: readonly string[];
   /** The node that is to blame, and the scenario. */
   readonly place: string;
-  /** `check`, `expected`, `got`, what the store said or threw, and the members of its group. */
+  /** `check`, `expected`, `got`, what the store said or threw, the schedule in which it threw, and the members of its group. */
   readonly difference: readonly Labelled[];
   /** `finding`, `repair` and `note`. */
   readonly remarks: readonly Labelled[];
@@ -28,7 +28,7 @@ const bare = (sentence: string): string => sentence.toLowerCase().replace(/\.$/,
 export function caseText(cause: Cause, tallied: Tally): CaseText {
   const {
     case: id, title, story = [], step, says, expected, got, message, group, exception, finding, repair, note, again,
-    replay,
+    replay, schedule,
   } = causeReport(cause, tallied);
   // The story sums up steps, so the scenario's own number would contradict its numbers.
   const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
@@ -40,7 +40,7 @@ export function caseText(cause: Cause, tallied: Tally): CaseText {
     difference: [
       ...present({
         check: says === undefined || bare(says) === bare(expected) ? undefined : says,
-        expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message, group,
+        expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message, group, schedule,
       }),
       ...exception?.stack.map((frame): Labelled => ['at', frame]) ?? [],
       ...exception?.stderr.map((line): Labelled => ['stderr', line]) ?? [],

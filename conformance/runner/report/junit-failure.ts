@@ -2,8 +2,8 @@
 import { count } from '../../../spec/common/text.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
 import { causesOf, type Cause } from './causes.js';
-import type { Failure, PlannedCheck } from '../../driver/events.js';
-import { again, caseWords, replay } from './report-json.js';
+import { isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
+import { againAlone, caseWords, replay } from './report-json.js';
 import { surplusNote, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
@@ -30,7 +30,8 @@ export function failureTexts(failing: readonly TalliedCheck[], tallied: Tally): 
       ];
     });
     const share = failed.length === 0 ? 'not run' : `${count(failed.length, 'case')} of ${cases.length}`;
-    return [`${check.clause}: ${share}`, ...lines, `again: ${again(run, check.id)}`].join('\n');
+    const command = againAlone(tallied, check.id, isAdapterCheck(check.id) ? failed[0]?.id : undefined);
+    return [`${check.clause}: ${share}`, ...lines, `again: ${command}`].join('\n');
   };
 }
 

@@ -18,6 +18,7 @@ import { notRepeated, repeatedChecks } from './rerun.js';
 import { invocationOf, type CauseReport, type Report, type Verdict } from '../../driver/report-schema.js';
 import { surplusNote } from './symptoms.js';
 import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
+import { failedSchedule, raceOf } from './failed-races.js';
 import { totalSchedules } from './schedules.js';
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 
@@ -95,7 +96,7 @@ export function reportOf(tallied: Tally): Report {
       ...(failure.race !== undefined && { problems: failure.race.problems }),
       ...(failure.order_dependent === true && { order_dependent: true }),
       ...(failure.step !== undefined && { step: failure.step }),
-      again: again(run, check.id, id), ...replayed(run, check, id, kept.get(id)),
+      again: againAlone(tallied, check.id, id), ...replayed(run, check, id, kept.get(id)),
     }])),
     ...(left.length > 0 && { not_repeated: left }),
     ...(excused.length > 0 && { excused }),
@@ -136,6 +137,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     ...lateGuard(symptom),
     ...(clause === NO_CLAUSE && symptom?.unexpected !== undefined && { name: `unexpected ${symptom.unexpected}` }),
     ...(shown.exception !== undefined && exceptionFields(shown.exception)),
+    ...failedSchedule(shown, tallied),
     ...(cause.harm !== undefined && { harm: cause.harm }),
     ...(symptom?.message !== undefined && { message: symptom.message }),
     ...(symptom?.group !== undefined && { group: symptom.group }),
@@ -149,7 +151,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     got: symptom?.got ?? 'not run',
     ...findingFields(cause),
     ...(cause.isDeviation && { note: DEVIATION }),
-    again: again(run, narrowestPattern(check, shown, tallied), id),
+    again: againAlone(tallied, narrowestPattern(check, shown, tallied), id),
     ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
   };
 }
@@ -213,6 +215,16 @@ export function again({ again: { options, command }, selection }: EventOf<'run'>
   // An invariant alone plays only the default subset of the cells.
   if (check.startsWith('invariants/') && isCell(id)) selected.push('--run', `${id}/*`);
   return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
+}
+
+/** As `again`, but a race runs alone, at every yield point: a fix can change the points that a default run chooses. */
+export function againAlone(tallied: Tally, check: string, id?: string): string {
+  const { run } = tallied;
+  const race = raceOf(tallied, check, id);
+  if (race === undefined) return again(run, check, id);
+  const { options: given } = run.again;
+  const options = given.includes('--cells') ? given : ['--cells', 'all', ...given];
+  return again({ ...run, again: { ...run.again, options } }, isAdapterCheck(check) ? `${race}/*` : check);
 }
 
 /** Some of the options, each with its value. */

@@ -123,6 +123,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
     ...stopped, ...(notRun.length > 0 && { not_run: notRun }), ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
     ...(byKit.length > 0 && { by_kit: byKit }),
+    ...(played.stopped?.schedule !== undefined && { last_schedule: played.stopped.schedule }),
     ...totalSchedules([...played.moments, played.stopped ?? {}]),
   });
   if (verdicts.some(({ failure }) => failure !== null)) {
