@@ -185,7 +185,7 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
   process.exitCode = judged.some(({ result }) => !gaveResult(result)) ? BROKEN : wrong.length > 0 ? 1 : 0;
 }
 
-function writeJunit(file: string, all: readonly Judged[]): void {
+export function writeJunit(file: string, all: readonly Judged[]): void {
   const root = newJunit();
   const suite = root.testSuite().name('TLC');
   for (const { name, result, problem } of all) {

@@ -27,6 +27,12 @@ export function newJunit(): Junit {
 
 const rounded = (seconds: number): number => Math.round(seconds * 1_000) / 1_000;
 
+/** `]]>` would end a CDATA section. The library splits the section only at the first, so this splits it at the rest. */
+function cdataText(text: string): string {
+  const [first = '', ...rest] = reportText(text).split(']]>');
+  return rest.length === 0 ? first : `${first}]]>${rest.join(']]]]><![CDATA[>')}`;
+}
+
 function suiteOf(element: TestSuite): JunitSuite {
   let total = 0;
   const suite: JunitSuite = {
@@ -43,9 +49,9 @@ function caseOf(element: TestCase, addTime: (seconds: number) => void): JunitCas
     name: (name) => { element.name(reportText(name)).time(0); return one; },
     time: (seconds) => { element.time(rounded(seconds)); addTime(seconds); return one; },
     failure: (message, type) => { element.failure(reportText(message), reportText(type)); return one; },
-    stacktrace: (text) => { element.stacktrace(reportText(text)); return one; },
+    stacktrace: (text) => { element.stacktrace(cdataText(text)); return one; },
     skipped: () => { element.skipped(); return one; },
-    standardOutput: (text) => { element.standardOutput(reportText(text)); return one; },
+    standardOutput: (text) => { element.standardOutput(cdataText(text)); return one; },
   };
   return one;
 }
