@@ -6,6 +6,7 @@ import { newCauses } from '../../conformance/runner/report/causes.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
 import { junitOf } from '../../conformance/runner/report/junit.js';
 import { causeSections } from '../../conformance/runner/report/page-causes.js';
+import { reportPage } from '../../conformance/runner/report/page.js';
 import { allCells, idOf, withCells } from '../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../support/reference-run.js';
 
@@ -42,6 +43,16 @@ test('the console names the finding of one scenario once, and only --figures add
     t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
     t.true(profile === 'repaired' || report.excused !== undefined);
   }
+});
+
+test('report.html folds what the selection left out into one line, and lists no capabilities in its head', async (t) => {
+  const { report, tallied } = await asProposed('holes/h1/*');
+  const scenarios = new Map(['holes/h1', 'holes/h2'].map((id) => [id, { title: `about ${id}`, checks: new Map() }]));
+  const [open = '', folded = ''] = reportPage(tallied, report, new Map(), scenarios).split('<details class="left-out">');
+  t.regex(report.headline, /all \d+ formats/);
+  t.notRegex(open, /\d formats|left out|does not declare|about holes\/h2|base\/raft-aad/);
+  t.regex(open, /about holes\/h1/);
+  t.regex(folded, /^<summary>The selection left out \d+ checks<\/summary>[^]*about holes\/h2[^]*base\/raft-aad/);
 });
 
 test('the repair is that of the failed check', async (t) => {

@@ -19,37 +19,59 @@ export type Scenarios = ReadonlyMap<string, ShownScenario>;
 export const playLink = (scenario: string, step = 1): string => `#play=${scenario}&amp;step=${step}`;
 
 /** @param plays the page has the player */
-export function testedPart({ checks }: Tally, report: Report, scenarios: Scenarios, plays: boolean): string[] {
+export function testedPart(tallied: Tally, report: Report, scenarios: Scenarios, plays: boolean): string[] {
+  const checks = tallied.checks.filter(({ check }) => check.run !== 'deselected');
+  const leftOut = tallied.checks.filter(({ check }) => check.run === 'deselected');
+  const played = new Set(tallied.scenarios.map(({ scenario }) => scenario));
+  for (const { check } of checks) played.add(check.scenario ?? '');
+  const selected = new Map([...scenarios].filter(([id]) => leftOut.length === 0 || played.has(id)));
+  const others = new Map([...scenarios].filter(([id]) => !selected.has(id)));
   const by = new Map<string, TalliedCheck[]>();
   for (const each of checks) by.set(each.check.clause, [...by.get(each.check.clause) ?? [], each]);
   const link = (words: string, scenario: string, step?: number): string => plays ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
   return [
-    '<section class="tested">', '<h2>What was tested</h2>', totals(report), ...untested(checks, report),
+    '<section class="tested">', '<h2>What was tested</h2>', totals(report), ...untested(checks),
     plays ? `<p>Open a page of the spec to see its clauses and their checks. Each link plays a scenario at the step of the check${scenarios.has(FIRST) ? `: begin with ${link('the six steps of the cutover', FIRST)}` : ''}.</p>`
       : '<p>This page can also play the scenarios: run <code>npm run book</code> once, then test again.</p>',
-    ...chapters.flatMap(({ id, about, pages }) => [
-      `<h3>${text(id)} <span>${text(about)}</span></h3>`, '<div class="pages">',
-      ...pages.flatMap(({ page, title, about: says }) => {
-        const own = Object.values(clauses).filter((clause) => clause.page === page);
+    ...chapters.flatMap(({ id, about, pages }) => {
+      const folds = pages.flatMap(({ page, title, about: says }) => {
+        const own = Object.values(clauses)
+          .filter((clause) => clause.page === page && (leftOut.length === 0 || by.has(clause.id)));
         if (own.length === 0) return [];
         const of = own.flatMap((clause) => by.get(clause.id) ?? []);
         return [`<details><summary><b>${sentence(title)}</b> ${sum(of)}<br><span>${sentence(says)}</span></summary>`, ...own.map((clause) => clauseHtml(clause, by.get(clause.id) ?? [], scenarios, link)), '</details>'];
-      }),
-      '</div>',
-    ]),
-    '<h3>All scenarios</h3>', '<div class="pages">', ...folders(checks, scenarios, link), '</div>', '</section>',
+      });
+      const heading = `<h3>${text(id)} <span>${text(about)}</span></h3>`;
+      return folds.length === 0 ? [] : [heading, '<div class="pages">', ...folds, '</div>'];
+    }),
+    ...selected.size === 0 ? []
+      : ['<h3>Scenarios</h3>', '<div class="pages">', ...folders(checks, selected, link), '</div>'],
+    ...leftOut.length === 0 ? []
+      : leftOutHtml(leftOut.length, Object.keys(clauses).filter((id) => !by.has(id)), others, link),
+    '</section>',
+  ];
+}
+
+/** One folded line for all that the selection has left out. Its scenarios can still be played on the reference. */
+function leftOutHtml(checks: number, untestedClauses: readonly string[], scenarios: Scenarios, link: Link): string[] {
+  const ids = untestedClauses.map((id) => `<code>${text(id)}</code>`);
+  return [
+    `<details class="left-out"><summary>The selection left out ${count(checks, 'check')}</summary>`,
+    '<div class="pages">', ...folders([], scenarios, link), '</div>',
+    ...ids.length === 0 ? [] : [`<p class="facts">Clauses without a selected check: ${ids.join(', ')}</p>`],
+    '</details>',
   ];
 }
 
 // ── Results of checks ───────────────────────────────────────────────────────────────────────────────────────────
 
 /** How a check is told of: what is not required never counts as failed. */
-type Outcome = 'passed' | 'failed' | 'not declared' | 'not run' | 'left out' | 'not required';
+type Outcome = 'passed' | 'failed' | 'not declared' | 'not run' | 'not required';
 const outcomeOf = ({ check, verdict }: TalliedCheck): Outcome => {
-  const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'left out', 'not-declared': 'not declared', 'not-run': 'not run' };
+  const of: Readonly<Record<CheckVerdict, Outcome>> = { 'passed': 'passed', 'failed': 'failed', 'unsupported': 'failed', 'deselected': 'not run', 'not-declared': 'not declared', 'not-run': 'not run' };
   return check.required || ['not-declared', 'deselected', 'not-run'].includes(verdict) ? of[verdict] : 'not required';
 };
-const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'not run', 'left out', 'not required'];
+const OUTCOMES: readonly Outcome[] = ['failed', 'passed', 'not declared', 'not run', 'not required'];
 
 /** `3 failed, 12 passed`. */
 function sum(checks: readonly TalliedCheck[]): string {
@@ -65,14 +87,14 @@ const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes 
   ...scenarios.run === 0 ? [] : [crashes.run === 0 ? 'no crashes (<code>--crash all</code> adds them)' : count(crashes.run, 'crash', 'crashes')],
 ].join(' · ')}</p>`;
 
-function untested(checks: readonly TalliedCheck[], { undeclared, partial }: Report): string[] {
-  const ofFormats = checks.filter(({ check, verdict }) => verdict === 'not-declared' && check.lacks === undefined).map(({ check }) => shelfOf(check));
-  const lacking = [...undeclared, ...[...new Set(ofFormats)].map((what) => ({ what: `format ${what}`, checks: ofFormats.filter((one) => one === what).length }))]
-    .map(({ what, checks: n }) => `<li><b>${text(what)}</b>: ${count(n, 'check')}</li>`);
-  return [
-    ...lacking.length === 0 ? [] : ['<p>The adapter does not declare these, so their checks were not run:</p>', `<ul class="pages">${lacking.join('')}</ul>`],
-    ...partial === null ? [] : ['<p>This run was asked to leave out some checks.</p>'],
-  ];
+function untested(checks: readonly TalliedCheck[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { check } of checks.filter(({ verdict }) => verdict === 'not-declared')) {
+    for (const what of check.lacks ?? [`format ${shelfOf(check)}`]) counts.set(what, (counts.get(what) ?? 0) + 1);
+  }
+  const lacking = [...counts].map(([what, n]) => `<li><b>${text(what)}</b>: ${count(n, 'check')}</li>`);
+  return lacking.length === 0 ? []
+    : ['<p>The adapter does not declare these, so their checks were not run:</p>', `<ul class="pages">${lacking.join('')}</ul>`];
 }
 
 // ── Clauses and scenarios ───────────────────────────────────────────────────────────────────────────────────────
@@ -112,6 +134,7 @@ function folders(checks: readonly TalliedCheck[], scenarios: Scenarios, link: Li
     const { scenario = '' } = each.check;
     if (scenarios.has(scenario)) checksIn.get(folderOf(scenario))?.push(each);
   }
-  return [...by].map(([folder, ids]) => `<details><summary><b>${text(folder)}</b> ${sum(checksIn.get(folder) ?? [])}</summary><ul>${
+  const results = (folder: string): string => checks.length === 0 ? '' : sum(checksIn.get(folder) ?? []);
+  return [...by].map(([folder, ids]) => `<details><summary><b>${text(folder)}</b> ${results(folder)}</summary><ul>${
     ids.map((id) => `<li>${link(wordsIn(id, scenarios.get(id)?.title ?? id), id)}</li>`).join('')}</ul></details>`);
 }
