@@ -22,7 +22,7 @@ export const SMALL: readonly string[] = [
   'safety-protocol', 'scenario-run',
   'diagnosis', 'exceptions', 'failure-story', 'flaws', 'known-races', 'messages', 'permitted-starts',
   'repaired-vectors', 'safety-own-log', 'safety-page', 'stable-lists', 'store-differences', 'sync-rules',
-  'verdict-rule',
+  'verdict-rule', 'history-excuses',
   // selftest, suite
   'example-mutations', 'first-milestone', 'guard-mistakes', 'cutover-index', 'tables',
   'edits', 'rules', 'selftest',

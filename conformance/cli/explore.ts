@@ -6,7 +6,7 @@ import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { explore, type Explored, type Kind } from '../runner/explore/explore.js';
 import { FOLDER } from '../runner/explore/drawn.js';
-import { kindText, placeOf, reachedText } from '../runner/explore/told.js';
+import { errorLines, excusedLines, kindText, placeOf, reachedText } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
@@ -41,7 +41,7 @@ of "cutcheck run". Counterexamples are stored in DIR/safety.
 
 Exit codes:
   0    no failure; under the profile proposal, a store may also give the repaired answer
-  1    the adapter differs from the reference, or violates an invariant
+  1    the adapter differs from the reference, violates an invariant, or has an error
   2    usage or input error
   4    the adapter could not be driven
   5    nothing ran: the adapter declares level L0
@@ -123,14 +123,16 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   }
   const { kinds, hello: { implementation: { name, version } } } = explored;
   print(kinds);
-  const failures = kinds.filter(({ isExcused }) => !isExcused).length;
+  const errors = errorLines(explored);
+  printLines([...errors, ...excusedLines(explored)]);
+  const failures = kinds.filter(({ isExcused }) => !isExcused).length + errors.length;
   printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'no failure found' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;
 }
 
-const summaryOf = ({ finding: { breaks, difference } }: Kind): string =>
+const summaryOf = ({ finding: { breaks, difference, error } }: Kind): string =>
   breaks !== null ? `${breaks.invariant} at ${breaks.node}: ${printable(breaks.got)}`
-    : difference === null ? 'a failure' : placeOf(difference);
+    : difference === null ? printable(error?.got ?? 'a failure') : placeOf(difference);
 
 const fileOf = (out: string, { name }: Kind): string => join(out, 'scenarios', FOLDER, `${name}.json`);
 

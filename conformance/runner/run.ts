@@ -260,7 +260,7 @@ class Judging {
     const syncs = this.#options.traced === undefined ? { checks: [], notes: [] } : planSyncChecks(hello);
     const hasHistory = this.#options.run.some(isHistory);
     const planned = hasHistory ? withHistoryChecks(plan.event.checks, implied) : plan.event.checks;
-    const notes = [...syncs.notes, ...olderKitNotes(hello), ...plan.event.notes];
+    const notes = [...syncs.notes, ...await olderKitNotes(this.#sessions), ...plan.event.notes];
     this.#log.add({ ...plan.event, checks: [...planned, ...syncs.checks], notes });
     this.#hello = hello;
 
@@ -318,6 +318,7 @@ class Judging {
     const { library: { invariantChecks: invariants = [] }, profile, milestone, brief = false } = this.#options;
     const rule = new VerdictRule({
       profile, milestone, invariants, planned: plan.event.checks, selection: this.#selection,
+      list: this.#options.baseline,
     });
     const work: Work = {
       pieces, hello, directories: this.#directories, kek: this.#kek(), brief, record: this.#record, syncs,

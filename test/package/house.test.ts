@@ -98,8 +98,8 @@ test(`in conformance/, each of ${LAYERS.join(' → ')} imports only from its lef
 
 const FOLDERS = {
   runner: [
-    'plan', 'report', 'vectors', 'cluster', 'invariants', 'audit', 'scenarios', 'crashes', 'explore', 'diagnosis',
-    'replay',
+    'plan', 'report', 'vectors', 'cluster', 'invariants', 'excuses', 'audit', 'scenarios', 'crashes', 'explore',
+    'diagnosis', 'replay',
   ],
   safety: ['suite', 'adapter', 'oracle', 'cluster', 'cases', 'crash', 'report', 'failures'],
 };

@@ -1,16 +1,9 @@
 /** A fault that occurs only once fails the run, wherever the runner plays something again. */
 import test from 'ava';
-import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
-import { startsInProcess } from '../../conformance/driver/process/in-process.js';
-import type { Profile } from '../../conformance/protocol/messages.js';
-import { Able } from '../../conformance/runner/explore/able.js';
-import { scenarioOf } from '../../conformance/runner/explore/drawn.js';
+import { baseCommand } from '../../conformance/driver/process/bundled.js';
 import { explore } from '../../conformance/runner/explore/explore.js';
-import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { tellFirst } from '../../conformance/runner/explore/first.js';
-import { Player, type Told } from '../../conformance/runner/explore/player.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
-import { follow } from '../../conformance/suite/scenarios/follow.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../support/reference-run.js';
 import { both, changing, failedIn, filtered, inPlays, nameOf, type Fault } from '../support/reply-filter.js';
@@ -150,31 +143,8 @@ test.serial('a halt before the damage is marked as new to an older list', async 
   for (const stamp of [{}, { version: '0.10.0' }]) {
     const baseline = { file: 'known.txt', known: [], ...stamp };
     t.like(await playHistory(4, haltsAtOnce, { ...whole, baseline }),
-      { baseline: { differing: [{ check: 'invariants/i2-no-halt', is: 'new', since: '0.11.0' }] } });
+      { baseline: { differing: [{ check: 'invariants/i2-no-halt', is: 'new', since: '0.12.0' }] } });
   }
-});
-
-test.serial('a halt is excused on a failing disk, from the damaged start on, and under proposal', async (t) => {
-  const start = startsInProcess(servedInProcess);
-  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 60 });
-  t.teardown(() => player.end());
-  const drawn = await player.draw(4, new Able(await player.hello()));
-  const followed = follow(scenarioOf({ level: 'L1', steps: [
-    { on: 'n2', op: 'open' }, { on: 'n1', op: 'open' }, { on: 'n1', op: 'disk.fail', what: 'fsm' },
-    { on: 'n2', op: 'close' }, { on: 'n2', op: 'open' }, { on: 'n2', op: 'apply' },
-  ] }));
-  const haltsAt = (node: string, step: number, profile: Profile): Told => ({
-    ...drawn, followed, hello: { ...drawn.hello, profile }, played: { ...drawn.played, moments: [] },
-    broken: new Map([['I2', { node, step, op: 'apply', expected: 'no halt', got: 'a halt' }]]),
-  });
-  const isAccused = (node: string, step: number, profile: Profile = 'repaired') =>
-    findingOf(haltsAt('n2', 6, profile), haltsAt(node, step, profile)) !== null;
-
-  t.true(isAccused('n1', 2));
-  t.true(isAccused('n2', 4));
-  t.false(isAccused('n1', 4), 'its disk has failed');
-  t.false(isAccused('n2', 5), 'it replays in its start what halts the reference afterwards');
-  t.false(isAccused('n1', 2, 'proposal'));
 });
 
 test.serial('explore does not excuse a difference because the next play lacks it', async (t) => {

@@ -87,13 +87,31 @@ for (const [name, fault, options] of SWEEPS) {
   });
 }
 
-test('an unmarked fault in an unrequired check is only shown, and so is a skipped panic', async (t) => {
-  const unrequired = await run(repair, { apply: throws }, { profile: 'proposal' });
-  t.is(unrequired.code, 0);
-  t.regex(unrequired.printed, /Error in extra\/toy\/repair at \S*store\.js:7, excused by the profile:\n {2}planted/);
-  const skipped = await run(repair, { apply: panics }, { skip: ['extra/toy/repair/*'] });
-  t.is(skipped.code, 0);
-  t.regex(skipped.printed, /store\.js:7, excused by --skip/);
+test('only --skip and the list excuse an error in an unrequired check', async (t) => {
+  const proposal = { profile: 'proposal' } as const;
+  const unrequired = await run(repair, { apply: throws }, proposal);
+  t.like(unrequired, { code: 1, failed: ['adapter/finishes-scenarios'], report: { excused: undefined } });
+  for (const apply of [throws, panics]) {
+    const skipped = await run(repair, { apply }, { skip: ['extra/toy/repair/*'] });
+    t.is(skipped.code, 0);
+    t.regex(skipped.printed, /store\.js:7, excused by --skip/);
+  }
+
+  const check = 'adapter/finishes-scenarios';
+  const list = { file: 'known.txt', known: [], version: '0.11.0' };
+  const older = await run(repair, { apply: throws }, { ...proposal, baseline: list });
+  t.like(older, { code: 1, report: { baseline: { differing: [{ check, is: 'new', since: '0.12.0' }] } } });
+  const byCase = { check, fails: 'fault', remark: '', cases: [{ case: 'extra/toy/repair', fails: 'fault' }] };
+  const ofRepair = { check: 'extra/toy/repair/second', fails: 'fault', remark: '' };
+  for (const baseline of [{ ...list, known: [byCase] }, { ...list, known: [ofRepair], repairs: 'all' as const }]) {
+    const { code, report } = await run(repair, { apply: throws }, { ...proposal, baseline });
+    t.deepEqual([code, report.excused?.map(({ excuse }) => excuse)], [0, ['known']]);
+  }
+});
+
+test('--skip of one check excuses no error that also hits another', async (t) => {
+  const { code } = await run(repair, atRequest(2, throws, ['state']), { profile: 'proposal', skip: ['extra/toy/repair/first'] });
+  t.is(code, 1);
 });
 
 test('a check of two nodes does not pass with the answer of one', async (t) => {

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { RunEvent } from '../events.js';
 import { count } from '../../../spec/common/text.js';
-import type { Breakdown } from './client.js';
+import type { Answer, Breakdown } from './client.js';
 import { HandshakeError, openSession, type Session, type SessionOptions } from './handshake.js';
 import { FAILED_STARTS } from './limits.js';
 import type { Asked } from './current-case.js';
@@ -75,6 +75,23 @@ export class Sessions {
   async end(): Promise<void> {
     await this.#current?.client.end();
     this.#current = null;
+  }
+
+  /**
+   * Sends one request to a process of its own, whose events do not belong to the run. The running process is closed
+   * first, since an adapter may hold a port or a lock.
+   *
+   * @throws NotDriven, Interrupted
+   */
+  async probe(op: string, node: string): Promise<Answer> {
+    await this.close();
+    const separate = new Sessions({ ...this.#options, out: null, onEvent: () => {}, nextNumber: () => 1 });
+    try {
+      const { client } = await separate.current();
+      return await client.request(op, {}, client.limits.hardMs, undefined, node);
+    } finally {
+      await separate.end();
+    }
   }
 
   /** An event of those for whom requests are sent. */

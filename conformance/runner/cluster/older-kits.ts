@@ -7,41 +7,59 @@
  * 3. Up to 0.6.0, the replay after a start asks the store for entries that a compaction has removed since. If the store
  *    fails at that, the rest of the scenario is not run.
  */
+import type { Sessions } from '../../driver/process/sessions.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { AppliedMessage, OperationName, StateMessage } from '../../protocol/operations.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
-import type { Told } from './answers.js';
+import type { Stop, Told } from './answers.js';
 
 type Args = Readonly<Record<string, unknown>>;
-type Send = (op: OperationName, args: Args, node: string) => Promise<Told>;
+
+/** The nodes of one scenario. */
+export interface KitPort {
+  send(op: OperationName, args: Args, node: string): Promise<Told>;
+  /** Records the excuse `old-kit` for the last reply. */
+  excuse(stop: Stop): void;
+}
 
 const UPDATE = 'Run cutcheck init --update';
 
-const REPLAY_OF_REMOVED_ENTRIES: Told = {
-  stop: {
-    kind: 'not-run', isKitLimit: true,
-    got: `the Go kit of 0.6.0 or earlier replays entries that a compaction has removed. ${UPDATE}`,
-  },
-};
+const REPLAY_OF_REMOVED_ENTRIES = `the Go kit of 0.6.0 or earlier replays entries that a compaction has removed. ${UPDATE}`;
 
-/** These kits do not name themselves, so an adapter in Go without any kit is taken for one. */
-const hasNamelessGoKit = ({ implementation, kit }: HelloReply): boolean =>
-  implementation.language === 'Go' && kit === undefined;
+const probes = new WeakMap<Sessions, boolean>();
 
-/** From 0.11.0 on, the kit of a leader declares `preempt.pairs`. */
-function inventsAcknowledgements(hello: HelloReply): boolean {
-  const infersOutcomes = hello.kit?.name === 'Go kit' && hello.kit.clauses?.includes('repair/honest-outcomes') === true;
-  return hello.level === 'L2' && !hello.caps.includes('preempt.pairs') && (infersOutcomes || hasNamelessGoKit(hello));
+/**
+ * The Go kits up to 0.6.0 do not name themselves. They differ from an adapter without a kit in the words of one fault.
+ *
+ * @throws NotDriven, Interrupted
+ */
+async function hasNamelessGoKit(sessions: Sessions): Promise<boolean> {
+  const { implementation, kit, caps, level } = (await sessions.current()).hello;
+  if (implementation.language !== 'Go' || kit !== undefined || caps.includes('race') || level === 'L0') return false;
+  if (!probes.has(sessions)) {
+    const answer = await sessions.probe('state', 'n1');
+    const fault = answer.kind === 'reply' && 'fault' in answer.reply ? answer.reply.fault : undefined;
+    probes.set(sessions, fault?.message === 'the node n1 is not open');
+  }
+  return probes.get(sessions) === true;
 }
 
-/** Tells the user to update a kit that has one of the faults. */
-export function olderKitNotes(hello: HelloReply): string[] {
+/** From 0.11.0 on, the kit of a leader declares `preempt.pairs`. */
+function inventsAcknowledgements(hello: HelloReply, isNameless: boolean): boolean {
+  const infersOutcomes = hello.kit?.name === 'Go kit' && hello.kit.clauses?.includes('repair/honest-outcomes') === true;
+  return hello.level === 'L2' && !hello.caps.includes('preempt.pairs') && (infersOutcomes || isNameless);
+}
+
+/** Tells the user to update a kit that has one of the faults. @throws NotDriven, Interrupted */
+export async function olderKitNotes(sessions: Sessions): Promise<string[]> {
+  const { hello } = await sessions.current();
+  const isNameless = await hasNamelessGoKit(sessions);
   const installs = hello.level === 'L2' && hello.caps.includes('snapshot');
-  if (hasNamelessGoKit(hello) && (installs || hello.caps.includes('compact'))) {
-    return [`the adapter seems to have the Go kit of 0.6.0 or earlier, which does not end the term at a snapshot \
+  if (isNameless && (installs || hello.caps.includes('compact'))) {
+    return [`the adapter has the Go kit of 0.6.0 or earlier, which does not end the term at a snapshot \
 install, and replays entries that a compaction has removed. The store is not blamed for that. ${UPDATE}`];
   }
-  if (installs && inventsAcknowledgements(hello)) {
+  if (installs && inventsAcknowledgements(hello, isNameless)) {
     return [`this Go kit reports a write as acknowledged if a snapshot install has replaced it. The store is not \
 blamed for that. ${UPDATE}`];
   }
@@ -62,44 +80,49 @@ const newStart = (): Start => ({ covered: new Set(), commit: 0n, isReplayOver: f
 
 /** Stands between the runner and the nodes of one scenario. */
 export class OlderKit {
-  readonly #hello: HelloReply;
-  readonly #send: Send;
+  readonly #isNameless: boolean;
+  readonly #port: KitPort;
   readonly #starts = new Map<string, Start>();
 
-  /** Null if the adapter has none of the faults. */
-  static of(hello: HelloReply, send: Send): OlderKit | null {
-    return hasNamelessGoKit(hello) || inventsAcknowledgements(hello) ? new OlderKit(hello, send) : null;
+  /** Null if the adapter has none of the faults. It may replace the running process. @throws NotDriven, Interrupted */
+  static async of(sessions: Sessions, port: KitPort): Promise<OlderKit | null> {
+    const { hello } = await sessions.current();
+    const isNameless = await hasNamelessGoKit(sessions);
+    return isNameless || inventsAcknowledgements(hello, isNameless) ? new OlderKit(isNameless, port) : null;
   }
 
-  private constructor(hello: HelloReply, send: Send) {
-    this.#hello = hello;
-    this.#send = send;
+  private constructor(isNameless: boolean, port: KitPort) {
+    this.#isNameless = isNameless;
+    this.#port = port;
   }
 
   async ask(op: OperationName, args: Args, node: string): Promise<Told> {
     if (op === 'open') this.#starts.set(node, newStart());
     const start = this.#starts.get(node);
-    if (start === undefined) return this.#send(op, args, node);
-    const told = op === 'snapshot.install' ? await this.#install(args, node, start) : await this.#send(op, args, node);
+    if (start === undefined) return this.#port.send(op, args, node);
+    const told = await (op === 'snapshot.install' ? this.#install(args, node, start) : this.#port.send(op, args, node));
     if (op === 'state') return withoutInventedAcknowledgements(told, start);
-    if (start.isReplayOver || !hasNamelessGoKit(this.#hello)) return told;
-    if (op === 'apply' && start.unreplayed > 0n && failsUpTo(told, start.unreplayed)) return REPLAY_OF_REMOVED_ENTRIES;
+    if (start.isReplayOver || !this.#isNameless) return told;
+    if (op === 'apply' && start.unreplayed > 0n && failsUpTo(told, start.unreplayed)) {
+      this.#port.excuse('stop' in told ? told.stop : { kind: 'halted', got: REPLAY_OF_REMOVED_ENTRIES });
+      return { stop: { kind: 'not-run', isKitLimit: true, got: REPLAY_OF_REMOVED_ENTRIES } };
+    }
     if (okOf(told) !== undefined) await this.#followReplay(op, args, told, node, start);
     return told;
   }
 
   async #install(args: Args, node: string, { covered }: Start): Promise<Told> {
-    const before = await this.#send('state', {}, node);
+    const before = await this.#port.send('state', {}, node);
     const state = okOf<StateMessage>(before);
     if (state === undefined) return before;
-    const told = await this.#send('snapshot.install', args, node);
+    const told = await this.#port.send('snapshot.install', args, node);
     if (okOf(told) === undefined) return told;
 
     for (const { ticket, state: phase, index } of state.tickets ?? []) {
       if (phase === 'admitted' && BigInt(index ?? 0) <= BigInt(String(args['index']))) covered.add(ticket);
     }
-    if (!hasNamelessGoKit(this.#hello) || state.role?.is !== 'leader') return told;
-    const stepDown = await this.#send('role', { is: 'follower' }, node);
+    if (!this.#isNameless || state.role?.is !== 'leader') return told;
+    const stepDown = await this.#port.send('role', { is: 'follower' }, node);
     return 'outcome' in stepDown ? told : stepDown;
   }
 
@@ -107,7 +130,7 @@ export class OlderKit {
     const indexOf = (value: unknown): bigint => BigInt(String(value));
     if (op === 'commit' && indexOf(args['to']) > start.commit) start.commit = indexOf(args['to']);
     if (op === 'compact') {
-      const state = okOf<StateMessage>(await this.#send('state', {}, node));
+      const state = okOf<StateMessage>(await this.#port.send('state', {}, node));
       start.unreplayed = BigInt(state?.applied ?? 0);
     }
     if (op === 'snapshot.install') start.isReplayOver = true;

@@ -79,7 +79,7 @@ export interface Played {
   readonly before?: bigint;
   /** The result of the search for plaintext on the disks; absent: there was nothing to search for. */
   readonly searched?: Searched;
-  /** The profile that the adapter claims. */
+  /** The profile of the run, whichever the adapter claims. */
   readonly profile?: Profile;
   /** The broken invariants, once they are known. They may come from several plays. */
   readonly broken?: ReadonlyMap<Invariant, Broken>;

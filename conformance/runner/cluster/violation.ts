@@ -8,8 +8,8 @@ export interface Broken {
   readonly op: string;
   readonly expected: string;
   readonly got: string;
-  /** `chain`: a wrong chain, which `chainDifference` can explain. */
-  readonly about?: 'chain';
+  /** `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended. */
+  readonly about?: 'chain' | 'ended-term';
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
   readonly since?: string | undefined;
 }

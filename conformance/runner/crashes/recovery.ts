@@ -23,7 +23,7 @@ export class CrashRecovery implements Recovery {
   /** The step in which it died. */
   at: Followed | null = null;
   broken: Broken | null = null;
-  /** Where it is to die again was not reached on the way back: the run says nothing new. */
+  /** Where it is to die again was not reached on the way back. The play ends after the interrupted step. */
   unreached = false;
   readonly #uncrashed: Played;
   /** The point at which the node is to die again; null: it is armed already, or the run has no second crash. */
@@ -63,7 +63,7 @@ export class CrashRecovery implements Recovery {
   }
 
   needsTheDead(_cluster: Cluster, { step }: Followed): boolean {
-    return this.#dead.has(step.on) && needsMemory(step);
+    return this.unreached || (this.#dead.has(step.on) && needsMemory(step));
   }
 
   asksTheDead({ step }: Followed, check: ScenarioCheckSpec): boolean {
@@ -83,7 +83,7 @@ export class CrashRecovery implements Recovery {
     if ('kind' in answer) return answer;
     if (answer.reached) return { kind: 'answer', got: 'it reports that the point of the second crash was reached, and the node still runs' };
     this.unreached = true;
-    return { kind: 'not-run', got: 'the point of the second crash was not reached' };
+    return null;
   }
 
   shown(outcome: Outcome, { step, number }: Followed, again: boolean): Outcome {

@@ -20,7 +20,8 @@ import { INVARIANTS } from '../../suite/scenarios/schema.js';
 import { sameState } from './compare.js';
 import { CrashClock, type CrashProgress } from './clock.js';
 import { CrashRecovery, momentsAt } from './recovery.js';
-import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
+import { brokenInvariants } from '../excuses/published-design.js';
+import type { BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../cluster/violation.js';
 import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } from '../cluster/nodes.js';
 import { BROKEN_IN_A_ROW } from '../../driver/process/limits.js';
@@ -268,8 +269,8 @@ class Enumeration {
     });
     const answered = disarmed.answer;
     const unreached = recovery.at === null && played.stopped === null && 'reached' in answered && !answered.reached;
-    if (unreached || recovery.unreached) {
-      this.#work.flush(unreached && this.#addFailures(played));
+    if (unreached) {
+      this.#work.flush(this.#addFailures(played));
       return null;
     }
 
@@ -288,6 +289,11 @@ class Enumeration {
       ...[...uncrashed.played.verdicts].filter(([, failure]) => failure !== null).map(([slug]) => `${scenario.id}/${slug}`),
     ]);
     const survived = verdicts.every(({ check, failure }) => failure === null || before.has(check)) && broken === null;
+    // Without its second crash, the play repeats the case of the first. It counts only if it fails this time.
+    if (survived && recovery.unreached) {
+      this.#work.flush(false);
+      return null;
+    }
     if (!survived) this.#lost.add(id);
     this.#options.context.emit({ type: 'crash', scenario: scenario.id, node, point: printable(point), nth, disk: this.#disk, power: death !== 'node', survived, case: id, ...(again !== null && { twice: true }) });
     this.#work.crashed();

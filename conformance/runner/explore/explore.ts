@@ -9,10 +9,13 @@ import type { HelloReply, Profile } from '../../protocol/messages.js';
 import type { StartAdapter } from '../../driver/process/process.js';
 import { startsInProcess } from '../../driver/process/in-process.js';
 import { baseCommand, servedInProcess } from '../../driver/process/bundled.js';
-import type { RunEvent } from '../../driver/events.js';
+import { DRAWN, type RunEvent } from '../../driver/events.js';
+import type { ExcusedViolation } from '../excuses/history.js';
+import { errorsIn, isAboutError, type AdapterError } from '../report/errors.js';
 import { Able } from './able.js';
 import { wordsOf } from './differences.js';
 import { findingOf, sharesAnswer, type Finding } from './findings.js';
+import { runHistory, type HistoryVerdict } from './history.js';
 import { Player } from './player.js';
 import { addReached, nothingReached, type Reached } from './reached.js';
 import { shorten, type Shown } from './shorten.js';
@@ -34,6 +37,8 @@ export interface ExploreOptions {
   /** The seed of the first history; the next one has the next. */
   readonly from: number;
   readonly histories: number;
+  /** Gets the verdict on each history, as soon as it has been played. */
+  readonly onHistory?: (verdict: HistoryVerdict) => void;
   /** Gets a kind of finding when it is found, and again each time that more is known about it. */
   readonly onKind?: (kind: Kind) => void;
   /** Told after each history, and after each kind that was reduced. */
@@ -41,7 +46,7 @@ export interface ExploreOptions {
 }
 
 /** One kind of finding, as it was found first. */
-export interface Found { readonly first: Shown; /** The histories that show it. */ readonly seeds: readonly number[]; /** In each of them. */ readonly findings: readonly Finding[] }
+export interface Found { readonly first: Shown; /** The histories that show it. */ readonly seeds: readonly number[] }
 
 /** One kind of finding, reduced. */
 export interface Kind {
@@ -57,25 +62,48 @@ export interface Kind {
   readonly scenario: string;
 }
 
-interface Searched { readonly hello: HelloReply; readonly histories: number; readonly reached: Reached }
+interface Searched {
+  readonly hello: HelloReply;
+  readonly histories: number;
+  readonly reached: Reached;
+  readonly excused: readonly ExcusedViolation[];
+}
 export interface Glanced extends Searched { readonly found: readonly Found[] }
-export interface Explored extends Searched { readonly kinds: readonly Kind[] }
+export interface Explored extends Searched {
+  readonly kinds: readonly Kind[];
+  /** Every exception, hang, death and malformed reply: also one that occurred only while shrinking, or at `bye`. */
+  readonly errors: readonly AdapterError[];
+}
 
 /** Plays the histories, and reduces what is found. Null: the adapter has level L0, and no replica. @throws NotDriven, Interrupted */
-export const explore = (options: ExploreOptions): Promise<Explored | null> => withPlayers(options, async (players) => {
+export async function explore(options: ExploreOptions): Promise<Explored | null> {
+  const events: RunEvent[] = [];
+  const onEvent = (event: RunEvent): void => {
+    if (isAboutError(event)) events.push(event);
+    options.onEvent?.(event);
+  };
+  const shrunk = await withPlayers({ ...options, onEvent }, (players) => searchAndShrink(players, options));
+  return shrunk && { ...shrunk, errors: errorsIn(events) };
+}
+
+async function searchAndShrink(players: Players, options: ExploreOptions): Promise<Omit<Explored, 'errors'>> {
   const { found, ...searched } = await search(players, options);
   const kinds: Kind[] = [];
   for (const { first, seeds } of found) {
+    players.tested.caseId = `${DRAWN}${seeds[0] ?? 0}`;
     const onShorter = (shorter: Shown): void => options.onKind?.(kindOf(shorter, seeds, null));
     const shortest = await shorten(first, players.reference, players.tested, options.slow, onShorter);
     const shown = await explained(shortest, players.tested);
-    const kind = kindOf(shown, seeds, shown.finding.breaks === null ? await players.sameAs(shown) : null);
+    const kind = kindOf(shown, seeds, isMereDifference(shown.finding) ? await players.sameAs(shown) : null);
     kinds.push(kind);
     options.onKind?.(kind);
     options.onProgress?.({ histories: options.histories, kinds: found.length, reduced: kinds.length });
   }
   return { ...searched, kinds: kinds.sort((one, other) => rank(one) - rank(other)) };
-});
+}
+
+/** No other design explains a violation or an error. */
+const isMereDifference = ({ breaks, error }: Finding): boolean => breaks === null && error === undefined;
 
 function kindOf({ due, finding }: Shown, seeds: readonly number[], as: Composition | null): Kind {
   const [seed = 0] = seeds;
@@ -85,14 +113,16 @@ function kindOf({ due, finding }: Shown, seeds: readonly number[], as: Compositi
   return { finding, seeds, steps: due.history.steps.length, as, isExcused, name, scenario };
 }
 
-const explained = async ({ due, came, finding }: Shown, tested: Player): Promise<Shown> =>
-  ({ due, came, finding: { ...finding, breaks: finding.breaks && await tested.explained(due.history, finding.breaks) } });
+async function explained({ due, came: first, finding }: Shown, tested: Player): Promise<Shown> {
+  const came = await tested.withChainExplained(first);
+  return { due, came, finding: findingOf(due, came) ?? finding };
+}
 
 /** What breaks an invariant comes first, and what another design explains last. */
 const rank = ({ finding, as }: Kind): number => finding.breaks !== null ? 0 : as === null ? 1 : 2;
 
 const titleOf = ({ breaks, difference }: Finding, seed: number): string =>
-  `Random history of seed ${seed}: ${breaks !== null ? `breaks ${breaks.invariant}` : difference === null ? 'nothing' : `differs from the reference at ${wordsOf(difference)}`}`;
+  `Random history of seed ${seed}: ${breaks !== null ? `breaks ${breaks.invariant}` : difference === null ? 'an error' : `differs from the reference at ${wordsOf(difference)}`}`;
 
 /** Plays the histories, and reduces nothing. */
 export const glance = (options: ExploreOptions): Promise<Glanced | null> => withPlayers(options, (players) => search(players, options));
@@ -131,23 +161,24 @@ async function withPlayers<Of>({ command, start, profile, slow, signal, onEvent 
 }
 
 async function search(
-  { reference, tested, hello }: Players, { from, histories, onProgress, onKind }: ExploreOptions,
+  { reference, tested, hello }: Players, { from, histories, onProgress, onKind, onHistory }: ExploreOptions,
 ): Promise<Glanced> {
   const able = new Able(hello);
   const reached = nothingReached();
-  const found = new Map<string, { readonly first: Shown; readonly seeds: number[]; readonly findings: Finding[] }>();
+  const found = new Map<string, Found>();
+  const excused: ExcusedViolation[] = [];
   for (let seed = from; seed < from + histories; seed += 1) {
-    const due = await reference.draw(seed, able);
+    const verdict = await runHistory(seed, able, reference, tested);
+    const { due, came, finding } = verdict;
+    onHistory?.(verdict);
     addReached(reached, due);
-    const came = await tested.play(due.history);
-    const finding = findingOf(due, came);
+    excused.push(...verdict.excused);
     if (finding !== null) {
-      const shown = await explained({ due, came, finding }, tested);
-      const { first, seeds, findings } = found.get(finding.kind) ?? { first: shown, seeds: [], findings: [] };
-      found.set(finding.kind, { first, seeds: [...seeds, seed], findings: [...findings, shown.finding] });
-      if (seeds.length === 0) onKind?.(kindOf(shown, [seed], null));
+      const { first, seeds } = found.get(finding.kind) ?? { first: { due, came, finding }, seeds: [] };
+      found.set(finding.kind, { first, seeds: [...seeds, seed] });
+      if (seeds.length === 0) onKind?.(kindOf(first, [seed], null));
     }
     onProgress?.({ histories: seed - from + 1, kinds: found.size, reduced: 0 });
   }
-  return { hello, histories, reached, found: [...found.values()] };
+  return { hello, histories, reached, excused, found: [...found.values()] };
 }

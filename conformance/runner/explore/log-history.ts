@@ -133,8 +133,11 @@ export class LogHistory extends Story {
   #rotate(): void {
     if (this.#active('raft') === null) return;
     const purpose = this.draws.percent(80) ? 'raft' : 'storage';
-    const key = purpose === 'raft' && this.#again !== null ? this.#again : this.freshKey(purpose);
+    const drawn = purpose === 'raft' && this.#again !== null ? this.#again : this.freshKey(purpose);
     if (purpose === 'raft') this.#again = null;
+    // The last key is repeated once the keys have run out. A correct leader never gives its id to another key.
+    const logged = this.#payloads().flatMap((payload) => 'rotation' in payload ? payload.rotation.key : []);
+    const key = logged.find((other) => KEYS[other] === KEYS[drawn]) ?? drawn;
     this.#append({ rotation: { key, purpose, proposer: this.#proposer } });
   }
   #storage(): void {

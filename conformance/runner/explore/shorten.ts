@@ -1,9 +1,9 @@
 /** Reduces a history to the few steps that show the same finding, and that Raft allows. */
 import { shrink, shrinkBudget } from '../../shared/faults/shrink.js';
 import type { Step } from '../../suite/scenarios/schema.js';
+import { firstIllegalStep } from '../excuses/raft-safety.js';
 import { findingOf, type Finding } from './findings.js';
 import type { Player, Told } from './player.js';
-import { firstIllegalStep } from './raft-safety.js';
 import { isSound } from './written.js';
 
 /** So many shorter histories are tried: on real processes each takes long. */

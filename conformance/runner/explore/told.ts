@@ -1,6 +1,7 @@
 /** What histories came to, in words for a console. */
 import { COMPOSITIONS } from '../../../spec/rules.js';
 import { count, printable } from '../../../spec/common/text.js';
+import { DRAWN, historyExcuse } from '../../driver/events.js';
 import { INVARIANTS } from '../../suite/scenarios/schema.js';
 import { show } from '../../suite/scenarios/words.js';
 import { clauseOf } from './clauses.js';
@@ -13,11 +14,27 @@ export const reachedText = ({ histories, reached }: Pick<Explored, 'histories' |
     + `${leaders === 0 ? '' : `, ${count(leaders, 'leader')}`}`;
 };
 
+/** Counts the violations by their excuses. Empty if there are none. */
+export function excusedLines({ excused }: Explored): string[] {
+  const counts = historyExcuse.options.flatMap((excuse) => {
+    const { length } = excused.filter((one) => one.excuse === excuse);
+    return length === 0 ? [] : `${length} as "${excuse}"`;
+  });
+  return counts.length === 0 ? [] : [`excused violations: ${counts.join(', ')}`];
+}
+
+/** The first error that no kind of finding shows. Empty if there is none. */
+export function errorLines({ errors, kinds }: Explored): string[] {
+  const failing = kinds.filter(({ isExcused }) => !isExcused).flatMap(({ seeds }) => seeds);
+  const error = errors.find((one) => !failing.some((seed) => one.case === `${DRAWN}${seed}`));
+  return error === undefined ? [] : [`ERROR in ${error.case}: ${printable(error.failure.got, 400)}`];
+}
+
 /** Where a difference is, and the clause that it is about. */
 export const placeOf = (difference: Difference): string => `${wordsOf(difference)}   ${clauseOf(difference)}`;
 
 /** One kind of finding; `file`: where its scenario is. */
-export function kindText({ finding: { breaks, difference }, seeds, steps, as, isExcused }: Kind, histories: number, file: string, replay: string): string {
+export function kindText({ finding: { breaks, difference, error }, seeds, steps, as, isExcused }: Kind, histories: number, file: string, replay: string): string {
   const lines: string[] = [];
   if (breaks !== null) {
     const { invariant, node, op, expected, got } = breaks;
@@ -29,6 +46,8 @@ export function kindText({ finding: { breaks, difference }, seeds, steps, as, is
       as === null ? '     differs from the reference' : `     answers as the reference does in the composition "${as}": ${COMPOSITIONS[as]}`,
       `       expected ${printable(show(expected))}`, `       got      ${printable(show(got))}`,
     );
+  } else if (error !== undefined) {
+    lines.push(`ERROR ${printable(error.got)}`);
   }
   return [...lines, `     in ${seeds.length} of ${count(histories, 'history', 'histories')}, shown by ${count(steps, 'step')}: ${file}`, `     replay: ${replay}`].join('\n');
 }

@@ -2,6 +2,7 @@
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
+import type { Broken } from '../cluster/violation.js';
 import type { Moment } from '../cluster/played.js';
 
 /** What is remembered of a node. */
@@ -28,7 +29,7 @@ export interface Watched {
 }
 
 /** @param about `chain`: the words only compare two hashes */
-export type Found = (invariant: Invariant, expected: string, got: string, about?: 'chain') => void;
+export type Found = (invariant: Invariant, expected: string, got: string, about?: Broken['about']) => void;
 
 /** A moment with what it belongs to. */
 export interface Seen {

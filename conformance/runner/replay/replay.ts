@@ -24,7 +24,7 @@ import {
 import { mainSteps, withRepairSteps } from '../scenarios/repair-steps.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../../driver/process/sessions.js';
-import { isDeath } from '../../driver/process/deaths.js';
+import { errorsIn, isAboutError } from '../report/errors.js';
 import { VerdictRule } from '../scenarios/verdict-rule.js';
 
 export interface ReplayOptions {
@@ -72,7 +72,11 @@ export async function replayScenario(source: LoadedScenario, options: ReplayOpti
   const loaded = withEveryPoint(source);
   const { scenario } = loaded;
   let silent = false;
-  const onEvent = (event: ReplayEvent): void => { if (!silent) options.onEvent(event); };
+  const events: RunEvent[] = [];
+  const onEvent = (event: ReplayEvent): void => {
+    if (isAboutError(event)) events.push(event);
+    if (!silent) options.onEvent(event);
+  };
   return withSessions({ ...options, onEvent }, async (sessions, directories, tell) => {
     const { hello } = await sessions.current();
     const suite: Judged = {
@@ -85,7 +89,7 @@ export async function replayScenario(source: LoadedScenario, options: ReplayOpti
     if (batch === undefined) return { failed: false, quit: false, unable: [...new Set([...lacks(hello, scenario.level, needsOf(scenario)), ...plan.event.checks.flatMap(({ kind, lacks: more }) => kind === 'scenario' ? more ?? [] : [])])] };
 
     const whole = prepared(batch, Buffer.from(kekOf(options.seed), 'hex'));
-    const ready = { ...whole, followed: mainSteps(whole.followed, loaded, hello.profile) };
+    const ready = { ...whole, followed: mainSteps(whole.followed, loaded, options.profile) };
     const planned = new Map([...plan.event.checks, ...ADAPTER_CHECKS].map((check) => [check.id, check]));
     const says = new Map([...suite.scenarioChecks ?? [], ...suite.invariantChecks ?? []].map((check) => [check.id, check.says]));
     const judged = (id: string, failure: Failure | null): void => {
@@ -121,7 +125,7 @@ export async function replayScenario(source: LoadedScenario, options: ReplayOpti
     });
     // The requests of further plays are not shown.
     silent = true;
-    const again = replayable(ready, hello.profile, { sessions, directories }, once);
+    const again = replayable(ready, options.profile, { sessions, directories }, once);
     const played = quit ? main : await withRepairSteps(withInvariants(ready, main), whole.followed, again);
     const stepwise = !quit && hasWrongChain(ready, played) ? await playStepwise(ready, { sessions, directories }, once) : undefined;
     silent = false;
@@ -132,8 +136,12 @@ export async function replayScenario(source: LoadedScenario, options: ReplayOpti
       failure !== null && (failure.step === undefined || !main.verdicts.get(check.slice(scenario.id.length + 1)));
     for (const { check, failure } of verdicts) if (!told.has(check) || isTurned(check, failure)) judged(check, failure);
     for (const one of checksNotRun(ready, played)) tell({ type: 'not-run', ...one });
-    const hasFailed = verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true);
-    return { failed: hasFailed || isDeath(played.stopped?.kind ?? ''), quit, unable: [] };
+    const failed = verdicts.some(({ check, failure }) => failure !== null && planned.get(check)?.required === true);
+    // An error fails the replay too if no check reports it: one in a further play, or at `bye`.
+    await sessions.close();
+    const [error] = errorsIn(events);
+    if (!failed && error !== undefined) judged(error.check, error.failure);
+    return { failed: failed || error !== undefined, quit, unable: [] };
   });
 }
 

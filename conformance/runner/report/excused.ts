@@ -2,7 +2,7 @@
 import { count } from '../../../spec/common/text.js';
 import { fitLine } from '../../shared/fit-line.js';
 import { isGuarded, newsOf } from './baseline.js';
-import { excuse as excuses, type Excuse, type Excused } from '../../driver/events.js';
+import { excuse as excuses, historyExcuse, isAdapterCheck, type Excuse, type Excused } from '../../driver/events.js';
 import { shapeOf } from './symptoms.js';
 import { isFailing, type Tally } from './tally.js';
 import { labelled } from './wrap.js';
@@ -27,17 +27,27 @@ export function excusedIn(tallied: Tally): Excused[] {
   }));
   // A stop can fail several checks. If one of them fails the run, the stop has no excuse.
   const counted = new Set([...news].map(({ id, failure }) => `${id} ${failure?.kind}`));
-  const all = [...ofVerdicts, ...tallied.scenarios.flatMap(({ excused = [] }) => excused)];
-  return all.filter((one) => one.kind === 'answer' || !counted.has(`${one.case} ${one.kind}`));
+  // An error that the list excuses has no second excuse.
+  const listed = new Set(ofVerdicts.filter(({ check = '' }) => isAdapterCheck(check)).map(keyOf));
+  const hasOwnExcuse = (one: Excused): boolean => one.kind === 'answer' || one.excuse === 'old-kit'
+    || (!counted.has(keyOf(one)) && (one.excuse === 'known' || !listed.has(keyOf(one))));
+  return [...ofVerdicts, ...tallied.excused].filter(hasOwnExcuse);
 }
+
+const keyOf = (one: Excused): string => `${one.case} ${one.kind}`;
 
 const WORDS: Readonly<Record<Excuse, string>> = {
   profile: 'the profile', known: 'the list', skip: '--skip', run: '--run', milestone: '--milestone',
+  'old-kit': 'the old kit', 'reference': 'the same violation in the reference', 'damage': 'damage to the node',
+  'published-design': 'a flaw of the published design', 'illegal-step': 'a step that Raft forbids',
 };
+
+/** Correct stores need these too, so only the report and `--figures` show them. */
+const isOfHistory = ({ excuse }: Excused): boolean => historyExcuse.safeParse(excuse).success;
 
 /** Counts what is excused. Empty if nothing is. */
 export function excusedSentence(excused: readonly Excused[]): string {
-  const text = byExcuse(unlisted(excused), counts);
+  const text = byExcuse(unlisted(excused).filter((one) => !isOfHistory(one)), counts);
   return text === '' ? '' : `Excused ${text}.`;
 }
 
@@ -93,12 +103,12 @@ function counts(excused: readonly Excused[]): string {
   ].join(', ');
 }
 
-/** An exception or a hang is a bug under any profile, so each is printed with its place. */
+/** An exception or a hang is a bug even if `--skip` excuses it, so each is printed with its place. */
 export function errorLines(excused: readonly Excused[], { faults }: Tally): string[] {
   const errors = new Map<string, string[]>();
   for (const { case: id, what, kind, got, excuse } of excused) {
     const isError = what === 'step' ? kind !== 'setup' : kind === 'fault';
-    if (!isError || excuse === 'known') continue;
+    if (!isError || excuse === 'known' || excuse === 'old-kit') continue;
     const { message = got, stack: [place] = [] } = (kind === 'fault' ? faults.get(id) : undefined) ?? {};
     const heading = `Error in ${id}${place === undefined ? '' : ` at ${place}`}, excused by ${WORDS[excuse]}:`;
     const signature = `${place ?? ''} ${shapeOf(message)}`;

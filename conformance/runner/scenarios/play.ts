@@ -148,7 +148,7 @@ export class Play {
   #played(stopped: Played['stopped'], over: number | null): Played {
     this.#verdicts.close();
     const { judged: verdicts, notRun } = this.#verdicts;
-    const { profile } = this.nodes.hello;
+    const { profile } = this.nodes;
     return { moments: this.#moments, verdicts, notRun, stopped, over, before: this.#expanded.before, profile };
   }
 

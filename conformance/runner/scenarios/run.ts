@@ -25,7 +25,8 @@ import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Directories } from '../../driver/directories.js';
 import { flawIn, ownFindings } from './harm.js';
 import { chainExplanation } from '../invariants/chain.js';
-import { brokenInvariants, type BrokenInvariants } from '../invariants/index.js';
+import { brokenInvariants } from '../excuses/published-design.js';
+import type { BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../cluster/violation.js';
 import { Nodes, panicOf, stopUnlessOk, type Disk, type Stop } from '../cluster/nodes.js';
 import type { ScenarioBatch } from '../plan/plan.js';
@@ -93,13 +94,13 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const impatient = probation.on;
   const sync = scenario.sync || context.syncs === true;
   const once = { disk, sync, asked, impatient, ...brief && { play: { unwatched: true } } };
-  const main = { ...ready, followed: mainSteps(ready.followed, batch.loaded, hello.profile) };
+  const main = { ...ready, followed: mainSteps(ready.followed, batch.loaded, sessions.profile) };
   let first = withInvariants(main, (await playOnce(main, context, once)).played);
   const onceMore = { ...once, asked: ledger.asked(scenario.id + ONCE_MORE), impatient: impatient || brokeDown(first) };
 
   let orderDependent = false;
   if (brokeDown(first)) await sessions.close();
-  const again = replayable(main, hello.profile, context, onceMore);
+  const again = replayable(main, sessions.profile, context, onceMore);
   if (!brokeDown(first)) probation.on = false;
   else if (!impatient) {
     const fresh = await again.play(main.followed);

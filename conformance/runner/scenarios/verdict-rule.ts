@@ -14,8 +14,9 @@ import { lastStepFor } from '../../suite/scenarios/twins.js';
 import { wholeScenario } from '../plan/plan.js';
 import { isDeath } from '../../driver/process/deaths.js';
 import {
-  DEATHS_CHECK, STEPS_CHECK, type Excuse, type Excused, type Failure, type PlannedCheck,
+  DEATHS_CHECK, ERRORS_SINCE, STEPS_CHECK, type Excuse, type Excused, type Failure, type PlannedCheck,
 } from '../../driver/events.js';
+import { isGuarded, type KnownList } from '../report/guarded.js';
 import type { ScenarioVerdict } from './ledger.js';
 import type { Stop } from '../cluster/nodes.js';
 import { opOf, type Played } from '../cluster/played.js';
@@ -30,6 +31,7 @@ export interface Scope {
   /** Absent: everything is selected. */
   readonly selection?: Selection;
   readonly milestone?: Milestone | undefined;
+  readonly list?: KnownList;
 }
 
 interface Play extends Prepared { readonly played: Played }
@@ -113,10 +115,15 @@ export class VerdictRule {
     });
   }
 
-  /** Does a required check fail for it? A refusal or halt after a failure is a consequence of that failure. */
+  /** Does a check that counts fail for it? A refusal or halt after a failure is a consequence of that failure. */
   #isReported(stop: Stop, verdicts: readonly ScenarioVerdict[]): boolean {
-    return verdicts.some(({ check, failure }) =>
-      failure !== null && this.#excuseOf(check) === null && (isRefusal(stop) || failure.kind === stop.kind));
+    return verdicts.some(({ check, failure }) => {
+      if (failure === null) return false;
+      if (this.#excuseOf(check) === null) return isRefusal(stop) || failure.kind === stop.kind;
+      // A list of known failures can make an unrequired check count.
+      const planned = this.#planned.get(check);
+      return isError(stop) && failure.kind === stop.kind && planned !== undefined && isGuarded(planned, this.#scope.list);
+    });
   }
 
   /** Null: it fails the run. */
@@ -126,12 +133,12 @@ export class VerdictRule {
     const unreached = failedChecks(play).filter(({ failure }) => failure.kind === stop.kind).map(({ check }) => check);
     const affected = unreached.length > 0 ? unreached : checksByStep.flat();
 
-    // 1. Only --skip excuses a panic.
+    // 1. Only --skip excuses an error.
     if (this.#isSkipped(wholeScenario(id))) return 'skip';
     if (affected.length > 0 && affected.every((check) => this.#isSkipped(check))) return 'skip';
-    if (stop.panic === true) return null;
+    if (isError(stop)) return null;
 
-    // 2. A stop has the excuse of the checks that it kept from running. A fault after the last check belongs to all.
+    // 2. Any other stop has the excuse of the checks that it kept from running.
     if (unreached.length > 0 || !isRefusal(stop)) return this.#excuseOfAll(affected);
 
     // 3. A refusal or halt after the last check follows from a failed check, or else belongs to the last checks.
@@ -150,14 +157,19 @@ export class VerdictRule {
 /** The store refused or halted, and the step does not allow that. */
 const isRefusal = ({ kind }: Stop): boolean => kind === 'setup';
 
+/** The adapter threw, hung or broke the protocol. The other kinds are refusals, and limits of the suite. */
+const isError = ({ kind }: Stop): boolean => !['setup', 'not-sent', 'not-run', 'suite-fault'].includes(kind);
+
 /** Selected or not. */
 const failedChecks = ({ scenario, played }: Play): { check: string; failure: Failure }[] =>
   [...played.verdicts].flatMap(([name, failure]) =>
     failure === null ? [] : { check: `${scenario.id}/${name}`, failure });
 
-function verdictOnStop({ kind, got, panic, step: number, node }: AnyStop, { followed }: Play): ScenarioVerdict {
+function verdictOnStop(stop: AnyStop, { followed }: Play): ScenarioVerdict {
+  const { kind, got, panic, step: number, node } = stop;
   const at = followed.find((one) => one.number === number && one.step.on === node);
   const step = at && { step: { number: at.number, node: at.step.on, op: opOf(at.step) } };
-  const failure = { kind, expected: 'the scenario to reach its end', got: printable(got), ...step };
+  const since = isError(stop) && panic !== true && { since: ERRORS_SINCE };
+  const failure = { kind, expected: 'the scenario to reach its end', got: printable(got), ...step, ...since };
   return { check: panic === true ? DEATHS_CHECK : STEPS_CHECK, failure };
 }

@@ -5,7 +5,7 @@
  * later still turns a verdict that was given.
  */
 import type { HelloReply, Profile } from '../../protocol/messages.js';
-import type { RunEvent } from '../../driver/events.js';
+import type { FailureKind, RunEvent } from '../../driver/events.js';
 import type { Breakdown } from '../../driver/process/client.js';
 import type { Item } from '../plan/plan.js';
 import { behind, judgeCase, type Got } from './verdict.js';
@@ -13,6 +13,9 @@ import { behind, judgeCase, type Got } from './verdict.js';
 // Once judged, an answer is only known to have been there: a run has many, and each can be a long line.
 type Kept = Got | { readonly kind: 'judged-reply' };
 interface Entry { readonly item: Item; got: Kept; orderDependent: boolean; settled: boolean }
+
+/** The replies that a vector cannot have. The client has recorded all other errors. */
+const WRONG_FORMS: ReadonlySet<FailureKind> = new Set(['malformed', 'unsupported', 'refused', 'halted', 'unknown']);
 
 export class Ledger {
   readonly #hello: HelloReply;
@@ -77,6 +80,7 @@ export class Ledger {
     const failure = judgeCase(item, got, this.#hello, this.#profile);
     const at = { type: 'verdict', check: item.check.id, case: item.case.id } as const;
     if (failure === null) return this.#emit({ ...at, verdict: 'passed' });
+    if (WRONG_FORMS.has(failure.kind)) this.#emit({ type: 'error', case: at.case, kind: failure.kind, got: failure.got });
     this.#emit({ ...at, verdict: failure.kind === 'unsupported' ? 'unsupported' : 'failed', failure: { ...failure, ...(orderDependent && { order_dependent: true }) } });
   }
 }

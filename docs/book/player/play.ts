@@ -5,7 +5,8 @@
 import type { Composition } from '../../../spec/rules.js';
 import { wentBy, type Went } from '../../../conformance/runner/scenarios/step-context.js';
 import { kekOf } from '../../../conformance/driver/process/handshake.js';
-import { brokenInvariants, type BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
+import { brokenInvariants } from '../../../conformance/runner/excuses/published-design.js';
+import type { BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
 import type { Played } from '../../../conformance/runner/cluster/played.js';
 import type { StartAdapter } from '../../../conformance/driver/process/process.js';
 import { playOnce, prepared } from '../../../conformance/runner/scenarios/run.js';

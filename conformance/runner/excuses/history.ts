@@ -1,0 +1,87 @@
+/**
+ * The excuses for a violation in a random history. Pure.
+ *
+ * A history damages nodes on purpose, and under `proposal` it meets the flaws of the published design. So a correct store
+ * violates invariants in it too. Each violation is judged by itself, at its node and step.
+ */
+import { historyExcuse, type HistoryExcuse } from '../../driver/events.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Invariant, Step } from '../../suite/scenarios/schema.js';
+import type { Played } from '../cluster/played.js';
+import type { Broken } from '../cluster/violation.js';
+import type { Violations } from '../invariants/index.js';
+import { resultsOf } from '../invariants/watched.js';
+import { firstIllegalStep } from './raft-safety.js';
+
+export type HistoryViolation = Broken & { readonly invariant: Invariant };
+export type ExcusedViolation = HistoryViolation & { readonly excuse: HistoryExcuse };
+
+/** One history, as it went on the reference or on the store. */
+export interface HistoryPlay {
+  readonly followed: readonly Followed[];
+  readonly played: Played;
+  readonly violations: Violations;
+}
+
+interface Setting {
+  readonly reference: HistoryPlay;
+  readonly store: HistoryPlay;
+  /** Where the reference violates the same invariant. */
+  readonly ofReference: readonly Broken[];
+  readonly illegalStep: number;
+}
+
+/** The first that applies names the excuse. */
+const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, setting: Setting) => boolean>> = {
+  // Stores differ in which write meets a failing disk, and in whether they start with an older file.
+  'damage': (violation, { store, ofReference }) => isDamaged(store, violation)
+    && (violation.invariant === 'I2' || violation.op === 'open' || ofReference.length > 0),
+
+  'reference': ({ node, step }, { ofReference }) => ofReference.some((one) => one.node === node && one.step === step),
+
+  // A flaw of the design may show on any node, but it explains a halt only once it has stopped a sound node.
+  'published-design': ({ invariant, step }, { store, reference, ofReference }) => store.played.profile === 'proposal'
+    && ofReference.some((one) => invariant !== 'I2' || (one.step <= step && !isDamaged(reference, one))),
+
+  // The steps were drawn for the logs of the reference. On other logs, they may not be a run of Raft.
+  'illegal-step': ({ step }, { illegalStep }) => step >= illegalStep,
+};
+
+/** Divides the violations of the store into those that count, and those that have an excuse. */
+export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
+  readonly counted: HistoryViolation[]; readonly excused: ExcusedViolation[];
+} {
+  const counted: HistoryViolation[] = [];
+  const excused: ExcusedViolation[] = [];
+  const illegalStep = store.violations.length === 0 ? Infinity : firstIllegalStep(store.played);
+  for (const [invariant, place] of store.violations) {
+    const violation = { invariant, ...place };
+    const ofReference = reference.violations.flatMap(([name, one]) => name === invariant ? one : []);
+    const setting = { reference, store, ofReference, illegalStep };
+    const excuse = historyExcuse.options.find((name) => EXCUSES[name](violation, setting));
+    if (excuse === undefined) counted.push(violation);
+    else excused.push({ ...violation, excuse });
+  }
+  return { counted, excused };
+}
+
+/**
+ * A node is damaged from a failing disk or a missing KEK until its next start. After an older file, a start proves
+ * nothing: the node is damaged until it has also applied an entry.
+ */
+function isDamaged({ followed, played }: HistoryPlay, { node, step: at }: Broken): boolean {
+  const successes = played.moments.filter((one) => one.node === node && one.step < at && 'ok' in one.outcome);
+  const hasRecovered = ({ number, step }: Followed): boolean => {
+    const start = successes.find((one) => one.op === 'open' && one.step > number);
+    if (start === undefined) return false;
+    return !('file' in step)
+      || successes.some((one) => one.op === 'apply' && one.step > start.step && resultsOf(one).length > 0);
+  };
+  return followed.some((one) => one.step.on === node && one.number <= at && damages(one.step) && !hasRecovered(one));
+}
+
+function damages(step: Step): boolean {
+  if ('file' in step) return !('keep' in step.edit);
+  if (!('op' in step)) return false;
+  return step.op === 'disk.fail' || (step.op === 'open' && (step.fails ?? step.as?.kek) !== undefined);
+}
