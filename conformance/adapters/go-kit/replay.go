@@ -1,8 +1,8 @@
 package cutcheck
 
 // Replay is for a store whose Open replays its log, for example because its start-up guards run afterwards. Pass each
-// entry through one of its methods, in log order, so that the suite sees what the state machine got. The kit then gives
-// no entry to the store's Again.
+// entry through one of its methods, in log order, so that the suite sees what the state machine got. If the replay
+// ends below the applied index, the kit gives the remaining applied entries to the store's Again.
 //
 // Replay only entries that were applied before: where your store persists a commit index, persist the applied index.
 //
@@ -12,8 +12,8 @@ type Replay struct {
 	server  *server
 	node    *node
 	results []Applied
-	hasRun  bool
-	broken  error // an error that has no reason, which fails the start
+	last    uint64 // the index of the last entry that was passed; 0: none
+	broken  error  // an error that has no reason, which fails the start
 }
 
 // Apply replays an entry above the durable applied index. Its function does what Store.Apply does.
@@ -27,7 +27,7 @@ func (r *Replay) Again(index uint64, again func(Give) error) error {
 }
 
 func (r *Replay) entry(index uint64, isAgain bool, run func(Give) error) (cause error) {
-	r.hasRun, r.node.next = true, index
+	r.last, r.node.next = index, index
 	result, err := r.server.applyNext(r.node, isAgain, func(give Give) error {
 		cause = run(give)
 		return cause
