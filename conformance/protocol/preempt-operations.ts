@@ -3,7 +3,7 @@
  * take some steps, and it is released. The runner enumerates the schedules, and judges each like a race.
  *
  * Code with an event loop is preempted only where it waits for I/O. Such steps need the capability `interleave`.
- * An adapter gets the events and fields of 0.11.0 only if it declares `preempt.pairs`.
+ * An adapter gets only the events and fields that its capabilities cover: see `needsOfPair`.
  */
 import { z } from 'zod';
 import { raceHalt, raceObservations } from './race-operations.js';
@@ -12,27 +12,24 @@ import { hex, u64 } from './values.js';
 
 const event = z.enum([
   'write', 'cutover', 'rotation', 'registration', 'cancel', 'raft', 'step-down', 'election', 'append', 'install',
-  'apply', 'compaction',
-])
-  .describe('The first four start a call. `cancel`: the caller of `first` leaves, or the latest caller if that is '
-    + 'no call. `raft`: Raft applies and appends all that it can, admin entries before writes; `append` and `apply` '
-    + 'take one entry. `step-down`: the log stays, and all callers leave. `election`: the node leads again. `install`: '
-    + 'a follower gets `snapshot`, or without it that of a second copy, which has applied its log and one more no-op.')
-  .meta({ id: 'PreemptEvent' });
+  'apply', 'compaction', 'enable',
+]).meta({ id: 'PreemptEvent' });
 export type PreemptEvent = z.infer<typeof event>;
 
 /** Two things that overlap. A scenario's step has the same fields. */
 export const preemptPair = {
   at: z.literal('io').optional().describe('Park only where the store waits for real work, or for a step of Raft. '
     + 'This needs the capability `interleave` in place of `preempt`.'),
-  before_append: z.literal(true).optional().describe('With `at`: park only before the cutover entry is appended.'),
-  before: z.array(event).max(12).optional().describe('These happen first, without a preemption.'),
-  first: event.describe('After this event, Raft works until a goroutine is parked.'),
-  meanwhile: z.array(event).min(1).max(12).describe('These happen while it is parked, as far as they can.'),
-  released: z.array(event).max(12).optional().describe('These happen right after its release, before Raft goes on.'),
-  within_first: z.literal(true).optional().describe('Park only until `first` has returned.'),
-  resumes: z.literal(true).optional().describe('The rest of `meanwhile` happens after the release, before `released`.'),
-  pipelined: z.literal(true).optional().describe('Raft appends all that it can before it applies.'),
+  before_append: z.literal(true).optional().describe('With `at`: no point counts once the cutover entry is appended.'),
+  before: z.array(event).max(12).optional(),
+  first: event,
+  meanwhile: z.array(event).min(1).max(12),
+  released: z.array(event).max(12).optional(),
+  within_first: z.literal(true).optional()
+    .describe('Raft takes no step in step 2 once the call of `first` has returned, or if `first` is no call.'),
+  resumes: z.literal(true).optional()
+    .describe('The events of `meanwhile` that have not run while the store was parked run as soon as it resumes.'),
+  pipelined: z.literal(true).optional().describe('The event `raft` appends all proposals before it applies.'),
 };
 export type PreemptPair = z.infer<z.ZodObject<typeof preemptPair>>;
 
@@ -43,7 +40,7 @@ export const eventsOf = (pair: PreemptPair): PreemptEvent[] =>
 /** The capabilities that a pair needs beside `preempt` or `interleave`. */
 export function needsOfPair(
   pair: PreemptPair & { readonly install?: unknown; readonly rotations?: unknown },
-): ('preempt.pairs' | 'compact' | 'snapshot')[] {
+): ('preempt.pairs' | 'preempt.enable' | 'admin.enable' | 'compact' | 'snapshot')[] {
   const { at, before = [], meanwhile, released = [], within_first, resumes, pipelined, install, rotations } = pair;
   const has = (one: PreemptEvent): boolean => eventsOf(pair).includes(one);
   const hasNewEvent = has('apply') || has('compaction') || (has('append') && at === undefined)
@@ -52,6 +49,7 @@ export function needsOfPair(
   const isLonger = before.length > 4 || meanwhile.length > 6 || released.length > 4;
   return [
     ...hasNewEvent || hasNewField || isLonger ? ['preempt.pairs'] as const : [],
+    ...has('enable') ? ['preempt.enable', 'admin.enable'] as const : [],
     ...has('compaction') ? ['compact'] as const : [],
     ...has('install') ? ['snapshot'] as const : [],
   ];
@@ -59,38 +57,41 @@ export function needsOfPair(
 
 export const schedule = z.object({
   point: z.string().min(1).describe('The yield point at which to park, as `points` has named it.'),
-  steps: z.int().min(1).describe('Release the goroutine after this many events, appends and applies.'),
+  steps: z.int().min(1).describe('Release the store after this many events. Each append or apply counts as one.'),
 }).meta({ id: 'PreemptSchedule' });
 export type Schedule = z.infer<typeof schedule>;
 
 export const preemptArgs = z.object({
   ...preemptPair,
-  schedule: schedule.optional().describe('Without it, park nowhere, and list the yield points.'),
+  schedule: schedule.optional(),
   writes: z.array(hex).describe('A plaintext payload for each event `write`, in their order.'),
-  last_write: hex.describe('The payload of the write that ends the schedule.'),
+  last_write: hex.describe('The payload of the last probe.'),
   rotation: hex.optional().describe('The payload of the event `rotation`.'),
-  rotations: z.array(hex).optional().describe('In its place: a payload for each such event, in their order.'),
+  rotations: z.array(hex).optional().describe('Replaces `rotation`, with a payload for each such event.'),
   impatient: z.literal(true).optional().describe('Do not wait for a closed gate once all cutover calls have returned.'),
   snapshot: z.object({ index: u64, term: u64, data: hex }).meta({ id: 'PreemptSnapshot' }).optional()
-    .describe('The arguments of `snapshot.install` for the event `install`.'),
+    .describe('The snapshot of the event `install`. The node then stays a follower, and gets no probes.'),
   tail: z.array(logEntry).optional().describe('Raft appends and applies these as soon as that install has returned.'),
 }).meta({ id: 'PreemptArgs' });
 export type PreemptArgs = z.infer<typeof preemptArgs>;
 
 export const preemptReply = z.object({
-  points: z.array(z.string()).describe('Without a schedule: the yield points that were passed, each with its callers.'),
-  later_points: z.array(z.string()).optional().describe('With `within_first`: those that were passed after these.'),
-  parked: z.boolean().describe('A goroutine has reached the yield point.'),
-  steps: z.array(z.string()).describe('What happened while it was parked, in words.'),
-  more: z.boolean().describe('Another step was possible before the release.'),
-  random: z.boolean().describe('It was released into a `select` in which several cases may have been ready.'),
+  points: z.array(z.string()).describe('Without a schedule: the yield points that step 2 has passed.'),
+  later_points: z.array(z.string()).optional().describe('With `within_first`: the yield points of the later steps.'),
+  parked: z.boolean().describe('The store has reached the point of the schedule.'),
+  steps: z.array(z.string()).describe('What happened while the store was parked, in words.'),
+  more: z.boolean().describe('Step 3 could have taken another event.'),
+  random: z.boolean()
+    .describe('The store resumed in a `select` with several ready cases. The suite repeats the schedule.'),
   entries: z.array(logEntry).describe('The entries that were appended, in log order.'),
   halted: raceHalt.meta({ id: 'PreemptHalted' }).optional().describe('The replica halted before the entry at `index`.'),
   acknowledged: z.array(hex).describe('The writes whose callers were told that they are applied.'),
   refused: z.array(hex).describe('The writes whose callers were told that they will never be applied.'),
   cutover_indexes: z.array(u64).describe('The answer of each cutover call that has succeeded.'),
+  cutover_error: z.string().optional().describe('The error with which the store has refused the first probe.'),
   ...raceObservations,
-  timed_out: z.boolean().describe('A call has expired (`6E-2/liveness`), although its caller and the term stayed.'),
+  timed_out: z.boolean()
+    .describe('A call that is not in `stalled` has expired, although its caller and the term stayed.'),
   deadlocked: z.boolean().describe('A function that Raft calls, such as `Apply`, has not returned.'),
   gate_closed: z.boolean().describe('The gate was closed for users at the end.'),
   in_flight: z.int().describe('The number of writes that the store counted at the end.'),
@@ -103,8 +104,6 @@ export type PreemptReply = z.infer<typeof preemptReply>;
 export const preemptOperations = {
   'preempt': {
     args: preemptArgs, ok: preemptReply, needs: 'preempt',
-    about: 'Play one schedule with one preemption on a copy of an idle leader. The node itself does not change. '
-      + 'When all calls have returned, make a cutover call and a last write, which show damage that outlasts the race. '
-      + 'A follower that installs `snapshot` makes neither.',
+    about: 'Play one schedule on a copy of the node, as described above.',
   },
 } as const;

@@ -77,7 +77,7 @@ test('the loop turns what a handler throws into its outcome, and checks argument
 test('the handshake declares its level, the capabilities, where the files are, and the crash points', async (t) => {
   const adapter = Adapter.started();
   const hello = helloReply.parse(await adapter.greet(home, 'proposal'));
-  t.like(hello, { level: 'L2', profile: 'proposal', caps: Object.keys(CAPABILITIES).filter((name) => name !== 'preempt') });
+  t.like(hello, { level: 'L2', profile: 'proposal', caps: Object.keys(CAPABILITIES).filter((name) => !/^preempt(\.enable)?$/.test(name)) });
   t.deepEqual(hello.files, { sidecar: 'encryption/keys.json', identity: 'encryption/log-id', log: 'log/**', fsm: 'fsm/**' });
   t.true(hello.crashPoints.includes('fsm.batch-written'));
   t.deepEqual(hello.formats['proposal-envelope'], ['codec']);

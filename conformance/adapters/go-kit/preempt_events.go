@@ -45,6 +45,8 @@ func (t *trial) next(event PreemptEvent) *step {
 		return &step{"a write starts", func() { t.start(CallerClientWrite, shift(&t.args.Writes, nil)) }}
 	case PreemptEventCutover:
 		return &step{"a cutover call starts", func() { t.start(cutoverCall, nil) }}
+	case PreemptEventEnable:
+		return &step{"a call of EnableRaftEnvelope starts", func() { t.start(enableCall, nil) }}
 	case PreemptEventRotation:
 		return &step{"a rotation starts", func() { t.start(CallerRotation, shift(&t.args.Rotations, t.args.Rotation)) }}
 	case PreemptEventRegistration:

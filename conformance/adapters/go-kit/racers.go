@@ -18,6 +18,8 @@ type racer struct {
 	left      bool // its caller waits for no answer any more
 	deposed   bool // the node did not lead throughout the call
 	outwaited bool // it still waited when the kit's patience was over
+	isRepeat  bool // it is a probe whose first attempt has expired
+	hasGated  bool // it is a cutover call that has closed the gate itself
 
 	started, proposed CutoverPhase // where the barrier was then; "": it has not proposed
 }
@@ -31,6 +33,8 @@ func (r *racer) isUndisturbed() bool { return !r.left && !r.deposed }
 type racers struct {
 	server *server
 	node   *node
+
+	enableRequest EnableRequest // of each enableCall
 
 	// server.busy guards these.
 	calls          []*racer
@@ -49,14 +53,17 @@ func (s *server) newRacers(n *node) *racers {
 	return &racers{server: s, node: n, phase: CutoverPhaseIdle, patience: patience}
 }
 
-// cutoverCall takes the place of a source for the call that is no proposal.
-const cutoverCall Caller = "cutover"
+// These take the place of a source for the calls that are no proposals.
+const (
+	cutoverCall Caller = "cutover" // Leader.Cutover
+	enableCall  Caller = "enable"  // Admin.EnableRaftEnvelope
+)
 
 // newCall notes a call at once, and returns the function that makes it.
 func (rs *racers) newCall(parent context.Context, source Caller, payload Hex) (call func() error) {
 	s, store := rs.server, rs.node.leader.store
 	r, queue := &racer{kind: "admin"}, &rs.admins
-	if source == cutoverCall {
+	if source == cutoverCall || source == enableCall {
 		r.kind = "cutover"
 	} else if isUser(source) {
 		r, queue = &racer{kind: "write", payload: payload}, &rs.users
@@ -64,7 +71,7 @@ func (rs *racers) newCall(parent context.Context, source Caller, payload Hex) (c
 	enqueue := func() *caller {
 		r.proposed = rs.phase
 		if r.kind == "cutover" {
-			rs.phase = CutoverPhaseDrained
+			rs.phase, r.hasGated = CutoverPhaseDrained, true
 		}
 		return queue.push(r)
 	}
@@ -74,11 +81,19 @@ func (rs *racers) newCall(parent context.Context, source Caller, payload Hex) (c
 		rs.calls = append(rs.calls, r)
 	})
 
+	reached := Barrier(func(ctx context.Context, phase string) {
+		s.locked(func() { r.hasGated = true })
+		rs.reached(ctx, phase)
+	})
+
 	return func() (err error) {
 		var index uint64
-		if r.kind == "cutover" {
-			index, err = store.Cutover(context.WithValue(ctx, barrierKey{}, Barrier(rs.reached)), rs.reached)
-		} else {
+		switch source {
+		case cutoverCall:
+			index, err = store.Cutover(context.WithValue(ctx, barrierKey{}, reached), reached)
+		case enableCall:
+			index, err = rs.enable(context.WithValue(ctx, barrierKey{}, reached), reached)
+		default:
 			err = store.Propose(ctx, source, append([]byte(nil), payload...))
 		}
 		s.locked(func() {

@@ -73,9 +73,9 @@ export class RacedMember {
     return this.callers.filter(({ outcome }) => outcome === 'waits');
   }
 
-  /** 6E-2/liveness: has an undisturbed call expired? */
-  get hasTimedOut(): boolean {
-    return this.#expired.length > 0 && !this.hasHalted;
+  /** 6E-2/liveness: the undisturbed calls that have expired. */
+  get expired(): readonly Caller[] {
+    return this.hasHalted ? [] : this.#expired;
   }
 
   /** The answer of each cutover call that has succeeded. */

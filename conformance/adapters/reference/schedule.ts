@@ -80,6 +80,8 @@ export class Schedule {
   readonly #cancelled: Caller[] = [];
   #lostCancellation: string | undefined;
   #hasCompacted = false;
+  /** The callers of the calls that follow the race. */
+  #probes: Caller[] = [];
 
   /** @param node a copy on a virtual disk, which this uses up */
   constructor(node: OpenNode, args: PreemptArgs, peer: Peer) {
@@ -103,7 +105,10 @@ export class Schedule {
     await this.#play([...resumes ? rest : [], ...released]);
     // The liveness rules are those of a leader.
     await this.#play(snapshot === undefined ? ['election', 'raft'] : ['raft']);
+    const { callers } = this.#member;
+    const racers = callers.length;
     if (snapshot === undefined && this.#isAtRest) await this.#probe();
+    this.#probes = callers.slice(racers);
     return this.#reply(this.#points.hasParked && rest.length > 0);
   }
 
@@ -181,12 +186,19 @@ export class Schedule {
     const { last } = this.#node.replica;
     const hasLostEntry = this.#hasCompacted && last < member.core.durable;
     const lastOutcomes = new Map(member.callers.map(({ data, outcome }) => [data, outcome]));
+    // The loop has no deadline on the real clock, so a probe that expires needs no second attempt.
+    const expiredProbes = this.#probes.filter((caller) => member.expired.includes(caller));
+    const stalled = [
+      ...observations.stalled ?? [],
+      ...expiredProbes.map(({ call, data }) => ({ call, data, end: 'expired', probe: true }) as const),
+    ];
     return {
-      ...observations, points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more,
+      ...observations, stalled, timed_out: member.expired.length > expiredProbes.length,
+      points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more,
       refused: [...lastOutcomes].flatMap(([data, outcome]) => outcome instanceof Refusal ? data ?? [] : []),
       cutover_indexes: member.cutoverIndexes.map(String), chain: hex(this.#node.replica.chain),
       lost_cancellation: this.#lostCancellation, lost_entry: hasLostEntry ? `${last + 1n}` : undefined,
-      gate_closed: !gate.users, in_flight: inFlight, random: false, timed_out: member.hasTimedOut, deadlocked: false,
+      gate_closed: !gate.users, in_flight: inFlight, random: false, deadlocked: false,
     };
   }
 
@@ -231,6 +243,8 @@ export class Schedule {
       // The loop appends a proposal in the turn in which it accepts it.
       case 'append':
         return null;
+      case 'enable':
+        throw new Error('the event "enable" needs the capability preempt.enable, which the reference does not declare');
     }
   }
 

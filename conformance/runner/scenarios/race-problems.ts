@@ -19,6 +19,8 @@ export interface RaceRecord extends Pick<RaceReply, 'acknowledged' | 'halted' | 
   readonly isGateClosed: boolean;
   /** The number of writes that the store counts at the end, if it says so. */
   readonly inFlight?: number | undefined;
+  /** A cutover call loses its caller or its term in this race, and there is a second one. */
+  readonly abandonsCall?: boolean;
 }
 
 export interface RaceProblem {
@@ -28,6 +30,8 @@ export interface RaceProblem {
   readonly expected: string;
   readonly found: string;
   readonly advice: string;
+  /** A call or a step of Raft is stuck, and no gate that a failed call has left closed explains that. */
+  readonly isHang?: boolean;
 }
 
 /** The first problem of each name, with the cause before its effects. */
@@ -196,7 +200,7 @@ function sharedProposalId(race: RaceRecord): RaceProblem[] {
     .map((other): RaceProblem => ({
       name: 'shared-proposal-id', clause: '6E-2/proposal-resolved-once', expected: 'an answer for each applied write',
       found: `entry ${entry.index} was applied but not acknowledged, and entry ${other.index} has the same proposal id`,
-      advice: 'Read and raise that counter in one step',
+      advice: 'Read and raise that counter in one step', isHang: (race.stalled ?? []).length > 0,
     })));
 }
 
@@ -219,8 +223,18 @@ function liveness(race: RaceRecord): RaceProblem[] {
   ].slice(0, 1);
 }
 
-function hang(race: RaceRecord, { call, data, end }: StalledCall, isApplied: boolean): RaceProblem {
+const PROBES = { write: 'the last write', cutover: 'the last cutover call', admin: 'a registration' };
+
+function hang(race: RaceRecord, stalled: StalledCall, isApplied: boolean): RaceProblem {
+  const { call, data, end, probe } = stalled;
   const caller = { write: `the caller of ${textOf(race, data)}`, cutover: 'a cutover call', admin: 'an admin call' };
+  const problem = { name: 'hang', clause: '6E-2/liveness', expected: 'an answer for each call' } as const;
+  if (probe === true && end === 'expired') {
+    return {
+      ...problem, isHang: true, found: `${PROBES[call]} expires on the idle leader, although no other call runs`,
+      advice: 'Let no cancellation or deadline outlast the call that it belongs to',
+    };
+  }
   const outcome = end === 'never' ? 'never returns' : 'returns only when it expires';
   const hasCutoverEntry = race.appended.some(({ form }) => form === 'cutover');
   let advice = 'Wake every caller that waits at the gate when it opens';
@@ -230,9 +244,14 @@ function hang(race: RaceRecord, { call, data, end }: StalledCall, isApplied: boo
     advice = 'Test the count and begin to wait in one step, and wake the drain whenever a write ends';
   }
   return {
-    name: 'hang', clause: '6E-2/liveness', expected: 'an answer for each call', advice,
+    ...problem, advice, isHang: !waitsAtAbandonedGate(race, stalled),
     found: `${caller[call]} ${outcome}, although every entry is applied and no work is pending`,
   };
+}
+
+/** A second cutover call may wait at the gate. If the first has left that closed, the wait is part of finding H12. */
+function waitsAtAbandonedGate(race: RaceRecord, { call, has_gated: hasGated }: StalledCall): boolean {
+  return call === 'cutover' && hasGated !== true && race.abandonsCall === true && race.isGateClosed && !race.succeeded;
 }
 
 /** An adapter that does not report stalled calls has not waited for the count either. */
@@ -242,7 +261,7 @@ function leakedCount({ stalled, inFlight = 0 }: RaceRecord): RaceProblem[] {
   return [{
     name: 'leaked-count', clause: '6E-2/liveness', expected: 'no write in flight on an idle leader',
     found: `every write has returned, but the store still counts ${inFlight} in flight, so ${drain}`,
-    advice: 'Uncount a write on every path, also when it is refused or cancelled',
+    advice: 'Uncount a write on every path, also when it is refused or cancelled', isHang: stalled.length > 0,
   }];
 }
 

@@ -9,7 +9,7 @@ import { PATIENCE_MS, sleep } from './pending-work.ts';
 import type { RaftCore } from './raft-core.ts';
 import { reasonsOf, type Reasons } from './serve.ts';
 
-type Call = Invocation<unknown>;
+export type Call = Invocation<unknown>;
 type RacePhase = Phase | 'idle' | 'proposed';
 type Condition = () => boolean | Promise<boolean>;
 
@@ -42,6 +42,10 @@ export class Racers {
   readonly #phases = new Map<string, { readonly started: RacePhase; proposed?: RacePhase }>();
   /** The calls that still waited when the patience was over. */
   readonly #overdue = new Set<Call>();
+  /** The probes whose first attempts have expired. */
+  readonly #repeats = new Set<Call>();
+  /** The cutover calls that have closed the gate themselves. */
+  readonly #gated = new Set<Call | undefined>();
   /** The calls during which the node did not lead all the time. */
   readonly #deposed = new Set<Call>();
   /** By stand-in, the call that has proposed, where that is certain. */
@@ -100,10 +104,21 @@ export class Racers {
     const call = new Invocation<CutoverResult>();
     const reached = async (phase: Phase): Promise<void> => {
       if (!call.isCancelled) this.phase = phase;
+      this.#gated.add(call);
       onPhase(phase);
     };
     this.cutovers.push(call);
     return this.#start(call, (signal) => this.#core.store.cutover({ signal, reached }));
+  }
+
+  /** A second attempt takes the place of a probe that has expired. If it expires too, it counts as stalled. */
+  repeat(expired: Call, start: () => Call): Call {
+    for (const calls of [this.cutovers, this.#admins] as Call[][]) {
+      if (calls.includes(expired)) calls.splice(calls.indexOf(expired), 1);
+    }
+    const call = start();
+    this.#repeats.add(call);
+    return call;
   }
 
   #start<Value>(call: Invocation<Value>, method: (signal: AbortSignal) => Promise<Value>): Call {
@@ -144,7 +159,10 @@ export class Racers {
     this.#proposers.set(standIn, proposer ?? (this.running.length === 1 ? caller : undefined));
     const isOfCutover = plaintext === undefined && this.cutovers.some((call) => call === caller && !hasReturned(call));
     const isFirst = [...this.#cutoverProposals].every(({ proposal, entry }) => proposal === null && entry === null);
-    if (isOfCutover) this.#cutoverProposals.add(standIn);
+    if (isOfCutover) {
+      this.#cutoverProposals.add(standIn);
+      this.#gated.add(caller);
+    }
     if (isOfCutover && isFirst) {
       this.phase = 'drained';
       this.#proposals.unshift(standIn);
@@ -184,7 +202,7 @@ export class Racers {
     if (await this.#holdsInRealTime(condition)) return true;
     for (const call of this.#awaited) this.#overdue.add(call);
     const holds = await this.#holdsOnClock(condition, CLOCK.limitMs);
-    if (holds && ![...this.#overdue].some((call) => this.#hasExpired(call))) backsOffOnClock = true;
+    if (holds && ![...this.#overdue].some((call) => this.hasExpired(call))) backsOffOnClock = true;
     return holds;
   }
 
@@ -220,7 +238,7 @@ export class Racers {
   }
 
   /** 6E-2/liveness: only an abort, a timeout or an unknown outcome is an expiry. */
-  #hasExpired(call: Call): boolean {
+  hasExpired(call: Call): boolean {
     const own = this.reasonsOf(call);
     const reasons = own.length > 0 ? own : reasonsOf(call.error, expiryOf);
     return reasons.some((reason) => EXPIRY_REASONS.includes(reason));
@@ -233,28 +251,35 @@ export class Racers {
 
   /** Has an undisturbed call expired before the patience was over? */
   get hasTimedOut(): boolean {
-    return this.#calls.some((call) => this.#isUndisturbed(call) && !this.#overdue.has(call) && this.#hasExpired(call));
+    return this.#calls.some((call) => this.#isUndisturbed(call) && this.hasExpired(call) && !this.isStalled(call));
+  }
+
+  /** Does it break 6E-2/liveness? */
+  isStalled(call: Call): boolean {
+    if (!hasReturned(call)) return this.#overdue.has(call);
+    return (this.#overdue.has(call) || this.#repeats.has(call)) && this.hasExpired(call);
   }
 
   /** Throws the error of an undisturbed call if it has no reason and is no expiry. That makes the reply a `fault`. */
   throwUnnamedError(): void {
     const failed = this.started.filter((call) => hasReturned(call) && !hasSucceeded(call));
     for (const call of failed.filter((one) => this.#isUndisturbed(one))) {
-      if (this.reasonsOf(call).length === 0 && !this.#hasExpired(call)) throw call.error;
+      if (this.reasonsOf(call).length === 0 && !this.hasExpired(call)) throw call.error;
     }
   }
 
   /** The payloads whose callers were told that they will never be applied. */
   get refused(): string[] {
-    return this.#payloads((call) => this.reasonsOf(call).length > 0 && !call.isCancelled && !this.#hasExpired(call));
+    return this.#payloads((call) => this.reasonsOf(call).length > 0 && !call.isCancelled && !this.hasExpired(call));
   }
 
   /** The fields that the replies of all races have. See `race` in docs/protocol.md. */
   get observations(): object {
-    const stalled = [...this.#overdue].filter((call) => !hasReturned(call) || this.#hasExpired(call)).map((call) => {
+    const stalled = this.started.filter((call) => this.isStalled(call)).map((call) => {
       const [data] = this.#payloads((write) => write === call);
       const kind = data !== undefined ? 'write' : this.#admins.includes(call) ? 'admin' : 'cutover';
-      return { call: kind, data, end: hasReturned(call) ? 'expired' : 'never' };
+      const end = hasReturned(call) ? 'expired' : 'never';
+      return { call: kind, data, end, probe: this.#repeats.has(call), has_gated: this.#gated.has(call) };
     });
     const phases = [...this.#phases].flatMap(([data, { started, proposed }]) =>
       proposed === undefined ? [] : [{ data, started, proposed }]);

@@ -2,9 +2,8 @@
  * The operation `preempt` plays one schedule: the store is parked where it waits for real work, other calls and Raft
  * take some steps, and it is released. The kit judges nothing here.
  */
-import type { Invocation } from './invocation.ts';
 import { hasHiddenWork, quiesce } from './pending-work.ts';
-import { hasReturned, hasSucceeded, Racers } from './racers.ts';
+import { hasReturned, hasSucceeded, Racers, type Call } from './racers.ts';
 import { CUTOVER_APPEND, RaftSteps, type RacedNode, type RaftArgs, type RaftEvent, type Step } from './raft-steps.ts';
 import { Halted, type Members } from './serve.ts';
 import { WaitPoints } from './wait-points.ts';
@@ -42,9 +41,11 @@ export class Schedule {
   /** What happened while the store was parked. */
   readonly #steps: string[] = [];
   /** The calls whose callers have left by the event `cancel`. */
-  readonly #cancelled: Invocation<unknown>[] = [];
-  #firstCall: Invocation<unknown> | undefined;
+  readonly #cancelled: Call[] = [];
+  #firstCall: Call | undefined;
   #lostCancellation: string | undefined;
+  /** The reasons with which the store has refused the last cutover call. */
+  #cutoverError: string | undefined;
   #isDeadlocked = false;
 
   constructor(node: RacedNode, args: Members) {
@@ -67,7 +68,7 @@ export class Schedule {
       await this.#settle();
       await this.#awaitCancelledWrites();
       await this.#play([...resumes ? rest : [], ...released]);
-      if (await this.#finish() && !this.#staysFollower) await this.#probe();
+      if (await this.#finish() && !this.#staysFollower) await this.#probeLeader();
       return await this.#reply(more);
     } finally {
       this.#release();
@@ -174,17 +175,29 @@ export class Schedule {
   }
 
   /** Cuts over and writes, since what a race has broken may show only in the next calls. */
-  async #probe(): Promise<void> {
+  async #probeLeader(): Promise<void> {
     const racers = this.#racers;
-    racers.cutover();
-    if (!await this.#replicate()) return;
-    const write = racers.write('client-write', this.#args.last_write);
+    const lastWrite = (): Call => racers.write('client-write', this.#args.last_write);
+    const cutover = await this.#probe(() => racers.cutover());
+    if (cutover === null) return;
+    if (!hasSucceeded(cutover)) this.#cutoverError = racers.reasonsOf(cutover).join(' + ');
+    const write = await this.#probe(lastWrite);
     // A new term or a new key may need a registration first.
-    if (!await this.#replicate() || !racers.reasonsOf(write).includes('writer-not-registered')) return;
-    racers.admin('registration', null);
-    if (!await this.#replicate()) return;
-    racers.write('client-write', this.#args.last_write);
-    await this.#replicate();
+    if (write === null || !racers.reasonsOf(write).includes('writer-not-registered')) return;
+    if (await this.#probe(() => racers.admin('registration', null)) !== null) await this.#probe(lastWrite);
+  }
+
+  /**
+   * Runs a call to its end. It repeats a call that expires once, since load can end a deadline on the real clock.
+   * @returns the last attempt, or null if the leader cannot take another call
+   */
+  async #probe(start: () => Call): Promise<Call | null> {
+    const racers = this.#racers;
+    const first = start();
+    if (!await this.#replicate() || racers.isStalled(first)) return null;
+    if (!racers.hasExpired(first)) return first;
+    const second = racers.repeat(first, start);
+    return await this.#replicate() && !racers.isStalled(second) ? second : null;
   }
 
   async #reply(more: boolean): Promise<object> {
@@ -202,7 +215,7 @@ export class Schedule {
       cutover_indexes: racers.cutovers.filter(hasSucceeded).map(({ value }) => value?.index),
       timed_out: !hasEnded && racers.hasTimedOut, deadlocked: this.#isDeadlocked,
       gate_closed: state?.gate?.users === 'closed', in_flight: state?.in_flight ?? 0,
-      lost_cancellation: this.#lostCancellation, lost_entry: lostEntry,
+      lost_cancellation: this.#lostCancellation, lost_entry: lostEntry, cutover_error: this.#cutoverError,
       chain: state && (await replica.state() as Members)['chain'],
     };
   }
