@@ -1,15 +1,15 @@
 /** `cutcheck run --last-failed`: reads the failures and the options of the last run from its report. */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { jsonLine, printable, shellWords } from '../../spec/common/text.js';
 import { MILESTONES } from '../../spec/milestones.js';
 import { COMPOSITIONS, type Composition } from '../../spec/rules.js';
-import { events, type EarlierFailure } from '../driver/events.js';
-import { listedCase } from '../driver/known-failures.js';
+import { events, isAdapterCheck, type EarlierFailure } from '../driver/events.js';
+import { listedCase, type Differing } from '../driver/known-failures.js';
 import { writable } from '../driver/log.js';
-import { CELL_CHOICES, MOST_SLOW, SEED } from '../driver/options.js';
+import { CELL_CHOICES, MOST_JOBS, MOST_SLOW, SEED } from '../driver/options.js';
 import { invocationOf, report as reportSchema } from '../driver/report-schema.js';
 import { profile } from '../protocol/messages.js';
 import type { Rerun } from '../runner/plan/rerun.js';
@@ -35,6 +35,7 @@ const deciding = z.object({
 /** The command line may change these. */
 const recorded = deciding.extend({
   slow: z.coerce.number().positive().max(MOST_SLOW).default(1), baseline: z.string().optional(),
+  jobs: z.coerce.number().int().min(1).max(MOST_JOBS).optional(), data: z.string().optional(),
   aead: z.enum(['node', 'noble']).optional(),
   composition: z.enum(Object.keys(COMPOSITIONS) as Composition[]).optional(),
 });
@@ -55,7 +56,7 @@ export interface LastRun {
 export function readLastRun(
   out: string, command: readonly string[] | null, given: Readonly<Record<string, unknown>>,
 ): LastRun {
-  if (given['profile'] === 'safety') throw new UsageError(NOT_UNDER_SAFETY);
+  refuseUnderSafety(out, command, given);
   const file = join(out, 'report.json');
   const report = readReport(out);
   const { invocation = invocationInLog(out) } = report;
@@ -84,8 +85,27 @@ export function readLastRun(
   return { rerun: { failures, run }, options: { ...Object.fromEntries(kept), crash, skip } };
 }
 
-const NOT_UNDER_SAFETY = '--last-failed is not available under the profile safety, whose failures are repeated from '
-  + 'their shrunk counterexamples; run the command that is printed with each, or select a case with --run';
+const safetyReport = z.object({ profile: z.literal('safety'), command: z.array(z.string()).nullish() });
+
+/** The profile `safety` repeats its failures from their counterexamples. @throws UsageError with that command */
+function refuseUnderSafety(
+  out: string, command: readonly string[] | null, given: Readonly<Record<string, unknown>>,
+): void {
+  const file = join(out, 'report.json');
+  const last = existsSync(file) ? safetyReport.safeParse(parseJson(file, readText(file))).data : undefined;
+  if (last === undefined && given['profile'] !== 'safety') return;
+  const refusal = '--last-failed is not available under the profile safety';
+  const saved = join(out, 'safety');
+  if (!existsSync(saved) || !readdirSync(saved).some((name) => name.endsWith('.json'))) {
+    throw new UsageError(`${refusal}, and "${saved}" has no counterexample to repeat; run without --last-failed`);
+  }
+  const adapter = command ?? last?.command ?? null;
+  const flags = ['out', 'data', 'jobs', 'slow']
+    .flatMap((name) => given[name] === undefined ? [] : [`--${name}`, String(given[name])]);
+  const words = ['cutcheck', 'run', '--scenarios', saved, '--run', 'extra/**', ...flags];
+  const rerun = shellWords([...words, ...adapter === null ? ['--profile', 'safety'] : ['--', ...adapter]]);
+  throw new UsageError(`${refusal}. This repeats the saved counterexamples: ${printable(rerun, Infinity)}`);
+}
 
 /** Does the work of a run in `out`. If a rerun leaves no report, even when it is killed, its failures are kept. */
 export async function keepingFailures<Of>(out: string, isRerun: boolean, work: () => Promise<Of>): Promise<Of> {
@@ -110,9 +130,7 @@ function readReport(out: string): LastReport {
     throw new InputError(`--last-failed: there is no report.json in "${out}"; `
       + 'run without --last-failed first, or name the directory of that run with --out');
   }
-  const json = parseJson(file, readText(file));
-  if (z.object({ profile: z.literal('safety') }).safeParse(json).success) throw new UsageError(NOT_UNDER_SAFETY);
-  return parsed(file, lastReport, json);
+  return parsed(file, lastReport, parseJson(file, readText(file)));
 }
 
 /** Before 0.11.0, only the first event of the log had the options of a run. */
@@ -153,16 +171,25 @@ function failuresIn({ causes, failures, baseline, not_repeated: left = [] }: Las
   const required = failures.filter((one) => one.required && baseline === undefined).map(({ check }) => check);
   const checks = new Set([...causes?.flatMap((cause) => cause.checks) ?? required, ...news.map(({ check }) => check)]);
   const own = [...checks].flatMap((check): EarlierFailure[] => {
-    const newCases = news.filter((one) => one.check === check).flatMap(({ cases = [] }) => cases);
-    const failed = failures.filter((one) => one.check === check)
-      .filter((one) => newCases.length === 0 || newCases.includes(listedCase(one.case)));
+    const ofCheck = news.filter((one) => one.check === check);
+    const failed = failures.filter((one) => one.check === check && isNews(one, ofCheck));
     if (failed.length === 0) return [{ check, case: '' }];
-    return failed.map(({ case: id, order_dependent: dependsOnOrder }) =>
-      ({ check, case: id, ...dependsOnOrder === true && { why: 'it fails only after other cases in one process' } }));
+    return failed.map(({ case: id, order_dependent: dependsOnOrder, got }) => ({
+      check, case: id, ...dependsOnOrder === true && { why: 'it fails only after other cases in one process' },
+      // A report of 0.11.0 has no field for this.
+      ...isAdapterCheck(check) && got.startsWith('data race between ') && { data_race: true },
+    }));
   });
-  const isLeft = (failure: EarlierFailure): boolean =>
-    left.some((one) => one.check === failure.check && (failure.case === '' || one.case === failure.case));
-  return [...left, ...own.filter((failure) => !isLeft(failure))];
+  const isLeft = (failure: EarlierFailure): boolean => left.some((one) => one.check === failure.check
+    && (failure.case === '' || one.case === failure.case) && one.data_race === failure.data_race);
+  const triedAgain = left.map((failure) => ({ ...failure, obstacle: undefined }));
+  return [...triedAgain, ...own.filter((failure) => !isLeft(failure))];
+}
+
+/** @param news how its check differs from the list. Empty in a run without a list */
+function isNews({ case: id, data_race: race }: LastReport['failures'][number], news: readonly Differing[]): boolean {
+  return news.length === 0 || news.some((one) =>
+    one.data_race === race && (one.cases === undefined || one.cases.includes(listedCase(id))));
 }
 
 function whyNoFailure({ problem, baseline }: LastReport, file: string): string {

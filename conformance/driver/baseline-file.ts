@@ -9,14 +9,18 @@
  *     invariants/i2-no-halt answer
  *     #case invariants/i2-no-halt holes/h2 answer
  */
-import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isReason, reasons } from '../../spec/reasons.js';
 import { InputError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
 import { groupedByCause, type ListedCause } from './cause-groups.js';
 import { readText } from '../shared/read-text.js';
-import { failingCases, isByCase, ONLY, wordsOf, type Compared } from './known-failures.js';
-import { ADAPTER_CHECKS, failureKind, raceProblemName, type KnownFailure, type RaceProblemName } from './events.js';
+import {
+  dataRaceIn, failingCases, isByCase, ONLY, raceKey, STAMP, wordsOf, type Compared,
+} from './known-failures.js';
+import {
+  ADAPTER_CHECKS, DRAWN, failureKind, raceProblemName, type KnownFailure, type RaceProblemName,
+} from './events.js';
 import { SYNCED_ROLES } from './process/sync-checks.js';
 import { printable } from '../../spec/common/text.js';
 
@@ -45,13 +49,31 @@ function problemLine(text: string, where: string): Line | null {
     + `got "${printable(name.trim(), 60)}"${didYouMean(name.trim().slice(0, 60), raceProblemName.options)}`);
 }
 
-export interface BaselineFile { readonly path: string; readonly lines: readonly Line[]; readonly end: string }
+export interface BaselineFile {
+  readonly path: string;
+  readonly lines: readonly Line[];
+  readonly end: string;
+  /** The text as it was read. Null: there was no file. */
+  readonly source: string | null;
+}
+
+const CONFLICT_MARKER = /^\s*(<{7,}|={7,}|>{7,}|\|{7,})(\s|$)/;
+
+/** @throws InputError */
+function refuseConflict(path: string, lines: readonly string[]): void {
+  const at = lines.findIndex((line) => CONFLICT_MARKER.test(line));
+  if (at < 0) return;
+  throw new InputError(`${path}, line ${at + 1}: expected a known failure, got "${printable(lines[at] ?? '', 60)}", `
+    + 'the marker of a merge conflict: resolve the conflict, and delete its markers');
+}
 
 /** @throws InputError naming the line, what was expected and what came */
 export function parseBaseline(path: string, text: string, checks: readonly string[]): BaselineFile {
   const ids = new Set([...checks, ...SYNCED_ROLES.keys(), ...ADAPTER_CHECKS.map(({ id }) => id)]);
   const at = new Map<string, { readonly fails: string; readonly number: number }>();
-  const lines = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/).map((line, index): Line => {
+  const texts = text.replace(/(\r\n?|\n)$/, '').split(/\r\n?|\n/);
+  refuseConflict(path, texts);
+  const lines = texts.map((line, index): Line => {
     const where = `${path}, line ${index + 1}`;
     const ofRace = problemLine(line, where);
     if (ofRace !== null) return ofRace;
@@ -75,24 +97,45 @@ export function parseBaseline(path: string, text: string, checks: readonly strin
     // What a user adds belongs to some runs only.
     return { text: line, known: { check, fails, remark: remark.replace(/^\s*#\s*/, '').trim(), ...(!ids.has(check) && !check.startsWith('extra/') && { gone: true }) }, remark };
   });
-  return { path, lines: text === '' ? [] : lines, end: text.includes('\r\n') ? '\r\n' : '\n' };
+  return { path, lines: text === '' ? [] : lines, end: text.includes('\r\n') ? '\r\n' : '\n', source: text };
 }
 
 /** `record`: the file need not be there yet. */
 export function readBaseline(path: string, there: boolean, checks: readonly string[]): BaselineFile {
-  return there ? parseBaseline(path, readText(path), checks) : { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n' };
+  if (there) return parseBaseline(path, readText(path), checks);
+  return { path, lines: [{ text: HEAD, known: null, remark: '' }], end: '\n', source: null };
 }
 
-/** The lines of cases and problems count only together with the line of their check. */
-export const knownIn = ({ lines }: BaselineFile): KnownFailure[] => lines.flatMap(({ known }) => {
-  if (known === null) return [];
-  const cases = lines.flatMap(({ ofCase }) =>
-    ofCase?.check === known.check ? [{ case: ofCase.case, fails: ofCase.fails }] : []);
-  const problems = lines.flatMap(({ ofProblem }) => ofProblem?.check === known.check ? [ofProblem.problem] : []);
-  return [{ ...known, ...cases.length > 0 && { cases }, ...problems.length > 0 && { problems } }];
-});
+/** The lines of cases and problems count only together with the line of their check, which may be repeated. */
+export function knownIn({ lines }: BaselineFile): KnownFailure[] {
+  const checks = new Map<string, KnownFailure>();
+  for (const known of lines.flatMap((line) => line.known ?? [])) {
+    checks.set(known.check, { ...known, remark: checks.get(known.check)?.remark || known.remark });
+  }
+  return [...checks.values()].map((known) => {
+    const cases = lines.flatMap(({ ofCase }) =>
+      ofCase?.check === known.check ? [{ case: ofCase.case, fails: ofCase.fails }] : []);
+    const problems = lines.flatMap(({ ofProblem }) => ofProblem?.check === known.check ? [ofProblem.problem] : []);
+    return { ...known, ...cases.length > 0 && { cases }, ...problems.length > 0 && { problems } };
+  });
+}
 
-const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
+/**
+ * The list with a line for each check that has only cases. In a list of 0.11.0 that line stands in the first group
+ * alone, and is lost with it.
+ */
+export function withLinesOfCases(file: BaselineFile): BaselineFile {
+  const listed = new Set(file.lines.flatMap(({ known }) => known?.check ?? []));
+  const lines = file.lines.flatMap((line): Line[] => {
+    if (line.ofCase === undefined || listed.has(line.ofCase.check)) return [line];
+    const { check, case: id, fails: kinds } = line.ofCase;
+    listed.add(check);
+    const place = id.startsWith(DRAWN) ? ONLY.drawn : id.includes('@') ? ONLY.crash : '';
+    const fails = kinds.replace(/\S+/g, (word) => failureKind.safeParse(word).success ? place + word : word);
+    return [{ text: `${check} ${fails}`.trimEnd(), known: { check, fails, remark: '' }, remark: '' }, line];
+  });
+  return { ...file, lines };
+}
 
 /** The version of the suite that has recorded the list, if it says so. */
 export const versionOf = ({ lines }: BaselineFile): string | undefined =>
@@ -172,59 +215,105 @@ export function withProblems(file: BaselineFile, check: string, problems: readon
   return { ...file, lines: lines.toSpliced(last + 1, 0, ...added) };
 }
 
+export const dataRacesIn = ({ lines }: BaselineFile): string[] => lines.flatMap(({ text }) => dataRaceIn(text) ?? []);
+
+/** The list with a line for this data race. It needs no line of a check, so it excuses no panic. */
+export function withDataRace(file: BaselineFile, name: string): BaselineFile {
+  if (dataRacesIn(file).includes(raceKey(name))) return file;
+  return { ...file, lines: [...file.lines, { text: `#data-race ${name}`, known: null, remark: '' }] };
+}
+
 /** The failures of a run, as its report has them. */
-type Failures = readonly { readonly check: string; readonly case: string; readonly kind: string }[];
+type Failures = readonly {
+  readonly check: string; readonly case: string; readonly kind: string; readonly data_race?: string | undefined;
+}[];
 
 /**
- * The file as the run has it: lines of checks that differ are corrected or left out, new failures come last, and all
+ * The lines as the run has them: those of checks that differ are corrected or left out, new failures come last, and all
  * other lines stay. An invariant gets a line for each of its `failures`.
  */
-export function baselineText({ lines, end }: BaselineFile, { differing }: Compared, failures: Failures = []): string {
+function recordedLines({ lines }: BaselineFile, compared: Compared, failures: Failures): string[] {
+  const differing = compared.differing.filter((one) => one.data_race === undefined);
   const failingOf = (check: string): Map<string, string> =>
-    failingCases(isByCase(check) ? failures.filter((one) => one.check === check) : []);
+    failingCases(isByCase(check) ? failures.filter((one) => one.check === check && one.data_race === undefined) : []);
   const checks = new Set(lines.flatMap(({ known }) => known?.check ?? []));
-  const listed = new Set(lines.flatMap(({ ofCase }) =>
-    ofCase !== undefined && checks.has(ofCase.check) ? `${ofCase.check} ${ofCase.case}` : []));
+  const cases = lines.flatMap(({ ofCase }) => ofCase ?? []);
+  const listed = new Set(cases.map((one) => `${one.check} ${one.case}`));
   const addedCases = (check: string): string[] => [...failingOf(check)]
     .flatMap(([id, fails]) => listed.has(`${check} ${id}`) ? [] : `${CASE} ${check} ${id} ${fails}`);
   const isOver = (check: string, id?: string): boolean => differing.some((one) => one.check === check
     && one.now === undefined && (one.cases === undefined || (id !== undefined && one.cases.includes(id))));
+  /** Without its last case, the line of a check would accept every case. */
+  const losesLastCase = (check: string): boolean => {
+    const own = cases.filter((one) => one.check === check);
+    return own.length > 0 && own.every((one) => isOver(check, one.case)) && addedCases(check).length === 0;
+  };
 
+  const extended = new Set<string>();
   const kept = lines.flatMap(({ text, known, ofCase, remark }): string[] => {
     if (ofCase !== undefined) {
       const { check, case: id, fails } = ofCase;
       const now = failingOf(check).get(id) ?? fails;
-      if (!checks.has(check) || isOver(check, id)) return [];
+      if (isOver(check, id)) return [];
       return [fails === '' || now === fails ? text : `${CASE} ${check} ${id} ${now}${remark}`];
     }
     if (known === null) return [text];
-    if (isOver(known.check)) return [];
+    if (isOver(known.check) || losesLastCase(known.check)) return [];
     const now = differing.find((one) => one.check === known.check && one.now !== undefined)?.now;
-    return [now === undefined ? text : `${known.check} ${now}${remark}`, ...addedCases(known.check)];
+    const added = extended.has(known.check) ? [] : addedCases(known.check);
+    extended.add(known.check);
+    return [now === undefined ? text : `${known.check} ${now}${remark}`, ...added];
   });
   const added = differing.filter(({ check, is }) => is === 'new' && !checks.has(check))
     .flatMap(({ check, now }) => [`${check} ${now}`, ...addedCases(check)]);
-  return [...kept, ...added].map((line) => `${line}${end}`).join('');
+  return [...kept, ...added];
 }
 
-export function writeBaseline(file: BaselineFile, compared: Compared, failures: Failures = []): void {
-  writeBaselineText(file, baselineText(file, compared, failures));
+/** The text of the list after a recording, with the added lines grouped by their causes. */
+export function baselineText(
+  file: BaselineFile, compared: Compared, failures: Failures = [], causes: readonly ListedCause[] = [],
+): string {
+  const before = file.source?.split(/\r\n?|\n/) ?? [HEAD];
+  return groupedByCause(before, recordedLines(file, compared, failures), causes)
+    .map((line) => `${line}${file.end}`).join('');
 }
 
-/** Groups the lines that a recording has added to the list. @param before the list as it was read @throws InputError */
-export function groupAddedLines(before: BaselineFile, causes: readonly ListedCause[]): void {
-  const after = readText(before.path).split(before.end).slice(0, -1);
-  const lines = groupedByCause(before.lines.map(({ text }) => text), after, causes);
-  writeBaselineText(before, lines.map((line) => `${line}${before.end}`).join(''));
-}
-
-/** Writes to another file first, so that the user keeps the remarks in the old one when the disk is full. */
+/**
+ * Replaces the list, unless someone has changed it since it was read. Writes to another file first, so that the user
+ * keeps the remarks in the old one when the disk is full.
+ *
+ * @throws InputError
+ */
 export function writeBaselineText(file: BaselineFile, text: string): void {
+  const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
+  const part = `${path}.${process.pid}.part`;
+  let target = path;
   try {
-    const path = existsSync(file.path) ? realpathSync(file.path) : file.path;
-    writeFileSync(`${path}.part`, text);
-    renameSync(`${path}.part`, path);
+    writeFileSync(part, text);
+    if (hasChanged(file)) target = unusedPath(`${path}.new`);
+    renameSync(part, target);
   } catch (error) {
+    if (existsSync(part)) rmSync(part);
     throw new InputError(`--baseline: expected a file that can be written, and ${file.path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''}); it is as it was`);
   }
+  if (target === path) return;
+  throw new InputError(`--record: ${file.path} has changed during the run, so it is left as it is. `
+    + `The result of this run is in ${target}: merge the two, or record again`);
+}
+
+function hasChanged({ path, source }: BaselineFile): boolean {
+  try {
+    return (existsSync(path) ? readText(path) : null) !== source;
+  } catch (error) {
+    // It could be read at the start.
+    if (error instanceof InputError) return true;
+    throw error;
+  }
+}
+
+/** An earlier result may not be merged yet. */
+function unusedPath(start: string): string {
+  let path = start;
+  for (let number = 2; existsSync(path); number += 1) path = `${start}${number}`;
+  return path;
 }

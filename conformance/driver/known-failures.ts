@@ -46,6 +46,17 @@ export const isByCase = (check: string): boolean => /^(invariants|crashes)\//.te
 export const listedCase = (id: string): string =>
   id.replace(/@(?:n\d+(?:\/[^:]*)?:)?(?:virtual:)?(.*?)#\d.*$/, '@$1').replace(/\s/g, '_').toLowerCase();
 
+export const STAMP = /^\s*#\s*Recorded with cutcheck (\d+(?:\.\d+)*)/i;
+
+/** The name of a data race as lists compare it: in lower case, and whatever the order of its two functions. */
+export const raceKey = (name: string): string => name.toLowerCase().trim().split(/\s+/).sort().join(' ');
+
+/** The key of the data race that a line `#data-race NAME` lists. */
+export function dataRaceIn(line: string): string | undefined {
+  const [, name] = /^\s*#data-race\s+([^\s#].*?)\s*(?:\s#.*)?$/i.exec(line) ?? [];
+  return name === undefined ? undefined : raceKey(name);
+}
+
 /** By listed case, how it fails. */
 export function failingCases(
   failures: readonly { readonly case: string; readonly kind: string }[],
@@ -73,9 +84,10 @@ const SAYS: Readonly<Record<Differing['is'], string>> = {
 };
 
 /** A line for the check, or one for each of its cases that differ. */
-function linesOf({ check, is, known, now, cases, since, message, problems }: Differing): string[] {
+function linesOf({ check, is, known, now, cases, since, message, problems, data_race: race }: Differing): string[] {
   const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
   if (message !== undefined) return [`${start}: ${printable(message, 200)}`];
+  if (race !== undefined) return [`${start}: #data-race ${printable(race, 400)}`];
   const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
   const how = is === 'new' ? ` (${problems?.join(', ') ?? now}${isNewCase})`
     : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
@@ -86,15 +98,21 @@ const REMEDY: Readonly<Record<Differing['is'], string>> = {
   new: 'correct these failures, or add them to the list', changed: 'look at what has changed, then correct the failures or the list', passes: 'delete these from the list', gone: 'delete these from the list, or correct their ids',
 };
 
+/** How advice names the command that records the list. `--last-failed` refuses `--record`. */
+export const recordingCommand = (isRerun: boolean): string =>
+  isRerun ? 'a run with --record in place of --last-failed' : 'the same command with --record';
+
 /** A line for each check that differs, and behind those of one kind what to do. */
-export function comparedLines({ file, differing, same, untested }: Compared): string[] {
+export function comparedLines({ file, differing, same, untested }: Compared, isRerun = false): string[] {
   const kinds = Object.keys(SAYS) as Differing['is'][];
   const told = kinds.flatMap((is) => {
     const of = differing.filter((one) => one.is === is);
     return of.length === 0 ? [] : [...of.flatMap(linesOf), `  → ${REMEDY[is]}`];
   });
   const rest = untested === 0 ? '' : `, ${untested} not tested in this run`;
-  return [...told, ...differing.length === 0 ? [] : ['The same command with --record writes the list again, and keeps your remarks.'], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
+  const advice = `${recordingCommand(isRerun)} writes the list again, and keeps your remarks.`
+    .replace(/^./, (first) => first.toUpperCase());
+  return [...told, ...differing.length === 0 ? [] : [advice], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
 }
 
 /** What was done to the list. */

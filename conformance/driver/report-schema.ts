@@ -24,6 +24,7 @@ export const reportFailure = z.object({
   expected: z.string(),
   got: z.string(),
   problems: z.array(raceProblemName).optional().describe('What went wrong in a race.'),
+  data_race: z.string().optional().describe('Of a data race: its name in a list of known failures.'),
   order_dependent: z.boolean().optional().describe('The case passes in a fresh process. It has failed all the same.'),
   step: z.object({ number: z.int().min(1), node: z.string(), op: z.string() }).optional().describe('The step of the scenario at which it showed.'),
   again: z.string().describe('The command that runs the check again, for a POSIX shell.'),
@@ -146,6 +147,7 @@ export const report = z.object({
       known: z.string().optional().describe('How it fails by the list.'), now: z.string().optional().describe('How it fails now.'),
       cases: z.array(z.string()).optional().describe('Of an invariant that is listed by its cases: those that differ.'),
       problems: z.array(raceProblemName).optional().describe('Of a race: those that the list does not cover.'),
+      data_race: z.string().optional().describe('The name of a data race that the list does not have.'),
       message: z.string().optional().describe('Under the profile `safety`: the one message of the check that differs.'),
       since: z.string().optional()
         .describe('Of a new failure whose case is newer than the list: the version that added the case.'),

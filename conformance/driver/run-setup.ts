@@ -4,7 +4,7 @@ import { InputError, UsageError } from '../../spec/common/errors.js';
 import type { AdapterOfAnyKind } from '../adapters/safety/node-adapter.js';
 import { readBaseline, type BaselineFile } from './baseline-file.js';
 import { memoryBackedRoot } from './directories.js';
-import type { Compared } from './known-failures.js';
+import { recordingCommand, type Compared } from './known-failures.js';
 import type { SuiteOptions } from './options.js';
 import type { ReferenceFlags } from './process/bundled.js';
 import type { TracedSyncs } from './process/traced-syncs.js';
@@ -36,7 +36,9 @@ export const isRecordable = <Of extends { readonly verdict: string; readonly bas
   report: Of,
 ): report is Of & { baseline: Compared } => report.baseline !== undefined && report.verdict !== 'nothing-ran';
 
-export function baselineOf(options: Options, record: boolean, checks: readonly string[]): BaselineFile | null {
+export function baselineOf(
+  options: Options, record: boolean, checks: readonly string[], isRerun = false,
+): BaselineFile | null {
   const { baseline, failFast } = options;
   if (baseline === undefined) return null;
   if (failFast) {
@@ -44,7 +46,7 @@ export function baselineOf(options: Options, record: boolean, checks: readonly s
   }
   const exists = existsSync(baseline);
   if (!exists && !record) {
-    throw new InputError(`--baseline: there is no file "${baseline}"; the same command with --record writes it`);
+    throw new InputError(`--baseline: there is no file "${baseline}"; ${recordingCommand(isRerun)} writes it`);
   }
   return readBaseline(baseline, exists, checks);
 }

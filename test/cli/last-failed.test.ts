@@ -1,4 +1,5 @@
 /** The loop of fixing a store: failures that are named as they happen, and `run --last-failed`. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,8 @@ const built = (path: string): string => join(packageRoot(), 'dist/conformance', 
 const FAULTY = ['--', process.execPath, built('selftest/mutants/main.js'), '--virtual', '--mutant',
   'without-strict-greater'];
 const FIXED = ['--', process.execPath, built('adapters/reference/main.js'), '--virtual'];
+const WRAPPER = join(packageRoot(), 'dist/test/support/wrapped-reference.js');
+const SAFETY_CASE = 'safety/leader/unapplied';
 const SELECTION = ['--run', 'dispatch/nothing-recorded/*', '--run', 'halt/**', '--slow', '30', '--jobs', '1'];
 
 /** Runs with a report directory of their own. */
@@ -107,6 +110,45 @@ test.serial('what cannot be repeated is named, and the rerun does not exit with 
   const none = await run('--last-failed', ...FIXED);
   t.is(none.code, 2);
   t.regex(none.stderr, /can repeat none .*extra\/deleted\/check/);
+});
+
+test.serial('a check that the fix keeps from running is not repeated, until a rerun judges it', async (t) => {
+  const { run, report } = runsIn('not-run');
+  const check = 'guards/flag-and-kek/off-beside-a-sidecar';
+  const store = (habit: string): string[] => ['--', process.execPath, WRAPPER, habit];
+  t.is((await run('--run', check, '--slow', '30', ...store('wrong-reason'))).code, 1);
+  const refusing = await run('--last-failed', ...store('never-restarts'));
+  t.is(refusing.code, 5, refusing.stdout);
+  t.regex(refusing.stdout, new RegExp(`^not repeated: ${check}: the check was not run: `, 'm'));
+  t.is((await run('--last-failed', ...FIXED)).code, 0);
+  t.is(report().not_repeated, undefined);
+});
+
+test.serial('a rerun and "again:" keep --jobs and --data, and a rerun is not told to add --record', async (t) => {
+  const { run, report } = runsIn('options');
+  const [data, list] = [join(home, 'data'), join(home, 'empty.txt')];
+  writeFileSync(list, '');
+  await run(...SELECTION, '--data', data, '--baseline', list, ...FAULTY);
+  const { stdout } = await run('--last-failed', ...FAULTY);
+  t.true(stdout.includes(` --jobs 1 --data ${data} -- `), stdout);
+  t.regex(stdout, /^A run with --record in place of --last-failed /m);
+  await run('--last-failed', '--jobs', '2', ...FAULTY);
+  t.false(report().invocation?.options.includes('--jobs'));
+  rmSync(list);
+  t.regex((await run('--last-failed', ...FAULTY)).stderr, /no file .* in place of --last-failed/);
+});
+
+test.serial('under safety, the refusal has the command that repeats the saved counterexamples', async (t) => {
+  const { run, out } = runsIn('safety');
+  const first = await run('--profile', 'safety', '--composition', 'proposal', '--run', SAFETY_CASE, '--slow', '30');
+  t.is(first.code, 1, first.stdout + first.stderr);
+  const { code, stderr } = await run('--last-failed', '--slow', '30');
+  t.is(code, 2);
+  const [, command = ''] = /counterexamples: cutcheck (.*)/.exec(stderr) ?? [];
+  t.true(command.startsWith(`run --scenarios ${out}/safety --run 'extra/**' --out ${out} `), stderr);
+  const words = ['-c', `"$0" "$1" ${command}`, process.execPath, built('cli/main.js')];
+  const again = spawnSync('sh', words, { encoding: 'utf8' });
+  t.is(again.status, 1, again.stdout + again.stderr);
 });
 
 test.serial('a missing report, a conflict and the profile safety get a message, and the report stays', async (t) => {

@@ -161,7 +161,8 @@ test('a list without cases still works, with a note that says how to record it a
 test('a line of a case needs a case and the line of its check; other comments stay comments', (t) => {
   t.throws(() => parseBaseline('known.txt', `#case ${I1}`, CHECKS), { message: /line 1: expected a case after/ });
   t.deepEqual(differing(`#case ${I1} s/a answer\n#case closed`, broken('s/a')), [`new ${I1}`]);
-  t.is(recorded(`#case ${I1} s/z answer\n#case closed`, broken('s/a')), `#case closed\n${I1} answer\n#case ${I1} s/a answer\n`);
+  t.is(recorded(`#case ${I1} s/z answer\n#case closed`, broken('s/a')),
+    `#case ${I1} s/z answer\n#case closed\n${I1} answer\n#case ${I1} s/a answer\n`);
   t.deepEqual(differing('adapter/keeps-running exited', [['a/b/one', '1']]), ['passes adapter/keeps-running']);
 });
 
@@ -184,7 +185,8 @@ test('a list from any editor is the same list', (t) => {
   const refused: readonly (readonly [string | Buffer, RegExp])[] = [
     [Buffer.from(LIST, 'latin1'), /known\.txt: expected text in UTF-8, .* save it as UTF-8$/],
     ['a/b/one answer\na/b/two anser', /known\.txt, line 2: expected .* got "anser"; nearest: answer/],
-    ['<<<<<<< HEAD\na/b/one answer', /line 1: .* got "head"/],
+    ['<<<<<<< HEAD\na/b/one answer', /line 1: .* "<<<<<<< HEAD", the marker of a merge conflict/],
+    ['a/b/one answer\r\na/b/one exited\r\n>>>>>>> theirs', /line 3: .* merge conflict/],
     ['a/b/one answer\na/b/one exited', /line 2: a\/b\/one is in line 1 too/],
   ];
   for (const [text, message] of refused) {

@@ -1,18 +1,20 @@
 /** A list of known failures in a run of Stage 6E: what the run is compared with, and what `--record` writes. */
-import { existsSync } from 'node:fs';
 import { packageVersion } from '../../../spec/common/package-root.js';
 import type { KnownList } from './baseline.js';
 import type { Compared } from '../../driver/known-failures.js';
 import {
-  hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withNotRun, withPreemptions, withProblems,
-  withRepairs, writeBaseline, type BaselineFile,
+  baselineText, dataRacesIn, hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withDataRace,
+  withLinesOfCases, withNotRun, withPreemptions, withProblems, withRepairs, writeBaselineText, type BaselineFile,
 } from '../../driver/baseline-file.js';
+import type { ListedCause } from '../../driver/cause-groups.js';
 import type { PlannedCheck } from '../../driver/events.js';
 import type { Report } from '../../driver/report-schema.js';
 
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
-  const list = { file: file.path, known: knownIn(file) };
+  const races = dataRacesIn(file);
+  const known = knownIn(records ? withLinesOfCases(file) : file);
+  const list = { file: file.path, known, ...races.length > 0 && { data_races: races } };
   if (records) return { ...list, records, repairs: 'all', version: packageVersion() };
   const preemptions = hasPreemptions(file) && { preemptions: true as const };
   return { ...list, repairs: repairsIn(file), not_run: notRunIn(file), version: versionOf(file), ...preemptions };
@@ -27,12 +29,15 @@ interface Coverage {
 }
 
 /** Writes the failures of a run into the list. @throws InputError */
-export function recordRun(file: BaselineFile, report: Report & { baseline: Compared }, coverage: Coverage): void {
+export function recordRun(
+  file: BaselineFile, report: Report & { baseline: Compared }, coverage: Coverage, causes: readonly ListedCause[] = [],
+): void {
   const { sent, isWhole, isSelection } = coverage;
   // A part of the suite must not make an older list demand the repairs that it has left out.
   const testedRepairs = sent.filter(({ row, implied }) => row === 'repairs' && implied !== true).map(({ id }) => id);
-  const repairs = isWhole || !existsSync(file.path) ? 'all' : testedRepairs;
-  let list = report.profile === 'proposal' ? withRepairs(file, repairs) : file;
+  const repairs = isWhole || file.source === null ? 'all' : testedRepairs;
+  let list = withLinesOfCases(file);
+  if (report.profile === 'proposal') list = withRepairs(list, repairs);
   // A selection cannot say which of the other checks would run.
   const notRunBefore = notRunIn(file);
   if (!isSelection || notRunBefore !== undefined) {
@@ -46,10 +51,12 @@ export function recordRun(file: BaselineFile, report: Report & { baseline: Compa
   const canPreempt = !report.undeclared.some(({ what }) => what === 'preempt');
   list = withPreemptions(list, hasPreempted || (hasPreemptions(file) && (canPreempt || isSelection)));
   // Naming its problems narrows an older line. So each race that has failed gets its own, even if that line covered it.
-  for (const { check, problems } of report.failures) {
+  for (const { check, problems, data_race: race } of report.failures) {
     if (problems !== undefined) list = withProblems(list, check, problems);
+    if (race !== undefined) list = withDataRace(list, race);
   }
   // Nor does it bring the list of a whole run up to date: the newer scenarios outside it are still unknown to the list.
   const staysOlder = isSelection && notRunBefore !== undefined;
-  writeBaseline(staysOlder ? list : stamped(list, packageVersion()), report.baseline, report.failures);
+  if (!staysOlder) list = stamped(list, packageVersion());
+  writeBaselineText(file, baselineText(list, report.baseline, report.failures, causes));
 }

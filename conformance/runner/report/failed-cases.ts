@@ -3,6 +3,7 @@ import { isReason, reasons } from '../../../spec/reasons.js';
 import { isDeath } from '../../driver/process/deaths.js';
 import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from '../../driver/events.js';
+import { withoutDataRaces } from './known-data-races.js';
 import { shapeOf, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
@@ -15,6 +16,8 @@ export interface FailedCase {
   readonly checks: readonly TalliedCheck[];
   /** The adapter threw or exited, and did not answer. */
   readonly exception?: Exception & { readonly isExit: boolean };
+  /** The name of the data race that this failure is. */
+  readonly dataRace?: string;
 }
 
 export type Run = Pick<Tally, 'checks' | 'diagnoses'> & Partial<Pick<Tally, 'faults' | 'exits' | 'scenarios'>>
@@ -30,7 +33,7 @@ const isException = ({ failure }: Pick<FailedCheck, 'failure'>): boolean =>
 export function failedCases(failing: readonly TalliedCheck[], run: Run): FailedCase[] {
   const byId = new Map<string, FailedCheck[]>();
   const add = (id: string, failed: FailedCheck): void => void byId.set(id, [...byId.get(id) ?? [], failed]);
-  for (const each of failing) {
+  for (const each of failing.map(withoutDataRaces).filter(({ verdict }) => verdict !== 'passed')) {
     const failed = each.cases.filter(({ failure }) => failure !== undefined);
     if (each.check.kind === undefined || failed.length === 0) {
       const first = failed.find(isException) ?? failed[0];
@@ -43,8 +46,17 @@ export function failedCases(failing: readonly TalliedCheck[], run: Run): FailedC
     ...exceptionCase(id, failed.filter(isException), run),
     ...independentParts(failed.filter((one) => !isException(one))).flatMap((part) => answerCase(id, part, run)),
   ]);
-  return withMissingGuards(cases, run.end.start_refusals ?? []);
+  return [...withMissingGuards(cases, run.end.start_refusals ?? []), ...failing.flatMap(dataRaceCases)];
 }
+
+/** A data race has nothing to do with the other failures of its case. */
+const dataRaceCases = (each: TalliedCheck): FailedCase[] => each.cases.flatMap(({ id, failure }) => {
+  if (failure?.data_race === undefined) return [];
+  const { expected, got, data_race: { name, stack, stderr } } = failure;
+  const symptom: Symptom = { clause: NO_CLAUSE, source: 'step', expected, got, signature: `data race ${name}` };
+  const exception = { message: got, stack, stderr, isExit: false };
+  return { id, symptoms: [symptom], diagnosis: undefined, checks: [each], exception, dataRace: name };
+});
 
 /** The checks of `--strace` share a case, but a missing fsync of the log explains none of the sidecar. */
 const independentParts = (failed: FailedCheck[]): FailedCheck[][] =>

@@ -21,7 +21,8 @@ export function failureTexts(failing: readonly TalliedCheck[], tallied: Tally): 
     const failed = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, failure }]);
     const lines = failed.flatMap(({ id, failure }, at) => {
       const cause = check.kind === undefined ? undefined
-        : byCase.get(id)?.find(({ shown }) => shown.checks.some((each) => each.check.id === check.id));
+        : byCase.get(id)?.find(({ shown }) => shown.dataRace === failure.data_race?.name
+          && shown.checks.some((each) => each.check.id === check.id));
       const file = kept.get(id);
       return [
         ...cause === undefined ? [vectorLine(id, failure)]

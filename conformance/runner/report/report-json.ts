@@ -96,6 +96,7 @@ export function reportOf(tallied: Tally): Report {
       ...(failure.race !== undefined && { problems: failure.race.problems }),
       ...(failure.order_dependent === true && { order_dependent: true }),
       ...(failure.step !== undefined && { step: failure.step }),
+      ...(failure.data_race !== undefined && { data_race: failure.data_race.name }),
       again: againAlone(tallied, check.id, id), ...replayed(run, check, id, kept.get(id)),
     }])),
     ...(left.length > 0 && { not_repeated: left }),
@@ -138,6 +139,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     ...(clause === NO_CLAUSE && symptom?.unexpected !== undefined && { name: `unexpected ${symptom.unexpected}` }),
     ...(shown.exception !== undefined && exceptionFields(shown.exception)),
     ...failedSchedule(shown, tallied),
+    ...(shown.dataRace !== undefined && { name: 'data race' }),
     ...(cause.harm !== undefined && { harm: cause.harm }),
     ...(symptom?.message !== undefined && { message: symptom.message }),
     ...(symptom?.group !== undefined && { group: symptom.group }),
@@ -163,7 +165,7 @@ function exceptionFields({ isExit, ...exception }: NonNullable<Cause['shown']['e
 }
 
 /** Some checks span the whole suite. Their failure also shows in its scenario alone. */
-function narrowestPattern(check: PlannedCheck, { id }: Cause['shown'], { checks, scenarios }: Tally): string {
+function narrowestPattern(check: PlannedCheck, { id }: { readonly id: string }, { checks, scenarios }: Tally): string {
   if (check.kind !== 'invariant') return check.id;
   const [scenario = ''] = id.split('@');
   const own = checks.filter((each) => each.check.scenario === scenario);
@@ -177,7 +179,7 @@ function narrowestPattern(check: PlannedCheck, { id }: Cause['shown'], { checks,
 }
 
 /** The Markdown of a clause without its links and emphasis. */
-const plainSentence = (markdown: string): string => markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('*', '');
+export const plainSentence = (markdown: string): string => markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('*', '');
 
 /** What an adapter needs so that its disks are searched for plaintext. */
 export function searchNotes(tallied: Tally): string[] {
@@ -209,9 +211,11 @@ const named = (member: string | undefined, value: string): string => member === 
 /** The command that runs one check again, or the history that failed it. */
 export function again({ again: { options, command }, selection }: EventOf<'run'>, check: string, id = ''): string {
   if (id.startsWith(DRAWN)) return shellWords(['cutcheck', 'explore', '--seed', id.slice(DRAWN.length), '--histories', '1', ...taken(options, ['--profile', '--slow']), ...(command === null ? [] : ['--', ...command])]);
+  // Only --last-failed can select a history.
+  const patterns = selection.run.filter((one) => !one.startsWith(DRAWN));
   // These checks cannot be selected. A death may depend on all that ran before it.
   const selected = SYNCED_ROLES.has(check) ? [] : !isAdapterCheck(check) ? ['--run', check]
-    : [...selection.run.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
+    : [...patterns.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
   // An invariant alone plays only the default subset of the cells.
   if (check.startsWith('invariants/') && isCell(id)) selected.push('--run', `${id}/*`);
   return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
@@ -221,10 +225,17 @@ export function again({ again: { options, command }, selection }: EventOf<'run'>
 export function againAlone(tallied: Tally, check: string, id?: string): string {
   const { run } = tallied;
   const race = raceOf(tallied, check, id);
-  if (race === undefined) return again(run, check, id);
+  if (race === undefined) return again(run, patternOfDataRace(tallied, check, id) ?? check, id);
   const { options: given } = run.again;
   const options = given.includes('--cells') ? given : ['--cells', 'all', ...given];
   return again({ ...run, again: { ...run.again, options } }, isAdapterCheck(check) ? `${race}/*` : check);
+}
+
+/** A data race needs only the case during which it was reported. */
+function patternOfDataRace(tallied: Tally, check: string, id = ''): string | undefined {
+  const each = check === DEATHS_CHECK ? tallied.checks.find((one) => one.check.id === check) : undefined;
+  if (each?.cases.some((one) => one.id === id && one.failure?.data_race !== undefined) !== true) return undefined;
+  return narrowestPattern(each.check, { id }, tallied);
 }
 
 /** Some of the options, each with its value. */
