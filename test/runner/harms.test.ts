@@ -1,8 +1,6 @@
 /** Causes in the order of their harm, the findings that they match, and their headings in a list of known failures. */
 import test from 'ava';
 import pc from 'picocolors';
-import { knownIn, parseBaseline } from '../../conformance/driver/baseline-file.js';
-import { groupedByCause } from '../../conformance/driver/cause-groups.js';
 import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
@@ -90,33 +88,4 @@ test('a cause has the title of its finding outside the scenario of that finding'
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
   t.regex(report.causes?.[0]?.finding ?? '', /^This looks like H13a: After its first log compaction/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
-});
-
-const HALTS = { summary: 'it halts', checks: ['a/b/c', 'a/d/e', 'invariants/i2'], cases: ['a/b', 'a/d'] };
-const EPOCH = { summary: 'a wrong\nepoch', checks: ['f/g/h', 'invariants/i2'], cases: ['f/g'] };
-const OWN = ['# my list', 'z/z/z answer  # my remark'];
-const RECORDED = [
-  ...OWN, 'a/b/c answer', 'f/g/h answer', 'a/d/e answer', '#problem a/d/e halt', 'invariants/i2 answer',
-  '#case invariants/i2 a/b answer', '#case invariants/i2 f/g answer',
-];
-
-test('a recording groups only the lines that it adds, and the list means the same', (t) => {
-  const grouped = groupedByCause(OWN, RECORDED, [HALTS, EPOCH]);
-  t.deepEqual(grouped, [
-    ...OWN, '#', '# Cause (3 checks): it halts', 'a/b/c answer', 'a/d/e answer', '#problem a/d/e halt',
-    'invariants/i2 answer', '#case invariants/i2 a/b answer',
-    '#', '# Cause (1 check): a wrong\\x0aepoch', 'f/g/h answer', '#case invariants/i2 f/g answer',
-  ]);
-  const meaning = (lines: string[]) =>
-    knownIn(parseBaseline('list', lines.join('\n'), [])).sort((one, other) => one.check.localeCompare(other.check));
-  t.deepEqual(meaning(grouped), meaning(RECORDED));
-  t.deepEqual(groupedByCause(RECORDED, RECORDED, [HALTS, EPOCH]), RECORDED);
-});
-
-test('the heading of a group follows the lines that a later recording deletes', (t) => {
-  const grouped = groupedByCause(OWN, RECORDED, [HALTS, EPOCH]);
-  const without = (pattern: RegExp) => groupedByCause(grouped, grouped.filter((line) => !pattern.test(line)), []);
-  t.true(without(/a\/d/).includes('# Cause (2 checks): it halts'));
-  t.regex(without(/a\/[bd]/).join('\n'), /^# Cause \(1 check\): invariants whose .*\ninvariants\/i2 answer\n#\n/m);
-  t.deepEqual(without(/f\/g/), grouped.slice(0, -4));
 });

@@ -44,7 +44,7 @@ test.serial('a store with a race passes ten runs against one list, and fails wit
 
   // A run without the race keeps its message, and the flag.
   await run(withBugs(), true);
-  t.regex(read('race.txt'), /renewed twice\n[^]*#nondeterministic/);
+  t.regex(read('race.txt'), /#nondeterministic\n[^]*renewed twice\n/);
 });
 
 test.serial('--record finds a race that repeats several times, and keeps a deterministic list strict', async (t) => {

@@ -53,7 +53,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     ...notRepeatedLines(report.not_repeated ?? []),
     ...errorLines(excused, tallied),
     ...advice.flatMap((sentence) => wrap(sentence, SUMMARY_COLUMNS)),
-    ...baseline === undefined ? [] : comparedLines(baseline),
+    ...baseline === undefined ? [] : comparedLines(baseline, tallied.run.repeats !== undefined),
     ...figures && tallied.plan !== null ? ['', ...figureLines(tallied, report)] : [],
     ...warnings(tallied, report, options).map((note) => `note: ${note}`),
     out === null ? `No report was written (${facts})` : `Report: ${out.replace(/^\.\//, '')}/report.html (${facts})`,

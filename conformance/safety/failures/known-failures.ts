@@ -160,8 +160,8 @@ export class KnownFailures {
     const added = [...messages.keys()].filter((check) => !this.#messages.has(check))
       .flatMap((check) => [`${check} answer`, ...messageLines(check)]);
     const flag = isNondeterministic && !this.isNondeterministic ? ['#nondeterministic'] : [];
-    const grouped = groupedByCause(lines.map(({ text }) => text), [...kept, ...added], causesOf(failures));
-    writeBaselineText(this.#file, [...grouped, ...flag].map((line) => `${line}${end}`).join(''));
+    const grouped = groupedByCause(lines.map(({ text }) => text), [...kept, ...flag, ...added], causesOf(failures));
+    writeBaselineText(this.#file, grouped.map((line) => `${line}${end}`).join(''));
   }
 }
 
