@@ -28,6 +28,7 @@ export const PRESUBMIT: TestFiles = {
   'go-habits': 'a store with the habits of elastickv fails only where its flaw is triggered, in a selection',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
+  'allowances': 'a claimed profile, a missing kit or a crash run earns a faulty store no allowance',
   'sweep': 'an injected fault fails the run, or has a named excuse, in each kind of play',
   'transient-faults': 'a fault that occurs only once fails the run',
   'excuses': 'what the profile proposal requires of a store with flaws of its own',

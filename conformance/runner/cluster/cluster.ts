@@ -10,7 +10,7 @@ import { LogBook } from '../../suite/scenarios/log-book.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { nodeOf } from '../../suite/scenarios/payloads.js';
 import { messageOf, type Standing } from '../../suite/scenarios/standing.js';
-import { kindOf, outcomeText, type HowStarted, type Nodes, type Stop, type Told } from './nodes.js';
+import { kindOf, outcomeText, reasonsOf, type HowStarted, type Nodes, type Stop, type Told } from './nodes.js';
 import type { Done } from './played.js';
 
 /** A node that runs. */
@@ -202,7 +202,10 @@ export class Cluster {
       if ('stop' in told) return told.stop;
       if ('crashed' in told) return told;
       const due = at === 2 ? 'halted' : 'ok';
-      if (kindOf(told.outcome) !== due) return { kind: 'setup', got: `${node} was opened after its crash: expected ${due}, got ${outcomeText(told.outcome)}` };
+      if (kindOf(told.outcome) === due) continue;
+      const got = `${node} was opened after its crash: expected ${due}, got ${outcomeText(told.outcome)}`;
+      const reasons = reasonsOf(told.outcome).map((name) => this.nodes.hello.reasons[name] ?? name);
+      return { kind: 'setup', got, ...at === 0 && 'refused' in told.outcome && { reasons } };
     }
     return null;
   }

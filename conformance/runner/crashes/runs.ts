@@ -20,7 +20,7 @@ import { INVARIANTS } from '../../suite/scenarios/schema.js';
 import { sameState } from './compare.js';
 import { CrashClock, type CrashProgress } from './clock.js';
 import { CrashRecovery, momentsAt } from './recovery.js';
-import { brokenInvariants } from '../excuses/published-design.js';
+import { brokenInvariants, isRefusedAfterCut } from '../excuses/published-design.js';
 import type { BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../cluster/violation.js';
 import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } from '../cluster/nodes.js';
@@ -280,6 +280,8 @@ class Enumeration {
       const got = played.stopped?.got ?? ('got' in answered ? answered.got : `it reports that "${point}" was reached, and the node still runs`);
       const kind = played.stopped?.kind ?? ('kind' in answered ? answered.kind : 'answer');
       verdicts.push(...this.#onReplay({ failure: { kind, expected: `a crash when "${point}" is reached for the ${nth}. time, or the answer that it was not reached`, got, answer: { result: 'broken', reasons: [] } } }));
+    } else if (isRefusedAfterCut(this.#ready.followed, played)) {
+      this.#excuseRefusal(id, played.stopped?.got ?? '');
     } else {
       verdicts.push(...this.#judged(recovery.completed(played), broken));
     }
@@ -311,6 +313,13 @@ class Enumeration {
       return null;
     }
     return recovery.at === null ? null : opOf(recovery.at.step);
+  }
+
+  #excuseRefusal(id: string, got: string): void {
+    for (const { id: check } of this.#ready.batch.ofCrashes) {
+      const excused = { case: id, what: 'check', check, excuse: 'profile', kind: 'setup', got } as const;
+      this.#options.context.emit({ type: 'excused', excused });
+    }
   }
 
   /** A play without a crash may show a failure that the scenario's own play did not. True if it does. */

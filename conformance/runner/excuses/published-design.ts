@@ -1,11 +1,18 @@
-/** The violations that the published design permits in every scenario. Pure. */
+/** What the published design does wrong in any scenario, so that `proposal` cannot require better. Pure. */
 import type { Followed } from '../../suite/scenarios/follow.js';
-import type { Played } from '../cluster/played.js';
+import { opOf, type Played } from '../cluster/played.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
 
 /** Under `proposal`, a proposal may outlive its term, and its caller may still wait then (finding H8). */
 export const violationsUnderProfile = (followed: readonly Followed[], played: Played): Violations =>
   violationsIn(followed, played).filter(([, { about }]) => about !== 'ended-term' || played.profile === 'repaired');
+
+/** The published design cannot start a node whose log was cut, with or without a crash (finding H13a). */
+export function isRefusedAfterCut(followed: readonly Followed[], { stopped, profile }: Played): boolean {
+  if (profile !== 'proposal' || stopped?.reasons?.includes('log-range') !== true) return false;
+  return followed.some(({ number, step }) =>
+    number <= stopped.step && step.on === stopped.node && ['compact', 'snapshot.install'].includes(opOf(step)));
+}
 
 /** The first violation of each invariant. That includes one that the scenario suspends: the caller decides. */
 export const brokenInvariants = (followed: readonly Followed[], played: Played): BrokenInvariants =>
