@@ -43,7 +43,7 @@ import { olderKitNotes } from './cluster/older-kits.js';
 import { inPlayOrder } from './plan/play-order.js';
 import { isHistory, withHistoryChecks } from './plan/rerun.js';
 import { impliedChecks, selectionOf, type Selection } from './plan/selection.js';
-import { VerdictRule } from './scenarios/verdict-rule.js';
+import { VerdictRule } from './excuses/scenario.js';
 import { AdapterWorker, type Piece, type SessionsOf, type Work } from './worker.js';
 
 export interface RunOptions {
@@ -322,7 +322,7 @@ class Judging {
     });
     const work: Work = {
       pieces, hello, directories: this.#directories, kek: this.#kek(), brief, record: this.#record, syncs,
-      account: brief ? undefined : rule.account.bind(rule),
+      rule: brief ? undefined : rule,
     };
     this.#workers = Array.from({ length: Math.max(0, ...of) + 1 }, (_, at) => new AdapterWorker(work, Math.max(0, of.indexOf(at)), at === 0 ? this.#givenFirst : (onEvent, signal) => this.#sessionsOf(at + 1, onEvent, signal, hello), order.tell));
     const workers = this.#workers.map((worker, number) => number > 0 || histories === undefined ? worker

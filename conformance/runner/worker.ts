@@ -26,7 +26,7 @@ export interface Work {
   readonly brief: boolean;
   readonly syncs: boolean;
   readonly record: Recorder;
-  readonly account: ScenarioContext['account'];
+  readonly rule: ScenarioContext['rule'];
 }
 
 export class AdapterWorker implements Worker {
@@ -63,9 +63,9 @@ export class AdapterWorker implements Worker {
     const { sessions } = this;
     const common = { sessions, emit: this.#emit, probation: this.#probation };
     if ('group' in piece) return runGroup(piece.group, { ...common, ledger: this.#ledger });
-    const { directories, kek, brief, syncs, record, account } = this.#work;
+    const { directories, kek, brief, syncs, record, rule } = this.#work;
     const ledger = this.#scenarios;
-    return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, account, ledger });
+    return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, rule, ledger });
   }
 
   async leave(at: number): Promise<void> {

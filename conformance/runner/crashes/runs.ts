@@ -27,7 +27,9 @@ import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } fro
 import { BROKEN_IN_A_ROW } from '../../driver/process/limits.js';
 import type { ScenarioBatch } from '../plan/plan.js';
 import { opOf, type Played } from '../cluster/played.js';
-import { brokeDown, brokenFailure, playOnce, prepared, verdictsOn, type Prepared, type ScenarioContext } from '../scenarios/run.js';
+import { brokenFailure, verdictsOn } from '../scenarios/judgement.js';
+import { brokeDown, playOnce, prepared, type Prepared } from '../scenarios/play-once.js';
+import type { ScenarioContext } from '../scenarios/run.js';
 import { ScenarioAsked, type ScenarioVerdict } from '../scenarios/ledger.js';
 import type { Sessions } from '../../driver/process/sessions.js';
 

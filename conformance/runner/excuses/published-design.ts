@@ -17,3 +17,7 @@ export function isRefusedAfterCut(followed: readonly Followed[], { stopped, prof
 /** The first violation of each invariant. That includes one that the scenario suspends: the caller decides. */
 export const brokenInvariants = (followed: readonly Followed[], played: Played): BrokenInvariants =>
   firstOfEach(violationsUnderProfile(followed, played));
+
+/** The same for a play whose violations may be known already, or joined from several plays. */
+export const brokenIn = ({ followed }: { readonly followed: readonly Followed[] }, played: Played): BrokenInvariants =>
+  played.broken ?? brokenInvariants(followed, played);

@@ -18,14 +18,14 @@ import { kekOf } from '../../driver/process/handshake.js';
 import type { Stop } from '../cluster/nodes.js';
 import { checkIds, lacks, planFor, type Judged } from '../plan/plan.js';
 import type { StartAdapter } from '../../driver/process/process.js';
-import {
-  checksNotRun, diskOf, hasWrongChain, playOnce, playStepwise, prepared, replayable, verdictsOn, withInvariants,
-} from '../scenarios/run.js';
+import { hasWrongChain, playStepwise, replayable, withInvariants } from '../scenarios/further-plays.js';
+import { checksNotRun, verdictsOn } from '../scenarios/judgement.js';
+import { diskOf, playOnce, prepared } from '../scenarios/play-once.js';
 import { mainSteps, withRepairSteps } from '../scenarios/repair-steps.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import { Sessions } from '../../driver/process/sessions.js';
 import { errorsIn, isAboutError } from '../report/errors.js';
-import { VerdictRule } from '../scenarios/verdict-rule.js';
+import { VerdictRule } from '../excuses/scenario.js';
 
 export interface ReplayOptions {
   readonly command: readonly string[];
@@ -125,7 +125,7 @@ export async function replayScenario(source: LoadedScenario, options: ReplayOpti
     });
     // The requests of further plays are not shown.
     silent = true;
-    const again = replayable(ready, options.profile, { sessions, directories }, once);
+    const again = replayable(ready, { sessions, directories }, once);
     const played = quit ? main : await withRepairSteps(withInvariants(ready, main), whole.followed, again);
     const stepwise = !quit && hasWrongChain(ready, played) ? await playStepwise(ready, { sessions, directories }, once) : undefined;
     silent = false;

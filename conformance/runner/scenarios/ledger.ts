@@ -4,9 +4,9 @@
  */
 import type { Failure, RunEvent } from '../../driver/events.js';
 import type { Asked } from '../../driver/process/current-case.js';
+import type { ScenarioVerdict } from '../excuses/scenario.js';
 
-/** A verdict on one check by one run of a scenario; null: passed. */
-export interface ScenarioVerdict { readonly check: string; readonly failure: Failure | null }
+export type { ScenarioVerdict };
 
 /** One run of a scenario, which answers for its requests. */
 export class ScenarioAsked implements Asked {

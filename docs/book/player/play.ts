@@ -9,7 +9,7 @@ import { brokenInvariants } from '../../../conformance/runner/excuses/published-
 import type { BrokenInvariants } from '../../../conformance/runner/invariants/index.js';
 import type { Played } from '../../../conformance/runner/cluster/played.js';
 import type { StartAdapter } from '../../../conformance/driver/process/process.js';
-import { playOnce, prepared } from '../../../conformance/runner/scenarios/run.js';
+import { playOnce, prepared } from '../../../conformance/runner/scenarios/play-once.js';
 import type { PlayOptions } from '../../../conformance/runner/scenarios/play.js';
 import { Sessions } from '../../../conformance/driver/process/sessions.js';
 import type { Followed } from '../../../conformance/suite/scenarios/follow.js';

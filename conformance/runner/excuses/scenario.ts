@@ -9,19 +9,20 @@ import { printable } from '../../../spec/common/text.js';
 import type { Milestone } from '../../../spec/milestones.js';
 import type { Profile } from '../../protocol/messages.js';
 import type { InvariantCheck } from '../../suite/scenarios/library.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
+import type { Scenario } from '../../suite/scenarios/schema.js';
 import { checksOf } from '../../suite/scenarios/lint.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
-import { wholeScenario } from '../plan/plan.js';
+import { wholeScenario, type ScenarioBatch } from '../plan/plan.js';
 import { isDeath } from '../../driver/process/deaths.js';
 import {
   DEATHS_CHECK, ERRORS_SINCE, STEPS_CHECK, type Excuse, type Excused, type Failure, type PlannedCheck,
 } from '../../driver/events.js';
 import { isGuarded, type KnownList } from '../report/guarded.js';
-import type { ScenarioVerdict } from './ledger.js';
 import type { Stop } from '../cluster/nodes.js';
 import { opOf, type Played } from '../cluster/played.js';
-import { brokenIn, type Account, type Prepared } from './run.js';
 import type { Selection } from '../plan/selection.js';
+import { brokenIn } from './published-design.js';
 
 export interface Scope {
   readonly profile: Profile;
@@ -34,6 +35,13 @@ export interface Scope {
   readonly list?: KnownList;
 }
 
+/** A verdict on one check by one run of a scenario; null: passed. */
+export interface ScenarioVerdict { readonly check: string; readonly failure: Failure | null }
+
+/** The verdicts of a play, and all else that went wrong in it. */
+export interface Account { readonly verdicts: readonly ScenarioVerdict[]; readonly excused: Excused[] }
+
+interface Prepared { readonly batch: ScenarioBatch; readonly scenario: Scenario; readonly followed: readonly Followed[] }
 interface Play extends Prepared { readonly played: Played }
 
 /** A stop of the scenario, or a failure of the reset after it, which has no step. */

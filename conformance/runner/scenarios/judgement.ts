@@ -1,0 +1,75 @@
+/** Turns a finished play into verdicts on the selected checks and invariants. Pure. */
+import type { Failure } from '../../driver/events.js';
+import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
+import { requiredSince } from '../../suite/scenarios/library.js';
+import type { Scenario } from '../../suite/scenarios/schema.js';
+import type { Played } from '../cluster/played.js';
+import type { Broken } from '../cluster/violation.js';
+import { brokenIn } from '../excuses/published-design.js';
+import type { ScenarioVerdict } from '../excuses/scenario.js';
+import { chainExplanation } from '../invariants/chain.js';
+import { ownFindings } from './harm.js';
+import type { Prepared } from './play-once.js';
+
+/**
+ * The verdicts on its selected checks, and on the invariants that are watched in it.
+ *
+ * @param stepwise the same scenario, played with `oneByOne`: it explains a wrong chain
+ */
+export function verdictsOn(
+  { batch, scenario, followed }: Prepared, played: Played, orderDependent = false, stepwise?: Played,
+): ScenarioVerdict[] {
+  const plays = stepwise === undefined ? [played] : [stepwise, played];
+  const explained = (failure: Failure): Failure => {
+    const wording = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
+    return wording ? { ...failure, ...wording, wording } : failure;
+  };
+  const ofChecks = batch.checks.flatMap(({ id, says, spec }): ScenarioVerdict[] => {
+    if (played.notRun?.has(spec.check) === true) return [];
+    const failure = played.verdicts.get(id.slice(scenario.id.length + 1));
+    if (failure === null) return [{ check: id, failure: null }];
+    // The check was not asked: what it asks for was lost when a node died.
+    if (failure === undefined && played.stopped === null) return [];
+    const found: Failure = failure ?? { kind: played.stopped?.kind ?? 'not-run', expected: says, got: played.stopped?.got ?? 'not run' };
+    const told = isAboutChain(found) ? explained(found) : found;
+    return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
+  });
+  const broken = brokenIn({ followed }, played);
+  const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
+    const end = until?.[scenario.id];
+    // What a profile requires of an audit or of a refused step, the checks of the scenario say.
+    const found = end !== undefined && broken.get(invariant)?.since !== undefined ? undefined : broken.get(invariant);
+    const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
+    if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
+    if (found !== undefined) {
+      const since = end === undefined ? found.since : requiredSince(scenario.id);
+      const failure = brokenFailure({ ...found, since }, scenario);
+      return [{ check: id, failure: found.about === 'chain' ? explained(failure) : failure }];
+    }
+    // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
+    return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];
+  });
+  return [...ofChecks, ...ofInvariants];
+}
+
+/** A broken invariant as the failure of its check. */
+export const brokenFailure = ({ step, node, op, expected, got, since }: Broken, scenario: Scenario): Failure =>
+  withHoles({
+    kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] },
+    ...since !== undefined && { since },
+  }, scenario);
+
+const withHoles = (failure: Failure, scenario: Scenario): Failure => {
+  const own = ownFindings(scenario);
+  return own.length === 0 ? failure : { ...failure, holes: own };
+};
+
+/** The selected checks that a play could not judge. They get no verdict. */
+export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: string; why: string }[] =>
+  batch.checks.flatMap(({ id, spec }) => {
+    const why = notRun?.get(spec.check);
+    return why === undefined ? [] : [{ check: id, why }];
+  });
+
+export const isAboutChain = (failure: Failure | null): boolean =>
+  failure?.kind === 'answer' && failure.member === 'chain' && !isAuditOp(failure.step?.op ?? '');
