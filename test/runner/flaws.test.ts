@@ -2,7 +2,6 @@
 import test from 'ava';
 import pc from 'picocolors';
 import { consoleOf } from '../../conformance/runner/report/console.js';
-import { harmSentence } from '../../conformance/runner/report/findings.js';
 import { ownFindings } from '../../conformance/runner/scenarios/harm.js';
 import { FINDING_REPAIRS } from '../../spec/finding-repairs.js';
 import { suiteOf } from '../support/puppet-run.js';
@@ -34,11 +33,7 @@ test('under proposal, a failing run names the harm, and an accepted deviation co
   const run = ['holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   const printed = consoleOf(tallied, report, null, pc.createColors(false)).replaceAll('\n', ' ');
-  t.regex(printed,
-    /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. .* may be the cause\. +FAIL .* The worst is H2: /);
-  const known = report.failures.map(({ check }) => ({ check, fails: '', remark: '' }));
-  const listed = { ...tallied, run: { ...tallied.run, baseline: { file: 'known.txt', known } } };
-  t.regex(harmSentence(listed, report), /a nonce repeated \(H24\)\.$/);
+  t.regex(printed, /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. +FAIL .* The worst is H2: /);
   t.deepEqual(report.causes?.map((cause) => [cause.case, cause.note !== undefined]),
     [['holes/h3', false], ['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
 });

@@ -4,7 +4,7 @@ import pc from 'picocolors';
 import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
-import { flawSentence } from '../../conformance/runner/report/findings.js';
+import { flawSentence, harmSentence, matchedFinding } from '../../conformance/runner/report/findings.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { runReference } from '../support/reference-run.js';
@@ -40,6 +40,16 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   t.deepEqual(harmful.map((one) => causes(...deviations, one).map(({ harm }) => harm ?? 'none').join()), [
     'halt,none', 'refused-start,none', 'lost-write,none', 'wrong-answer,none', 'plaintext,none', 'repeated-nonce,none',
   ]);
+});
+
+test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {
+  const got = 'open returned refused (log-range)';
+  const stopped = ['base/start', 'repair/replay'].map((clause, at) =>
+    failed(`b/cell/check-${at}`, clause, { ...late('open'), kind: 'setup', got }));
+  t.deepEqual(causes(...deviations, ...stopped).map(({ harm }) => harm ?? 'none'), ['refused-start', 'none']);
+  // If the halted case also gets that clause wrong, the deviation may be its cause.
+  const reached = failed('b/halt/y', 'base/start', { step: { number: 41, node: 'n1', op: 'state' }, member: 'keys' });
+  t.deepEqual(causes(...deviations, HALT, reached).map(({ harm }) => harm ?? 'none'), ['none', 'halt']);
 });
 
 test('an exception, a hang and wrong bytes stay before a halt, and a lenient parser does not', (t) => {
@@ -81,11 +91,31 @@ test('a safe deviation, which cannot halt a replica, casts no doubt on the halt 
     flawSentence({ ...tallied, checks: [...tallied.checks, ...others] }, report).includes('may be the cause.');
   t.regex(flawSentence(tallied, report), /^This store has the known flaw H2: [^.]*\. --profile repaired shows it\.$/);
   t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
-  t.true(doubtWith(failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' })));
+  const halt = failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' });
+  t.true(doubtWith(halt));
+  t.regex(harmSentence({ ...tallied, checks: [...tallied.checks, halt] }, { ...report, holesExposed: ['H1', 'H2'] }),
+    /^In the scenarios of known flaws, a replica halted \(H2\)\. .* may be the cause\.$/);
 });
 
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
   t.regex(report.causes?.[0]?.finding ?? '', /^This looks like H13a: After its first log compaction/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
+});
+
+test('a cause has the title of a finding whose own check fails in it, but not if that check was never reached', async (t) => {
+  const titleOf = async (mutant: string, pattern: string): Promise<string | undefined> =>
+    (await runReference(['--mutant', mutant], { run: [pattern] })).report.causes?.[0]?.finding;
+  t.regex(await titleOf('without-resolved-by-own-entry', 'intake/own-entry/*') ?? '', /H22: A client gets/);
+  t.regex(await titleOf('without-replay-by-marks', 'replay/bootstrap-after-rotation/*') ?? '', /H10: /);
+  t.regex(await titleOf('without-bootstrap-keeps-epoch', 'replay/bootstrap-and-epochs/*') ?? '', /N1: /);
+
+  const titleWith = (id: string, failure: Partial<Failure>): string | undefined => {
+    const later = failed(id, 'repair/replay', { ...late('state'), ...failure }, { findings: ['H22'] });
+    return causes(failed('intake/own-entry/x', 'base/start', {}), later).map((cause) => matchedFinding(cause)?.id)[0];
+  };
+  const cited = 'intake/own-entry/not-by-the-id-alone';
+  t.is(titleWith(cited, {}), 'h22');
+  t.is(titleWith(cited, { kind: 'setup' }), undefined);
+  t.is(titleWith('intake/own-entry/y', {}), undefined, 'it may fail as a consequence of an unrelated flaw');
 });

@@ -9,10 +9,11 @@
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isAboutAbsent } from './design-parts.js';
 import { newsOf } from './baseline.js';
-import { NO_CLAUSE, type Symptom } from '../../driver/events.js';
+import { NO_CLAUSE, type PlannedCheck, type Symptom } from '../../driver/events.js';
 import type { CauseHarm } from '../../driver/report-schema.js';
 import { failedCases, type FailedCase, type Run } from './failed-cases.js';
 import { forbidsHarm, harmIn, hasWrongBytes } from './harms.js';
+import { isUnreached } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
 export interface Cause {
@@ -96,8 +97,21 @@ function mayCause(harmless: Group, harmful: Group): boolean {
 }
 
 /** Does a case of the first group also violate the clause that the second blames? */
-const violatesClauseOf = ({ cases }: Group, { symptom }: Group): boolean => cases.some(({ symptoms, checks }) =>
-  [...symptoms, ...checks.map(({ check }) => check)].some(({ clause }) => clause === symptom?.clause));
+const violatesClauseOf = ({ cases }: Group, { symptom }: Group): boolean =>
+  cases.some((one) => violatedClauses(one).some((clause) => clause === symptom?.clause));
+
+function violatedClauses(one: FailedCase): string[] {
+  // A needless refusal to start does not violate the clause that defines its reason.
+  const symptoms = one.symptoms
+    .filter(({ source, step }) => source !== 'unreached' && !(source === 'reason' && step?.op === 'open'));
+  return [...symptoms, ...reachedChecks(one)].map(({ clause }) => clause);
+}
+
+/** The failed checks that judged an answer. A scenario that stops also fails all its later checks, without evidence. */
+export const reachedChecks = ({ id, checks }: FailedCase): PlannedCheck[] => checks
+  .filter(({ check, cases }) => check.kind === undefined
+    || cases.some((one) => one.id === id && one.failure !== undefined && !isUnreached(one.failure)))
+  .map(({ check }) => check);
 
 /** Only checks of `proposal` fail, by their answers, and no other check objects to one of the same answers. */
 function isAcceptedAsRepaired({ id, checks, symptoms }: FailedCase, run: Run): boolean {

@@ -39,7 +39,8 @@ function briefLines(cause: Cause, tallied: Tally): string[] {
   const accepted = cause.isDeviation ? '; the profile repaired accepts this' : '';
   const heading = `  ${name ?? clause} (${count(checks.length, 'check')}) in ${cause.shown.id}${accepted}`;
   const finding = matchedFinding(cause);
-  const remarks = [...harmLines(cause), ...finding === undefined ? [] : labelled('     finding: ', finding.title)];
+  const guess = finding === undefined ? [] : labelled('     finding: ', `This looks like ${finding.title}.`);
+  const remarks = [...harmLines(cause), ...guess];
   if (name === undefined && says !== undefined) return [heading, ...labelled('     required: ', says), ...remarks];
   const answer = fitLine('     got      ', message === undefined ? got : `${got}: ${message}`, '');
   return [heading, ...name === undefined ? [fitLine('     expected ', expected, '')] : [], answer, ...remarks];

@@ -33,9 +33,12 @@ export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
 
 function sourceOf({ kind }: PlannedCheck, failure: Failure): Symptom['source'] {
   if (kind === undefined) return 'vector';
-  if (failure.answer === undefined || failure.kind === 'setup') return 'unreached';
+  if (isUnreached(failure)) return 'unreached';
   return kind === 'invariant' ? 'invariant' : 'check';
 }
+
+/** The scenario ended before the check had an answer to judge. */
+export const isUnreached = ({ kind, answer }: Failure): boolean => answer === undefined || kind === 'setup';
 
 /** Text to append to `got` if the store named the expected reasons and more. Empty otherwise. */
 export function surplusNote({ other_reasons: isOfReasons, expected, got }: Failure): string {
