@@ -80,14 +80,14 @@ test.serial('those steps are still judged, for a list that guards the repairs', 
   t.is(report.failures.find(({ check }) => check.endsWith('/evidence'))?.step?.op, 'capability');
 });
 
-test.serial('an exception in a snapshot before the replay fails no check that proposal requires', async (t) => {
+test.serial('an exception in a snapshot before the replay is an error, and fails no check that proposal requires', async (t) => {
   const throwsBeforeReplay: Fault = ({ op, node }, _, earlier) => {
     const own = earlier.filter((one) => one.node === 'n1').map((one) => one.op);
     const awaitsReplay = own.lastIndexOf('open') > own.lastIndexOf('apply');
     return op === 'snapshot.take' && node === 'n1' && awaitsReplay ? { fault: { message: 'not ready' } } : undefined;
   };
   const run = ['tables/waits/write-accepted/restart/*'];
-  t.deepEqual(await required(run, throwsBeforeReplay), []);
+  t.deepEqual(await required(run, throwsBeforeReplay), ['finishes-scenarios']);
   t.true((await required(run, throwsBeforeReplay, { profile: 'repaired' })).includes('as-found'));
 });
 
