@@ -28,7 +28,7 @@ With --module, FILE has events of your own program: one JSON object on each line
 Exit codes:
   0    the model allows every event of the scenarios that it covers
   1    the model does not allow an event; the first one is named for each scenario.
-       Or a scenario that the model covers ended in a fault of the store
+       Or the store had an error in any case: an exception, a hang, an exit or an invalid reply
   2    usage or input error
   ${BROKEN}    TLC gave no result
   ${OUTSIDE}    the model covers nothing in the file
@@ -60,12 +60,13 @@ async function verify(file: string, flags: Flags): Promise<void> {
       verifyRecording({ name: file, text: readText(file) }, suite.scenarios.map(({ scenario }) => scenario), { ...design !== undefined && { design }, signal }));
     const refused = verified.filter((one) => one.refused !== null);
     const faults = outside.filter(({ fault }) => fault);
-    const skipped = outside.filter(({ fault }) => !fault);
+    const skipped = outside.filter(({ fault, excuse }) => !fault && excuse === undefined);
     const events = verified.reduce((sum, one) => sum + one.events, 0);
     if (json) printJson({ design: under.design, verified, outside, milliseconds, problem, tlc });
     else {
       printLines([
         ...refused.flatMap(refusalLines), ...faults.map(({ scenario, why }) => `${scenario}: ended in a fault of the store: ${why}`),
+        ...excuseLines(outside),
         ...outsideLines(skipped, verified.length === 0 && problem === null),
         ...problem !== null ? [] : [`${verified.length} scenarios with ${events} events compared with the model of "${under.design}": ${verified.length - refused.length} allowed, ${refused.length} not; ${outside.length} not covered · ${(milliseconds / 1000).toFixed(1)} s`],
         ...faults.length === 0 ? [] : [`FAIL: ${faults.length} of those not covered ended in a fault of the store`],
@@ -73,7 +74,8 @@ async function verify(file: string, flags: Flags): Promise<void> {
       ]);
     }
     if (problem !== null) tell(`TLC gave no result: ${problem}`);
-    process.exitCode = problem !== null ? BROKEN : refused.length + faults.length > 0 ? 1 : verified.length === 0 ? OUTSIDE : 0;
+    const isCompared = verified.length > 0 || outside.some(({ excuse }) => excuse === 'repaired-design');
+    process.exitCode = problem !== null ? BROKEN : refused.length + faults.length > 0 ? 1 : isCompared ? 0 : OUTSIDE;
   } catch (error) {
     endSetUp(error);
   }
@@ -117,6 +119,16 @@ function refusalLines({ scenario, events, refused }: Verified): string[] {
     `  ${on} ${does}, asked for "${op}": ${printable(JSON.stringify(members), 300)}`,
     ...differences.map(({ what, model }) => `  the model has: ${what} = ${model}`),
   ];
+}
+
+/** One line for each excuse and reason. */
+function excuseLines(outside: readonly Outside[]): string[] {
+  const ids = new Map<string, string[]>();
+  for (const { scenario, why, excuse } of outside) {
+    const line = `excused as ${excuse}: ${why}`;
+    if (excuse !== undefined) ids.set(line, [...ids.get(line) ?? [], scenario]);
+  }
+  return [...ids].map(([line, of]) => `${line} (${of.length <= 3 ? of.join(', ') : `${of.length} scenarios`})`);
 }
 
 /** By reason, unless there is nothing else to tell. */

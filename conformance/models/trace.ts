@@ -78,14 +78,15 @@ function configurationOf(seen: readonly Seen[], { design, dropped = [], countedU
   ].join('\n');
 }
 
-/** Like `verifyTraces`, but a trace may also follow the other way to count writes. The design's own names the event. */
+/** Like `verifyTraces`, but a trace may also follow the other way to count writes. The one that explains more events counts. */
 export async function verifyWithEitherCount(seen: readonly Seen[], design: Composition, signal?: AbortSignal) {
   const first = await verifyTraces(seen, { design }, signal);
   const rejected = seen.filter((_one, at) => first.verified[at]?.refused != null);
   const countedUntil = designs[design].readings.CountedUntil === 'append' ? 'apply' : 'append';
   const second = await verifyTraces(rejected, { design, countedUntil }, signal);
+  const reach = ({ refused }: Verified): number => refused?.number ?? Infinity;
   const verified = first.verified.map((one) =>
-    second.verified.find(({ scenario, refused }) => scenario === one.scenario && refused === null) ?? one);
+    second.verified.find((other) => other.scenario === one.scenario && reach(other) > reach(one)) ?? one);
   const milliseconds = first.milliseconds + second.milliseconds;
   return { ...first, verified, milliseconds, problem: first.problem ?? second.problem } satisfies TraceRun;
 }

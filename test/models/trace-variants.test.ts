@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { leftOpenIn, readRecording, seenIn } from '../../conformance/models/recording.js';
+import { readRecording, seenIn, verifyUnderProposal } from '../../conformance/models/recording.js';
 import { verifyWithEitherCount, type Seen } from '../../conformance/models/trace.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
@@ -36,10 +36,10 @@ async function expectAllowed(t: ExecutionContext, text: string, atLeast: number)
   const keyOf = ({ events }: Seen): string => JSON.stringify([recording.profile, events.map(({ event }) => event)]);
   const fresh = seen.filter((one) => !validated.has(keyOf(one)));
   for (const one of fresh) validated.add(keyOf(one));
-  const run = await verifyWithEitherCount(fresh, recording.profile);
-  const open = leftOpenIn(recording.profile, fresh, run);
+  const isProposal = recording.profile === 'proposal';
+  const run = await (isProposal ? verifyUnderProposal(fresh) : verifyWithEitherCount(fresh, recording.profile));
   t.is(run.problem, null);
-  t.deepEqual(run.verified.filter((one) => !open.includes(one)).flatMap(({ scenario, refused }) => refused === null ? []
+  t.deepEqual(run.verified.flatMap(({ scenario, refused }) => refused === null ? []
     : [`${scenario}: ${JSON.stringify(refused.observed.event)} ${JSON.stringify(refused.differences)}`]), []);
   t.deepEqual(outside.filter(({ fault }) => fault), []);
   t.true(seen.length >= atLeast, `only ${seen.length} scenarios were compared`);
@@ -97,6 +97,52 @@ for (const [name, edits] of Object.entries(EXAMPLES)) {
     await expectAllowed(t, await eventsOfProgram(ADAPTER, 'proposal', ids, editedCopy(edits)), ids.length / 3);
   });
 }
+
+const inBarrier = (before: string, after: string): Edit => ['6E-2/barrier.js', before, after];
+
+/** For each excuse, a scenario in which the example needs it, and a bug that takes the same liberty too far. */
+const TEMPTATIONS: readonly { excuse: string; needed: string; bug: Edit; shown: string; differs: string }[] = [
+  {
+    excuse: 'second-call', needed: 'barrier/second-call', shown: 'gate/waiting-for-a-cancelled-call', differs: 'may begin',
+    bug: inBarrier('gate.close();', 'gate.close(); if (gate.wasUsed) try { gate.close(); } finally { gate.open(); } gate.wasUsed = true;'),
+  },
+  {
+    excuse: 'gate-stays-closed', needed: 'holes/h12', shown: 'barrier/caller-goes-behind-the-append', differs: 'users',
+    bug: inBarrier('gate.open();', 'if (!signal.aborted) gate.open();'),
+  },
+  {
+    excuse: 'stale-entry', needed: 'barrier/stale-key', shown: 'barrier/stale-key', differs: 'users',
+    bug: inBarrier('const cutoverIndex =', 'gate.open(); const cutoverIndex ='),
+  },
+  {
+    excuse: 'interrupted-call', needed: 'holes/h6-answer', shown: 'holes/h6-answer', differs: 'answer',
+    bug: inBarrier('finally {', 'catch { return 3n; } finally {'),
+  },
+  {
+    excuse: 'late-switch', needed: 'barrier/term-lost-when-applied', shown: 'gate/ends-with-the-term', differs: 'wraps',
+    bug: inBarrier('gate.open();', 'coordinator.wrapOnPropose = true; gate.open();'),
+  },
+  {
+    excuse: 'dropped-proposal', needed: 'holes/h8', shown: 'gate/ends-with-the-term', differs: 'inFlight',
+    bug: ['6E-2/intake-gate.js', 'return this.inFlight.size;', 'return 0;'],
+  },
+];
+
+withTlc('each excuse covers the example, and no store that takes it too far', async (t) => {
+  await (example ??= buildExample(t));
+  const tracesOf = async (edits: readonly Edit[], ids: readonly string[]): Promise<readonly Seen[]> =>
+    seenIn(readRecording('events', await eventsOfProgram(ADAPTER, 'proposal', ids, editedCopy(edits))), known).seen;
+  const traces = [...await tracesOf([], TEMPTATIONS.map(({ needed }) => needed))];
+  for (const { excuse, bug, shown } of TEMPTATIONS) {
+    traces.push(...(await tracesOf([bug], [shown])).map((trace) => ({ ...trace, scenario: excuse })));
+  }
+  const { verified, excused } = await verifyUnderProposal(traces);
+  for (const { excuse, needed, differs } of TEMPTATIONS) {
+    t.is<unknown, unknown>(excused.find(({ scenario }) => scenario === needed)?.excuse, excuse);
+    const differences = verified.find(({ scenario }) => scenario === excuse)?.refused?.differences ?? [];
+    t.true(differences.some(({ what }) => what === differs), `${excuse}: ${JSON.stringify(differences)}`);
+  }
+});
 
 const ACCEPTS = 'ctx, stop := l.during(ctx)';
 const GO_STORES: Readonly<Record<string, readonly GoEdit[]>> = {

@@ -1,9 +1,9 @@
 /** Traces against the model: what the reference does is explained. What is not, trace-rules.test.ts shows of each rule. */
 import test from 'ava';
 import { readRecording, seenIn, verifyRecording } from '../../conformance/models/recording.js';
-import { differsInOpenChoice } from '../../conformance/models/open-choices.js';
-import { verifyTraces, type Seen, type Verified } from '../../conformance/models/trace.js';
+import { verifyTraces, type Seen } from '../../conformance/models/trace.js';
 import { baseCommand } from '../../conformance/driver/process/bundled.js';
+import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { known, played } from '../support/recorded.js';
 import { withTlc } from '../support/with-tlc.js';
 
@@ -40,7 +40,7 @@ test('a breakdown of the store in a marked scenario is a fault, and an interrupt
   t.regex(faultsAfter({ type: 'reply', reply: { id, fault: { message: 'unwrap' } } }).join(), /"apply" .* fault: unwrap/);
   t.regex(faultsAfter({ type: 'breakdown', kind: 'exited', detail: 'code 2' }).join(), /did not answer "apply".*code 2/);
   t.regex(faultsAfter({ type: 'reply', malformed: 'no outcome' }).join(), /malformed/);
-  t.deepEqual(faultsAfter({ type: 'reply', reply: { id, unknown: {} } }), []);
+  t.regex(faultsAfter({ type: 'reply', reply: { id, unknown: {} } }).join(), /"unknown", which it cannot have/);
   t.deepEqual(faultsAfter(), []);
 });
 
@@ -60,15 +60,20 @@ withTlc('leader-not-ready is allowed only until the leader has applied its no-op
     [undefined, 'refuses proposal', 'refuses proposal']);
 });
 
-test('under the published design, only a difference after a timeout or the like is left open', (t) => {
-  const isOpen = (...deeds: string[]): boolean => {
-    const events = deeds.map((does) => ({ event: { does, on: 'n1' }, op: '', step: null }));
-    return differsInOpenChoice({ events } as unknown as Seen, { refused: { number: 3 } } as Verified);
+withTlc('under proposal, a barrier after a recorded cutover has no excuse, with or without the repairs', async (t) => {
+  const verifiedOn = async (command: readonly string[]) => {
+    const text = await played(command, ['barrier/six-steps', 'append/call-behind-the-cutover'], 'proposal');
+    const { design, verified, outside } = await verifyRecording({ name: 'events.ndjson', text }, known);
+    const refused = verified.filter((one) => one.refused !== null).map(({ scenario }) => scenario);
+    return { design, refused, excuses: outside.map(({ excuse }) => excuse) };
   };
-  t.true(isOpen('begins', 'expires', 'says'));
-  t.true(isOpen('takes', 'follows', 'says'));
-  t.false(isOpen('leads', 'begins', 'says'));
-  t.false(isOpen('leads', 'begins', 'says', 'expires'));
+  for (const base of ['proposal', 'repaired'] as const) {
+    const { refused } = await verifiedOn(mutantCommand('without-retry-finds-cutover', base));
+    t.true(refused.includes('barrier/six-steps'), base);
+  }
+  // This reference claims the profile `repaired` in its handshake.
+  t.deepEqual(await verifiedOn(baseCommand('repaired')),
+    { design: 'proposal', refused: [], excuses: ['repaired-design', 'repaired-design'] });
 });
 
 test('a file that is no recording is refused with its line', (t) => {
