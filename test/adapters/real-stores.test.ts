@@ -2,6 +2,7 @@
  * The stores of docs/results.md: each builds, each finding fails with its message and has its witness, and a few cases
  * of each run agree with its list of known failures. Then `npm run stores` itself, on a small store.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import test, { type ExecutionContext } from 'ava';
 import { comparedLines } from '../../conformance/driver/known-failures.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withStrace } from '../support/strace.js';
+import { SQLITE3MC } from '../tools/stores/bugs.js';
 import { readDigest } from '../tools/stores/digest.js';
 import { replay, runReplay, runWitness } from '../tools/stores/findings.js';
 import { CUTCHECK, execute, goVersion, isRecentGo, Workspace, type Ended } from '../tools/stores/go.js';
@@ -70,6 +72,12 @@ for (const store of readStores()) {
     t.true(existsSync(join(home, 'badger/bin/repaired')));
   });
 }
+
+withStrace('Q1 fails with its message, and its witness passes', async (t) => {
+  const { code, stdout, stderr } = await execute(home, join(packageRoot(), SQLITE3MC, 'confirm.sh'), ['sqlite3mc']);
+  t.is(code, 0, stdout + stderr);
+  t.regex(stdout, /no key opens the database[^]*SQLITE_NOTADB[^]*Q1 is confirmed/);
+}, spawnSync('g++', ['--version']).status === 0);
 
 const SMALL = join(home, 'small');
 const FOLDER = join(SMALL, 'store');

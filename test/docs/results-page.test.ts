@@ -7,6 +7,7 @@ import test from 'ava';
 import MarkdownIt from 'markdown-it';
 import { z } from 'zod';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { REKEY_BUG } from '../tools/stores/bugs.js';
 import { readDigest, readReplay, tiedAgain, writeRecord } from '../tools/stores/digest.js';
 import { findingsOf, withoutPaths } from '../tools/stores/findings.js';
 import { readStores, STORES, type Finding, type Impact, type Run, type Store } from '../tools/stores/manifest.js';
@@ -28,6 +29,8 @@ const finding = (id: string, more: Partial<Finding>): Finding => ({
 });
 const storeWith = (...findings: Finding[]): Store =>
   ({ name: 's', folder: home, title: 'S', real: '.', imitated: '.', runs: [FIRST, SECOND, THIRD], findings });
+
+const realPage = (): string => resultsPage(readStores(), null, [REKEY_BUG]);
 
 test('a finding explains only failures that can have its cause', (t) => {
   const alsoIn = [SECOND.id];
@@ -141,14 +144,27 @@ test('the README cites only bugs that are current, and from which the store does
 });
 
 test('the README counts the current bugs that a restart does not heal as the page of results does', (t) => {
-  const rows = [...resultsPage(readStores(), null).matchAll(/^\| \[[A-Z]\d\].*/gm)].map(([row]) => row.split(' | '));
+  const rows = [...realPage().matchAll(/^\| \[[A-Z]\d\].*/gm)].map(([row]) => row.split(' | '));
   const lasting = rows.filter(([, , version, recovers]) =>
     !version!.endsWith('fixed') && recovers !== 'at the next start');
   const modelled = lasting.filter(([, , , , needs]) => needs!.includes('modelled'));
   const words = 'no one two three four five six seven eight nine ten eleven twelve'.split(' ');
-  const claim = `found ${words[lasting.length]} bugs that a restart does not heal, `
-    + `${words[modelled.length]} only on a modelled`;
-  t.true(readFileSync(join(root, 'README.md'), 'utf8').includes(claim), claim);
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  t.regex(readme, new RegExp(`found ${words[lasting.length]} bugs that survive a restart`));
+  t.regex(readme, new RegExp(`${words[modelled.length]} of them need a simulated power loss`, 'i'));
+});
+
+test('each bug that is not fixed links to its witness, with a command that names it', (t) => {
+  const page = realPage();
+  const open = [...page.matchAll(/^\| \[([A-Z]\d)\](?!.*: fixed \|)/gm)].map(([, id]) => id);
+  t.true(open.includes('Q1') && open.includes('J1'));
+  for (const id of open) {
+    const section = page.split(/^##+ /m).find((text) => text.startsWith(`${id}\n`)) ?? '';
+    const [, file = '', command = ''] = /\[Witness\]\(\.\.\/(\S+)\):\s+`(.*)`/.exec(section) ?? [];
+    const [, goTest] = / -run (\w+)$/.exec(command) ?? [];
+    const [caller, called] = goTest === undefined ? [command, 'node witness.mjs'] : [file, `func ${goTest}(`];
+    t.true(readFileSync(join(root, caller), 'utf8').includes(called), id);
+  }
 });
 
 test("the npm package has the glue for etcd's Raft, and none of the real stores", (t) => {

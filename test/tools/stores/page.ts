@@ -4,14 +4,14 @@ import { ROWS } from '../../../conformance/driver/events.js';
 import type { MilestoneRow } from '../../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import { readSurvivors, SURVIVORS_FILE, type SurvivorList } from '../mutate/example/survivors.js';
+import { entryOf, REKEY_BUG, runsFile, type Bug, type Entry } from './bugs.js';
 import { casesIn, isUnexplained, type Digest } from './digest.js';
-import { readStores, SEVERITIES, STORES, type Finding, type Impact, type Store } from './manifest.js';
+import { readStores, SEVERITIES, STORES, type Store } from './manifest.js';
 import { bullets, linkTo, pageOf, plain, table, wrapped } from './markdown.js';
 import { CRASH_BUDGET } from './run.js';
 import { resultsOf, runsPage, type Result } from './runs-page.js';
 import { readStage6E, STAGE_6E, type Stage6ERecord } from './stage-6e.js';
 
-const runsFile = ({ name }: Store): string => `${STORES}/${name}/runs.md`;
 const paragraph = (...parts: readonly string[]): string => wrapped(parts.join(' '));
 
 function milestoneCell(row: MilestoneRow | undefined): string {
@@ -57,8 +57,8 @@ function stage6EBlocks(record: Stage6ERecord | null): string[] {
     bullets([
       'The reference is the code in `src/`. [The Go store](../conformance/adapters/go-store/README.md) was written by '
         + 'a language model from the spec, without that code.',
-      '[The TypeScript example](../conformance/adapters/typescript-store/README.md) follows the design document '
-        + 'without the repairs, and is unsafe. The profile `proposal` does not require them.',
+      '[The TypeScript example](../conformance/adapters/typescript-store/README.md) follows the published design, '
+        + 'and is unsafe. The profile `proposal` does not require the repairs.',
       'A check is not run if the store does not declare what it needs. The Go store and the TypeScript example '
         + 'answer no test vectors, and the suite cannot test their durability. The totals depend on the profile and on '
         + 'the adapter.',
@@ -71,23 +71,19 @@ function stage6EBlocks(record: Stage6ERecord | null): string[] {
   ];
 }
 
-interface Entry { readonly store: Store; readonly finding: Finding }
-interface Bug extends Entry { readonly impact: Impact }
-
 /** The worst first. */
 function bugsAmong(entries: readonly Entry[]): Bug[] {
-  const bugs = entries.flatMap(({ store, finding }) =>
-    finding.kind === 'bug' && finding.impact !== undefined ? [{ store, finding, impact: finding.impact }] : []);
+  const bugs = entries.filter((entry): entry is Bug => entry.impact !== undefined);
   return SEVERITIES.flatMap((severity) => bugs.filter(({ impact }) => impact.severity === severity));
 }
 
 /** A pseudo-version of Go ends in its commit. */
 const shortVersion = (version: string): string => version.replace(/^.*\d{14}-([\da-f]{7})[\da-f]{5}$/, 'commit $1');
 
-function bugRow({ store, finding, impact }: Bug): string[] {
-  const known = finding.issue === undefined ? plain(impact.known) : `[${plain(impact.known)}](${finding.issue})`;
-  const newest = `${store.title} ${impact.newest ?? shortVersion(finding.run.version)}`;
-  return [linkTo(finding.id), ...[finding.title, newest, impact.recovers, impact.takes].map(plain), known];
+function bugRow({ id, title, store, version, issue, impact }: Bug): string[] {
+  const known = issue === undefined ? plain(impact.known) : `[${plain(impact.known)}](${issue})`;
+  const newest = `${store.title} ${impact.newest ?? shortVersion(version)}`;
+  return [linkTo(id), ...[title, newest, impact.recovers, impact.takes].map(plain), known];
 }
 
 function bugTableBlocks(bugs: readonly Bug[]): string[] {
@@ -95,9 +91,9 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
   const stores = [...new Set(bugs.map(({ store }) => store))];
   return [
     '## Bugs in public code',
-    paragraph('The profile [`safety`](test-your-store.md) has found these, the worst first. Each has a witness: a Go',
-      'test that shows the bug without cutcheck. "Recovers" says whether the store works again when the witness starts',
-      'it twice. "Needs" names the fault that triggers the bug, if any.'),
+    paragraph('The profile [`safety`](test-your-store.md) has found these, the worst first. Each has a witness: a',
+      'test that shows the bug without cutcheck, and passes while the bug exists. "Recovers" says whether the store',
+      'works again when the witness starts it twice. "Needs" names the fault that triggers the bug.'),
     table(['bug', 'what happens', 'newest version tried', 'recovers', 'needs', 'known before'], bugs.map(bugRow)),
     bullets([
       ...stores.flatMap(({ title, caveat }) => caveat === undefined ? [] : [`**${plain(title)}.** ${plain(caveat)}`]),
@@ -111,19 +107,20 @@ function bugTableBlocks(bugs: readonly Bug[]): string[] {
   ];
 }
 
-function findingBlocks({ store, finding }: Entry): string[] {
-  const { id, title, cause, caveats, issue, impact } = finding;
+function findingBlocks({ id, title, store, cause, caveats, issue, impact, counterexample, witness }: Entry): string[] {
   const report = issue !== undefined && impact === undefined ? [`[A public issue](${issue}) discusses it.`] : [];
+  const command = witness === undefined ? [] : [`[Witness](../${witness.file}): \`${witness.command}\``];
+  const items = [...caveats.map(plain), ...command];
   return [
     `### ${id}`,
     paragraph(`**${plain(store.title)}: ${plain(title)}.**`, plain(cause), ...report,
-      `[Counterexample](../${runsFile(store)}#${id.toLowerCase()}).`),
-    ...caveats.length === 0 ? [] : [bullets(caveats.map(plain))],
+      `[Counterexample](../${counterexample}).`),
+    ...items.length === 0 ? [] : [bullets(items)],
   ];
 }
 
 function otherFindingBlocks(entries: readonly Entry[]): string[] {
-  const others = entries.filter(({ finding }) => finding.kind !== 'bug');
+  const others = entries.filter(({ impact }) => impact === undefined);
   return others.length === 0 ? [] : [
     '## Failures that are not bugs',
     'Each is a weakness that its project already warns of, or a mistake that we planted to test the suite.',
@@ -157,26 +154,24 @@ function runRow(store: Store, { run, digest }: Result): string[] {
 
 const runBlocks = (stores: readonly Store[]): string[] => [
   '## The runs',
-  paragraph('Each adapter imports its store as a pinned Go module. A verdict covers the part that runs under the',
+  paragraph('Each of these adapters imports its store as a pinned Go module. A verdict covers the part that runs under the',
     "suite's model of Raft, and says nothing about the rest of that product. A store with files gets a sample of",
     `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. "J1 or J3" marks a failure`,
     'whose message fits both.'),
-  paragraph('The links lead to the details of each run. Those list what it has not tested, apart from what the profile',
-    "[never tests](../spec/safety/properties.md#never-tested). The adapter's CPU time is that of all child processes",
-    'of the runner, strace among them, without the build. A note is no violation. Where it speaks of a backup, that',
-    "is a copy of the node's directory, and not the store's own backup tool."),
+  paragraph('The links lead to the details of each run, and to what it has not tested. The spec lists what the',
+    'profile [never tests](../spec/safety/properties.md#never-tested).'),
   table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
 ];
 
 const COMMANDS = [
   '## Run it again',
-  paragraph('In a clone, with Go 1.26, a C compiler, Linux and strace. A run exits with 0 if it fails exactly as its',
-    'list of known failures says, and each failure is one of those above. Builds and reports stay in',
+  paragraph('The commands of this page need a clone, Linux, Go 1.26, gcc, g++ and strace. A run exits with 0 if it fails exactly as',
+    'its list of known failures says, and each failure is one of those above. Builds and reports stay in',
     '`dist/stores`. The full tier of CI replays every counterexample, runs its witness, and plays',
     'a few cases of each run on public code.'),
   table(['command', 'effect'], [
-    ['`npm run stores`', 'confirms every counterexample, and plays every run'],
+    ['`npm run stores`', 'confirms the counterexamples of the Go stores, and plays every run'],
     ['`npm run stores -- NAME`', `the same for one folder of \`${STORES}\`, or one run`],
     ['`npm run stores -- --findings`', 'only replays the counterexamples, and runs their witnesses'],
     ["`npm run stores -- NAME --run 'safety/restart/*'`", 'plays only some cases, without crash states'],
@@ -184,10 +179,11 @@ const COMMANDS = [
   ]),
 ];
 
-export function resultsPage(stores: readonly Store[], stage6E: Stage6ERecord | null): string {
-  const entries = stores.flatMap((store) => store.findings.map((finding) => ({ store, finding })));
-  const bugs = bugsAmong(entries);
-  const worstFirst = [...new Set([...bugs.map(({ store }) => store), ...stores])];
+/** @param others the bugs of stores that have no manifest */
+export function resultsPage(stores: readonly Store[], stage6E: Stage6ERecord | null, others: readonly Bug[] = []): string {
+  const entries = stores.flatMap((store) => store.findings.map((finding) => entryOf(store, finding)));
+  const bugs = bugsAmong([...entries, ...others]);
+  const worstFirst = [...new Set([...bugs.flatMap((bug) => stores.filter((store) => store === bug.store)), ...stores])];
   return pageOf([
     `<!-- Made by "npm run generate" from the manifests and records in ${STORES}. -->\n# Results`,
     ...stage6EBlocks(stage6E),
@@ -204,7 +200,7 @@ export function resultsPage(stores: readonly Store[], stage6E: Stage6ERecord | n
 export function storePages(): [string, string][] {
   const stores = readStores();
   return [
-    ['docs/results.md', resultsPage(stores, readStage6E(join(packageRoot(), STORES)))],
+    ['docs/results.md', resultsPage(stores, readStage6E(join(packageRoot(), STORES)), [REKEY_BUG])],
     ...stores.map((store): [string, string] => [runsFile(store), runsPage(store)]),
   ];
 }

@@ -119,7 +119,9 @@ export function runsPage(store: Store): string {
     ...unexplainedBlocks(results),
     ...findings.length === 0 ? [] : ['## Counterexamples', ...findings],
     '## Runs',
-    `The page of results says [how to read these](${RESULTS}#the-runs).`,
+    wrapped(`The page of results says [how to read these](${RESULTS}#the-runs). The adapter's CPU time is that of all `
+      + 'child processes of the runner, strace among them, without the build. A note is no violation. A backup in a '
+      + "note is a copy of the node's directory, not one made by the store's own backup tool."),
     ...shared.notes.length === 0 ? [] : ['In every run:', bullets(shared.notes.map(noteLine))],
     ...gapBlocks('Not tested in any run:', shared.not_tested),
     ...results.flatMap((result) => runBlocks(result, shared)),
