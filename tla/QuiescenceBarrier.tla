@@ -157,6 +157,10 @@ CallerAnswered == \A c \in Client : []<>(inFlight[c] = "none")
 CatchesUp == []<>(applied = Len(log))
 AppliedInOrder == [][applied' \in {applied, applied + 1} /\ applied' <= Len(log) /\ SubSeq(log', 1, Len(log)) = log]_vars
 
+\* Only its own last step or a leader change ends a write in flight.  So the drain has to wait, and cannot discard it.
+NoWriteDiscarded ==
+    [][\A c \in Client : inFlight[c] \notin {"none", inFlight'[c]} => FinishWrite(c) \/ ChangeLeader]_inFlight
+
 \* The inductive invariant.  From the drain until step 6, the gate is closed and no write is in flight.
 Inv ==
     /\ TypeOK /\ Safe /\ applied <= Len(log)

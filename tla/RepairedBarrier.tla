@@ -7,6 +7,20 @@
 (*                                                                         *)
 (* The append rule and the switch by apply keep the log in order.  The six *)
 (* steps spare accepted writes a refusal, and give the caller its answer.  *)
+(*                                                                         *)
+(* It has three assumptions of its own:                                    *)
+(*                                                                         *)
+(* - A truncated entry never returns.  A new leader gets a prefix of the   *)
+(*   previous leader's log.  In Raft, an earlier leader can be elected     *)
+(*   again and commit the entry.  So a call must not answer "not appended" *)
+(*   because the next leader lacks its entry, although that holds here.    *)
+(* - No deposed leader acts.  In Raft, it appends until it learns of the   *)
+(*   new term.  Cutover.tla has real elections, and drops both of these.   *)
+(* - A refusal is modelled as waiting.  The reference refuses a write or a *)
+(*   second call at a closed gate.  Here the action is not enabled yet.    *)
+(*                                                                         *)
+(* `cutcheck model RepairedBarrier` also prints what it assumes of Raft,   *)
+(* the sidecar and the keys.                                               *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 
@@ -96,6 +110,7 @@ Step2Drain(c) ==
     /\ UNCHANGED <<log, committed, applied, blocked, wrap, inFlight, faults>>
 
 \* Step 3: propose the cutover entry, as plaintext.  It is stale if a key rotation is applied before it.
+\* The append rule refuses it only without a repair, as in NoRetryReadsLog.cfg.
 \* The block ends here, because from now on the log keeps the gate closed, whatever becomes of the call.
 Step3Propose(c) ==
     /\ call[c].phase = "drained" /\ blocked' = FALSE
@@ -153,32 +168,94 @@ Spec == Init /\ [][Next]_vars
 FairSpec == Spec /\ WF_vars(\E c \in Call : Steps(c)) /\ WF_vars(Commit \/ Apply) /\ \A p \in Caller : WF_vars(FinishWrite(p))
 
 ---------------------------------------------------------------------------
-NoPlaintextAfterCutover == \A i \in 1..Len(log) : CutoverUpTo(i - 1) => log[i] \in {"encrypted", "no-op"}
-NoEncryptedBeforeCutover == \A i \in 1..Len(log) : log[i] = "encrypted" => CutoverUpTo(i - 1)
-SwitchFollowsLog == applied <= committed /\ committed <= Len(log) /\ (wrap <=> CutoverUpTo(applied))
+\* After the cutover entry, the log has only encrypted proposals and no-ops.
+NoPlaintextAfterCutover ==
+    \A i \in 1..Len(log) :
+        CutoverUpTo(i - 1) => log[i] \in {"encrypted", "no-op"}
+
+\* Before the cutover entry, nothing is encrypted.
+NoEncryptedBeforeCutover ==
+    \A i \in 1..Len(log) :
+        log[i] = "encrypted" => CutoverUpTo(i - 1)
+
+\* The leader encrypts exactly if it has applied the cutover entry, and it
+\* applies only committed entries.
+SwitchFollowsLog ==
+    /\ applied <= committed
+    /\ committed <= Len(log)
+    /\ wrap <=> CutoverUpTo(applied)
+
+\* A leader applies one entry at a time, and no committed entry ever changes.
 AppliedInOrder ==
     [][/\ applied' \in {applied, applied + 1} \/ ChangeLeader
-       /\ committed' \in committed..Len(log') /\ SubSeq(log', 1, committed) = SubSeq(log, 1, committed)]_vars
+       /\ committed' \in committed..Len(log')
+       /\ SubSeq(log', 1, committed) = SubSeq(log, 1, committed)]_vars
 
-\* The append rule never has to refuse a client's write.  Outside of the barrier, every leader accepts proposals.
+\* The leader can append every proposal in flight.  The append rule may refuse
+\* only an admin proposal, because the drain does not wait for those.
 AcceptedWritesAppended ==
     \A p \in Caller : inFlight[p] # "none" =>
-        (p \in Admin /\ ~MayAppend(inFlight[p])) \/ ENABLED (FinishWrite(p) /\ log' = Append(log, inFlight[p]))
+        \/ ENABLED (/\ FinishWrite(p)
+                    /\ log' = Append(log, inFlight[p]))
+        \/ /\ p \in Admin
+           /\ ~MayAppend(inFlight[p])
+
+\* Only its own last step or a fault ends a proposal in flight.  So the drain
+\* has to wait for the accepted writes, and cannot discard them.
+NoWriteDiscarded ==
+    [][\A p \in Caller : inFlight[p] \notin {"none", inFlight'[p]} =>
+        FinishWrite(p) \/ ChangeLeader \/ Restart]_inFlight
+
+\* While the gate is open, every leader accepts a proposal of each caller.
 WritesResume ==
-    \A p \in Caller : ~blocked /\ ~Pending /\ inFlight[p] = "none" /\ HasRoom => ENABLED (AcceptWrite(p) /\ inFlight' # inFlight)
+    \A p \in Caller :
+        (/\ ~blocked
+         /\ ~Pending
+         /\ inFlight[p] = "none"
+         /\ HasRoom)
+        => ENABLED (/\ AcceptWrite(p)
+                    /\ inFlight' # inFlight)
 
-\* Each answer is true of the log.  A step of the barrier fails a call only for a stale entry, and can append a good one.
+\* Each answer is true of the log.
 AnswersAreTrue ==
+    \* A call that has ended has an answer.
+    /\ \A c \in Call : call[c].phase = "done" => call[c].answer # "none"
+    \* "applied" needs a committed cutover entry.
     /\ \A c \in Call : call[c].answer = "applied" => CutoverUpTo(committed)
-    /\ \A c \in Call : call[c].answer = "unknown" => call[c].entry # 0 \/ faults > 0
-    /\ \A i \in 1..Len(log) : log[i] = "cutover" => \E c \in Call : call[c].entry = i /\ call[c].answer # "not-appended"
-CallSucceeds ==
-    [][\A c \in Call : Steps(c) =>
-        /\ call'[c].answer \in {call[c].answer, "applied"} \/ (call[c].entry \in 1..applied /\ log[call[c].entry] = "stale")
-        /\ call[c].phase = "drained" => ENABLED (Step3Propose(c) /\ log' = Append(log, "cutover"))]_call
+    \* "unknown" needs an append or a fault.
+    /\ \A c \in Call :
+          call[c].answer = "unknown" => call[c].entry # 0 \/ faults > 0
+    \* The call of a cutover entry in the log has not answered "not-appended".
+    /\ \A i \in 1..Len(log) : log[i] = "cutover" =>
+          \E c \in Call : /\ call[c].entry = i
+                          /\ call[c].answer # "not-appended"
 
-\* Every call starts and is answered, although writes keep coming.  Every proposal returns, and the whole log is applied.
-GateReopens == []<>(~blocked /\ ~Pending)
-CallerAnswered == <>(\A c \in Call : call[c].answer # "none") /\ \A p \in Caller : []<>(inFlight[p] = "none")
+\* A call that has begun succeeds, unless a timeout, a fault or a key rotation
+\* stops it.  This says nothing of a call that the reference refuses at step 1.
+CallSucceeds ==
+    [][\A c \in Call :
+        \* An answer never changes.
+        /\ call[c].answer # "none" => call'[c].answer = call[c].answer
+        \* A step fails the call only if its entry was applied, and is stale.
+        /\ Steps(c) => \/ call'[c].answer \in {call[c].answer, "applied"}
+                       \/ /\ call[c].entry \in 1..applied
+                          /\ log[call[c].entry] = "stale"
+        \* Step 3 can append an entry that takes effect.
+        /\ Steps(c) => (call[c].phase = "drained" =>
+              ENABLED (/\ Step3Propose(c)
+                       /\ log' = Append(log, "cutover")))]_call
+
+\* The gate does not stay closed, whether a call or the log has closed it.
+GateReopens ==
+    []<>(/\ ~blocked
+         /\ ~Pending)
+
+\* Every call begins and is answered, although writes keep coming.  Every
+\* proposal returns.
+CallerAnswered ==
+    /\ <>(\A c \in Call : call[c].answer # "none")
+    /\ \A p \in Caller : []<>(inFlight[p] = "none")
+
+\* The leader eventually applies its whole log.
 CatchesUp == []<>(applied = Len(log))
 =============================================================================

@@ -21,7 +21,8 @@ const SENTENCES: Readonly<Record<Exclude<PropertyId, keyof typeof OF_SUITE>, str
     + 'except an admin proposal that the cutover entry overtakes',
   'leader-serves': 'between calls, a leader accepts proposals and the next call, and counts no write that has returned',
   'answers-are-true': 'each answer of a cutover call is true of the log, and a call that has ended has one',
-  'call-succeeds': 'without a timeout, a crash, a key rotation or a lost term, a cutover call answers "applied"',
+  'call-succeeds': 'a cutover call that has begun answers "applied", unless there is a timeout, a crash, '
+    + 'a key rotation or a lost term',
   'catches-up': 'a replica eventually applies every committed entry, and a leader its whole log',
   'gate-opens': 'a closed gate eventually opens, so writes are never blocked forever',
   'caller-answered': 'every cutover call and every accepted proposal eventually gets an answer',

@@ -29,6 +29,7 @@ const OF_BARRIER = {
   GateReopens: 'a closed gate eventually opens (gate-opens in the larger models)',
   WritesResume: 'an open gate lets writes through, also after the cutover',
   CallerAnswered: 'every caller eventually gets an answer',
+  NoWriteDiscarded: 'a write in flight ends only by its own append, refusal or cancellation, or by a fault',
   CatchesUp: 'the leader eventually applies its whole log',
   AppliedInOrder: 'the leader applies one entry after the other',
 };
@@ -98,13 +99,19 @@ export const SHORT_MODELS: readonly ShortModel[] = [
   {
     name: 'RepairedBarrier', module: 'tla/RepairedBarrier.tla',
     subject: 'the barrier that the reference runs, with leader changes, restarts, retries and timeouts', proved: false,
-    assumptions: [RAFT, SIDECAR, AGREEMENT, KEYS],
+    assumptions: [
+      'a truncated entry never returns, although in Raft an earlier leader can be elected again and commit it',
+      'no deposed leader acts',
+      'a refusal is modelled as waiting, where the reference refuses a write or a second call at a closed gate',
+      RAFT, SIDECAR, AGREEMENT, KEYS,
+    ],
     properties: {
       ...OF_BARRIER,
       SwitchFollowsLog: 'the leader encrypts exactly if it has applied the cutover entry',
       AcceptedWritesAppended: 'the append rule never has to refuse a write that the leader has accepted',
       AnswersAreTrue: 'each answer of a call is true of the log',
-      CallSucceeds: 'without a timeout, a restart, a key rotation or a leader change, a call answers "applied"',
+      CallSucceeds: 'a call that has begun answers "applied", unless there is a timeout, a restart, a key rotation or '
+        + 'a leader change',
     },
     variants: {
       NoAppendRule: { says: 'there is no append rule (H7)', breaks: 'NoPlaintextAfterCutover' },

@@ -55,6 +55,20 @@ withTlc('a search without a state has no result, and a narrowed one says so', as
     /holds .*\n.*\nnarrowed by: CONSTRAINT Small, ACTION_CONSTRAINT Grows, VIEW Shown, SYMMETRY Swaps\n/);
 });
 
+withTlc('a search that a deadlock has stopped is called incomplete, with the remedy', async (t, folder) => {
+  write(folder, {
+    ...moduleOf('Ends', tla`EXTENDS Naturals
+VARIABLE x
+Init == x \in {0, 9}
+Next == x < 9 /\ x' = x + 1
+Small == x # 5`),
+    'Ends.cfg': 'INIT Init NEXT Next INVARIANT Small',
+  });
+  const incomplete = /Small \(only until TLC stopped\)\n.*the search is incomplete.* CHECK_DEADLOCK FALSE /;
+  t.regex(await run(folder, 'check Ends.tla'), incomplete);
+  t.regex(await run(folder, 'check expected.json --record'), incomplete);
+});
+
 withTlc('a missing module and a later keyword name the option that helps', async (t, folder) => {
   write(folder, {
     ...COUNT, 'Count.cfg': `${SPEC} POSTCONDITION Small`, ...moduleOf('Folds2', 'EXTENDS SequencesExt'),

@@ -39,6 +39,11 @@ const QUIESCENCE_BARRIER = [
     ['phase = "idle"', tla`phase = "idle" /\ inFlight = NoWrites`]),
   breaks('NoPlaintextAfterCutover', 'Step2Drain', 'waits for one client only',
     ['inFlight = NoWrites', tla`\E c \in Client : inFlight[c] = "none"`]),
+  breaks('NoWriteDiscarded', 'Step2Drain', 'discards the writes in flight', [
+    tla`inFlight = NoWrites
+    /\ UNCHANGED <<log, applied, gate, wrap, inFlight>>`,
+    tla`inFlight' = NoWrites /\ UNCHANGED <<log, applied, gate, wrap>>`,
+  ]),
   breaks('NoEncryptedBeforeCutover', 'Step3Propose', 'encrypts the cutover entry', ['"cutover"', '"encrypted"']),
   breaks('DoneMeansApplied', 'Step4Wait', 'waits only for the append', ['(applied)', '(Len(log))']),
   breaks('NoPlaintextAfterCutover', 'Step5Switch', 'leaves the switch off', ['TRUE', 'wrap']),
@@ -72,6 +77,11 @@ const REPAIRED_BARRIER = [
   breaks('CallerAnswered', 'Step1Block', 'waits for a moment without writes',
     onlyIf(tla`\A p \in Client : inFlight[p] = "none"`)),
   breaks('AcceptedWritesAppended', 'Step2Drain', 'does not wait', ['inFlight[p] = "none"', 'TRUE']),
+  breaks('NoWriteDiscarded', 'Step2Drain', 'discards the writes in flight', [
+    tla`\A p \in Client : inFlight[p] = "none"
+    /\ UNCHANGED <<log, committed, applied, blocked, wrap, inFlight, faults>>`,
+    tla`inFlight' = [p \in Caller |-> "none"] /\ UNCHANGED <<log, committed, applied, blocked, wrap, faults>>`,
+  ]),
   breaks('GateReopens', 'Step3Propose', 'keeps the block', [tla`blocked' = FALSE`, tla`blocked' = blocked`]),
   breaks('CallSucceeds', 'Step3Propose', 'always refuses', ['MayAppend("plaintext")', 'FALSE']),
   breaks('AnswersAreTrue', 'Step4Wait', 'takes a stale entry for a cutover', ['CutoverUpTo(applied)', 'TRUE']),

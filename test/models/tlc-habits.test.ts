@@ -180,7 +180,7 @@ withNamespace('the server and all workers of distributed TLC get the chosen jar 
     t.deepEqual(readFileSync(join(folder, 'started'), 'utf8').trim().split('\n'),
       ['TLCServer', 'TLCWorker'].map((main) => `tlc2.tool.distributed.${main} ${own.length} ${library.length} 5`));
   }
-  t.regex(check('--distributed localhost --config stuck.cfg'), /x: 1 → 2\nCount\.tla: deadlock.*\nchecked: no invariant or property\nchecker: TLC .*\nexit 1$/);
+  t.regex(check('--distributed localhost --config stuck.cfg'), /x: 1 → 2\nCount\.tla: deadlock.*\nchecked: no invariant or property\nthe search is incomplete.*\nchecker: TLC .*\nexit 1$/);
 });
 
 withNamespace('distributed TLC refuses what it cannot do', async (t, folder) => {

@@ -69,7 +69,7 @@ withTlc('under proposal, a barrier after a recorded cutover has no excuse, with 
   };
   for (const base of ['proposal', 'repaired'] as const) {
     const { refused } = await verifiedOn(mutantCommand('without-retry-finds-cutover', base));
-    t.true(refused.includes('barrier/six-steps'), base);
+    t.deepEqual(refused, ['append/call-behind-the-cutover'], base);
   }
   // This reference claims the profile `repaired` in its handshake.
   t.deepEqual(await verifiedOn(baseCommand('repaired')),

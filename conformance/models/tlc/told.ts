@@ -22,10 +22,19 @@ export function verdictLine(name: string, result: TlcResult): string {
   return [`${name}: ${wordsOfResult(result)}${steps}${why}`, ...states, `${(milliseconds / 1000).toFixed(1)} s`].join(' · ');
 }
 
-/** The invariants and properties of a result, in words. */
-export const checkedText = ({ checked = [], initialOnly = [] }: TlcResult): string =>
-  checked.map((name) => initialOnly.includes(name) ? `${name} (in the initial states only)` : name).join(', ')
-  || 'no invariant or property';
+/** The invariants and properties of a result, in words. TLC stops at a counterexample, and leaves the others open. */
+export function checkedText({ checked = [], initialOnly = [], verdict, violated }: TlcResult): string {
+  if (checked.length === 0) return 'no invariant or property';
+  const names = checked.map((name) => initialOnly.includes(name) ? `${name} (in the initial states only)` : name);
+  const hasStopped = verdict === 'deadlock' || verdict === 'violated';
+  const isOpen = hasStopped && checked.some((name) => name !== violated?.name);
+  return `${names.join(', ')}${isOpen ? ' (only until TLC stopped)' : ''}`;
+}
+
+/** TLC takes the end of a spec that terminates for a deadlock. */
+export const deadlockLines = ({ verdict }: TlcResult): string[] => verdict !== 'deadlock' ? [] : [
+  'the search is incomplete: TLC stops at a deadlock. If the spec may end, add CHECK_DEADLOCK FALSE to the configuration',
+];
 
 /** What narrowed the search, if anything did. */
 export const narrowingLines = ({ narrowedBy = [] }: TlcResult): string[] =>
