@@ -11,7 +11,7 @@ export interface Entry extends Pick<Finding, 'id' | 'title' | 'cause' | 'caveats
   readonly version: string;
   readonly counterexample: string;
   /** Only of a bug that is not fixed. */
-  readonly witness?: { readonly file: string; readonly command: string };
+  readonly witness?: { readonly file: string; readonly command: string } | undefined;
 }
 export interface Bug extends Entry { readonly impact: Impact }
 

@@ -175,7 +175,6 @@ const COMMANDS = [
     ['`npm run stores -- NAME`', `the same for one folder of \`${STORES}\`, or one run`],
     ['`npm run stores -- --findings`', 'only replays the counterexamples, and runs their witnesses'],
     ["`npm run stores -- NAME --run 'safety/restart/*'`", 'plays only some cases, without crash states'],
-    ['`npm run stores -- --record`', 'rewrites the records, from which `npm run generate` makes this page'],
   ]),
 ];
 
