@@ -47,7 +47,7 @@ export const REKEY_BUG: Bug = {
   impact: { severity: 'repair-by-hand', recovers: 'by hand', takes: 'a kill', known: 'not that we know' },
   caveats: [
     'The witness kills a real rekey. It recovers all rows by copying the old salt back from the journal.',
-    'The Raft store around the database is ours. We ran no later version, and no whole suite.',
+    'The Raft store is ours. We ran no later version, and only a few cases.',
   ],
   counterexample: `${SQLITE3MC}/README.md#counterexample`,
   witness: { file: `${SQLITE3MC}/witness.mjs`, command: `${SQLITE3MC}/confirm.sh` },
