@@ -73,7 +73,8 @@ class ErrorReader {
     const mayExit = request === undefined || request.op === 'open' || request.op === 'bye'
       || this.#casesWithCrash.has(request.case);
     if (NOT_THE_STORE.includes(kind) || (isDeath(kind) && blamed === undefined && mayExit)) return;
-    const what = request === undefined ? 'the adapter broke down' : `${nodeOf(request)} did not answer ${placeOf(request)}`;
+    const what = request === undefined ? 'the adapter broke down'
+      : `${nodeOf(request)} did not answer ${placeOf(request)}`;
     this.#add(blamed ?? last?.case, { kind, why: `${what}: ${detail}` });
   }
 
@@ -92,8 +93,9 @@ class ErrorReader {
 const nodeOf = ({ node = 'the adapter' }: Request): string => node;
 const placeOf = ({ op, step }: Request): string => `"${op}"${step === undefined ? '' : ` in step ${step}`}`;
 
-function problemInReply(request: Request, { reply = {}, malformed }: EventOf<'reply'>, mayCrash: boolean): Problem | null {
+function problemInReply(request: Request, event: EventOf<'reply'>, mayCrash: boolean): Problem | null {
   const { op } = request;
+  const { reply = {}, malformed } = event;
   const answered = (kind: FailureKind, what: string): Problem =>
     ({ kind, why: `${nodeOf(request)} answered ${placeOf(request)} with ${what}` });
   const [outcome] = outcomesIn(reply);

@@ -69,7 +69,8 @@ const lateSwitch: Allows = (difference, _event, { calls }) =>
   modelHas(difference, 'wraps', 'FALSE') && [...calls.values()].some((call) => call.isInterrupted && hasCutOver(call));
 
 const droppedProposal: Allows = (difference, event, { accepted, ofEndedTerms }) => {
-  if (event.does === 'refuses append') return difference.what === 'appends' && ofEndedTerms.has(String(event['caller']));
+  const caller = String(event['caller']);
+  if (event.does === 'refuses append') return difference.what === 'appends' && ofEndedTerms.has(caller);
   const drains = event.does === 'steps' && event['phase'] === 'drained' && event['form'] === 'none';
   const countsNone = modelHas(difference, 'inFlight', 'TRUE') || (drains && difference.what === 'may go on');
   return countsNone && [...ofEndedTerms].some(isUser) && ![...accepted].some(isUser);

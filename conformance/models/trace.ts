@@ -78,7 +78,7 @@ function configurationOf(seen: readonly Seen[], { design, dropped = [], countedU
   ].join('\n');
 }
 
-/** Like `verifyTraces`, but a trace may also follow the other way to count writes. The one that explains more events counts. */
+/** Like `verifyTraces`, but a trace may also follow the other way to count writes. The longer match counts. */
 export async function verifyWithEitherCount(seen: readonly Seen[], design: Composition, signal?: AbortSignal) {
   const first = await verifyTraces(seen, { design }, signal);
   const rejected = seen.filter((_one, at) => first.verified[at]?.refused != null);

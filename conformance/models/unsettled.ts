@@ -30,6 +30,8 @@ export function unsettledOn(node: string, events: readonly Observed[]): Unsettle
   return history;
 }
 
+const newCall = (): Call => ({ entry: null, isApplied: false, isInterrupted: false, hasLostTerm: false });
+
 interface Entry { readonly form: string; readonly call?: Call }
 
 class NodeHistory implements Unsettled {
@@ -75,7 +77,7 @@ class NodeHistory implements Unsettled {
 
   #seeCall({ does, call: number, form = 'none', phase }: Event): void {
     const id = Number(number);
-    if (does === 'begins') this.calls.set(id, { entry: null, isApplied: false, isInterrupted: false, hasLostTerm: false });
+    if (does === 'begins') this.calls.set(id, newCall());
     const call = this.calls.get(id);
     if (call === undefined) return;
     if (does === 'expires') call.isInterrupted = true;

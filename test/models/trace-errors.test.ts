@@ -30,7 +30,7 @@ const failedIn = (log: readonly Line[]): string[] =>
 const reply = (outcome: Line): Line => ({ type: 'reply', reply: outcome });
 const EXCEPTION = reply({ fault: { message: 'boom' } });
 const UNSUPPORTED = reply({ unsupported: { what: 'this' } });
-const exit = (blamed?: string): Line => ({ type: 'breakdown', kind: 'exited', detail: 'exited with code 3', case: blamed });
+const exit = (blamed?: string): Line => ({ type: 'breakdown', kind: 'exited', detail: 'exited', case: blamed });
 
 for (const id of [MARKED, UNMARKED]) {
   test(`each error at each kind of request fails the validation of ${id}`, async (t) => {
@@ -38,7 +38,8 @@ for (const id of [MARKED, UNMARKED]) {
     t.deepEqual(failedIn(log), []);
     const anywhere = [
       EXCEPTION, exit(id), { type: 'reply', malformed: 'two outcomes' },
-      { type: 'breakdown', kind: 'timed-out', detail: 'hung' }, { type: 'breakdown', id: null, kind: 'garbage', detail: '?' },
+      { type: 'breakdown', kind: 'timed-out', detail: 'hung' },
+      { type: 'breakdown', id: null, kind: 'garbage', detail: '?' },
     ];
     const ofNode = [UNSUPPORTED, reply({ unknown: {} }), reply({ ok: { applied: true } })];
     const ofCleanUp = [reply({ refused: { reasons: ['not-leader'] } })];

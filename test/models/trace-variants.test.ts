@@ -103,8 +103,10 @@ const inBarrier = (before: string, after: string): Edit => ['6E-2/barrier.js', b
 /** For each excuse, a scenario in which the example needs it, and a bug that takes the same liberty too far. */
 const TEMPTATIONS: readonly { excuse: string; needed: string; bug: Edit; shown: string; differs: string }[] = [
   {
-    excuse: 'second-call', needed: 'barrier/second-call', shown: 'gate/waiting-for-a-cancelled-call', differs: 'may begin',
-    bug: inBarrier('gate.close();', 'gate.close(); if (gate.wasUsed) try { gate.close(); } finally { gate.open(); } gate.wasUsed = true;'),
+    excuse: 'second-call', needed: 'barrier/second-call', shown: 'gate/waiting-for-a-cancelled-call',
+    differs: 'may begin',
+    bug: inBarrier('gate.close();',
+      'gate.close(); if (gate.wasUsed) try { gate.close(); } finally { gate.open(); } gate.wasUsed = true;'),
   },
   {
     excuse: 'gate-stays-closed', needed: 'holes/h12', shown: 'barrier/caller-goes-behind-the-append', differs: 'users',

@@ -33,7 +33,8 @@ export function checkedText({ checked = [], initialOnly = [], verdict, violated 
 
 /** TLC takes the end of a spec that terminates for a deadlock. */
 export const deadlockLines = ({ verdict }: TlcResult): string[] => verdict !== 'deadlock' ? [] : [
-  'the search is incomplete: TLC stops at a deadlock. If the spec may end, add CHECK_DEADLOCK FALSE to the configuration',
+  'the search is incomplete: TLC stops at a deadlock. '
+    + 'If the spec may end, add CHECK_DEADLOCK FALSE to the configuration',
 ];
 
 /** What narrowed the search, if anything did. */

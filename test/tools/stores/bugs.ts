@@ -30,7 +30,7 @@ export function entryOf(store: Store, finding: Finding): Entry {
 function witnessOf({ name, folder }: Store, { id, run, witness }: Finding): Entry['witness'] {
   const tests = join(folder, 'witness');
   const file = readdirSync(tests).find((one) => readText(join(tests, one)).includes(`func ${witness}(`));
-  if (file === undefined) throw new InputError(`${tests}: expected ${witness}, the witness of ${id}, found no such test`);
+  if (file === undefined) throw new InputError(`${tests}: expected the test ${witness} of ${id}, found none`);
   const command = ['go test -C', `${STORES}/${name}`, ...run.goFlags, './witness -run', witness].join(' ');
   return { file: `${STORES}/${name}/witness/${file}`, command };
 }

@@ -154,8 +154,9 @@ function runRow(store: Store, { run, digest }: Result): string[] {
 
 const runBlocks = (stores: readonly Store[]): string[] => [
   '## The runs',
-  paragraph('Each of these adapters imports its store as a pinned Go module. A verdict covers the part that runs under the',
-    "suite's model of Raft, and says nothing about the rest of that product. A store with files gets a sample of",
+  paragraph('Each of these adapters imports its store as a pinned Go module. A verdict covers the part that runs',
+    "under the suite's model of Raft, and says nothing about the rest of that product. A store with files gets a",
+    'sample of',
     `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. "J1 or J3" marks a failure`,
     'whose message fits both.'),
   paragraph('The links lead to the details of each run, and to what it has not tested. The spec lists what the',
@@ -166,8 +167,8 @@ const runBlocks = (stores: readonly Store[]): string[] => [
 
 const COMMANDS = [
   '## Run it again',
-  paragraph('The commands of this page need a clone, Linux, Go 1.26, gcc, g++ and strace. A run exits with 0 if it fails exactly as',
-    'its list of known failures says, and each failure is one of those above. Builds and reports stay in',
+  paragraph('The commands of this page need a clone, Linux, Go 1.26, gcc, g++ and strace. A run exits with 0',
+    'if it fails exactly as its list of known failures says, and each failure is one of those above. Builds and reports stay in',
     '`dist/stores`. The full tier of CI replays every counterexample, runs its witness, and plays',
     'a few cases of each run on public code.'),
   table(['command', 'effect'], [
@@ -179,7 +180,9 @@ const COMMANDS = [
 ];
 
 /** @param others the bugs of stores that have no manifest */
-export function resultsPage(stores: readonly Store[], stage6E: Stage6ERecord | null, others: readonly Bug[] = []): string {
+export function resultsPage(
+  stores: readonly Store[], stage6E: Stage6ERecord | null, others: readonly Bug[] = [],
+): string {
   const entries = stores.flatMap((store) => store.findings.map((finding) => entryOf(store, finding)));
   const bugs = bugsAmong([...entries, ...others]);
   const worstFirst = [...new Set([...bugs.flatMap((bug) => stores.filter((store) => store === bug.store)), ...stores])];
