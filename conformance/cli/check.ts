@@ -14,7 +14,7 @@ import { OTHER_BUILD } from '../models/tlc/read.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
 import {
-  annotation, checkedText, checkerLines, deadlockLines, narrowingLines, traceDiagram, traceLines, verdictLine,
+  annotation, checkedText, checkerLines, narrowingLines, traceDiagram, traceLines, verdictLine,
 } from '../models/tlc/told.js';
 import { tell } from '../shared/exit.js';
 import { checkOutputFile } from './output-file.js';
@@ -111,7 +111,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
   if (flags.json === true) printJson(result);
   else if (flags.mermaid === true && trace !== null) {
     printText(traceDiagram(trace));
-    [...warningLines(result), ...deadlockLines(result)].forEach(tell);
+    warningLines(result).forEach(tell);
   } else {
     const steps = trace === null ? [] : traceLines(trace);
     printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result), ...checkerLines(result)]);
@@ -123,9 +123,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
 const warningLines = ({ warnings }: TlcResult): string[] => warnings.map((warning) => `warning: ${warning}`);
 
 const checkedLines = (result: TlcResult): string[] =>
-  result.verdict === 'broken' ? [] : [`checked: ${checkedText(result)}`, ...searchLines(result)];
-
-const searchLines = (result: TlcResult): string[] => [...narrowingLines(result), ...deadlockLines(result)];
+  result.verdict === 'broken' ? [] : [`checked: ${checkedText(result)}`, ...narrowingLines(result)];
 
 function annotate({ annotations = process.env['GITHUB_ACTIONS'] === 'true', json = false }: Flags, module: string, result: TlcResult): void {
   const line = annotations && !json ? annotation(module, result) : null;
@@ -176,7 +174,7 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
         name, gaveResult(result) ? wordsOfResult(result) : 'no result', result.distinct ?? '–',
         (result.milliseconds / 1000).toFixed(1), result.verdict === 'broken' ? '–' : checkedText(result),
       ])),
-      ...judged.flatMap(({ name, result }) => searchLines(result).map((line) => `${name}: ${line}`)),
+      ...judged.flatMap(({ name, result }) => narrowingLines(result).map((line) => `${name}: ${line}`)),
       ...checkerLines(...judged.map(({ result }) => result)),
       ...judged.flatMap(({ result }) => warningLines(result)),
       ...wrong.map(({ name, problem }) => `DIFFERS  ${name}: ${problem ?? ''}`),

@@ -31,15 +31,15 @@ export function checkedText({ checked = [], initialOnly = [], verdict, violated 
   return `${names.join(', ')}${isOpen ? ' (only until TLC stopped)' : ''}`;
 }
 
-/** TLC takes the end of a spec that terminates for a deadlock. */
-export const deadlockLines = ({ verdict }: TlcResult): string[] => verdict !== 'deadlock' ? [] : [
-  'the search is incomplete: TLC stops at a deadlock. '
-    + 'If the spec may end, add CHECK_DEADLOCK FALSE to the configuration',
-];
+/** TLC also takes the end of a spec that terminates for a deadlock. */
+const STOPPED_AT_DEADLOCK = 'the search is incomplete: TLC stops at a deadlock. '
+  + 'If the spec may end, add CHECK_DEADLOCK FALSE to the configuration';
 
-/** What narrowed the search, if anything did. */
-export const narrowingLines = ({ narrowedBy = [] }: TlcResult): string[] =>
-  narrowedBy.length === 0 ? [] : [`narrowed by: ${narrowedBy.join(', ')}`];
+/** What narrowed the search, or cut it short, if anything did. */
+export const narrowingLines = ({ narrowedBy = [], verdict }: TlcResult): string[] => [
+  ...narrowedBy.length === 0 ? [] : [`narrowed by: ${narrowedBy.join(', ')}`],
+  ...verdict === 'deadlock' ? [STOPPED_AT_DEADLOCK] : [],
+];
 
 /** The build of TLC behind some results. Each build has its own bugs: docs/tlc.md. */
 export const checkerLines = (...results: readonly { readonly tlc?: string | undefined }[]): string[] =>
