@@ -1,4 +1,4 @@
-/** Sidecars from another log, on real nodes: the upgrade procedure of docs/upgrade.md, and a refused snapshot. */
+/** Sidecars from another log, on real nodes: the upgrade of src/server/README.md, and a refused snapshot. */
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Key entries and sidecars across versions: rollbacks to 0c71452, and the old logs of docs/upgrade.md. */
+/** Key entries and sidecars across versions: rollbacks to 0c71452, and the old logs of src/server/README.md. */
 import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -23,6 +23,7 @@ export function decodedLists(data: Buffer): Buffer[] {
 }
 
 const GZIP = Buffer.of(0x1f, 0x8b, 0x08);
+/** So many gzip streams of one entry, snapshot or file are searched, each if it holds at most so many bytes. */
 const [MOST_GZIP_STREAMS, MOST_INFLATED] = [16, 4 << 20];
 
 /** What the first gzip streams in the data hold. */

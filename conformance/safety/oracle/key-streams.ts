@@ -10,6 +10,8 @@ import { Violation } from './properties.js';
 
 /** So many bytes of key stream are compared, at each of the first few bytes of a value. */
 const [WINDOW, SHIFTS] = [16, 4];
+/** A short reuse is found only if both values begin within so many bytes of the start of their entries. */
+const LATEST_START = 512;
 
 interface Candidate {
   readonly bytes: Buffer;
@@ -38,7 +40,7 @@ export class KeyStreams {
 
   #note(bytes: Buffer, value: Buffer, write: Write, entry: string): void {
     // Equal headers of two entries leave the values at equal offsets, or a few bytes apart.
-    const end = Math.min(bytes.length - WINDOW, 512);
+    const end = Math.min(bytes.length - WINDOW, LATEST_START);
     for (let shift = 0; shift < SHIFTS; shift += 1) {
       const [high, low] = [value.readUIntBE(shift, 3), value.readUIntBE(shift + 3, 3)];
       for (let at = 0; at <= end; at += 1) {

@@ -86,7 +86,7 @@ export class KnownPlaintext {
   }
 }
 
-/** The constant value has 256 blocks. */
+/** The constant value has 256 blocks. ECB over a pretty-printed list of bytes may repeat none so often. */
 export const ECB_REPEATS = 200;
 
 /** A way in which the ciphertext of a constant repeats itself. */

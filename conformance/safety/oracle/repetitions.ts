@@ -1,4 +1,8 @@
-/** safety/no-plaintext: tells the repeated ciphertext of a constant value from what a store's format repeats. */
+/**
+ * safety/no-plaintext: tells the repeated ciphertext of a constant value from what a store's format repeats. A block is
+ * the store's own if it was repeated before the constant was written, or if it stands beside enough noise to be the
+ * encrypted constant. The second rule covers the blocks of ECB only in a source whose format was not yet seen.
+ */
 import { deflateRawSync } from 'node:zlib';
 import { LONG_VALUE } from './history.js';
 import { ECB, ECB_REPEATS, repeatedBlocks, SHORT_PERIODS } from './known-plaintext.js';

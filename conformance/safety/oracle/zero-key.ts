@@ -25,7 +25,7 @@ const STREAM_CIPHERS = [[chacha20, 12], [xchacha20, 24], [xsalsa20, 24]] as cons
 const STREAM_BLOCK = Buffer.alloc(64);
 /** The block of the key stream that encrypts the middle of the value. */
 const MIDDLE_BLOCK = LONG_VALUE / 2 / STREAM_BLOCK.length;
-/** The nonce is looked for in so many bytes at each end of an entry. */
+/** The nonce is looked for in so many bytes at each end of an entry. A pretty-printed plaintext may be missed. */
 const NONCE_RANGE = 128;
 /** In every encoding, the constant value repeats after so many bytes. */
 const PERIOD = 12;
