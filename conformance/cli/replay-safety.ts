@@ -10,6 +10,7 @@ import { exitCodeOf } from '../driver/known-failures.js';
 import { AdapterFault, Connection, type Connect } from '../safety/adapter/connection.js';
 import { batchingControl, withBatchingTicks } from '../safety/cases/batching.js';
 import { lackedBy, safetyCases, schedules, seedOf } from '../safety/cases/cases.js';
+import { HaltWatch } from '../safety/cases/halt-watch.js';
 import type { Script } from '../safety/cases/play.js';
 import { CrashPlayer, requireLogLoad, requireTracing } from '../safety/crash/player.js';
 import { nameOf } from '../safety/oracle/properties.js';
@@ -117,10 +118,15 @@ export async function replaySafety(
     processes += 1;
     return processes;
   };
-  const connect: Connect = (changed) => new Connection({
-    target, slow, signal, dataRoot: directories.root, nextNumber, onStderr: stderr.push,
-    ...requests && { onEvent: requests.push }, ...changed,
-  });
+  const connections: Connection[] = [];
+  const connect: Connect = (changed) => {
+    const made = new Connection({
+      target, slow, signal, dataRoot: directories.root, nextNumber, onStderr: stderr.push,
+      ...requests && { onEvent: requests.push }, ...changed,
+    });
+    connections.push(made);
+    return made;
+  };
   const connection = connect();
   const player = new CrashPlayer(connection, { command: target, connect, directories, slow });
   const endWatch = removeAtExit(directories.root);
@@ -134,7 +140,8 @@ export async function replaySafety(
       tell(`the scenario needs ${lacked.what}, which the adapter does not declare`);
       return exitCodeOf('nothing-ran');
     }
-    const window = existsSync(what) ? 0 : await batchingControl(player, safety);
+    const controlRun = new HaltWatch();
+    const window = existsSync(what) ? 0 : await batchingControl(controlRun.over(player), safety);
     show({ type: 'replay', title: script.title }, script.title);
     let step = 0;
     const played = await player.play(withBatchingTicks(script, window), {
@@ -144,16 +151,23 @@ export async function replaySafety(
         if (!await pace()) throw new Quit();
       },
     });
-    const { violation, got, missing, untested, problem, crashStates = 0 } = played;
+    const { missing, untested, problem, crashStates = 0 } = played;
     if (problem !== undefined) throw new NotDriven(problem);
     for (const { message } of played.leaks) show({ type: 'known', message }, `Known, so the steps went on: ${message}`);
     for (const note of played.notes) show({ type: 'note', ...note }, `Note: ${note.message}.`);
-    if (violation !== null) {
+    const inControlRun = controlRun.halts[0]?.violation;
+    const violation = played.violation ?? inControlRun;
+    if (violation !== undefined) {
+      const got = violation === inControlRun ? `in the control run, ${violation.message}` : played.got;
       const { property, storeStack: stack } = violation;
       show({ type: 'replayed', failed: true, property, got, stack }, `Violated "${nameOf(property)}": ${got}`,
         ...stackLines(stack));
       return 1;
     }
+    requests?.end();
+    await Promise.all([connection.close(), player.recorder.close()]);
+    const atBye = connections.find(({ byeProblem }) => byeProblem !== null)?.byeProblem;
+    if (atBye) throw new NotDriven(atBye);
     const gaps = { ...missing && { missing }, ...untested && { untested } };
     show({ type: 'replayed', failed: false, ...gaps, ...crashes && { crash_states: crashStates } },
       `nothing failed${crashStates > 0 ? ` in ${count(crashStates, 'crash state')}` : ''}`,

@@ -67,8 +67,10 @@ function coverageLines(report: SafetyReport): string[] {
       `${crashes.shapes_checked} of ${count(crashes.shapes, 'shape')}`,
     ],
   ];
+  const isInPart = report.headline.includes('; crash states: in part');
   const explains = (gap: string): boolean =>
-    gap.startsWith('crash states') || (lacksPlaintextTest(report) && gap.startsWith('plaintext'));
+    gap.startsWith('crash states') || (isInPart && /^a crash in the operation| of crash states: /.test(gap))
+    || (lacksPlaintextTest(report) && gap.startsWith('plaintext'));
   const reasons = report.verdict === 'conformant' ? causes?.run.filter(explains) ?? [] : [];
   return [
     `Coverage: ${parts.join(', ')}. The report lists ${count(gaps.length, 'thing')} that this run has not tested.`,

@@ -8,6 +8,7 @@ import { selectIds } from '../driver/patterns.js';
 import { referenceFlags, safetyReferenceCommand } from '../driver/process/bundled.js';
 import { baselineOf, temporaryRootOf, type CommonOptions, type Options } from '../driver/run-setup.js';
 import { safetyCases } from './cases/cases.js';
+import { CONTROL_RUNS, WATCHED_CASES } from './cases/halt-watch.js';
 import type { CrashOptions } from './crash/check.js';
 import { CRASH_CASES } from './crash/coverage.js';
 import { CheckNames, KnownFailures } from './failures/known-failures.js';
@@ -49,16 +50,19 @@ export async function judgeSafety(
     : { ms: more.crashMs, states: more.crashBudget, onProgress: more.onCrashStates };
   const cases = safetyCases(options.scenarios);
   const ids = [...cases.keys()];
-  const allIds = [...ids, ...CRASH_CASES.keys()];
+  const allIds = [...ids, ...CRASH_CASES.keys(), ...WATCHED_CASES.keys()];
   const checks = new CheckNames(allIds);
   const baseline = baselineOf(options, record, allIds.flatMap((id) => checks.ofCase(id)));
   const { run: only = [], skip = [] } = options;
+  const selected = selectIds([...ids, CONTROL_RUNS], only, skip);
+  const skipsControlRuns = !selectIds([...ids, CONTROL_RUNS], [], skip).has(CONTROL_RUNS);
+  const isTraced = crash === 'all' || [...cases].some(([id, script]) => selected.has(id) && script.crash !== undefined);
   // A list that --record is about to create is no older than any case.
   const list = baseline === null || existsSync(baseline.path) ? baseline : stamped(baseline, packageVersion());
   return await runSafety({
-    ...options, ...await more.watch?.(), cases, selected: selectIds(ids, only, skip), namesCases: only.length > 0,
-    records: record, crashStates, temporaryRoot: temporaryRootOf(options, crash === 'all'),
-    target: adapter ?? command ?? safetyReferenceCommand(more, crash === 'all'),
+    ...options, ...await more.watch?.(), cases, selected, skipsControlRuns, namesCases: only.length > 0,
+    records: record, crashStates, temporaryRoot: temporaryRootOf(options, isTraced),
+    target: adapter ?? command ?? safetyReferenceCommand(more, isTraced),
     replayWith: command === undefined ? referenceFlags(more) : undefined,
     baseline: list === null ? undefined : new KnownFailures(list),
   });

@@ -10,6 +10,7 @@ import { RunLog } from '../driver/log.js';
 import { Directories } from '../driver/directories.js';
 import { AdapterFault, Connection, type Connect } from './adapter/connection.js';
 import { Counterexamples, type CounterexampleOptions } from './failures/counterexamples.js';
+import { WATCHED_CASES } from './cases/halt-watch.js';
 import { CRASH_CASES } from './crash/coverage.js';
 import { requireTracing } from './crash/player.js';
 import { Judge, type JudgeOptions } from './judge.js';
@@ -55,7 +56,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
       connections.push(connection);
       return connection;
     };
-    const checks = new CheckNames([...cases.keys(), ...CRASH_CASES.keys()]);
+    const checks = new CheckNames([...cases.keys(), ...CRASH_CASES.keys(), ...WATCHED_CASES.keys()]);
     const replayWith = command === null ? undefined : run.replayWith ?? ['--', ...command];
     const files = new ScenarioFiles({ out: run.out, replayWith });
     const counterexamples = new Counterexamples(files, run);
@@ -70,9 +71,10 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     });
     await Promise.all(connections.map((connection) => connection.close()));
 
-    const { badReplies } = notes;
+    const { badReplies, excused, remarks } = notes;
     const afterCrash = badReplies[0] && `after a crash, ${badReplies[0].problem}`;
-    const problem = (end instanceof Error ? end.message : end) ?? afterCrash ?? null;
+    const atBye = connections.find(({ byeProblem }) => byeProblem !== null)?.byeProblem;
+    const problem = (end instanceof Error ? end.message : undefined) ?? atBye ?? afterCrash ?? null;
     const implementation = judge.hello && { ...judge.hello.implementation, safety: judge.hello.safety };
     const found = counterexamples.describe();
     const failures = found.map(({ failure }) => withHint(failure, judge.hintForEntries));
@@ -84,7 +86,8 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
       schema: 1, profile: 'safety', suite: { version: packageVersion() }, started,
       duration_ms: Math.round(performance.now() - begun), command, implementation, problem,
       ...end instanceof AdapterFault && end.trace !== undefined && { stack: end.trace },
-      ...statement, failures,
+      ...statement, notes: [...statement.notes, ...remarks], failures,
+      ...excused.length > 0 && { excused },
       ...run.strict === true && { strict_failures: strictFailuresOf(statement) },
       ...badReplies.length > 0 && { bad_replies: badReplies },
       ...stderr.length > 0 && { stderr: stderr.sort() },

@@ -3,6 +3,7 @@ import type { AdapterOfAnyKind } from '../adapters/safety/node-adapter.js';
 import { checkAdapter } from '../driver/options.js';
 import { declareTest, type TestFunction } from '../driver/test-function.js';
 import { isSchedule, safetyCases } from './cases/cases.js';
+import { WATCHED_CASES } from './cases/halt-watch.js';
 import { failureLines, stackLines, type SafetyReport } from './report/report.js';
 import { runSafety } from './run.js';
 
@@ -32,7 +33,8 @@ export async function testSafety(test: TestFunction, adapter: AdapterOfAnyKind):
   if (plan.problem !== null) throw new Error(problemText(plan));
 
   const play = async (id: string): Promise<string | undefined> => {
-    const report = await run(id);
+    // The plan has played the control runs, and lists their case only if it has failed.
+    const report = WATCHED_CASES.has(id) ? plan : await run(id);
     const { failures: [failure], cases: [{ untested, missing } = {}] } = report;
     if (failure !== undefined) throw new Error(['The store fails:', ...failureLines(failure)].join('\n'));
     if (report.problem !== null) throw new Error(problemText(report));

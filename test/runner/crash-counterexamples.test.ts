@@ -73,7 +73,7 @@ withStrace('no fsync is blamed if the synced state violates another property', a
   await withPlayer(served('stateFile', 'no-fsync'), async (player) => {
     const { states } = await player.recorder.record(WRITES, true);
     const state = states.findLast(({ kind, image }) => kind === 'names-kept' && image.get('state')?.size === 0)!;
-    const failed = { violation: new Violation('no-halt', 'n1 halts'), hidesLog: false, hasStarted: true };
+    const failed = { violation: new Violation('no-halt', 'n1 halts'), hidesLog: false, isHarmless: false, excused: [] };
     t.deepEqual((await player.diagnose(state, failed)).cure, ['state']);
     player.restart = async () => ({ ...failed, violation: new Violation('no-lost-write', 'n1 lacks a write') });
     t.is((await player.diagnose(state, failed)).cure, null);

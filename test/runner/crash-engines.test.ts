@@ -49,7 +49,6 @@ for (const [bug, correct, variant, words] of TWINS) {
     const { failures, badReplies, counts, verdict } = twin;
     t.deepEqual([failures, badReplies], [[], []]);
     t.like(counts, { checked: STATES, unmodelled: 0 });
-    t.notRegex(verdict, /passed in a new process/);
     t.regex(verdict, /a new file that is synced while its directory is not/);
     t.is(/crashes after \d+ system calls: their requests wrote to a memory map/.test(verdict),
       ['mapped', 'sqlite-wal'].includes(correct));

@@ -53,7 +53,6 @@ async function firstFailure(target: readonly string[], id: string): Promise<Safe
 function passes(t: ExecutionContext, report: SafetyReport): void {
   t.is(report.verdict, 'conformant', report.problem ?? told(report));
   t.true((report.crash_states?.checked ?? 0) > 0, report.not_tested.join('\n'));
-  t.false(report.notes.join().includes('passed in a new process'));
 }
 
 /** Variant, scenario, the check that fails, and what its counterexample says. */
@@ -115,14 +114,13 @@ withStrace('a store with ownSnapshot may recover an index before the no-op in wh
   t.regex(behind.failures.join(), /n2 has lost its own snapshot at index 3/);
 });
 
-withStrace('a crash state that fails once is a failure, unless an earlier state has left a lock', async (t) => {
+withStrace('a crash state that fails once is a failure, also if it passes in a new process', async (t) => {
   for (const when of ['restart', 'recovery']) {
     const once = await checkStates(store(`${when}-fails-once:${join(home, when)}`), [CUTOVER], { states: 8 });
     t.regex(once.failures.join(), /no-halt.*a transient error/, when);
   }
   const locking = await checkStates(store('keeps-a-lock'), [CUTOVER], { states: 16 });
-  t.deepEqual(locking.failures, []);
-  t.regex(locking.verdict, /passed in a new process/);
+  t.regex(locking.failures.join(), /no-halt.*the directory is locked/);
 });
 
 withStrace('a failure before the first entry is a note', async (t) => {

@@ -83,12 +83,10 @@ test.serial('a store that batches its writes gets a tick after each call, which 
   t.regex(gapsOf(await runCases(batching(byTag(), 400), 'leader/change')), /proposed nothing within 50 ms/);
 });
 
-test.serial('a hang in such a tick is not tested, and no violation', async (t) => {
+test.serial('a hang in such a tick fails like any other', async (t) => {
   const adapter = batching(byTag(), 1, (id) => id === 'n2');
   const report = await runSuite({ adapter, run: ['safety/leader/unapplied', 'safety/cutover/twice'], slow: 0.2 });
-  t.deepEqual([outcomeOf(report), report.summary.passed], ['conformant', 1]);
-  t.like(report.cases.find(({ id }) => id === 'safety/leader/unapplied'), { verdict: 'unsupported' });
-  t.regex(gapsOf(report), /^the steps after a tick that ends a batching window: the node hung/m);
+  t.regex(outcomeOf(report), /^no-halt: n2 hangs at a timer/);
 });
 
 test.serial('a file with only short values has a positive control, unless it is compressed', async (t) => {

@@ -11,6 +11,7 @@ import { MAX_SAFETY_LINE, safetyHello, type SafetyHello } from '../../protocol/s
 import { pagePath } from '../../shared/manual.js';
 import { Interrupted, onUnhandledRejection } from '../../shared/processes.js';
 import { NODE_IDS } from '../../protocol/safety.js';
+import type { RunEvent } from '../../driver/events.js';
 import { Client, type Breakdown, type ClientOptions } from '../../driver/process/client.js';
 import { kekOf } from '../../driver/process/handshake.js';
 import { limitsFor, MAX_MESSAGE } from '../../driver/process/limits.js';
@@ -22,13 +23,22 @@ import { checkDeclaration } from './declaration.js';
 /** The master key of every run. It is fixed like the schedules, and is no secret. */
 export const MASTER_KEY = kekOf('safety');
 
-/** The answer to a request. `stopped`: the node halted or refused, or its process ended or hung. */
-export type Response =
-  | { readonly ok: Readonly<Record<string, unknown>> }
-  | { readonly stopped: string; readonly hung: boolean; readonly trace?: string | undefined };
+/** The node halted or refused, or its process ended or hung. */
+export interface Stopped {
+  readonly stopped: string;
+  readonly hung: boolean;
+  readonly exited?: boolean;
+  readonly trace?: string | undefined;
+}
+
+/** The answer to a request. */
+export type Response = { readonly ok: Readonly<Record<string, unknown>> } | Stopped;
+
+/** The adapter has broken the protocol. No state of the store explains that, so it ends the run wherever it arrives. */
+export class ProtocolError extends NotDriven {}
 
 /** The adapter has said that it is broken. */
-export class AdapterFault extends NotDriven {
+export class AdapterFault extends ProtocolError {
   readonly trace: string | undefined;
 
   constructor({ message, trace }: { readonly message: string; readonly trace?: string | undefined }, op: string) {
@@ -41,8 +51,8 @@ type Args = Readonly<Record<string, unknown>>;
 
 interface Transport {
   request(op: string, args: Args, node?: string): Promise<Outcome | Breakdown>;
-  /** @returns how the adapter broke down at the end, if it did */
-  close(): Promise<Breakdown | null>;
+  /** Sends `bye`. @returns how the adapter broke down, or else its reply if it gave one */
+  close(): Promise<Outcome | Breakdown | null>;
 }
 
 export interface ConnectionOptions extends Pick<ClientOptions, 'out' | 'onEvent' | 'onStderr' | 'signal'> {
@@ -54,7 +64,15 @@ export interface ConnectionOptions extends Pick<ClientOptions, 'out' | 'onEvent'
 }
 
 async function childProcess(command: readonly string[], options: ConnectionOptions): Promise<Transport> {
-  const client = await Client.start({ ...options, command, number: options.nextNumber(), maxLine: MAX_SAFETY_LINE })
+  let lastReply: Outcome | Breakdown | null = null;
+  const onEvent = (event: RunEvent): void => {
+    if (event.type === 'reply') {
+      lastReply = event.reply as Outcome | undefined ?? { kind: 'garbage', detail: `answered with ${event.malformed}` };
+    }
+    options.onEvent?.(event);
+  };
+  const number = options.nextNumber();
+  const client = await Client.start({ ...options, command, onEvent, number, maxLine: MAX_SAFETY_LINE })
     .catch((error: unknown) => {
       throw error instanceof SpawnError ? new NotDriven(`${error.message}.`) : error;
     });
@@ -63,10 +81,13 @@ async function childProcess(command: readonly string[], options: ConnectionOptio
       const answer = await client.request(op, args, undefined, undefined, node);
       if (answer.kind === 'reply') return answer.reply;
       if (answer.kind === 'breakdown') return answer.breakdown;
-      throw new NotDriven(answer.kind === 'not-sent' ? `the request "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`
+      throw new ProtocolError(answer.kind === 'not-sent' ? `the request "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`
         : `the adapter answered "${op}" with ${answer.detail}; ${HELP}.`);
     },
-    close: () => client.close(),
+    async close() {
+      lastReply = null;
+      return await client.close() ?? lastReply;
+    },
   };
 }
 
@@ -90,7 +111,7 @@ function inProcess(adapter: AdapterOfAnyKind, { slow, signal }: ConnectionOption
       resolve(outcome);
     });
   });
-  return { request, close: () => request('bye', {}).then(() => null).finally(stopListening) };
+  return { request, close: () => request('bye', {}).finally(stopListening) };
 }
 
 const wordsOf = ({ detail, lastWords }: Breakdown): string =>
@@ -106,6 +127,8 @@ export type Connect = (changed?: Partial<Pick<ConnectionOptions, 'target' | 'slo
 
 /** One adapter at a time. After it has ended, the next scenario starts another. */
 export class Connection {
+  /** What the first of its adapters that did not end well did at `bye`. The run must fail with it. */
+  byeProblem: string | null = null;
   readonly #options: ConnectionOptions;
   readonly #stderr = new UnreadStderr();
   #open: { readonly transport: Transport; readonly hello: SafetyHello } | null = null;
@@ -151,7 +174,7 @@ export class Connection {
 
   /** @throws NotDriven if the adapter breaks the protocol; Interrupted */
   async request(op: string, args: Args, node?: string): Promise<Response> {
-    if (this.#open === null) return { stopped: 'the adapter has ended', hung: false };
+    if (this.#open === null) return { stopped: 'the adapter has ended', hung: false, exited: true };
     const reply = await this.#open.transport.request(op, args, node);
     if (this.#options.signal?.aborted === true) throw new Interrupted('the run was interrupted');
     if ('ok' in reply) return reply;
@@ -162,28 +185,35 @@ export class Connection {
     }
     if ('fault' in reply) throw new AdapterFault(reply.fault, op);
     if (!('kind' in reply)) {
-      throw new NotDriven(`the adapter answered "${op}" with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
+      throw new ProtocolError(`the adapter answered "${op}" with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
     }
-    await this.close();
+    await this.#end();
     if (reply.kind === 'line-too-long') {
-      throw new NotDriven(`the reply to "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`);
+      throw new ProtocolError(`the reply to "${op}" is too long. ${LINE_LIMIT}; ${HELP}.`);
     }
-    if (reply.kind !== 'exited' && reply.kind !== 'timed-out') throw new NotDriven(`${wordsOf(reply)}; ${HELP}.`);
-    return { stopped: wordsOf(reply), hung: reply.kind === 'timed-out' };
+    if (reply.kind !== 'exited' && reply.kind !== 'timed-out') throw new ProtocolError(`${wordsOf(reply)}; ${HELP}.`);
+    return { stopped: wordsOf(reply), hung: reply.kind === 'timed-out', exited: reply.kind === 'exited' };
   }
 
   /** Closes all nodes after a scenario. @returns how the adapter broke down at that, if it did */
-  async reset(): Promise<Extract<Response, { stopped: string }> | null> {
+  async reset(): Promise<Stopped | null> {
     const response = this.#open === null ? null : await this.request('reset', {});
     return response !== null && 'stopped' in response ? response : null;
   }
 
-  /** @returns how the adapter broke down at the end, if it did */
-  async close(): Promise<string | null> {
+  /** @param isAfterHalt a node has just halted, so it may halt again, and the process may exit with it */
+  async close(isAfterHalt = false): Promise<void> {
+    const end = await this.#end();
+    if (end === null || 'ok' in end) return;
+    if (isAfterHalt && ('halted' in end || ('kind' in end && end.kind === 'exited'))) return;
+    const words = 'kind' in end ? wordsOf(end) : `the adapter answered ${printable(JSON.stringify(end), 300)}`;
+    this.byeProblem ??= `${words}, at "bye".`;
+  }
+
+  async #end(): Promise<Outcome | Breakdown | null> {
     const open = this.#open;
     this.#open = null;
-    const breakdown = await open?.transport.close() ?? null;
-    return breakdown && wordsOf(breakdown);
+    return await open?.transport.close() ?? null;
   }
 }
 
@@ -192,14 +222,14 @@ export function parsed<Schema extends z.ZodType>(schema: Schema, fields: unknown
   const { data, error } = z.safeParse(schema, fields);
   if (error === undefined) return data;
   const wrong = printable(problems(error), 300);
-  throw new NotDriven(`the reply to "${op}" does not match the protocol (${wrong}); ${HELP}.`);
+  throw new ProtocolError(`the reply to "${op}" does not match the protocol (${wrong}); ${HELP}.`);
 }
 
 function helloOf(reply: Outcome | Breakdown): SafetyHello {
-  if ('kind' in reply) throw new NotDriven(`${wordsOf(reply)}, before it answered hello; ${HELP}.`);
+  if ('kind' in reply) throw new ProtocolError(`${wordsOf(reply)}, before it answered hello; ${HELP}.`);
   if ('fault' in reply) throw new AdapterFault(reply.fault, 'hello');
   if (!('ok' in reply)) {
-    throw new NotDriven(`the adapter answered hello with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
+    throw new ProtocolError(`the adapter answered hello with ${printable(JSON.stringify(reply), 300)}; ${HELP}.`);
   }
   if (reply.ok['safety'] === undefined) {
     throw new UsageError('--profile safety: expected an adapter with the field "safety" in its reply to hello, got one '

@@ -11,7 +11,7 @@ import { loadLog } from '../cluster/log-load.js';
 import type { Node } from '../cluster/raft.js';
 import { catchUp, checkNoneLost } from '../cluster/recovery.js';
 import { take } from '../cluster/steps.js';
-import { Violation } from '../oracle/properties.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 
 const BACKUP = 'cutcheck-backup';
 const NOT_TESTED = 'a restore from a backup';
@@ -63,7 +63,7 @@ async function writeLongValues(cluster: Cluster, leader: Node): Promise<void> {
   for (const node of cluster.nodes) cluster.searchFiles(node, true);
 }
 
-/** Turns a violation of one property into a note. A hang is no refusal. */
+/** Turns a violation of one property into a note. A hang or an exit is no refusal. */
 async function isDoneOrNoted(
   cluster: Cluster, refusal: Violation['property'], work: () => Promise<void>,
 ): Promise<boolean> {
@@ -72,7 +72,9 @@ async function isDoneOrNoted(
     return true;
   } catch (error) {
     if (!(error instanceof Violation) || error.property !== refusal || error.hung) throw error;
+    if (error.exited) throw newlyCounted(error);
     cluster.findings.note('refusal-after-restore', `after a restore from a backup, ${error.message}`);
+    cluster.findings.excused.push({ excuse: 'refusal-after-restore', got: error.message });
     return false;
   }
 }

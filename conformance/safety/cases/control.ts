@@ -22,14 +22,14 @@ export interface Control extends Visibility {
 }
 
 /** @throws NotDriven, Interrupted */
-export async function runControls(player: Player, declared: SafetyDeclaration): Promise<Control> {
+export async function runControls(player: Pick<Player, 'play'>, declared: SafetyDeclaration): Promise<Control> {
   const batchingWindow = await batchingControl(player, declared);
   const snapshotSchedule = await snapshotControl(player, declared);
   const visibility = await new PositiveControl(player, snapshotSchedule).run(declared);
   return { batchingWindow, snapshotSchedule, ...visibility, ...await cutoverControl(player) };
 }
 
-async function cutoverControl(player: Player):
+async function cutoverControl(player: Pick<Player, 'play'>):
 Promise<Pick<Control, 'proposals' | 'suggestsBelowRaft' | 'rotatesLocally'>> {
   let proposals = 1;
   let rotatesLocally = false;

@@ -4,14 +4,16 @@ import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { printable } from '../../../spec/common/text.js';
 import { type Ending, type SafetyScenario } from '../suite/scenario.js';
-import { NODE_IDS } from '../../protocol/safety.js';
+import { activity, NODE_IDS, safetyOperations } from '../../protocol/safety.js';
 import { kekOf } from '../../driver/process/handshake.js';
 import { checkAcknowledged, complete } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
-import { AdapterFault, MASTER_KEY } from '../adapter/connection.js';
+import { MASTER_KEY, parsed } from '../adapter/connection.js';
+import { haltOf } from '../cluster/driver.js';
+import type { Excuse } from '../oracle/excuses.js';
 import { LONG_VALUE, type Write, type WriteOptions } from '../oracle/history.js';
 import type { KeySearch } from '../oracle/key-search.js';
-import { Violation } from '../oracle/properties.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 import type { Entry, Node } from '../cluster/raft.js';
 import { checkNoneLost, leadAndWrite } from '../cluster/recovery.js';
 import { judgedPlaces } from '../oracle/search.js';
@@ -86,13 +88,14 @@ async function missedWrite(scene: Scene, options: WriteOptions): Promise<[Write,
   return [missed, scene.leader.log.slice(follower.log.length, scene.leader.commit)];
 }
 
-/** The result of some work; null if the node stopped on the way, which it may do here. */
-async function unlessHalted<T>(node: Node, work: () => Promise<T>): Promise<T | null> {
+/** The result of some work on a damaged node; null if that node halted or exited on the way, as it may. */
+async function unlessHalted<T>(scene: Scene, excuse: Excuse, work: () => Promise<T>): Promise<T | null> {
   try {
     return await work();
   } catch (error) {
-    if (error instanceof Violation && error.message.startsWith(`${node.id} halts `)) return null;
-    throw error;
+    if (!(error instanceof Violation && error.message.startsWith(`${followerOf(scene).id} halts `))) throw error;
+    scene.cluster.findings.excused.push({ excuse, got: error.message });
+    return null;
   }
 }
 
@@ -130,7 +133,7 @@ async function flipBit(scene: Scene): Promise<void> {
     const [at, index] = [offsets[flips] ?? longest >> 1, follower.log.length + hit + 1];
     const damaged = entries.map((entry, nth) =>
       nth === hit ? { ...entry, data: withFlippedBit(entry.data, at) } : entry);
-    const values = await unlessHalted(follower, async () => {
+    const values = await unlessHalted(scene, 'flipped-bit', async () => {
       await cluster.append(follower, follower.log.length, damaged);
       return await applyAllAndRead(cluster, follower);
     });
@@ -150,11 +153,17 @@ async function flipBitInSnapshot(scene: Scene): Promise<string | void> {
   const { cluster, leader } = scene;
   const follower = followerOf(scene);
   const { writes } = cluster.history;
+  const takeSnapshot = async (): Promise<[Write, wanted: number]> => {
+    const [write] = await missedWrite(scene, { long: true, overwrite: true });
+    const wanted = leader.applied;
+    for (const step of writeUntilSnapshot(cluster, leader)) await take(cluster, step);
+    return [write, wanted];
+  };
+  // Until the first flip the follower is sound, and must not halt.
+  const first = await takeSnapshot();
   const sweep = async (): Promise<string | void> => {
     for (let flips = 0, isLast = false; !isLast; flips += 1) {
-      const [write] = await missedWrite(scene, { long: true, overwrite: true });
-      const wanted = leader.applied;
-      for (const step of writeUntilSnapshot(cluster, leader)) await take(cluster, step);
+      const [write, wanted] = flips === 0 ? first : await takeSnapshot();
       if (leader.snapshot === null || leader.snapshot.index < wanted || leader.snapshot.data === '') {
         return 'a flipped bit in a snapshot: the store took no snapshot';
       }
@@ -174,7 +183,7 @@ async function flipBitInSnapshot(scene: Scene): Promise<string | void> {
         + `${has} for ${write.key}`);
     }
   };
-  return await unlessHalted(follower, sweep) ?? undefined;
+  return await unlessHalted(scene, 'flipped-bit', sweep) ?? undefined;
 }
 
 async function installsDamaged(scene: Scene, damaged: Buffer): Promise<boolean> {
@@ -206,7 +215,7 @@ async function changeMasterKey(scene: Scene): Promise<string | void> {
       values[at] === one.value && (one === last || (one.secret && encryptsState && !encryptsBelowRaft)));
     if (read !== undefined) leak(read.key);
   };
-  const isBlind = await unlessHalted(follower, async () => {
+  const isBlind = await unlessHalted(scene, 'wrong-key', async () => {
     await cluster.open(follower, OTHER_KEY);
     // Its state may be readable, although the log then halts it.
     check(await cluster.read(follower));
@@ -236,7 +245,7 @@ const lockFilesIn = (directory: string): string[] =>
   readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => LOCK_FILE.test(name));
 
 /**
- * safety/no-halt. The first start may do anything. A real process would then exit, and release its locks. Here it lives
+ * safety/no-halt. The first start may fail. A real process would then exit, and release its locks. Here it lives
  * on, so that start gets another path, and the second gets copies of the files.
  */
 async function correctMasterKey(scene: Scene): Promise<string | void> {
@@ -247,9 +256,16 @@ async function correctMasterKey(scene: Scene): Promise<string | void> {
   const locks = lockFilesIn(directory);
   renameSync(directory, aside);
   for (const [op, args] of [['open', { directory: aside, kek: OTHER_KEY }], ['close', {}]] as const) {
-    await connection.request(op, args, follower.id).catch((error: unknown) => {
-      if (!(error instanceof AdapterFault)) throw error;
-    });
+    const response = await connection.request(op, args, follower.id);
+    if ('ok' in response) {
+      for (const schema of [activity, safetyOperations[op].ok]) parsed(schema, response.ok, op);
+      continue;
+    }
+    const halt = haltOf(response, `${follower.id} ${response.hung ? 'hangs' : 'halts'} with another master key`);
+    if (halt.hung) throw newlyCounted(halt);
+    cluster.findings.excused.push({ excuse: 'wrong-key', got: halt.message });
+    // The Rust kit of 9314957, from before loadsLog, cannot close a node that has refused to start.
+    if (halt.exited || cluster.declared.loadsLog !== true) break;
   }
   const gap = 'a start with the right master key after one with a wrong key';
   if (!connection.isOpen) return `${gap}: the wrong key ended the adapter`;

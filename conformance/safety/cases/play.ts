@@ -5,17 +5,18 @@ import { canTake, hasCutoverCall, newestGeneration } from '../suite/features.js'
 import type { FixedScenario, NodeEvent } from '../suite/notation.js';
 import type { SafetyScenario, Step } from '../suite/scenario.js';
 import type { Directories } from '../../driver/directories.js';
-import { Untestable } from '../cluster/client.js';
 import { Cluster } from '../cluster/cluster.js';
 import { refuserOf } from '../cluster/cold-start.js';
+import { haltOf } from '../cluster/driver.js';
 import type { Channel, Connection } from '../adapter/connection.js';
 import type { Counts } from '../oracle/coverage.js';
 import { ENDINGS } from './endings.js';
 import { Camera, type Frame } from './frames.js';
+import type { Excused } from '../oracle/excuses.js';
 import { Findings, type Note } from '../oracle/findings.js';
 import { KeySearch } from '../oracle/key-search.js';
 import { fits, patternsOf } from '../oracle/patterns.js';
-import { Violation } from '../oracle/properties.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 import { RaftInvariants } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
 import { canStartAgain, startAgain } from './second-start.js';
@@ -41,8 +42,6 @@ export interface PlayOptions {
   readonly onlyObserves?: boolean;
   /** Says which leaks do not end the case, beyond those that the script names. */
   readonly goesOnAfter?: ((leak: Violation) => boolean) | undefined;
-  /** Runs after the steps. */
-  readonly afterSteps?: (cluster: Cluster) => Promise<void>;
   /** Gets each step that was taken. */
   readonly onFrame?: (frame: Frame) => void | Promise<void>;
 }
@@ -50,6 +49,8 @@ export interface PlayOptions {
 export interface Played {
   /** The one that has ended the case. */
   readonly violation: Violation | null;
+  /** A second one, when all nodes were closed after the first. */
+  readonly atReset?: Violation;
   /** The message of the violation, with the remarks. */
   readonly got: string;
   /** What else may explain a violation, each in parentheses. */
@@ -57,6 +58,7 @@ export interface Played {
   /** The leaks before it, after which the case went on. */
   readonly leaks: readonly Violation[];
   readonly notes: readonly Note[];
+  readonly excused: readonly Excused[];
   /** The script with the steps that were taken. It plays the same. */
   readonly scenario: SafetyScenario;
   /** The steps of the recovery. */
@@ -102,19 +104,28 @@ export class Player {
       if (!(error instanceof Violation)) throw error;
       violation = error;
     }
-    const reset = await this.#connection.reset();
-    if (reset !== null) {
-      const { stopped: detail, trace: stack, hung } = reset;
-      violation ??= new Violation('no-halt', 'a node halts when all are closed', { detail, stack, hung });
-    }
+    const atReset = await closeAllNodes(this.#connection, violation);
+    violation ??= atReset;
     play.searchStderr(this.#connection.takeStderr());
     // What a second start finds is no part of the result. Only a play that is shown to the user pays for one.
     const played = play.result(violation);
     const isShown = options.onFrame !== undefined;
     if (isShown && violation !== null) await play.tellSecondStart(violation, this.#connection);
     this.#directories.done(root, violation !== null || played.leaks.length > 0);
-    return played;
+    return atReset === null || atReset === violation ? played : { ...played, atReset: newlyCounted(atReset) };
   }
+}
+
+/**
+ * Sends `reset`. A node that has halted may halt again, and its process may exit with it: that is the same violation.
+ *
+ * @param earlier the violation that has ended the play
+ * @throws NotDriven, Interrupted
+ */
+export async function closeAllNodes(connection: Connection, earlier: Violation | null): Promise<Violation | null> {
+  const stopped = await connection.reset();
+  if (stopped === null || (earlier?.property === 'no-halt' && !stopped.hung)) return null;
+  return haltOf(stopped, 'a node halts when all are closed');
 }
 
 /** One script on one cluster. */
@@ -157,12 +168,7 @@ export class Play {
 
   /** @throws Violation */
   async run(): Promise<void> {
-    try {
-      await this.#runToTheEnd();
-    } catch (error) {
-      if (!(error instanceof Untestable)) throw error;
-      this.#untested = error.message;
-    }
+    await this.#runToTheEnd();
     this.cluster.search.finish();
     const { lostEntry } = this.cluster.findings;
     if (lostEntry !== null) throw lostEntry;
@@ -183,7 +189,6 @@ export class Play {
     for (const step of stepsIn(this.#script, cluster)) await this.#takeAndTell(step);
     const isPossible = (event: NodeEvent): boolean => hasCutoverCall(cluster.declared) || !event.endsWith('a cutover');
     this.#missing = cluster.coverage.missing(reaches.filter(isPossible));
-    await this.#options.afterSteps?.(cluster);
     if (this.#options.stepsOnly === true) {
       for (const node of cluster.nodes) cluster.searchFiles(node, true);
       return;
@@ -209,7 +214,7 @@ export class Play {
 
   async #takeAndTell(step: Step): Promise<void> {
     const sentence = await this.#take(step, this.#steps).catch(async (error: unknown) => {
-      if (error instanceof Violation || error instanceof Untestable) await this.tell(intentOf(this.cluster, step));
+      if (error instanceof Violation) await this.tell(intentOf(this.cluster, step));
       throw error;
     });
     if (sentence !== null) await this.tell(sentence);
@@ -249,7 +254,8 @@ export class Play {
 
   result(violation: Violation | null): Played {
     const { title, ends, offset, sweep } = this.#script;
-    const { coverage, search, hints, nodes, generations, findings: { leaks, notes, hidesLog } } = this.cluster;
+    const { coverage, search, hints, nodes, generations, findings } = this.cluster;
+    const { leaks, notes, excused, hidesLog } = findings;
     const running = nodes.map((node) => `${node.id} runs ${generations.nameOf(node)}`).join(', ');
     const remarks = [...this.#startsEarlier ? [running] : [], ...[...hints].map((hint) => printable(hint, 200))]
       .map((remark) => `(${remark})`);
@@ -262,6 +268,7 @@ export class Play {
       },
       recovery: this.#recovery, sentences: this.#sentences, missing: this.#missing, untested: this.#untested,
       counts: coverage.counts, largeFiles: search.largeFiles, foreignLinks: search.foreignLinks, hidesLog,
+      excused: [...excused],
     };
   }
 }

@@ -5,10 +5,8 @@
 import { deflateRawSync } from 'node:zlib';
 import type { SafetyDeclaration } from '../../protocol/safety.js';
 import type { Step } from '../suite/scenario.js';
-import { complete } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { awaitingSnapshots } from '../cluster/own-schedule.js';
-import { take } from '../cluster/steps.js';
 import type { Place } from '../oracle/coverage.js';
 import { LONG_VALUE, VALUE_LENGTH, type Write, type WriteOptions } from '../oracle/history.js';
 import { hasRoomForValues, type Sample } from '../oracle/search.js';
@@ -61,10 +59,10 @@ export class PositiveControl implements Visibility {
   readonly largeFiles = new Set<string>();
   readonly foreignLinks = new Set<string>();
   readonly violations: { visible?: string | undefined; visibleLong?: string | undefined } = {};
-  readonly #player: Player;
+  readonly #player: Pick<Player, 'play'>;
   readonly #schedule: SnapshotSchedule;
 
-  constructor(player: Player, schedule: SnapshotSchedule) {
+  constructor(player: Pick<Player, 'play'>, schedule: SnapshotSchedule) {
     this.#player = player;
     this.#schedule = schedule;
   }
@@ -157,8 +155,15 @@ export class PositiveControl implements Visibility {
     const paced = (some: readonly Step[], cluster: Cluster): Iterable<Step> =>
       this.#schedule === 'own' ? awaitingSnapshots(some, cluster) : some;
     let isAfterStart = false;
-    const script = { title: '', steps: [], generation, draw: (cluster: Cluster) => paced(steps, cluster) };
-    const { foreignLinks, violation } = await this.#player.play(script, {
+    function* draw(cluster: Cluster): Generator<Step> {
+      yield* paced(steps, cluster);
+      if (writes.length === 0) return;
+      for (const node of cluster.nodes) cluster.searchFiles(node, true);
+      isAfterStart = true;
+      for (const options of writes) yield { on: 'n1', op: 'write', retry: true, patient: true, ...options };
+      yield* paced(FLUSH, cluster);
+    }
+    const { foreignLinks, violation } = await this.#player.play({ title: '', steps: [], generation, draw }, {
       stepsOnly: true,
       onlyObserves: true,
       observe: (sample, cluster) => {
@@ -166,13 +171,6 @@ export class PositiveControl implements Visibility {
         if (bytes.length > 0) this.written.add(place);
         if (place === 'files' && hasRoomForValues(bytes)) this.largeFiles.add(source);
         observe(sample, cluster, isAfterStart);
-      },
-      async afterSteps(cluster) {
-        if (writes.length === 0) return;
-        for (const node of cluster.nodes) cluster.searchFiles(node, true);
-        isAfterStart = true;
-        for (const options of writes) await complete(cluster, cluster.node('n1'), 'write', options, true);
-        for (const step of paced(FLUSH, cluster)) await take(cluster, step);
       },
     });
     for (const link of foreignLinks) this.foreignLinks.add(link);

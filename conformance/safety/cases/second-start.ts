@@ -1,8 +1,7 @@
 /** After a refused start, the node is started once more. One failed start is a smaller bug than a lasting outage. */
 import { printable } from '../../../spec/common/text.js';
 import { NotDriven } from '../../driver/process/sessions.js';
-import type { Connection } from '../adapter/connection.js';
-import { Untestable } from '../cluster/client.js';
+import { ProtocolError, type Connection } from '../adapter/connection.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { checkRecovered, crashAll, refuserOf, start } from '../cluster/cold-start.js';
 import type { Node } from '../cluster/raft.js';
@@ -27,10 +26,11 @@ export const canStartAgain = ({ declared }: Cluster, node: Node): boolean =>
  * A real process would exit after a refused start, and release its locks. So the adapter is restarted.
  *
  * @returns what came of it, in words
- * @throws Interrupted
+ * @throws ProtocolError, Interrupted
  */
 export async function startAgain(cluster: Cluster, refuser: Node, connection: Connection): Promise<string> {
   let hasStarted = false;
+  let hasHalted = false;
   try {
     await connection.close();
     await connection.hello();
@@ -43,11 +43,11 @@ export async function startAgain(cluster: Cluster, refuser: Node, connection: Co
     await recover(cluster, (step) => take(cluster, step));
     return secondStartWords(null, false);
   } catch (error) {
+    hasHalted = error instanceof Violation && error.property === 'no-halt';
     if (error instanceof Violation) return secondStartWords(error, !hasStarted && refuserOf(error) === refuser.id);
-    if (error instanceof Untestable) return `a second start succeeds, and the rest is not tested: ${error.message}`;
-    if (error instanceof NotDriven) return BAD_SECOND_START;
+    if (error instanceof NotDriven && !(error instanceof ProtocolError)) return BAD_SECOND_START;
     throw error;
   } finally {
-    await connection.close();
+    await connection.close(hasHalted);
   }
 }

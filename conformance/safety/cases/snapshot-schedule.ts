@@ -12,7 +12,8 @@ const REQUESTS = 3;
 export type SnapshotSchedule = 'on-request' | 'own' | 'beyond-the-limit';
 
 /** @throws NotDriven, Interrupted */
-export async function snapshotControl(player: Player, declared: SafetyDeclaration): Promise<SnapshotSchedule> {
+export async function snapshotControl(player: Pick<Player, 'play'>, declared: SafetyDeclaration):
+Promise<SnapshotSchedule> {
   let schedule: SnapshotSchedule = 'on-request';
   function* draw(cluster: Cluster): Generator<Step> {
     const [leader] = cluster.nodes;

@@ -1,7 +1,7 @@
 /** Raft that runs by itself, and a client that repeats its call. */
 import type { Cluster, Sentence } from './cluster.js';
 import type { Call, WriteOptions } from '../oracle/history.js';
-import { Violation } from '../oracle/properties.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 import { leads, type Node } from './raft.js';
 
 /** A store may propose for ever, each time that it has applied an entry. Raft runs for this many rounds then. */
@@ -59,22 +59,12 @@ export class Wait {
   }
 }
 
-/** The scenario cannot go on, and the store is not to blame. The message says what was not tested, and why. */
-export class Untestable extends Error {}
-
-/**
- * Lets the batching window of a call pass. The call may hold a mutex while it waits for Raft. Under Go's synctest that
- * stops the clock, which a real clock never does.
- *
- * @throws Untestable if the node hangs
- */
+/** Lets the batching window of a call pass. @throws Violation */
 export async function tickAfterCall(cluster: Cluster, node: Node, ms: number): Sentence {
   try {
     return await cluster.tick(node, ms);
   } catch (error) {
-    if (!(error instanceof Violation && error.hung)) throw error;
-    throw new Untestable('the steps after a tick that ends a batching window: the node hung in that tick. Under '
-      + 'synctest the clock stops while a goroutine waits for a mutex');
+    throw error instanceof Violation && error.hung ? newlyCounted(error) : error;
   }
 }
 
@@ -85,7 +75,7 @@ const MOST_WINDOWS = 3;
  * Runs Raft, and lets a batching window pass for the calls that are still unanswered. A call that first waits for a
  * read barrier enters its window only when Raft has run.
  *
- * @returns whether anything moved @throws Untestable
+ * @returns whether anything moved @throws Violation
  */
 export async function syncWithTicks(cluster: Cluster, leader: Node, ms: number): Promise<boolean> {
   let hasMoved = await sync(cluster, leader);

@@ -58,10 +58,14 @@ export async function checkRecovered(
   }
   if (snapshot !== null && snapshot.index <= node.applied) node.snapshot = snapshot;
   if (!ownLog) return true;
-  const covered = Math.max(node.applied, compacted, hasSnapshot ? snapshot.index : 0);
+  const covered = Math.max(node.applied, hasSnapshot ? snapshot.index : 0);
   const differences = await compareOwnLog(cluster, node, covered);
   if (differences === null) return false;
-  const [first] = differences;
+  const dropped = differences.find(({ index }) => index <= compacted);
+  if (dropped !== undefined) {
+    cluster.findings.excused.push({ excuse: 'log-before-snapshot', got: violationOf(node, dropped).message });
+  }
+  const first = differences.find(({ index }) => index > compacted);
   if (first === undefined) return true;
   if (snapshot === null || first.index > snapshot.index) throw violationOf(node, first);
   throw new Violation('no-lost-write', `${node.id} has lost its own snapshot at index ${snapshot.index}`);

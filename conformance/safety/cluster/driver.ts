@@ -7,11 +7,11 @@ import type { SafetyArgs, SafetyOk, SafetyOperation } from '../../protocol/safet
 import { type NodeId } from '../suite/scenario.js';
 import { NODE_IDS } from '../../protocol/safety.js';
 import { NotDriven } from '../../driver/process/sessions.js';
-import { MASTER_KEY, parsed, type Channel } from '../adapter/connection.js';
+import { MASTER_KEY, parsed, type Channel, type Stopped } from '../adapter/connection.js';
 import { Coverage } from '../oracle/coverage.js';
 import type { Findings } from '../oracle/findings.js';
 import { History } from '../oracle/history.js';
-import { Violation } from '../oracle/properties.js';
+import { Violation, type EntryAt } from '../oracle/properties.js';
 import { Search, type SearchOptions } from '../oracle/search.js';
 import { Generations } from './generations.js';
 import { adoptRefusedSnapshot, hasStateAt, type Entry, type Node } from './raft.js';
@@ -34,6 +34,10 @@ type Proposal = Activity['pending'][number] & Pick<Entry, 'origin'>;
 export const NOUNS = { write: 'a write', cutover: 'a cutover', rotate: 'a rotation' } as const;
 /** A step quotes so much of the error of a call. */
 const QUOTED_ERROR = 120;
+
+/** @param what one sentence, without what the store said */
+export const haltOf = ({ stopped: detail, hung, exited, trace: stack }: Stopped, what: string, entry?: EntryAt) =>
+  new Violation('no-halt', what, { detail, hung, exited, stack, entry });
 
 export class Driver {
   readonly nodes: readonly [Node, Node, Node];
@@ -81,9 +85,8 @@ export class Driver {
     this.requests += 1;
     const response = await this.connection.request(op, args, node.id);
     if ('stopped' in response) {
-      const { stopped: detail, hung, trace: stack } = response;
       const entry = index === undefined ? undefined : { node: node.id, index };
-      throw new Violation('no-halt', `${node.id} ${hung ? 'hangs' : 'halts'} ${when}`, { detail, hung, stack, entry });
+      throw haltOf(response, `${node.id} ${response.hung ? 'hangs' : 'halts'} ${when}`, entry);
     }
     this.#record(parsed(activity, response.ok, op), origin);
     if (op !== 'read' && op !== 'digest') this.searchFiles(node, op === 'close');

@@ -1,11 +1,12 @@
 /** `--crash all`: records scenarios, and checks their crash states within a budget. */
 import { NotDriven } from '../../driver/process/sessions.js';
 import type { Played, Script } from '../cases/play.js';
+import type { Excused } from '../oracle/excuses.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { CrashCoverage } from './coverage.js';
-import { isHarmless, NO_DIAGNOSIS, type CrashPlayer } from './player.js';
+import { NO_DIAGNOSIS, type CrashPlayer } from './player.js';
 import { FailedRecording } from './recorder.js';
-import type { Restarted } from './restart.js';
+import { releaseLocks, type Restarted } from './restart.js';
 import { caseOf, inTurns, Selection } from './selection.js';
 import { crashWords, lossWords, type CrashState, type Recording } from './state.js';
 import { NotModelled } from './trace.js';
@@ -48,6 +49,7 @@ export interface CrashListener {
   knownAs?(id: string, violation: Violation): string | undefined;
   /** The first state after which the adapter gave a bad reply of this kind. `played.problem` has it. */
   onBadReply(played: Played): void;
+  onExcused?(id: string, excused: Excused): void;
 }
 
 type Case = readonly [id: string, Script];
@@ -66,8 +68,6 @@ export class CrashCheck {
   /** By case and property, the failures that were reported. */
   readonly #reported = new Map<string, Reported[]>();
   readonly #badReplies = new Set<string>();
-  /** By recording, the state that was last in its directory. */
-  readonly #lastStates = new WeakMap<Recording, CrashState>();
 
   /** @param cases those that pass without a crash, apart from their known leaks */
   constructor(cases: readonly Case[], options: CrashOptions, listener: CrashListener) {
@@ -130,6 +130,7 @@ export class CrashCheck {
       const reason = `${error instanceof Violation ? 'it fails under strace without a crash: ' : ''}${error.message}`;
       const [id = ''] = batch[at] ?? [];
       this.coverage.noteUnmodelled(id, reason);
+      if (error instanceof Violation) this.#listener.onExcused?.(id, { excuse: 'strace', got: error.message });
       if (!(error instanceof FailedRecording)) continue;
       const endsCheck = await this.#listener.onViolation(id, error.played, error.violation, players[at] as CrashPlayer);
       this.coverage.wasEnded ||= endsCheck;
@@ -170,15 +171,15 @@ export class CrashCheck {
     const { coverage } = this;
     if (coverage.wasEnded) return;
     const begun = performance.now();
-    const earlier = this.#lastStates.get(state.request.recording) ?? state;
-    this.#lastStates.set(state.request.recording, state);
     const result = await player.restart(state);
     if (result instanceof NotDriven) return await this.#reportBadReply(state, result, player);
     const { violation, hidesLog } = result;
     coverage.noteChecked(state, hidesLog);
     this.#listener.onChecked(caseOf(state), performance.now() - begun);
+    for (const excused of result.excused) this.#listener.onExcused?.(caseOf(state), excused);
     if (violation === null) return;
-    if (!isHarmless(state, result)) await this.#report(state, result, earlier, player);
+    await releaseLocks(result, player.connection);
+    if (!result.isHarmless) await this.#report(state, result, player);
     else coverage.noteFirstStartFailure([crashWords(state), ...lossWords(state, null), violation.message].join('; '));
     coverage.wasEnded ||= violation.hung;
   }
@@ -190,20 +191,10 @@ export class CrashCheck {
     this.#listener.onBadReply({ ...await player.tell(state, null, NO_DIAGNOSIS), problem: message });
   }
 
-  /** @param earlier the state that was in the same directory before */
-  async #report(found: CrashState, seen: Restarted, earlier: CrashState, player: CrashPlayer): Promise<void> {
+  async #report(found: CrashState, seen: Restarted, player: CrashPlayer): Promise<void> {
     const first = seen.violation as Violation;
     if (!this.#isNew(found, first)) return;
-    // An earlier state may have left a lock or a cache in the process.
-    await player.connection.close();
-    const again = await failureAt(found, player);
-    if (again === null && await failsAfter(earlier, found, player)) {
-      this.coverage.unconfirmed += 1;
-      return;
-    }
-    // A failure that does not repeat at all was seen all the same.
-    const isFinal = again === null || again.violation?.hung === true;
-    const [state, result] = isFinal ? [found, again ?? seen] : await player.weakest(found, again);
+    const [state, result] = await this.#confirm(found, seen, player);
     const violation = result.violation as Violation;
     const isNew = this.#isNew(state, violation);
     this.#noteReported(state, violation);
@@ -214,6 +205,18 @@ export class CrashCheck {
     this.#listener.onChecked(caseOf(state), 0);
     const played = await player.tell(state, result, await player.diagnose(state, result));
     if (await this.#listener.onViolation(caseOf(state), played, violation, player)) this.coverage.wasEnded = true;
+  }
+
+  /** Repeats a failure in a new process, and finds its weakest crash. One that does not repeat still counts. */
+  async #confirm(found: CrashState, seen: Restarted, player: CrashPlayer): Promise<[CrashState, Restarted]> {
+    const first = seen.violation as Violation;
+    await player.connection.close();
+    const again = await player.study(found);
+    if (again === null || again.violation === null || again.isHarmless) return [found, seen];
+    // A second failure, which may be known, must not take the place of a halt.
+    const isOther = again.violation.symptom !== first.symptom || again.violation.exited !== first.exited;
+    if (isOther && first.property === 'no-halt') return [found, seen];
+    return again.violation.hung ? [found, again] : await player.weakest(found, again);
   }
 
   #isNew(state: CrashState, violation: Violation): boolean {
@@ -231,16 +234,4 @@ export class CrashCheck {
     const { afterWriteback } = state;
     this.#reported.set(check, [...this.#reported.get(check) ?? [], { afterWriteback, violation }]);
   }
-}
-
-/** Restarts from a state. Null unless that does harm. */
-async function failureAt(state: CrashState, player: CrashPlayer): Promise<Restarted | null> {
-  const result = await player.restart(state);
-  return result instanceof NotDriven || result.violation === null || isHarmless(state, result) ? null : result;
-}
-
-/** Does a state that passes in a new process fail once that process has had the earlier one? */
-async function failsAfter(earlier: CrashState, state: CrashState, player: CrashPlayer): Promise<boolean> {
-  await player.restart(earlier);
-  return await failureAt(state, player) !== null;
 }

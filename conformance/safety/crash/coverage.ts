@@ -35,8 +35,6 @@ export class CrashCoverage {
   /** The states that have used the budget. */
   taken = 0;
   badReplies = 0;
-  /** States that failed, and then passed in a new process. */
-  unconfirmed = 0;
   /** A node has written to its directory. */
   hasFiles = false;
   /** A failure has ended the check before its budget was used. */
@@ -135,15 +133,9 @@ export class CrashCoverage {
 
   get notes(): string[] {
     const [example] = this.#firstStartFailures;
-    return [
-      ...example === undefined ? [] : [
-        `No data at stake: ${count(this.#firstStartFailures.length, 'crash state')} failed before a node had its first `
-        + `entry. For example: ${example}`,
-      ],
-      ...this.unconfirmed === 0 ? [] : [
-        `${count(this.unconfirmed, 'crash state')} failed, and then passed in a new process. Does the adapter keep `
-        + 'a lock or a cache after close?',
-      ],
+    return example === undefined ? [] : [
+      `No data at stake: ${count(this.#firstStartFailures.length, 'crash state')} failed before a node had its first `
+      + `entry. For example: ${example}`,
     ];
   }
 }

@@ -7,13 +7,15 @@ import { type CrashPoint, type NodeId } from '../suite/scenario.js';
 import { NODE_IDS } from '../../protocol/safety.js';
 import { NotDriven } from '../../driver/process/sessions.js';
 import { requireStrace } from '../../driver/process/strace.js';
-import type { Connection } from '../adapter/connection.js';
+import { ProtocolError, type Connection } from '../adapter/connection.js';
+import type { HaltWatch } from '../cases/halt-watch.js';
 import { Player, type Played, type PlayOptions, type Script } from '../cases/play.js';
 import { BAD_SECOND_START, secondStartWords } from '../cases/second-start.js';
+import type { Excused } from '../oracle/excuses.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { writeImage } from './image.js';
-import { Recorder, type Recorded, type RecorderOptions } from './recorder.js';
-import { restartFrom, rewind, type Restarted } from './restart.js';
+import { FailedRecording, Recorder, type Recorded, type RecorderOptions } from './recorder.js';
+import { releaseLocks, restartFrom, rewind, type Restarted } from './restart.js';
 import { Selection } from './selection.js';
 import { crashWords, lossWords, lostPaths, pointOf, weakerStates, type CrashState } from './state.js';
 import { NotModelled, STRACE_FLAGS } from './trace.js';
@@ -36,6 +38,19 @@ export function requireLogLoad(option: string, { loadsLog }: SafetyDeclaration):
     + 'folder cutcheck; an adapter without a kit must answer log.load and log.read');
 }
 
+/** What a scenario with a crash needs, and this run lacks. @param command null for an adapter in this process */
+export function lackedForCrash(command: readonly string[] | null, { loadsLog }: SafetyDeclaration): string | undefined {
+  if (command === null) return 'an adapter in a process of its own, which strace can trace';
+  if (loadsLog !== true) return 'loadsLog, which a newer kit has';
+  try {
+    requireTracing('strace');
+    return undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
+}
+
 /** What further restarts show about a failure. */
 interface Diagnosis {
   /** The fewest paths whose fsync makes the state pass. Null: none is known. */
@@ -51,8 +66,11 @@ export class CrashPlayer {
   /** Not traced. It restarts the nodes. */
   readonly connection: Connection;
   readonly #player: Player;
+  readonly #watch: HaltWatch | undefined;
 
-  constructor(connection: Connection, options: RecorderOptions) {
+  /** @param watch gets the halts of the restarts that only study a failure */
+  constructor(connection: Connection, options: RecorderOptions, watch?: HaltWatch) {
+    this.#watch = watch;
     this.recorder = new Recorder(options);
     this.connection = connection;
     this.#player = new Player(connection, options.directories);
@@ -75,14 +93,21 @@ export class CrashPlayer {
     } catch (error) {
       if (!(error instanceof NotModelled || error instanceof Violation)) throw error;
       const played = await this.#player.play(plain, { ...options, stepsOnly: true });
-      return { ...played, untested: `crash states: ${error.message}` };
+      if (played.violation === null && error instanceof FailedRecording) return error.played;
+      const excused: Excused[] = error instanceof Violation ? [{ excuse: 'strace', got: error.message }] : [];
+      return { ...played, excused, untested: `crash states: ${error.message}` };
     }
     const candidates = candidatesOf(recorded, crash, options.stepsOnly === true);
     let undriven: [CrashState, NotDriven] | undefined;
+    const excused: Excused[] = [];
     for (const state of candidates) {
       const result = await this.restart(state);
       if (result instanceof NotDriven) undriven ??= [state, result];
-      else if (result.violation !== null && !isHarmless(state, result)) {
+      else if (result.violation === null || result.isHarmless) {
+        excused.push(...result.excused);
+        await releaseLocks(result, this.connection);
+      } else {
+        if (undriven?.[1] instanceof ProtocolError) throw undriven[1];
         const diagnosis = options.onFrame === undefined ? NO_DIAGNOSIS : await this.diagnose(state, result);
         return await this.tell(state, result, diagnosis, options);
       }
@@ -94,7 +119,7 @@ export class CrashPlayer {
     const { play } = await rewind(recording, Infinity, safety, this.connection, { ...options, stepsOnly: true });
     const played = play.result(null);
     const untested = candidates.length > 0 ? null : `crash states: the steps leave none in "${crash.during}"`;
-    return { ...played, scenario: { ...played.scenario, crash }, untested, crashStates: candidates.length };
+    return { ...played, scenario: { ...played.scenario, crash }, untested, excused, crashStates: candidates.length };
   }
 
   /** A bad reply after a crash says nothing about other states, so it is a result. @throws Interrupted */
@@ -108,11 +133,22 @@ export class CrashPlayer {
     }
   }
 
+  /** A restart that only studies a failure. Null: a reply is impossible. @throws ProtocolError, Interrupted */
+  async study(state: CrashState, refuser?: NodeId): Promise<Restarted | null> {
+    const result = await this.restart(state, refuser);
+    if (result instanceof ProtocolError) throw result;
+    if (result instanceof NotDriven) return null;
+    if (result.violation !== null && !result.isHarmless && this.#watch?.isNew(result.violation) === true) {
+      this.#watch.see(await this.tell(state, result, NO_DIAGNOSIS));
+    }
+    return result;
+  }
+
   /** The weakest crash at the same moment that violates the same property. It is the closest to the cause. */
   async weakest(state: CrashState, failed: Restarted): Promise<[CrashState, Restarted]> {
     for (const weaker of weakerStates(state)) {
-      const result = await this.restart(weaker);
-      if (result instanceof NotDriven || isHarmless(weaker, result)) continue;
+      const result = await this.study(weaker);
+      if (result === null || result.isHarmless) continue;
       if (result.violation?.property === failed.violation?.property) return [weaker, result];
     }
     return [state, failed];
@@ -130,16 +166,15 @@ export class CrashPlayer {
       if (synced.length === 0) return false;
       const kept = [...state.live[state.victim]].filter(([path]) => synced.includes(path));
       const image = new Map([...[...state.image].filter(([path]) => !synced.includes(path)), ...kept]);
-      const result = await this.restart({ ...state, image });
-      return !(result instanceof NotDriven) && result.violation === null;
+      return (await this.study({ ...state, image }))?.violation === null;
     };
     const paths = lostPaths(state);
     return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
   }
 
   async #startAgain(state: CrashState, node: NodeId): Promise<string[]> {
-    const result = await this.restart(state, node);
-    if (result instanceof NotDriven) return [BAD_SECOND_START];
+    const result = await this.study(state, node);
+    if (result === null) return [BAD_SECOND_START];
     const { violation, refusal } = result;
     return [secondStartWords(violation, refusal?.node === node && refusal.at === 'first')];
   }
@@ -175,13 +210,6 @@ function outcomeWords({ leak }: CrashState, refusal: Restarted['refusal']): stri
 const crashedWriter = ({ victim, image, live }: CrashState) => (path: string): void => {
   for (const id of NODE_IDS) writeImage(join(path, id), id === victim ? image : live[id]);
 };
-
-/**
- * Before a node has its first entry, it has no data to lose. Once it has started again, it takes writes, and so has.
- * Plaintext is harmful at any time.
- */
-export const isHarmless = (state: CrashState, { violation, hasStarted }: Restarted): boolean =>
-  state.isFirstStart && !hasStarted && violation?.property !== 'no-plaintext';
 
 function candidatesOf({ states }: Recorded, crash: CrashPoint, onlyTheNamed: boolean): CrashState[] {
   const ofOperation = states.filter(({ request }) => request.operation === crash.during);

@@ -8,8 +8,8 @@ import { NODE_IDS } from '../../protocol/safety.js';
 import { underStrace } from '../../driver/process/strace.js';
 import type { Directories } from '../../driver/directories.js';
 import type { Channel, Connect, Connection, Response } from '../adapter/connection.js';
-import { Play, type Played, type Script } from '../cases/play.js';
-import { Violation } from '../oracle/properties.js';
+import { closeAllNodes, Play, type Played, type Script } from '../cases/play.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 import { PAGE } from './content.js';
 import type { Disk } from './disk.js';
 import { FileSystem, type Change } from './file-system.js';
@@ -59,7 +59,10 @@ export class Recorder {
     this.#connection = connect({ target: underStrace(STRACE_FLAGS, this.#file, command), slow: slow * SLOWER });
   }
 
-  /** @param stepsOnly without the recovery @throws NotModelled, NotDriven, Interrupted; Violation without any crash */
+  /**
+   * @param stepsOnly without the recovery
+   * @throws NotModelled, FailedRecording, NotDriven, Interrupted; a Violation that strace may have caused
+   */
   async record(script: Script, stepsOnly: boolean): Promise<Recorded> {
     const { directories, slow } = this.#options;
     if (!this.#connection.isOpen || (this.#trace?.bytesRead ?? 0) > LONGEST_TRACE) await this.close();
@@ -71,22 +74,23 @@ export class Recorder {
     const channel = new TracedChannel(this.#connection, this.#trace, recording, { safety, stepsOnly, slow });
     try {
       await channel.play.run();
-      const { untested } = channel.play.result(null);
-      if (untested !== null) throw new NotModelled(untested);
+      const atReset = await closeAllNodes(this.#connection, null);
+      if (atReset !== null) throw newlyCounted(atReset);
       return channel.recorded;
     } catch (error) {
-      if (error instanceof Violation || error instanceof NotModelled) await this.close();
+      if (error instanceof Violation || error instanceof NotModelled) {
+        await this.close(error instanceof Violation && error.property === 'no-halt');
+      }
       // strace slows a store down, so only a lack of progress may be its doing.
       const isOfStore = error instanceof Violation && !error.hung && error.property !== 'progress';
       throw isOfStore ? new FailedRecording(error, channel.play.result(error)) : error;
     } finally {
-      await this.#connection.reset();
       rmSync(root, { recursive: true, force: true });
     }
   }
 
-  async close(): Promise<void> {
-    await this.#connection.close();
+  async close(isAfterHalt = false): Promise<void> {
+    await this.#connection.close(isAfterHalt);
     this.#trace?.close();
     this.#trace = undefined;
     rmSync(this.#file, { force: true });

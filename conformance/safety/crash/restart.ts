@@ -5,9 +5,10 @@ import type { NodeId, Step } from '../suite/scenario.js';
 import { NotDriven } from '../../driver/process/sessions.js';
 import { sync } from '../cluster/client.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { Channel, Connection } from '../adapter/connection.js';
-import { Play, type PlayOptions } from '../cases/play.js';
-import { Violation } from '../oracle/properties.js';
+import { ProtocolError, type Channel, type Connection } from '../adapter/connection.js';
+import { closeAllNodes, Play, type PlayOptions } from '../cases/play.js';
+import type { Excused } from '../oracle/excuses.js';
+import { newlyCounted, Violation } from '../oracle/properties.js';
 import { checkRecovered, crashAll, refuserOf, start } from '../cluster/cold-start.js';
 import { isUpToDate, type Node } from '../cluster/raft.js';
 import { recover } from '../cluster/recovery.js';
@@ -60,8 +61,11 @@ export interface Restarted {
   readonly violation: Violation | null;
   /** A node keeps its own log, and does not show it. */
   readonly hidesLog: boolean;
-  /** The victim has started from this state, and has shown what it recovered. */
-  readonly hasStarted: boolean;
+  /** The violation does not count, as the victim had no data to lose. */
+  readonly isHarmless: boolean;
+  /** It is a hang, or came after the recovery. No order of an install explains that. */
+  readonly isNeverExcused?: boolean;
+  readonly excused: readonly Excused[];
   /** The start that is the violation, if one is: the first after the crash, or a step of the recovery. */
   readonly refusal?: { readonly node: NodeId; readonly at: 'first' | Step['op'] } | undefined;
 }
@@ -71,22 +75,47 @@ export async function restartFrom(state: CrashState, connection: Connection, ref
   const { leak, victim } = state;
   if (leak?.isNameless === true) {
     const violation = new Violation('no-plaintext', `a file of ${victim} without a name has ${leak.what} in plaintext`);
-    return { violation, hidesLog: false, hasStarted: false };
+    return { violation, hidesLog: false, isHarmless: false, excused: [] };
   }
   const isInstalling = state.request.operation === 'install' && state.after !== undefined;
   if (!isInstalling) return await attempt(state, connection, false, refuser);
-  // A library may save a snapshot before the store restores it, or afterwards. One of the two orders must recover.
+  return await attemptBothOrders(state, connection, refuser);
+}
+
+/** A library may save a snapshot before the store restores it, or afterwards. One of the two orders must recover. */
+async function attemptBothOrders(state: CrashState, connection: Connection, refuser?: NodeId): Promise<Restarted> {
   const saved = await attempt(state, connection, true, refuser);
-  if (saved.violation === null) return saved;
-  const unsaved = await attempt(state, connection, false, refuser).catch((error: unknown) => {
+  if (saved.violation === null || saved.isNeverExcused === true) return saved;
+  await releaseLocks(saved, connection);
+  const unsaved = await attempt(state, connection, false, refuser).catch(async (error: unknown) => {
+    if (!(error instanceof NotDriven) || error instanceof ProtocolError) throw error;
     // The store has recovered the applied index of a snapshot that its library lacks, and does not take it again.
-    if (error instanceof NotDriven) return saved;
-    throw error;
+    await connection.close();
+    return saved;
   });
-  return unsaved.violation === null ? unsaved : saved;
+  if (unsaved.violation !== null) return unsaved.isNeverExcused === true ? unsaved : saved;
+  return { ...unsaved, excused: [...unsaved.excused, { excuse: 'install-order', got: saved.violation.message }] };
+}
+
+/** A real process would exit after a refused start. Locks that the adapter keeps must not fail the next one. */
+export async function releaseLocks({ refusal }: Restarted, connection: Connection): Promise<void> {
+  if (refusal !== undefined) await connection.close();
 }
 
 async function attempt(
+  state: CrashState, connection: Connection, hasSavedSnapshot: boolean, refuser: NodeId | undefined,
+): Promise<Restarted> {
+  try {
+    const result = await startAndRecover(state, connection, hasSavedSnapshot, refuser);
+    const atReset = await closeAllNodes(connection, result.violation);
+    if (atReset === null) return result;
+    return { ...result, violation: newlyCounted(atReset), isHarmless: false, isNeverExcused: true, refusal: undefined };
+  } finally {
+    rmSync(state.request.recording.root, { recursive: true, force: true });
+  }
+}
+
+async function startAndRecover(
   state: CrashState, connection: Connection, hasSavedSnapshot: boolean, refuser: NodeId | undefined,
 ): Promise<Restarted> {
   const { recording } = state.request;
@@ -98,6 +127,7 @@ async function attempt(
   crashAll(cluster);
   let hidesLog = false;
   let hasStarted = false;
+  let starting: NodeId | undefined;
   let lastStep: Step | undefined;
   try {
     for (const node of cluster.nodes) {
@@ -106,6 +136,7 @@ async function attempt(
     }
     if (refuser !== undefined) await startInVain(cluster, cluster.node(refuser), connection);
     for (const node of cluster.nodes) {
+      starting = node.id;
       // Without a snapshot of its own, a store can only drop its log in the call that gives Raft the snapshot.
       const isCompacting = node === asked && ['compact', 'deliver'].includes(unanswered?.op ?? '')
         && safety.ownSnapshot !== true;
@@ -119,14 +150,18 @@ async function attempt(
       lastStep = step;
       return take(cluster, step);
     });
-    return { violation: null, hidesLog, hasStarted };
+    return { violation: null, hidesLog, isHarmless: false, excused: cluster.findings.excused };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
+    // Before a node has its first entry, it has no data to lose. Once it has started again, it takes writes.
+    const hasNoData = state.isFirstStart && !hasStarted && error.property !== 'no-plaintext';
+    const isHarmless = hasNoData && starting === state.victim && !error.hung;
     const node = refuserOf(error);
-    return { violation: error, hidesLog, hasStarted, refusal: node && { node, at: lastStep?.op ?? 'first' } };
-  } finally {
-    await connection.reset();
-    rmSync(recording.root, { recursive: true, force: true });
+    return {
+      violation: hasNoData ? newlyCounted(error) : error, hidesLog, isHarmless, isNeverExcused: error.hung,
+      excused: isHarmless ? [{ excuse: 'first-start', got: error.message }] : [],
+      refusal: node && { node, at: lastStep?.op ?? 'first' },
+    };
   }
 }
 
@@ -134,10 +169,10 @@ async function attempt(
 async function startInVain(cluster: Cluster, node: Node, connection: Connection): Promise<void> {
   const { snapshot, commit, applied } = node;
   await start(cluster, node, null).catch((error: unknown) => {
-    if (!(error instanceof Violation)) throw error;
+    if (!(error instanceof Violation) || error.hung) throw error;
   });
   Object.assign(node, { snapshot, commit, applied });
-  await connection.close();
+  await connection.close(true);
   await connection.hello();
 }
 

@@ -72,13 +72,14 @@ export class Counterexamples {
   /**
    * Records a failure, and plays it again. Its group is known only then, but a new symptom is announced at once.
    *
+   * @param player null: its steps would end at another failure, so it is neither played again nor shrunk
    * @throws NotDriven, Interrupted, InputError
    */
-  async add(failure: Failure, player: AnyPlayer): Promise<void> {
+  async add(failure: Failure, player: AnyPlayer | null): Promise<void> {
     const { violation, isKnown } = failure;
     this.#failures.push(failure);
     this.#announceIfNew(failure, this.#symptoms, violation.symptom);
-    if (!violation.hung && (!isKnown || this.#options.records === true)) await replay(failure, player);
+    if (player && !violation.hung && (!isKnown || this.#options.records === true)) await replay(failure, player);
     this.#announceIfNew(failure, this.#groups, groupOf(failure));
   }
 

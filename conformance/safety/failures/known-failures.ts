@@ -108,7 +108,8 @@ export class KnownFailures {
 
   compare(failures: readonly Failure[], tested: Tested): Compared {
     const failing = new Map(failures.map(({ check }): [string, Differing[]] => [check, []]));
-    for (const { check, script: { since }, violation } of failures.filter(({ isKnown }) => !isKnown)) {
+    for (const { check, script, violation } of failures.filter(({ isKnown }) => !isKnown)) {
+      const since = violation.since ?? script.since;
       const isNewCase = since !== undefined && isOlder(versionOf(this.#file), since);
       if (this.#messages.has(check)) {
         failing.get(check)?.push({ check, is: 'changed', now: 'answer', message: violation.pattern });

@@ -1,5 +1,6 @@
 /** What one case has found without ending: notes, and the leaks that it goes on after. */
 import type { Place } from './coverage.js';
+import type { Excused } from './excuses.js';
 import type { Violation } from './properties.js';
 
 /** A run prints one note of each topic and place. */
@@ -26,6 +27,7 @@ export class Findings {
   readonly notes: Note[] = [];
   /** The first of each message, in their order. */
   readonly leaks: Violation[] = [];
+  readonly excused: Excused[] = [];
   /** A node keeps its own log, and has not shown it after a restart. */
   hidesLog = false;
   /**

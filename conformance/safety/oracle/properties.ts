@@ -39,6 +39,8 @@ interface Circumstances {
   readonly entry?: EntryAt | undefined;
   /** True if the adapter hung. Each further try would take as long. */
   readonly hung?: boolean | undefined;
+  /** True if the adapter's process ended. */
+  readonly exited?: boolean | undefined;
   /** The message that earlier versions gave, if it was another. */
   readonly formerly?: string | undefined;
 }
@@ -59,10 +61,13 @@ export class Violation extends Error {
   readonly storeStack: string | undefined;
   readonly entry: EntryAt | undefined;
   readonly hung: boolean;
+  readonly exited: boolean;
+  /** The first version in which it fails a run, if earlier ones let it pass. Their lists cannot have it. */
+  since: string | undefined;
 
   /** @param what one sentence, without what the store said */
   constructor(property: Property, what: string, circumstances: Circumstances = {}) {
-    const { detail = '', stack, entry, hung = false, formerly } = circumstances;
+    const { detail = '', stack, entry, hung = false, exited = false, formerly } = circumstances;
     super(detail === '' ? what : `${what}: ${detail}`);
     this.property = property;
     // Shrinking may turn a batch into one entry, and the second write of a key into its only one.
@@ -76,5 +81,12 @@ export class Violation extends Error {
     this.storeStack = stack;
     this.entry = entry;
     this.hung = hung;
+    this.exited = exited;
   }
+}
+
+/** Marks a violation in a place where versions before 0.12.0 let it pass. */
+export function newlyCounted(violation: Violation): Violation {
+  violation.since = '0.12.0';
+  return violation;
 }

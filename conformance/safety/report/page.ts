@@ -4,6 +4,7 @@ import { count } from '../../../spec/common/text.js';
 import { pageHead, text } from '../../shared/html.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import type { Frame, NodeView } from '../cases/frames.js';
+import { EXCUSE_NAMES, EXCUSES } from '../oracle/excuses.js';
 import { nameOf } from '../oracle/properties.js';
 import { countRows, failureLines, noteText, propertyRow, shortMessage, stackLines, WITHOUT_CRASH } from './report.js';
 import type { SafetyFailure, SafetyReport } from './report.js';
@@ -129,6 +130,15 @@ function gapsHtml({ not_tested_by_cause: gaps }: SafetyReport): string {
     + `${part('In this run', gaps.run.map(text))}${part('Ever, by this profile', gaps.profile.map(text))}</section>`;
 }
 
+function excusesHtml({ excused = [] }: SafetyReport): string {
+  const parts = EXCUSE_NAMES.flatMap((name) => {
+    const rows = excused.filter(({ excuse }) => excuse === name).map((one): [string, string] => [one.case, one.got]);
+    const summary = `${name} (${rows.length}): ${text(EXCUSES[name])}`;
+    return rows.length === 0 ? [] : `<details><summary>${summary}</summary>${table(rows)}</details>`;
+  });
+  return parts.length === 0 ? '' : `<section><h2>Excused</h2>${parts.join('')}</section>`;
+}
+
 /** The notes of cases have the command that replays them. */
 function notesOf({ notes, case_notes: caseNotes = [] }: SafetyReport): string[] {
   const commands = new Map(caseNotes.map((note) => [noteText(note), note.again]));
@@ -153,6 +163,7 @@ export function safetyPage(report: SafetyReport, frames: readonly (readonly Fram
     list('Notes', notesOf(report)),
     list('Fails with --strict', report.strict_failures ?? []),
     gapsHtml(report),
+    excusesHtml(report),
     runHtml(report),
     `</main><script>${SCRIPT}</script></body></html>`, '',
   ].join('\n');

@@ -10,6 +10,7 @@ import { report, verdict } from '../../driver/report-schema.js';
 import { isSchedule } from '../cases/cases.js';
 import { counts, type Counts } from '../oracle/coverage.js';
 import { CRASH_CASES, crashCounts, type CrashCounts } from '../crash/coverage.js';
+import { EXCUSE_NAMES } from '../oracle/excuses.js';
 import { LEAK_TOPICS, NOTE_TOPICS } from '../oracle/findings.js';
 import { blindness, gapLines, gapsOf, type Evidence } from './gaps.js';
 import { nameOf, PROPERTIES, PROPERTY_IDS, type Property } from '../oracle/properties.js';
@@ -78,6 +79,8 @@ export const safetyReport = z.object({
       got: z.string(), steps: z.array(z.string()), scenario: z.string().optional(), again: z.string().optional(),
     }).optional().describe('Another bug, which some of these steps have shown without any crash.'),
   })),
+  excused: z.array(z.object({ excuse: z.enum(EXCUSE_NAMES), case: z.string(), got: z.string() })).optional()
+    .describe('What did not fail the run, by the name of its excuse: the first of each message in each case.'),
   bad_replies: z.array(z.object({
     problem: z.string(), steps: z.array(z.string()), scenario: z.string().optional(), again: z.string().optional(),
   })).optional().describe('Crash states after which the adapter could not be driven: one for each message.'),
@@ -88,6 +91,7 @@ export const safetyReport = z.object({
 export type SafetyReport = z.infer<typeof safetyReport>;
 export type SafetyFailure = SafetyReport['failures'][number];
 export type CaseNote = NonNullable<SafetyReport['case_notes']>[number];
+export type CaseExcuse = NonNullable<SafetyReport['excused']>[number];
 export type BadReply = NonNullable<SafetyReport['bad_replies']>[number];
 
 export type CaseResult = SafetyReport['cases'][number] & {

@@ -29,10 +29,13 @@ export function readSafetyScenario(file: string): SafetyScenario {
   return scenario;
 }
 
-/** The JSON files below a directory, by their paths in it. @throws InputError */
+/** Beside a saved counterexample, NAME.crashed has the store's own files. */
+const isScenarioFile = (path: string): boolean => /\.json$/i.test(path) && !/\.crashed[/\\]/.test(path);
+
+/** The scenario files below a directory, by their paths in it. @throws InputError */
 function filesIn(directory: string): string[] {
   try {
-    return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => /\.json$/i.test(name)).sort();
+    return readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(isScenarioFile).sort();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw new InputError(`--scenarios: expected a directory, got "${directory}", which cannot be read (${code})`);

@@ -33,7 +33,7 @@ const step = z.discriminatedUnion('op', [
   }),
   z.strictObject({
     on, op: z.literal('tick'), ms: z.int().min(1).max(3_600_000),
-    afterCall: z.boolean().optional().describe('It ends the batching window of a call. A hang in it is no violation.'),
+    afterCall: z.boolean().optional().describe('It ends the batching window of a call.'),
   }),
   z.strictObject({
     on, op: z.literal('sync'),

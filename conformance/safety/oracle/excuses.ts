@@ -1,0 +1,21 @@
+/** Every reason why a halt, an exit, a hang or another violation does not fail a run of the profile `safety`. */
+
+/** By name, what each excuses. The list of known failures excuses too, and marks those failures as `known`. */
+export const EXCUSES = {
+  'flipped-bit': 'a halt or an exit of the node that was given a flipped bit',
+  'wrong-key': 'a halt or an exit of the node that was started with another master key',
+  'refusal-after-restore': 'a refused start or write after all nodes went back to a backup',
+  'first-start': 'a failed start of a node that crashed before it had its first entry',
+  'install-order': 'a crash in a snapshot install that fails only if the library saves the snapshot first',
+  'log-before-snapshot': 'applied entries that a log lacks after a crash in the call that returns the snapshot',
+  'strace': 'a hang or a lack of progress while strace slows the adapter down',
+  'skip': 'a halt, a hang or an exit in the control runs, which --skip names',
+} as const;
+export type Excuse = keyof typeof EXCUSES;
+export const EXCUSE_NAMES = Object.keys(EXCUSES) as [Excuse, ...Excuse[]];
+
+export interface Excused {
+  readonly excuse: Excuse;
+  /** What would have been the failure. */
+  readonly got: string;
+}
