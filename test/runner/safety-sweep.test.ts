@@ -53,6 +53,8 @@ test.serial('a halt in a control run is new to an older list, can be listed, and
   t.is(safetyExitCode(await reportWith(listed, 'halt', firstOf('apply'))), 0);
   t.is(safetyExitCode(await reportWith(listed, 'death', firstOf('apply'))), 1);
   t.is(safetyExitCode((await sabotaged(listed)).report), 3);
+  const ofAnotherCase = { ...setup, list: listed.list.replaceAll('control/runs', 'cutover/late') };
+  t.is(safetyExitCode(await reportWith(ofAnotherCase, 'halt', firstOf('apply'))), 0);
   t.deepEqual(outcomeOf(await reportWith({ ...setup, skipsControlRuns: true }, 'death', firstOf('apply'))),
     [0, ['skip']]);
 });

@@ -10,6 +10,7 @@ import { compareWith, type Compared, type Differing } from '../../driver/known-f
 import { knownIn, stamped, versionOf, writeBaselineText, type BaselineFile } from '../../driver/baseline-file.js';
 import { groupedByCause, type ListedCause } from '../../driver/cause-groups.js';
 import { isSchedule } from '../cases/cases.js';
+import { CONTROL_RUNS } from '../cases/halt-watch.js';
 import { CRASH_CASES } from '../crash/coverage.js';
 import { fits, hasWildcard, isReuse } from '../oracle/patterns.js';
 import { patternOf, PROPERTY_IDS, type Property } from '../oracle/properties.js';
@@ -80,6 +81,10 @@ export class KnownFailures {
     return this.isNondeterministic && (isSchedule(id) || CRASH_CASES.has(id));
   }
 
+  lists(check: string): boolean {
+    return this.#messages.has(check);
+  }
+
   #acceptsAny(check: string): boolean {
     return this.#messages.get(check)?.length === 0;
   }
@@ -88,7 +93,9 @@ export class KnownFailures {
   messageOf({ id, check, violation, hasLongValues = false }: Found): string | undefined {
     const own = this.#messages.get(check)?.find((message) => fits(message, violation));
     if (own !== undefined) return own;
-    if (!this.#isLoose(id) && (hasLongValues || !isReuse(violation.pattern))) return undefined;
+    // Every run plays the control runs, also one that leaves out the case under which their bug is listed.
+    const isOfAnyCase = this.#isLoose(id) || id === CONTROL_RUNS || (!hasLongValues && isReuse(violation.pattern));
+    if (!isOfAnyCase) return undefined;
     // Any words are accepted only in their own case.
     return [...this.#messages].filter(([other]) => propertyOf(other) === violation.property)
       .flatMap(([, messages]) => messages)
