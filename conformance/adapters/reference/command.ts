@@ -11,6 +11,7 @@ import type { Profile } from '../../protocol/messages.js';
 import { serveAdapter } from '../safety/kit.js';
 import { serve, type Streams } from '../serve.js';
 import { aeadByName, compositionByName, profileByName, referenceAdapter } from './adapter.js';
+import { endingAbandonedCalls } from './abandoned-calls.js';
 import { elastickvAdapter } from './elastickv.js';
 
 const OPTIONS = {
@@ -36,7 +37,9 @@ export async function serveCommand(args: readonly string[], streams?: Streams): 
   const claim = composition === null ? undefined : CLAIMS[composition];
   const claimed = claim === undefined ? {} : { profile: claim };
   const options = { ...claimed, ...pinned, virtual: values.virtual === true };
-  if (composition === 'upstream') return serve(elastickvAdapter(aead, compositions.upstream, options), streams);
+  if (composition === 'upstream') {
+    return serve(elastickvAdapter(aead, compositions.upstream, { ...options, around: endingAbandonedCalls }), streams);
+  }
   const compose = (profile: Profile): Design => designOf(compositions[composition ?? pinned.profile ?? profile]);
   return serve(referenceAdapter(aead, compose, options), streams);
 }

@@ -120,6 +120,10 @@ const REFUSALS_OF_H16: ReadonlySet<string> = new Set([
   'holes/h16/no-snapshot-without-its-key', 'snapshot/keys-missing/refused-without-keys',
 ]);
 
+/** I8 breaks wherever a store is paused between the apply and its switch, whether or not its gate then opens. */
+const isPauseInH12 = (finding: string, id: string): boolean => finding === 'H12' && id.startsWith('invariants/i8-');
+
 /** Can the failure of this check show the finding in a store that lacks these parts? */
 export const canExpose = (finding: string, { id }: PlannedCheck, absent: readonly string[]): boolean =>
-  !REFUSALS_OF_H16.has(id) && !partsOf(absent).some(({ findings }) => findings.includes(finding));
+  !REFUSALS_OF_H16.has(id) && !isPauseInH12(finding, id)
+  && !partsOf(absent).some(({ findings }) => findings.includes(finding));
