@@ -49,9 +49,11 @@ function hasRunningCall(moments: readonly Moment[], stepOf: (moment: Moment) => 
 }
 
 function endsCall({ op, outcome }: Moment): boolean {
-  if (op.endsWith('.expire')) return true;
-  if (!('ok' in outcome)) return op === 'cutover.begin' || op === 'admin';
-  const { answer, next } = outcome['ok'] as { readonly answer?: unknown; readonly next?: AdminNextMessage };
+  if (op === 'admin.expire') return true;
+  if (!('ok' in outcome)) return op === 'cutover.begin' || op === 'admin' || op === 'cutover.expire';
+  const { phase, answer, next } = outcome['ok'] as { phase?: string; answer?: unknown; next?: AdminNextMessage };
+  // After the append, a call goes on without its caller, and the kit pauses it until the scenario steps it.
+  if (phase !== undefined && phase !== 'idle') return false;
   return answer !== undefined || next?.is === 'answer' || next?.is === 'forward';
 }
 
