@@ -34,6 +34,7 @@ export const PRESUBMIT: TestFiles = {
   'excuses': 'what the profile proposal requires of a store with flaws of its own',
   'released-results': 'key entries get the results that a release gave them',
   'kit-waits': 'the TypeScript kit waits for a store that awaits real work, and still finds its mistakes',
+  'go-kit-probes': 'a probe that expires fails the run, the RPC is raced, and the kit blames no store for its pause',
   'go-kit-waits': 'the Go kit gives one result for one seed, and accepts a cutover that waits',
   'other-designs': 'stores of other designs are judged fairly',
   'milestones': 'what each milestone requires, on the variants of the reference that stop there',

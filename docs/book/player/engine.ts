@@ -4,6 +4,7 @@
  */
 import type { Readable, Writable } from 'node:stream';
 import type { Composition, RuleId } from '../../../spec/rules.js';
+import { endingAbandonedCalls } from '../../../conformance/adapters/reference/abandoned-calls.js';
 import { referenceAdapter } from '../../../conformance/adapters/reference/adapter.js';
 import { serve } from '../../../conformance/adapters/serve.js';
 import type { StartAdapter } from '../../../conformance/driver/process/process.js';
@@ -26,7 +27,7 @@ export async function play(scenario: Scenario, { as, without }: Variant): Promis
   let now = new Set<string>();
   const whole = designOf(compositions[as]);
   const design = without === null ? whole : designOf(compositions[as], droppedRules[without](whole));
-  const runs = await runsOf(as, [{ scenario }], startsHere(noting(design, (name) => now.add(name))), {
+  const runs = await runsOf(as, [{ scenario }], startsHere(noting(design, (name) => now.add(name)), as), {
     everyState: true,
     onlooker: {
       before: ({ number }) => {
@@ -54,7 +55,7 @@ function noting(design: Design, note: (name: string) => void): Design {
 }
 
 /** Starts the reference in this page, as an adapter of which the suite sees lines alone. */
-const startsHere = (design: Design): StartAdapter => (_command, listener) => {
+const startsHere = (design: Design, as: Composition): StartAdapter => (_command, listener) => {
   const lines: Buffer[] = [];
   let [over, wake] = [false, (): void => {}];
   const input = {
@@ -77,8 +78,9 @@ const startsHere = (design: Design): StartAdapter => (_command, listener) => {
     over = true;
     wake();
   };
+  const options = { virtual: true, ...as === 'upstream' && { around: endingAbandonedCalls } };
   // The loop reads and writes, and asks for nothing else of a stream.
-  const exited = serve(referenceAdapter(nobleAead, design, { virtual: true }), { input: input as unknown as Readable, output: output as unknown as Writable })
+  const exited = serve(referenceAdapter(nobleAead, design, options), { input: input as unknown as Readable, output: output as unknown as Writable })
     .then((): Exit => ({ code: 0, signal: null }));
   return Promise.resolve({
     pid: 1, exited, stdoutRead: exited.then(() => listener.onStdoutEnd()),
