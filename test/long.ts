@@ -30,6 +30,7 @@ export const PRESUBMIT: TestFiles = {
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'allowances': 'a claimed profile, a missing kit or a crash run earns a faulty store no allowance',
   'sweep': 'an injected fault fails the run, or has a named excuse, in each kind of play',
+  'safety-sweep': 'under the profile safety, an injected fault fails the run, or has a named excuse',
   'transient-faults': 'a fault that occurs only once fails the run',
   'excuses': 'what the profile proposal requires of a store with flaws of its own',
   'released-results': 'key entries get the results that a release gave them',
@@ -83,6 +84,8 @@ export const FULL_ONLY: TestFiles = {
   'all-cells': 'the reference passes every cell of the tables, and their recorded flaws are fresh',
   'example-cells': 'the example passes every required cell, and a list of 0.9.0 sees only marked differences',
   'sweep-whole': 'every error fails the run, in each kind of play',
+  'safety-sweep-whole': 'the same under the profile safety, with every fault at more places',
+  'safety-own-scenarios': "under the profile safety, a user's scenario is played or named",
   'transient-faults-all': 'a fault that occurs only once fails every default cell',
   'cell-audit': 'what the audit of a cell finds, and that it changes no older verdict',
   'upgrade': 'a group whose members become new ones, one after the other',
@@ -189,7 +192,7 @@ export const COUNTED: readonly string[] = [
   'milestones', 'adapter-deaths', 'catch-up', 'design-parts', 'older-disk', 'questions',
   'safety-failures', 'safety-verdict', 'safety-kinds', 'safety-library', 'safety-habits',
   'safety-later-keys', 'safety-stable-lists', 'safety-rare-states', 'crash-counterexamples',
-  'safety-ciphers', 'safety-known-failures', 'released', 'guarded-repairs',
+  'safety-sweep', 'safety-ciphers', 'safety-known-failures', 'released', 'guarded-repairs',
   'remedies', 'stage-6e-tests', 'explore-profiles', 'kit-races',
 ];
 
