@@ -8,7 +8,7 @@ import { tell } from '../shared/exit.js';
 
 export const referenceOptions = (command: Command): Command => command
   .addOption(new Option('--aead <provider>', 'cipher of the bundled reference').choices(['node', 'noble']))
-  .addOption(new Option('--composition <name>', 'design variant of the bundled reference (default: that of the profile)').choices(Object.keys(COMPOSITIONS)))
+  .addOption(new Option('--composition <name>', 'the set of rules that the bundled reference follows (default: that of the profile)').choices(Object.keys(COMPOSITIONS)))
   .addHelpText('after', `\nValues of --composition:\n${compositionLines().join('\n')}`);
 
 function compositionLines(): string[] {

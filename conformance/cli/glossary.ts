@@ -34,12 +34,12 @@ function rows(): Row[] {
 
 /** Ids, options and protocol fields keep the names with which they were released. These are the usual terms. */
 const RELEASED_NAMES: readonly Row[] = [
-  ['wrap, unwrap, sealed', 'encrypt, decrypt, encrypted'],
-  ['proposal', 'as a profile or variant, the design document as published. Elsewhere, a Raft proposal'],
+  ['seal, sealed', 'wrap, wrapped'],
+  ['proposal', 'as a profile or composition, the published design. Elsewhere, a Raft proposal'],
   ['upstream', 'our imitation of elastickv: the design with the changes that it makes'],
   ['repaired', "the design with this project's fixes"],
-  ['composition, design', 'a design variant, such as base A or base B: a set of rules, for the reference or a model'],
-  ['hole', 'a finding: a design flaw, with an id such as H2 or N1'],
+  ['design, variant', 'a composition: a set of rules, for the reference or a model'],
+  ['hole', 'a finding, with an id such as H2 or N1'],
   ['admit', "append to the leader's log"],
   ['intake', "the leader's admission of proposals"],
   ['ticket', 'the handle of a pending proposal'],

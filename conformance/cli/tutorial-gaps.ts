@@ -17,7 +17,7 @@ export interface Gap {
 export const GAPS: readonly Gap[] = [
   {
     file: '6E-1/cutover-entry.ts', from: '// The first cutover wins',
-    task: 'record the cutover index', stub: [],
+    task: 'record the cutover index', stub: ['encryption.updateSidecar(index, {});'],
   },
   {
     file: '6E-1/enable-raft-envelope.ts', from: '// ErrEncryptionNotBootstrapped',

@@ -32,7 +32,7 @@ function exitCodesOf(command: Command): string {
 function optionText(command: Command, option: Option): string {
   const help = command.createHelp();
   const description = option.argChoices?.join() === Object.keys(COMPOSITIONS).join()
-    ? `${option.description}; see [the variants](#design-variants)`
+    ? `${option.description}; see [the compositions](#compositions)`
     : help.optionDescription(option).replace(' (default: [])', '');
   return `\`${help.optionTerm(option)}\`: ${description}`;
 }
@@ -68,7 +68,7 @@ export async function cliPage(): Promise<string> {
     '<!-- Made by `npm run generate` from the help of the commands; change it there. -->',
     '# Commands', '', HEAD,
     ...program.commands.flatMap((command) => part(command, testing.includes(command))),
-    '## Design variants', '', '`--composition` selects one of these variants of the bundled reference.', '',
+    '## Compositions', '', '`--composition` selects one of these for the bundled reference.', '',
     '| name | design |', '|---|---|',
     ...Object.entries(COMPOSITIONS).map(([name, meaning]) => `| \`${name}\` | ${meaning} |`), '',
   ].join('\n');

@@ -28,7 +28,7 @@ export const groupsOption = (): Option =>
 
 /** By which rules a node goes: only the repaired design is sound. */
 export const compositionOption = (): Option =>
-  new Option('--composition <name>', 'design variant; all but "repaired" are faulty on purpose').choices(Object.keys(compositions)).default('repaired');
+  new Option('--composition <name>', 'the set of rules that the node follows; all but "repaired" are faulty on purpose').choices(Object.keys(compositions)).default('repaired');
 
 /** Reads a file or directory that the user gave. @throws InputError if it is refused, with the option that named it */
 export function givenBy<T>(what: string, read: () => T): T {
