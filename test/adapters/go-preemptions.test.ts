@@ -1,9 +1,11 @@
 /** Forced preemptions find races that have no delay in their window, and accuse no correct store. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { runSuite } from '../../conformance/index.js';
+import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { PAUSE_ON_THE_CLOCK, pollingDrain } from '../support/go-designs.js';
 import { ACCEPT, before, FORCED_RACES, RACES, withGate, withWindow } from '../support/go-races.js';
@@ -56,6 +58,38 @@ withGo("a store with only the kit's yield points passes no pair, and fails a lis
   t.regex(stdout.replace(/\s+/g, ' '), /1 passed, 1 not run.*Not tested: .*has no yield point/);
   writeFileSync(join(home, 'known.txt'), '#preemptions\n');
   t.like(await cutcheck([...run, '--baseline', 'known.txt', '--', store], { cwd: home }), { code: 1 });
+});
+
+/** Calls a function with twelve yield points before each of these statements. `STATUS=on` enables it. */
+const WITH_STATUS: Edit[] = [
+  ['status.go', null, readFileSync(join(packageRoot(), 'test/adapters/go-kit/status/status.go'), 'utf8')],
+  ...[
+    'l := n.leader\n', 'ctx, stop := l.during(ctx)', ACCEPT, 'if n.leader != l {', 'n.proposalID++', 'return p, nil',
+    'defer stopWaiting()', 'return n.awaitResult(ctx, p)', 'return !n.closedByLog()',
+  ].map((text) => before('6e2_intake.go', text, 'refreshStatus()')),
+];
+
+withGo('bookkeeping neither hides a race nor multiplies its schedules, except in a rerun or with --cells all', async (t) => {
+  const store = buildPreemptible(home, withWindow('', [...RACES['counts a write late'], ...WITH_STATUS]));
+  const reportOf = async (status: string, ...flags: string[]) => {
+    const adapter = ['env', `STATUS=${status}`, store];
+    await cutcheck(['run', '--slow', '10', '--out', 'status', ...flags, '--', ...adapter], { cwd: home });
+    return reportSchema.parse(JSON.parse(readFileSync(join(home, 'status/report.json'), 'utf8')));
+  };
+  const race = ['--profile', 'proposal', '--run', 'preempt/write-x-cutover/*'];
+  const reports = [await reportOf('off', ...race), await reportOf('on', ...race)];
+  reports.push(await reportOf('on', '--last-failed'), await reportOf('on', ...race, '--cells', 'all'));
+  for (const { failures } of reports) t.like(failures, [{ problems: ['plaintext'] }]);
+  const [plain = 0, limited = 0, repeated = 0] = reports.map(({ schedules }) => schedules?.played);
+  t.true(limited < 3 * plain && limited < repeated, `${plain}, ${limited}, ${repeated}`);
+  t.deepEqual(reports.map(({ schedules }) => schedules?.left_out !== undefined), [false, true, false, false]);
+});
+
+withGo('a panic that kills the process shows its schedule', async (t) => {
+  const dies = before('6e2_intake.go', ACCEPT, `n.window()
+    if n.leader != l { go func() { panic("the term has ended") }() }`);
+  const { causes } = await judge(buildPreemptible(home, withWindow('', [dies])), 'write-x-step-down');
+  t.regex(causes?.[0]?.schedule ?? '', /preempted before .*window\.go.*Meanwhile the node steps down/);
 });
 
 const CORRECT: Record<string, [edits: Edit[], pairs: string, flags?: string[]]> = {
