@@ -1,4 +1,7 @@
-/** How often the first cause of a run names the clause that a mutant violates. It uses no hint. */
+/**
+ * How often the first cause of a run names the clause that a mutant violates. It uses no hint. The ranking was tuned
+ * on most of these mutants, so expect a lower rate on other bugs.
+ */
 import { createHash } from 'node:crypto';
 import { listMutants } from '../../../conformance/selftest/listed-mutants.js';
 import { runReference } from '../../support/reference-run.js';
