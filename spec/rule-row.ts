@@ -7,10 +7,10 @@ import type { Level } from './registry.js';
 
 /** The compositions of the reference, each with what it is. A rule is dropped from the one in which that shows. */
 export const COMPOSITIONS = {
-  'proposal': 'the design document as written; where it is unclear, as the spec reads it',
-  'upstream': 'our imitation of elastickv: the design document with the changes that it makes',
-  'repaired': 'the design document with all repair rules: the reference as shipped',
-  '6e-1': 'the first milestone alone, as proposed: it records N, and does not block, drain, wrap or unwrap',
+  'proposal': 'the published design; where it is unclear, as the spec reads it',
+  'upstream': 'our imitation of elastickv: the published design with the changes that it makes',
+  'repaired': 'the published design with all repair rules: the reference as shipped',
+  '6e-1': 'the first milestone alone: it records N, and does not block, drain, wrap or unwrap',
   '6e-1-repaired': 'the first milestone alone, with the rule that it refuses the cutover',
   '6e-2-unwrap': 'half of the second milestone: it unwraps above N, and does not wrap',
   '6e-2-wrap': 'half of the second milestone: it wraps, and does not unwrap above N',

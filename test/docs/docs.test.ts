@@ -180,7 +180,7 @@ test('a pattern of --run on a page matches a check', (t) => {
 const ABANDONED: readonly (readonly [RegExp, string])[] = [
   [/\bbehind (?:the cutover|N)\b/, 'write "after" for a position in the log; a replica that lags is behind'],
   [/\bupstream\b|\b(?:Go|existing) implementation\b/i, 'write "elastickv"'],
-  [/\bseal(?:s|ed)?\b/i, 'write "encrypted" for an entry or a value, and "wrapped" for a key'],
+  [/\bseal(?:s|ed)?\b/i, 'write "wrapped" for a proposal, and "encrypted" for a value or a key'],
   [/\bthe proposal (?:says|does|calls|names|as written)\b|\bdesign proposal\b/i, 'write "the design document"'],
   [/\bholes?\b/i, 'write "finding", or "gap" for a log'],
   [/\bis told\b|\bcomes to\b/i, 'write the plain verb: hears, returns, is'],
