@@ -19,7 +19,7 @@ const habits = process.argv.slice(2);
 const valuesOf = (name: string): string[] =>
   habits.flatMap((habit) => habit.startsWith(`${name}=`) ? habit.slice(name.length + 1) : []);
 
-const request = z.object({ id: z.number(), op: z.string(), node: z.string().optional(), args: z.looseObject({}) });
+const request = z.object({ id: z.number(), op: z.string(), node: z.string().optional() });
 const success = z.looseObject({ ok: z.looseObject({}) });
 
 const reference = join(packageRoot(), 'dist/conformance/adapters/reference/main.js');
@@ -43,9 +43,9 @@ const withState = new Set<string | undefined>();
 let resets = 0;
 
 async function replyTo(line: string): Promise<unknown> {
-  const { id, op, node, args } = request.parse(JSON.parse(line));
+  const { id, op, node } = request.parse(JSON.parse(line));
   const isRefused = habits.includes('never-restarts')
-    || (habits.includes('wrong-reason') && args['encryption'] === false);
+    || (habits.includes('wrong-reason') && line.includes('"encryption":false'));
   if (op === 'open' && withState.has(node) && isRefused) return { id, refused: { reasons: ['kek-mismatch'] } };
   if (op === 'apply') withState.add(node);
   store.stdin.write(`${line}\n`);

@@ -52,7 +52,7 @@ export class DataRaces {
   }
 }
 
-/** Names the innermost frame of the store for each of the two accesses. */
+/** Names the innermost frame of the store for each of the two accesses, or else where its goroutine was started. */
 function raceOfReport(report: string, directory: string): DataRace {
   // The detector indents its frames in another way than a panic does.
   const traces = report.replaceAll(/^ {6}/gm, '\t').replaceAll(/^ {2}/gm, '').split('\n\n');
@@ -60,14 +60,21 @@ function raceOfReport(report: string, directory: string): DataRace {
     const kind = ACCESS.exec(trace)?.[1]?.toLowerCase();
     if (kind === undefined) return [];
     const creation = traces.find((other) => other.startsWith(`Goroutine ${GOROUTINE.exec(trace)?.[1]} `)) ?? '';
-    return { kind, place: exceptionOf('', trace, directory).stack[0], name: functionIn(trace) ?? functionIn(creation) };
+    const [place, creator] = [trace, creation].map((frames) => exceptionOf('', frames, directory).stack[0]);
+    const words = `the ${kind} ${placeWords(place, creator)}`;
+    return { words, place: place ?? creator, name: functionIn(trace) ?? functionIn(creation) };
   });
-  const words = accesses.map(({ kind, place }) => `the ${kind} at ${place ?? 'a place outside the store'}`);
+  const words = accesses.map((access) => access.words);
   const stack = [...new Set(accesses.flatMap(({ place }) => place ?? []))];
   const exception = exceptionOf(`data race between ${words.join(' and ')}`, stack.length > 0 ? '' : report, directory);
   const hasName = accesses.some(({ name }) => name !== undefined);
   const functions = hasName ? accesses.map(({ name = OUTSIDE }) => name).sort() : [];
   return { exception: { ...exception, stack }, functions };
+}
+
+function placeWords(place: string | undefined, creator: string | undefined): string {
+  if (place !== undefined) return `at ${place}`;
+  return creator === undefined ? 'at a place outside the store' : `in the goroutine that was started at ${creator}`;
 }
 
 /** The innermost function of the store, as one word. */
