@@ -41,7 +41,8 @@ test('a data race is named by the innermost functions of the store, or by the cr
   const lost = '  [failed to restore the stack]\n';
   t.deepEqual(functionsOf(frames('sync.Wait'), frames('a.get'), frames('main.drain')), ['a.get', 'main.drain']);
   t.deepEqual(functionsOf(lost, frames('a.get')), ['a.get', 'outside-the-store']);
-  t.deepEqual(functionsOf(frames('sync.Wait'), lost), []);
+  t.deepEqual(functionsOf(lost, frames('a.get'), frames('main.main')), ['a.get', 'main.main']);
+  t.deepEqual(functionsOf(frames('sync.Wait'), lost, frames('sync.Serve', 'main.main')), []);
 });
 
 const out = join(home, 'report');

@@ -59,7 +59,7 @@ function raceOfReport(report: string, directory: string): DataRace {
   const accesses = traces.flatMap((trace) => {
     const kind = ACCESS.exec(trace)?.[1]?.toLowerCase();
     if (kind === undefined) return [];
-    const creation = traces.find((other) => other.startsWith(`Goroutine ${GOROUTINE.exec(trace)?.[1]} `)) ?? '';
+    const creation = creationOf(trace, traces);
     const [place, creator] = [trace, creation].map((frames) => exceptionOf('', frames, directory).stack[0]);
     const words = `the ${kind} ${placeWords(place, creator)}`;
     return { words, place: place ?? creator, name: functionIn(trace) ?? functionIn(creation) };
@@ -70,6 +70,13 @@ function raceOfReport(report: string, directory: string): DataRace {
   const hasName = accesses.some(({ name }) => name !== undefined);
   const functions = hasName ? accesses.map(({ name = OUTSIDE }) => name).sort() : [];
   return { exception: { ...exception, stack }, functions };
+}
+
+/** The stack that started the goroutine of an access. Empty for those of the kit, which only have `main` below it. */
+function creationOf(access: string, traces: readonly string[]): string {
+  const creation = traces.find((trace) => trace.startsWith(`Goroutine ${GOROUTINE.exec(access)?.[1]} `)) ?? '';
+  const isOfKit = functionIn(creation) === 'main.main' && creation.split('\n')[1] !== 'main.main()';
+  return isOfKit ? '' : creation;
 }
 
 function placeWords(place: string | undefined, creator: string | undefined): string {
