@@ -145,7 +145,8 @@ export const versionOf = ({ lines }: BaselineFile): string | undefined =>
 export function stamped(file: BaselineFile, version: string): BaselineFile {
   const stamp = { text: `# Recorded with cutcheck ${version}`, known: null, remark: '' };
   const old = file.lines.findIndex(({ text }) => STAMP.test(text));
-  if (old >= 0) return { ...file, lines: file.lines.with(old, stamp) };
+  const text = file.lines[old]?.text.replace(STAMP, stamp.text);
+  if (text !== undefined) return { ...file, lines: file.lines.with(old, { ...stamp, text }) };
   return { ...file, lines: file.lines.toSpliced(file.lines[0]?.text === HEAD ? 1 : 0, 0, stamp) };
 }
 
@@ -158,11 +159,13 @@ export function repairsIn({ lines }: BaselineFile): 'all' | string[] {
   return checks.length < marks.length ? 'all' : checks;
 }
 
+const hasRemark = (mark: string): boolean => mark.indexOf('#') !== mark.lastIndexOf('#');
+
 /** The list, extended to cover these checks of repairs. */
 export function withRepairs(file: BaselineFile, added: 'all' | readonly string[]): BaselineFile {
   const covered = repairsIn(file);
   if (covered === 'all') return file;
-  const kept = file.lines.filter(({ text }) => added !== 'all' || !REPAIRS.test(text));
+  const kept = file.lines.filter(({ text }) => added !== 'all' || !REPAIRS.test(text) || hasRemark(text));
   const marks = added === 'all' ? ['#repairs']
     : added.filter((check) => !covered.includes(check)).map((check) => `#repairs ${check}`);
   return { ...file, lines: [...kept, ...marks.map((text) => ({ text, known: null, remark: '' }))] };

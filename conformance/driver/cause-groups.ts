@@ -148,11 +148,12 @@ const REMARK = /\s+#.*/;
 /** If this run has changed a group, its heading gets the new count, or goes with the last line. */
 function groupLines(group: Section, earlier: Section | undefined): string[] {
   const { head, lines } = group;
-  if (earlier !== undefined && checksIn(earlier) === checksIn(group)) return [...head, ...lines];
+  if (earlier !== undefined && keysIn(earlier) === keysIn(group)) return [...head, ...lines];
   if (checksIn(group) === 0) return lines;
   return [...head.slice(0, -1), heading(checksIn(group), summaryOf(group) ?? ''), ...lines];
 }
 
+const keysIn = ({ lines }: Section): string => entriesIn(lines).map(({ key }) => key).join('\n');
 const checksIn = ({ lines }: Section): number => new Set(entriesIn(lines).map(({ check }) => check)).size;
 
 interface Entry {

@@ -3,7 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { knownIn, parseBaseline, readBaseline, writeBaselineText } from '../../conformance/driver/baseline-file.js';
+import {
+  knownIn, parseBaseline, readBaseline, stamped, withRepairs, writeBaselineText,
+} from '../../conformance/driver/baseline-file.js';
 import { groupedByCause } from '../../conformance/driver/cause-groups.js';
 import { cutcheck } from '../support/command.js';
 import { blocksOf } from '../support/page-blocks.js';
@@ -48,6 +50,12 @@ test('a later recording adds to the group of the same cause, and puts marks abov
     ...OWN, '#repairs', '#not-run x/y/z', 'no/cause/known answer',
     '#', '# Cause (4 checks): it halts', ...GROUPED.slice(4, 9), 'a/x/y answer', ...GROUPED.slice(9),
   ]);
+});
+
+test('the remarks on the version and on a mark survive their update', (t) => {
+  const list = parseBaseline('list', '# Recorded with cutcheck 0.9.0 by Anna\n#repairs a/b # ours\n#repairs a/c', []);
+  t.deepEqual(stamped(withRepairs(list, 'all'), '1.0').lines.map(({ text }) => text),
+    ['# Recorded with cutcheck 1.0 by Anna', '#repairs a/b # ours', '#repairs']);
 });
 
 /** Runs the published design against a list. */

@@ -30,7 +30,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
 function raceDetectorLines({ hello }: Tally): string[] {
   if (hello?.level !== 'L2' || hello.kit?.name !== 'Go kit' || hello.kit.raceDetector === true) return [];
   const state = hello.kit.raceDetector === false ? 'not looked for' : 'this kit does not report the detector';
-  return labelled('data races: ', `${state}. Build with -race too, and run 'race/**' and 'preempt/**'`);
+  return labelled('data races: ', `${state}. Build with -race too, and run 'race/**', 'preempt/**' and 'barrier/**'`);
 }
 
 function requiredLine({ summary, clauses, vectors, scenarios, unjudged }: Report): string {
