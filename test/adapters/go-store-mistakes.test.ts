@@ -102,3 +102,20 @@ for (const [treatment, edits] of Object.entries(DUPLICATES)) {
     t.is(report.crashes.survived, report.crashes.run);
   });
 }
+
+/** A new log begins two entries below 2^32, so the indexes of every scenario cross that bound. */
+const BEGINS_BELOW_2_32: readonly Edit[] = [
+  ['first_index.go', null, 'package main\n\nconst firstIndex = 1<<32 - 2\n'],
+  ['main.go', '			hello.CrashPoints =',
+    '			hello.FirstIndex = cutcheck.Some[cutcheck.U64](firstIndex)\n			hello.CrashPoints ='],
+  ['base_node.go', '	n.state.Chain =', '	n.log.SnapshotIndex, n.state.Applied = firstIndex-1, firstIndex-1\n	n.state.Chain ='],
+];
+
+withGo('a log that crosses 2^32 passes, unless the store reads its indexes as 32 bits', async (t) => {
+  const scenarios = ['compaction/goes-on/**', 'replay/from-below-the-cutover/**', '*/again-after-a-restart/**'];
+  const loadState = '	err := n.disk.load(stateFile, &n.state)';
+  const narrows: Edit =
+    ['base_node.go', loadState, `	n.log.SnapshotIndex = uint64(uint32(n.log.SnapshotIndex))\n${loadState}`];
+  t.like(await judge(BEGINS_BELOW_2_32, scenarios), { verdict: 'conformant', failures: [] });
+  t.is((await judge([...BEGINS_BELOW_2_32, narrows], scenarios)).verdict, 'nonconformant');
+});
