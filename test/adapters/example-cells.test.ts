@@ -37,8 +37,8 @@ test.serial('the example passes every required cell, and all news to a list of 0
   t.deepEqual(failures.filter(({ required }) => required), []);
 
   const differing = baseline?.differing ?? [];
-  const versionOf = (check: string): string => check.startsWith('race/pairs/') ? '0.11.0' : '0.10.0';
-  t.deepEqual(differing.filter(({ check, is, since }) => is !== 'new' || since !== versionOf(check)), []);
+  const versionsOf = (check: string): string[] => [check.startsWith('race/pairs/') ? '0.11.0' : '0.10.0', '0.12.0'];
+  t.deepEqual(differing.filter(({ check, is, since = '' }) => is !== 'new' || !versionsOf(check).includes(since)), []);
   t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/new-leader/restarted'));
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });

@@ -31,7 +31,7 @@ test('the default subset has every row and column of every table but the pairs',
     .flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
   t.deepEqual([...namesIn(subset)].sort(), [...namesIn(cells)].sort());
   const played = (table: string): number => subset.filter(({ path }) => path[0] === table).length;
-  t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [56, 12, 12]);
+  t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [60, 12, 12]);
 });
 
 test('the default subset has the cells in which elastickv has failed', (t) => {

@@ -43,6 +43,7 @@ import { ruleMutants } from './rules.js';
 import { sidecarMutants } from './sidecar.js';
 import { snapshotHeaderMutants } from './snapshot-header.js';
 import { snapshotInstallMutants } from './snapshot-install.js';
+import { staleValueMutants } from './stale-values.js';
 import { startGuardMutants } from './start-guards.js';
 import { startMutants } from './start.js';
 import { startUpMutants } from './start-up.js';
@@ -109,4 +110,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...logDecidesMutants,
   ...raceMutants,
   ...auditMutants,
+  ...staleValueMutants,
 ]);

@@ -27,3 +27,9 @@ export function readSnapshotHeader(bytes: Buffer): { readonly ceiling: bigint; r
   if (magic !== 'EKVTHLC2' || bytes.length < 26) return null;
   return { ceiling: bytes.readBigUInt64BE(10), cutover: bytes.readBigUInt64BE(18) };
 }
+
+/** A snapshot as the versions before the header wrote it. */
+export function withoutSnapshotHeader(bytes: Buffer): Buffer {
+  if (readSnapshotHeader(bytes) === null) return bytes;
+  return bytes.subarray(bytes.toString('latin1', 0, 8) === 'EKVTHLC1' ? 16 : 10 + bytes.readUInt16BE(8));
+}

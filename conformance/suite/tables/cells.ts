@@ -12,7 +12,7 @@ import { leads } from '../scenarios/made-names.js';
 import { INVARIANTS, type Scenario, type ScenarioCheckSpec, type WrittenStep } from '../scenarios/schema.js';
 import { AUDIT_CHECKS } from './audit.js';
 import { epochCells } from './epochs.js';
-import { readFlaws, type Flaws } from './flaws.js';
+import { KEY_CHECK, readFlaws, type Flaws } from './flaws.js';
 import { keyEntryCells } from './key-entries.js';
 import { keyPairCells } from './key-pairs.js';
 import { lastEntryCells } from './last-entry.js';
@@ -21,11 +21,12 @@ import { isRaceCell, withRaceCells } from './race-scenarios.js';
 import type { Cell } from './script.js';
 import { waitCells } from './waits.js';
 
-/** A halt, a lost write and a repeated nonce fail a cell under `proposal` too. */
-const HARMS = ['I2', 'I13', 'I14'] as const;
+/** A halt, a lost write, a repeated nonce and a retired key fail a cell under `proposal` too. */
+const HARMS = ['I2', 'I13', 'I14', 'I21'] as const;
 
-/** The version that added the audit. */
+/** The version that added the audit, and that of the cells which it was added to. */
 const AUDITED_SINCE = '0.10.0';
+const BEFORE_THE_AUDIT = '0.9.0';
 
 export const allCells = once((): Cell[] =>
   [...waitCells(), ...lastEntryCells(), ...keyEntryCells(), ...pairCells(), ...keyPairCells(), ...epochCells()]);
@@ -38,7 +39,8 @@ export function scenarioOf(cell: Cell, flaws: Flaws, script = cell.write()): Sce
   const { step: flawedStep = Infinity, checks: flawedChecks = [] } = flaws[id] ?? {};
   const sound = Math.min(steps.length, specifiedSteps, flawedStep - 1);
   const level = leads(steps) ? 'L2' : 'L1';
-  const requires = HARMS.filter((invariant) => !suspends.includes(invariant) && INVARIANTS[invariant].level <= level);
+  const exempt = flawedChecks.includes(KEY_CHECK) ? [...suspends, 'I21'] : suspends;
+  const requires = HARMS.filter((invariant) => !exempt.includes(invariant) && INVARIANTS[invariant].level <= level);
   const payloads = JSON.stringify([entries, steps.filter((step) => 'payload' in step || 'request' in step)]);
 
   // A later `relay` is only a second chance for its check.
@@ -48,7 +50,7 @@ export function scenarioOf(cell: Cell, flaws: Flaws, script = cell.write()): Sce
   // A check that names its profile keeps it.
   const completed = (spec: ScenarioCheckSpec): ScenarioCheckSpec => ({
     ...excused.has(spec.check) && { profile: 'repaired' }, ...spec,
-    ...cell.since !== AUDITED_SINCE && AUDIT_CHECKS.includes(spec.check) && { since: AUDITED_SINCE },
+    ...cell.since === BEFORE_THE_AUDIT && AUDIT_CHECKS.includes(spec.check) && { since: AUDITED_SINCE },
   });
   return {
     $schema: 'urn:cutcheck:schema:scenario:1', id, title: cell.title, level, since: cell.since,

@@ -13,6 +13,9 @@ const flaws = z.record(z.string(), z.strictObject({
 /** By the id of a cell or a written scenario, where the reference fails it in the composition `proposal`. */
 export type Flaws = z.infer<typeof flaws>;
 
+/** A retired key harms no later step. So I21 is recorded under `checks`, and ends no other requirement. */
+export const KEY_CHECK = 'invariants/required-wrap-switch';
+
 export const flawsFile = (): string => join(packageRoot(), 'conformance/suite/tables/flaws.json');
 
 export const readFlaws = (): Flaws => flaws.parse(JSON.parse(readFileSync(flawsFile(), 'utf8')));

@@ -1,7 +1,7 @@
 /**
  * The verbs of the table of pairs. They keep a model of the log, so that any event can follow any other.
  *
- * n2 runs only where n1 needs a snapshot. n3 is the other leader, and n4 and n5 are members: these three never run.
+ * n2 runs only where n1 needs a snapshot. n3 is the other leader, and n4 to n6 can be members: these four never run.
  */
 import type { Caller as Source } from '../../protocol/leader-operations.js';
 import type { Pattern, Payload, ScenarioEntry } from '../scenarios/schema.js';
@@ -9,7 +9,10 @@ import { bootstrap, write, type Purpose, type Writer } from './entries.js';
 import { changesForm, keysAfter, type KeyState } from './key-state.js';
 import { MAY_REFUSE, Script, type Caller } from './script.js';
 
-export type Member = 'n4' | 'n5';
+export type Member = 'n4' | 'n5' | 'n6';
+
+/** The other members, and a node that is none. */
+interface Members { readonly voter: Member; readonly learner: Member; readonly outsider: Member }
 
 /** A payload that depends on the entries before it is given as a function. */
 type Planned = Payload | (() => Payload);
@@ -32,8 +35,8 @@ export class History extends Script {
   /** n1 has applied the no-op of its term. */
   isReady = false;
   isCompacted = false;
-  /** n1 has been told the members since its start. */
-  knowsMembers = false;
+  members: Members = { voter: 'n4', learner: 'n5', outsider: 'n6' };
+  hasChangedMembers = false;
   /** The snapshot that n2 has taken last. */
   snapshot: string | null = null;
   /** The callers of this term that still wait. */
@@ -44,7 +47,8 @@ export class History extends Script {
   /** The commit index that n1 has been told since its start. */
   #knownCommit = 0;
   #sharedThrough = 0;
-  #hasLearner = true;
+  /** n1 has been told the members since its start. */
+  #knowsMembers = false;
   #serial = 0;
 
   /** The keys after the first `length` entries. */
@@ -222,7 +226,7 @@ export class History extends Script {
 
   override restart(...how: Parameters<Script['restart']>): this {
     this.#endTerm();
-    this.knowsMembers = false;
+    this.#knowsMembers = false;
     this.#knownCommit = 0;
     return super.restart(...how);
   }
@@ -314,21 +318,23 @@ export class History extends Script {
   // ── The admin service ─────────────────────────────────────────────────────────────────────────────────────
 
   #tellMembers(): this {
-    this.knowsMembers = true;
-    const members = this.#hasLearner ? { voters: ['n1', 'n4'], learners: ['n5'] } : { voters: ['n1', 'n4', 'n5'] };
-    return this.do('members', members);
+    this.#knowsMembers = true;
+    return this.do('members', { voters: ['n1', this.members.voter], learners: [this.members.learner] });
   }
 
-  /** The learner becomes a voter, or the other way round. */
+  /** The voter is removed, the learner takes its place, and another node joins as a learner. */
   changeMembers(): this {
-    this.#hasLearner = !this.#hasLearner;
+    if (!this.#knowsMembers) this.#tellMembers();
+    const { voter, learner, outsider } = this.members;
+    this.members = { voter: learner, learner: outsider, outsider: voter };
+    this.hasChangedMembers = true;
     return this.#tellMembers();
   }
 
   /** An operator sends `EnableRaftEnvelope`. That registers nobody before its barrier ends. */
   enable(): this {
     const { isRegistered } = this;
-    if (!this.knowsMembers) this.#tellMembers();
+    if (!this.#knowsMembers) this.#tellMembers();
     this.rpc('EnableRaftEnvelope');
     this.isRegistered = isRegistered;
     return this;

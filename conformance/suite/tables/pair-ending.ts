@@ -1,5 +1,5 @@
 /** The ending of a pair of events: the audit, and between its reads everything that a leader is there for. */
-import type { Expected, Pattern } from '../scenarios/schema.js';
+import type { Pattern } from '../scenarios/schema.js';
 import { auditAsFound, auditAsLeader, auditCheck, restartAndAudit } from './audit.js';
 import { checkAnswer, checkSettled, trueTicket } from './callers.js';
 import type { History, Member } from './history.js';
@@ -59,23 +59,26 @@ function checkOwnReport(cell: History): void {
 }
 
 function checkRefusals(cell: History): void {
-  checkRefusal(cell, MEMBERS, 'n4', { encryption_capable: false });
-  checkRefusal(cell, MEMBERS, 'n5', null);
-  checkRefusal(cell, MEMBERS, 'n4', { full_node_id: { $node: 'n6' } });
+  const { voter, learner, outsider } = cell.members;
+  checkRefusal(cell, MEMBERS, voter, { encryption_capable: false });
+  checkRefusal(cell, MEMBERS, learner, null);
+  checkRefusal(cell, MEMBERS, voter, { full_node_id: { $node: outsider } });
   // The published design takes each of these answers for a yes, and begins its barrier. So the call is cancelled.
   cell.forRepairOnly(() => {
-    checkRefusal(cell, EVIDENCE, 'n5', { applied_index: `${cell.keyState().keyChangeAt - 1}` }).cancel();
-    checkRefusal(cell, EVIDENCE, 'n4', { raft_dek_loaded: false }).cancel();
-    checkRefusal(cell, EVIDENCE, 'n5', { protocol_version: 0 }).cancel();
+    checkRefusal(cell, EVIDENCE, learner, { applied_index: `${cell.keyState().keyChangeAt - 1}` }).cancel();
+    checkRefusal(cell, EVIDENCE, voter, { raft_dek_loaded: false }).cancel();
+    checkRefusal(cell, EVIDENCE, learner, { protocol_version: 0 }).cancel();
   });
 }
 
 function checkRefusal(
   cell: History, check: typeof MEMBERS | typeof EVIDENCE, unwilling: Member, answer: Parameters<History['sayNo']>[1],
 ): History {
-  const asksAll: Expected = { ok: { next: { is: 'probes', members: { $has: ['n4', 'n5'] } } } };
-  cell.enable().check({ ...check, expect: asksAll });
-  cell.sayYes(unwilling === 'n4' ? 'n5' : 'n4').sayNo(unwilling, answer);
+  const { voter, learner } = cell.members;
+  // After a change of members, the removed one must not be asked.
+  const members: Pattern = cell.hasChangedMembers ? { $set: [voter, learner] } : { $has: [voter, learner] };
+  cell.enable().check({ ...check, expect: { ok: { next: { is: 'probes', members } } } });
+  cell.sayYes(unwilling === voter ? learner : voter).sayNo(unwilling, answer);
   return cell.check({ ...check, expect: { ok: { next: { is: 'answer', outcome: 'not-appended' } } } });
 }
 
@@ -99,7 +102,7 @@ function checkCutover(cell: History): void {
   const rpc = cell.enable().caller;
   // An adapter without the RPC cuts over by a call instead.
   rpc.isOptional = true;
-  if (!wasActive) cell.sayYes('n4').sayYes('n5').finish(rpc);
+  if (!wasActive) cell.sayYes(cell.members.voter).sayYes(cell.members.learner).finish(rpc);
   const index = cell.log.findIndex((payload) => payload !== null && 'cutover' in payload) + 1;
   const response = { applied_index: `${index}`, ...wasActive && { was_already_active: true } };
   cell.do('admin.poll', { call: rpc.name }).check({ ...WRITES, expect: { ok: { next: { code: 'OK', response } } } });

@@ -131,13 +131,15 @@ const EVENTS = {
 
   // ── admin, capability, members ────────────────────────────────────────────────────────────────────────────
   'rpc-asking': {
-    title: 'EnableRaftEnvelope waits for a member', when: canCall, happen: (cell) => cell.lead().enable().sayYes('n4'),
+    title: 'EnableRaftEnvelope waits for a member', when: canCall,
+    happen: (cell) => cell.lead().enable().sayYes(cell.members.voter),
   },
   'rpc-refused': {
     title: 'a member says no to EnableRaftEnvelope', when: canCall,
-    happen: (cell) => cell.lead().enable().sayYes('n4').sayNo('n5', { encryption_capable: false }),
+    happen: (cell) => cell.lead().enable().sayYes(cell.members.voter)
+      .sayNo(cell.members.learner, { encryption_capable: false }),
   },
-  'members': { title: 'the members change', when: (cell) => cell.knowsMembers, happen: (cell) => cell.changeMembers() },
+  'members': { title: 'one member joins and another is removed', happen: (cell) => cell.changeMembers() },
 } satisfies Record<string, Event>;
 
 type Name = keyof typeof EVENTS;
@@ -148,6 +150,8 @@ const LEAVE_OPEN: readonly Name[] = [
   'call-early', 'call-gated', 'call-proposed', 'rpc-asking', 'rpc-refused',
 ];
 const FROM_RAFT: readonly Name[] = ['overwrite', 'install', 'install-over', 'compact', 'restart', 'elect'];
+/** It also restarts the node after each kind of completed change, since a start copies values that can go stale. */
+const COMPLETED: readonly Name[] = ['cutover', 'raft-key', 'install-cutover', 'members'];
 
 const cutoverOrRotation = (cell: History): Payload =>
   isPlaintext(cell) ? cell.newCutover('raft') : cell.newRotation('raft');
@@ -166,10 +170,12 @@ export function* pairCells(): Generator<Cell> {
   for (const first of possibleAfter(historyOf())) {
     for (const second of possibleAfter(historyOf(first))) {
       const title = `${EVENTS[first].title}, then ${EVENTS[second].title}`;
+      const restartsAfterChange = COMPLETED.includes(first) && second === 'restart';
       yield {
-        path: ['pairs', first, second], since: '0.10.0',
+        path: ['pairs', first, second],
+        since: restartsAfterChange || [first, second].includes('members') ? '0.12.0' : '0.10.0',
         title: title.charAt(0).toUpperCase() + title.slice(1),
-        isDefault: LEAVE_OPEN.includes(first) && FROM_RAFT.includes(second),
+        isDefault: restartsAfterChange || (LEAVE_OPEN.includes(first) && FROM_RAFT.includes(second)),
         write: () => pairEnding(historyOf(first, second)),
       };
     }

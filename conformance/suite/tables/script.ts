@@ -369,7 +369,7 @@ export interface Cell {
   /** The table, and then the name on each of its axes. */
   readonly path: readonly string[];
   readonly title: string;
-  /** The version that added it. */
+  /** The version that added it, changed its events, or made it default. */
   readonly since: string;
   /** A run plays it without `--cells all`. */
   readonly isDefault: boolean;
