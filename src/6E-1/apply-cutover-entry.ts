@@ -53,7 +53,7 @@ export function applyCutoverEntry(
     else recordSidecar(parts, sidecar, before, index);
   };
 
-  // Which raft key is active? As published, that of the sidecar, which may be a copy from another node.
+  // Which raft key is active? In elastickv's code, that of the sidecar, which may be a copy from another node.
   // Repair of H13f: the key that this log has made active, so that all replicas agree.
   const judged = design.judgedKey(before.active.raft, parts.replicatedRaftKey?.() ?? null);
   const verdict = design.cutoverVerdict({ index, recorded, entryKey: entry.dekId, activeRaftKey: judged.key });

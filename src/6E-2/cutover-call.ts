@@ -21,7 +21,7 @@ export class CutoverCall {
   readonly name: string;
   /** The raft key that was active when the call began. */
   readonly keyAtBegin: KeyId;
-  /** From the admin service: a check that the members are still those it asked, and, as published, the proposer. */
+  /** From the admin service: a check that the members are still those it asked, and perhaps the proposer. */
   readonly terms: CutoverTerms;
   phase: Phase = 'idle';
   /** It never changes once it is given. */

@@ -1,5 +1,5 @@
 /**
- * The epoch guards: a node must not start with an epoch that it has used before. Design document: §3.3.
+ * The epoch guards: a node must not start with an epoch that it has used before. Parent design: §4.1 and §9.1.
  *
  * A nonce is node id, epoch and counter, and AES-GCM leaks plaintext if a nonce repeats under one key (finding H24). So
  * each start raises the epoch in the sidecar. But an operator may restore an old sidecar:

@@ -10,7 +10,8 @@ import { greater, type ProposalId, type RaftIndex } from '../base/ids.js';
 import { checkLeads, checkTerm } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
 import { withDefaults, type Complete } from '../base/optional-rules.js';
-import { checkAppend, type AppendedForm } from '../repair/append-rule.js';
+import type { AppendedForm } from '../repair/append-rule.js';
+import { checkAppendAs } from '../repair/append-variants.js';
 import { checkKeyEntry, tryAsLeader, type KeysInFlight } from '../repair/refuse-before-append.js';
 import type { Design } from './design.js';
 import { ReplicaLogEnd, type LogEnd } from './log-end.js';
@@ -104,7 +105,7 @@ export class AppendPoint {
   place(data: Uint8Array, form: AppendedForm): LogEntry {
     checkLeads(this.#leads !== null);
     const { recorded, sealing: { raftKey } } = this.#replica;
-    checkAppend(this.#design, { pending: this.pending, recorded, raftKey }, form);
+    checkAppendAs(this.#design, { pending: this.pending, recorded, raftKey }, form);
     const { keyEntry, cutoverEntry } = form;
     if (keyEntry !== null) {
       checkKeyEntry(this.#design, cutoverEntry ? null : this.keysInFlight, () => tryAsLeader(this.#design, this.#replica.applier, keyEntry, this.#end.next));

@@ -47,9 +47,10 @@ export { syncStoreNames } from './start-stores.js';
  * Every step of a start, in order. The first that refuses ends the start, and gives the reason. Only after the last one
  * does the replica apply entries.
  *
- * A `guard` is one of the published design's checks. It refuses unless what its name says is true, and runs only if
- * encryption is on; `guardAlways` runs in any case. A `step` is all else, and always runs. One that is marked "Repair"
- * does nothing in the design as published.
+ * A `guard` is one of elastickv's checks; its design document has only the comparison of cutover indexes (1 and 13).
+ * A guard is named after the condition that it tests, and refuses if that is false, unless a repair makes up for it
+ * (6E-3/local-epoch.ts). It runs only if encryption is on; `guardAlways` runs in any case. A `step` is all else, and
+ * always runs. One that is marked "Repair" does nothing in the design as published.
  *
  * @clause 6E-3/start-up-order base/start base/older-state base/start-raises-epochs 6E-2/start-up-sets-switch
  *   repair/log-identity repair/sidecar-in-place repair/fresh-epoch-at-start repair/key-present repair/snapshot-adoption
@@ -72,11 +73,11 @@ export const startSteps: readonly [typeof openStores, ...(Guard | Step)[]] = [
   // As published, 8 refuses an epoch below the registry's. Repair of N2: it lets that pass, and 10g raises the epoch.
   guard(8, storageEpochIsNotBehind),
   guard(9, cutoverHasKeyAndOneGroup), // A cutover needs a raft key, and belongs to one log.
-  step('9a', sidecarIsWithinLog), // Repair of H13e: it is no old copy, nor ahead of the log.
+  step('9a', sidecarIsWithinLog), // Repair of H13e: the sidecar is no old copy, nor ahead of the log.
   step('10a', loadKeys),
   step('10b', noPlaintextAboveCutover), // Repair of H25.
-  step('10c', logConfirmsSidecar), // Repair: it has the log's cutover index and active keys.
-  step('10d', dataConfirmsKeys), // Repair: its keys are this cluster's, not only their ids.
+  step('10c', logConfirmsSidecar), // Repair: the sidecar has the log's cutover index and active keys.
+  step('10d', dataConfirmsKeys), // Repair: the sidecar has this cluster's keys, and not only their ids.
 
   // Second phase: durable writes. They stay if the start crashes or is refused later.
   step('10e', giveLogAnIdentity), // Repair of H11: a new log gets the identity for 3b.

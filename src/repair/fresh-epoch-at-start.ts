@@ -1,6 +1,6 @@
 /**
- * The epochs of a start: it raises them durably, before the node can encrypt anything. Design document: §3.3 has the
- * guards on them (6E-3/local-epoch.ts).
+ * The epochs of a start: it raises them durably, before the node can encrypt anything. The guards on them are in
+ * 6E-3/local-epoch.ts.
  *
  * A nonce is node id, epoch and counter. Two runs in one epoch may repeat a nonce, which leaks plaintext (finding H24).
  * As published, the guards against that also refuse healthy nodes for good (N1 and N2).

@@ -2,9 +2,9 @@
 import { edited, type Edit } from './edit.js';
 
 const mayBegin: Edit = ['6E-1/enable-raft-envelope', '!design.mayBegin(facts)', 'false'];
-const mayAppendBehind: Edit = ['repair/append-rule', '!design.mayAppendBehind(facts.pending)', 'false'];
-const mayAppendCutover: Edit = ['repair/append-rule', '!design.mayAppendCutover(facts.recorded)', 'false'];
-const formIsDue = (otherwise: string): Edit => ['repair/append-rule', '!design.formIsDue(key, facts)', otherwise];
+const mayAppendBehind: Edit = ['repair/append-rule', 'pending !== null', 'false'];
+const mayAppendCutover: Edit = ['repair/append-rule', 'recorded !== 0n', 'false'];
+const formIsDue = (otherwise: string): Edit => ['repair/append-rule', '!isDue', otherwise];
 const pendingStops = (when: string): Edit => ['repair/gate', 'design.pendingStops(tag)', when];
 
 /** The state machine counts some payloads as applied, but calls no handler for them. The first bytes 3 to 5 are those of the encryption entries. */
@@ -25,7 +25,7 @@ export const appendRuleMutants = edited({ format: 'scenarios' }, [
     mayBegin, mayAppendBehind, ['repair/fresh-epoch', 'boolean => ownTermApplied', 'boolean => true']],
   ['record-not-looked-for', '6E-1/already-active', 'does not check for a recorded cutover, neither at the beginning of a call nor before the append',
     ['6E-1/enable-raft-envelope', 'recorded !== 0n', 'false'], mayAppendCutover],
-  ['wrapped-never-due', 'repair/append-rule', 'appends no wrapped entries, even after the cutover', formIsDue('key !== null || !design.formIsDue(key, facts)')],
+  ['wrapped-never-due', 'repair/append-rule', 'appends no wrapped entries, even after the cutover', formIsDue('key !== null || !isDue')],
   ['writes-lost-above', 'repair/no-sealed-bytes', 'counts client writes above the cutover as applied without applying them', lost('above && !encryption')],
   ['registrations-lost-above', 'repair/no-sealed-bytes', 'applies registrations above the cutover without adding them to its state', lost('above && encryption')],
   ['writes-lost-below', '6E-1/cutover-recorded', 'counts client writes below the cutover as applied without applying them', lost('!above && !encryption')],

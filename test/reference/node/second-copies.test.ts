@@ -16,6 +16,8 @@ import { KeyStore } from '../../../src/base/key-store.js';
 import { designOf, type Design } from '../../../src/node/design.js';
 import { repairedRules } from '../../../src/node/rules.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
+import { checkAppend } from '../../../src/repair/append-rule.js';
+import { checkAppendAs, formIsDue, mayAppendBehind, mayAppendCutover } from '../../../src/repair/append-variants.js';
 
 /** What checks 1 to 9 answer if they do not pass. */
 const ANSWERS = [
@@ -117,4 +119,28 @@ test('the hooks of the apply path decide as openEntry does', (t) => {
     }
   }
   t.deepEqual([...seen].sort(), ['1 bytes', '2 bytes', 'halt', 'nothing']);
+});
+
+test('the decisions of the append rule refuse as checkAppend does', async (t) => {
+  // One is another function than the reference's own, so `checkAppendAs` asks all three.
+  const design = {
+    mayAppendBehind, mayAppendCutover, formIsDue: (...given: Parameters<typeof formIsDue>) => formIsDue(...given),
+  };
+  const verdict = (check: () => void) => answerOf(() => {
+    check();
+    return 'appended';
+  });
+  const forms = [null, 7, 8, 9].map((key) => ({ cutoverEntry: false, key: key as KeyId | null, keyEntry: null }));
+  const seen = new Set<string>();
+  for (const form of [...forms, { cutoverEntry: true, key: null, keyEntry: null }]) {
+    for (const pending of [null, raftIndex(5n)]) {
+      for (const recorded of [raftIndex(0n), raftIndex(3n)]) {
+        const facts = { pending, recorded, raftKey: 8 as KeyId };
+        const expected = await verdict(() => checkAppend(facts, form));
+        t.is(await verdict(() => checkAppendAs(design, facts, form)), expected, `${form.key}, ${pending}, ${recorded}`);
+        seen.add(expected);
+      }
+    }
+  }
+  t.deepEqual([...seen].sort(), ['appended', 'cutover-already-active', 'cutover-in-progress', 'form-not-due']);
 });
