@@ -14,6 +14,7 @@ import { stepsHtml } from '../../docs/book/pages/steps.js';
 import { writeBook } from '../../docs/book/pages/write.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
+import { hasRace } from '../../conformance/suite/scenarios/made-names.js';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { rules } from '../../spec/rules.js';
 
@@ -92,8 +93,8 @@ test('a clause that is a step, or lists steps, opens the code that does them', (
   }
 });
 
-test('every link of the book leads to a page and an anchor, and every run to a scenario', (t) => {
-  const scenarios = new Set(loadScenarios().map(({ scenario }) => scenario.id));
+test('every link of the book leads to a page and an anchor, and every run to a scenario that is no race', (t) => {
+  const scenarios = new Set(loadScenarios().flatMap(({ scenario }) => hasRace(scenario) ? [] : [scenario.id]));
   let count = 0;
   const lost = [...html].flatMap(([page, text]) => [...text.matchAll(/ (?:href|src|data-index|data-player)="([^"]*)"/g)].flatMap(([, link = '']) => {
     if (/^(https?|data):/.test(link)) return [];

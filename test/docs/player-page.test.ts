@@ -119,7 +119,7 @@ withBrowser('a report opens with the logs, numbers its steps once, and has code 
     const article = page.locator('article').first();
     const logs = await article.locator('.stage').boundingBox();
     t.true(logs !== null && logs.y + logs.height < 900);
-    t.is(await article.locator('.why').isVisible(), hasCode);
+    t.is(await article.locator('.why:not([hidden])').count(), hasCode ? 1 : 0);
     const steps = await article.locator('cut-run + div > ol > li').all();
     t.true(steps.length > 2);
     const letters = (text: string): string => text.replace(/^Set-up|\W/g, '');

@@ -17,7 +17,7 @@ import type { Composition } from '../../spec/rules.js';
 export const script = readFileSync(join(packageRoot(), 'dist/book/player.js'), 'utf8');
 
 /** The script as a page loads it; of the page itself there is as much as it asks for. */
-function loaded(): { readonly play: typeof play } {
+export function loaded(): { readonly play: typeof play } {
   const page = {
     document: { currentScript: null, getElementById: () => null }, HTMLElement: class {}, customElements: { get: () => undefined, define: () => {} },
     TextEncoder, TextDecoder, performance, setTimeout, clearTimeout, crypto, AbortController, AbortSignal, URL, console,

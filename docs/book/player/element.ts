@@ -268,7 +268,9 @@ export class CutRun extends HTMLElement {
     const all = this.#at === 0 && frame.to > frame.from ? [] : whyOf(frame, this.#told, this.#design, content.decisions);
     const shown = all.find(({ decision }) => decision === this.#decision) ?? all[0];
     this.#find('.decisions').innerHTML = all.slice(0, 8).map(({ decision, name }) => `<button data-decision="${text(decision)}" aria-pressed="${decision === shown?.decision}">${text(name)}</button>`).join('');
-    this.#find('.source').innerHTML = shown === undefined ? '<p>No decision of this run is made in this step.</p>' : this.#source(shown);
+    this.#find('.source').innerHTML = shown === undefined ? '' : this.#source(shown);
+    // The pane keeps its column, so that the logs do not move from one step to the next.
+    this.#find('.why').style.visibility = shown === undefined ? 'hidden' : 'visible';
   }
 
   #source({ dropped, own, repaired }: Why): string {

@@ -17,7 +17,7 @@ const NAMES = ['scenario', 'own', 'as', 'without', 'step'] as const;
 const OWN = 'own';
 
 const FOLDERS: Readonly<Record<string, string>> = { 'barrier': 'The six steps of the cutover', 'holes': 'Findings: what is wrong with the design document', 'from-models': 'Without one rule: the shortest run that shows it' };
-const DESIGNS: Readonly<Record<string, string>> = { repaired: 'with all rules', proposal: 'as proposed', upstream: 'as elastickv does it' };
+const DESIGNS: Readonly<Record<string, string>> = { repaired: 'with all rules', proposal: 'as published', upstream: 'as our imitation of elastickv' };
 
 const option = (value: string, words: string): string => `<option value="${text(value)}">${text(words)}</option>`;
 
