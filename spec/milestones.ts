@@ -4,8 +4,8 @@
  */
 import { clauses, type ClauseId } from './clauses.js';
 
-export const DESIGN_DOCUMENT = 'https://github.com/bootjp/elastickv/blob/d9a031d086291c54f9f53907773f829f5856df76'
-  + '/docs/design/2026_05_31_implemented_6e_enable_raft_envelope.md';
+export const DESIGN_DOCUMENT = 'https://github.com/bootjp/elastickv/blob/dd0beb225dcc15443a31ce8a0306765daf82518a'
+  + '/docs/design/2026_05_31_proposed_6e_enable_raft_envelope.md';
 
 export const MILESTONES = ['6E-1', '6E-2', '6E-3'] as const;
 export type Milestone = (typeof MILESTONES)[number];
@@ -14,7 +14,7 @@ export interface Section {
   readonly number: string;
   readonly subject: string;
   readonly clauses: readonly ClauseId[];
-  /** Clauses that cutcheck adds because the section is unsafe as written. */
+  /** Clauses that cutcheck adds because the section is unsafe without them. */
   readonly repairs?: readonly ClauseId[];
   /** The section lists the tests of its milestone; spec/verification.ts has their names. */
   readonly listsTests?: true;
@@ -92,6 +92,10 @@ export const milestones: Readonly<Record<Milestone, { readonly title: string; re
           '6E-2/dispatch-is-strict', '6E-2/unwrap-failure-halts', '6E-2/barrier-1-block', '6E-2/admin-exempt',
           '6E-2/barrier-2-drain', '6E-2/wrap-switch', '6E-2/start-up-sets-switch',
         ],
+      },
+      {
+        number: '7', subject: 'rollout: a follower that joins later takes N from the snapshot header',
+        clauses: ['base/snapshot-header-writer', 'base/snapshot-restore'], repairs: ['repair/snapshot-adoption'],
       },
     ],
   },

@@ -25,9 +25,9 @@ const pagesIn = (text: string): string[] =>
   [...text.replaceAll(packageRoot(), '<root>').matchAll(/(?<=^|\s)(?!https:)\S+\.(?:md|tla)\b/g)]
     .map(([path]) => path.replace('<root>', () => packageRoot()));
 
-test('every section of the design document has a row', (t) => {
+test('every section of the design document that needs code has a row', (t) => {
   t.deepEqual([...new Set(MILESTONES.flatMap((id) => milestones[id].sections.map(({ number }) => number)))].sort(),
-    ['2.1', '2.2', '2.3', '2.4', '3.1', '3.2', '3.3', '4', '5', '6.1', '6.2', '6.3']);
+    ['2.1', '2.2', '2.3', '2.4', '3.1', '3.2', '3.3', '4', '5', '6.1', '6.2', '6.3', '7']);
   for (const id of MILESTONES) {
     const { pages, modules, checks, models } = milestoneSummary(id);
     t.true([pages, modules, checks, models].every(({ length }) => length > 0), id);

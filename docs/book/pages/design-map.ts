@@ -19,7 +19,7 @@ const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts and spec
 
 This page is for readers of the [Stage 6E design document](${DESIGN_DOCUMENT}).
 It follows the design's [arguments](#the-arguments-of-the-design) and [sections](#the-sections-of-the-design)
-into the spec, the code and the models.
+into the spec, the code and the models. The document has [a later revision](../spec/README.md#sources).
 `;
 
 const ONLY_IN_BOOK = `\`cutcheck book design-map\` adds the clauses and checks of each section, and the names of the design.
@@ -30,7 +30,8 @@ const SECTIONS = `## The sections of the design
 
 Each row is a section of the design document, with the spec that restates it, the modules that implement it,
 and the TLA+ properties that depend on it.
-*Repairs* are rules that cutcheck adds, because the section is [unsafe as written](../spec/findings/README.md).
+*Repairs* are rules that cutcheck adds, because the section is [unsafe without them](../spec/findings/README.md).
+Three sections need no code, and have no row: §0 (why), §1 (out of scope) and §8 (what follows).
 \`cutcheck explain 6E-2\` prints a milestone in a terminal, with the command that runs its checks.
 `;
 
@@ -111,7 +112,7 @@ function modelsCell(root: string, section: Section): string {
 
 const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 const withoutFolds = (cell: string): string => cell.replace(/<details>.*?<\/details>/g, '<br>').replace(/<br>$/, '');
-const sectionCell = ({ number, subject }: Section): string => `**[§${number}](${DESIGN_DOCUMENT})** ${subject}`;
+const sectionCell = ({ number, subject }: Section): string => `**§${number}** ${subject}`;
 
 const milestoneTable = (milestone: Milestone, head: readonly string[], cells: (section: Section) => string[]): string[] => [
   `## Milestone ${milestone}`, '',
