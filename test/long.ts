@@ -45,6 +45,8 @@ export const PRESUBMIT: TestFiles = {
   'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
   'operator-command': 'the commands of an operator on running nodes',
   'last-failed': 'failures are named at once, and --last-failed repeats them',
+  'data-races': 'a data race is one failure, and a list knows it wherever it shows',
+  'list-groups': 'each group of a list stands alone, and a recording loses nothing that a user wrote',
   'baseline': 'lists of known failures, and the script for CI',
   'adapter-deaths': 'an adapter that crashes fails the run, whatever is selected',
   'guarded-repairs': 'a list of known failures guards the repairs under proposal',
