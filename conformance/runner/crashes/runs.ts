@@ -17,13 +17,12 @@ import type { HelloReply } from '../../protocol/messages.js';
 import { isTranscript, type Failure, type RunEvent } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { INVARIANTS } from '../../suite/scenarios/schema.js';
-import { sameState } from './compare.js';
 import { CrashClock, type CrashProgress } from './clock.js';
-import { CrashRecovery, momentsAt } from './recovery.js';
+import { firstDeparture, type Uncrashed } from './departure.js';
+import { CrashRecovery } from './recovery.js';
 import { brokenInvariants, isRefusedAfterCut } from '../excuses/published-design.js';
-import type { BrokenInvariants } from '../invariants/index.js';
 import type { Broken } from '../cluster/violation.js';
-import { kindOf, outcomeText, type Armed, type Death, type Disk, type Stop } from '../cluster/nodes.js';
+import type { Armed, Death, Disk, Stop } from '../cluster/nodes.js';
 import { BROKEN_IN_A_ROW } from '../../driver/process/limits.js';
 import type { ScenarioBatch } from '../plan/plan.js';
 import { opOf, type Played } from '../cluster/played.js';
@@ -60,9 +59,6 @@ const withPower = (death: Death): string => death === 'node' ? '' : `+${death}`;
 /** So many passages of one point, and more with every step and entry: what is still reached then is reached for ever. */
 const PASSAGES = 50;
 const PASSAGES_EACH = 10;
-
-/** The run without a crash, and what is broken in it already. */
-interface Uncrashed { readonly played: Played; readonly broken: BrokenInvariants }
 
 /** By node and point, the operations in which the node died, passage by passage. */
 type Passed = Map<string, readonly string[]>;
@@ -276,7 +272,7 @@ class Enumeration {
       return null;
     }
 
-    const broken = recovery.broken ?? (recovery.at === null ? null : differs(uncrashed, played, recovery.at.number));
+    const broken = recovery.broken ?? (recovery.at === null ? null : firstDeparture(uncrashed, played, recovery.at.number));
     const verdicts: ScenarioVerdict[] = [];
     if (recovery.at === null) {
       const got = played.stopped?.got ?? ('got' in answered ? answered.got : `it reports that "${point}" was reached, and the node still runs`);
@@ -383,20 +379,4 @@ class Enumeration {
     const then = again === null ? '' : `,${printable(again.point)}#${again.nth}${withPower(again.death)}`;
     return `${this.#ready.scenario.id}@${where}${printable(point)}#${nth}${withPower(death)}${then}`;
   }
-}
-
-/** Where the run goes another way than the uncrashed one, from the step on that was done again. */
-function differs(uncrashed: Uncrashed, played: Played, from: number): Broken | null {
-  for (const moment of played.moments) {
-    const { step, node, op } = moment;
-    const without = momentsAt(uncrashed.played, step, node).find((one) => one.op === op);
-    if (step < from || without === undefined) continue;
-    if (kindOf(moment.outcome) !== kindOf(without.outcome)) {
-      return { step, node, op, expected: `${outcomeText(without.outcome)}, as without the crash`, got: outcomeText(moment.outcome) };
-    }
-    const [is, was] = [moment.states.at(-1), without.states.at(-1)];
-    const found = is === undefined || was === undefined ? null : sameState(was, is, !uncrashed.broken.has('I8'));
-    if (found !== null) return { step, node, op, ...found };
-  }
-  return null;
 }

@@ -54,10 +54,10 @@ export const isAboutError = (
 ): event is EventOf<'error' | 'fault' | 'excused' | 'breakdown'> =>
   ['error', 'fault', 'excused'].includes(event.type) || (event.type === 'breakdown' && 'case' in event);
 
-/** A hang in a race has the kind of a wrong answer, and no other wrong answer stands for it. */
+/** A hang in a race has the kind of a wrong answer, and only the verdict on that race stands for it. */
 function errorOfCase({ id, failure }: Case): string[] {
   if (failure === undefined) return [];
-  return failure.kind !== 'answer' || failure.race?.problems.includes('hang') === true ? [`${id} ${failure.kind}`] : [];
+  return failure.kind !== 'answer' || failure.race !== undefined ? [`${id} ${failure.kind}`] : [];
 }
 
 /** `--skip` has excused the step that ended a scenario, or the check of a race. */
