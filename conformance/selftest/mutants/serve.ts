@@ -7,6 +7,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { Design } from '../../../src/node/design.js';
+import { endingAbandonedCalls } from '../../adapters/reference/abandoned-calls.js';
 import { serve, type Streams } from '../../adapters/serve.js';
 import type { EditedMutant } from './edit.js';
 import { mutants } from './index.js';
@@ -68,7 +69,8 @@ export async function serveCommand(args: readonly string[], streams?: Streams): 
   const composition = compositionByName(values.composition) ?? mutant?.base ?? 'repaired';
   const compose = (replaced: Partial<Design> = {}): Design =>
     designOf(compositions[composition], { ...mutant && unmasking(mutant.id), ...replaced });
-  const options = { virtual: values.virtual === true, claimsHalts: true };
+  const habits = composition === 'upstream' && { around: endingAbandonedCalls };
+  const options = { virtual: values.virtual === true, claimsHalts: true, ...habits };
   if (fromCopy) {
     switches.on = edit;
     switches.memory.clear();
