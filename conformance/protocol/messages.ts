@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { hex, positiveU64, u64 } from './values.js';
 import { vectorClass } from './formats/format.js';
 import { MAX_DEPTH, MAX_LINE, MIN_LINE } from './limits.js';
-import { applied, CAPABILITIES, FILE_ROLES, WAYS } from './operations.js';
+import { applied, FILE_ROLES } from './operations.js';
 import { byKit } from './shared.js';
 
 /** The protocol numbers that this suite speaks. */
@@ -62,7 +62,7 @@ export const helloReply = z.object({
   level: level.describe('The highest level that the adapter can answer.'),
   profile: profile.describe('The profile that the implementation claims.'),
   formats: z.record(z.string(), z.array(vectorClass)).describe('Maps each vector format that the adapter answers to its classes. The store must pass every one that you declare.'),
-  caps: z.array(z.string()).default([]).describe(`Capabilities beyond the level: ${Object.keys({ ...CAPABILITIES, ...WAYS }).map((name) => `\`${name}\``).join(', ')}. Others are ignored.`),
+  caps: z.array(z.string()).default([]).describe('Capabilities beyond the level. Unknown names are ignored.'),
   limits: z.object({
     maxLine: z.int().min(MIN_LINE).max(MAX_LINE).optional(), maxNodes: z.int().min(1).optional(),
   }).default({}).describe('The longest request line that the adapter can read, in bytes, and the most nodes that it can run.'),

@@ -18,7 +18,7 @@ export type PreemptEvent = z.infer<typeof event>;
 
 /** Two things that overlap. A scenario's step has the same fields. */
 export const preemptPair = {
-  at: z.literal('io').optional().describe('Park only where the store waits for real work, or for a step of Raft. '
+  at: z.literal('io').optional().describe('Park where the store waits for I/O or for Raft. '
     + 'This needs the capability `interleave` in place of `preempt`.'),
   before_append: z.literal(true).optional().describe('With `at`: no point counts once the cutover entry is appended.'),
   before: z.array(event).max(12).optional(),
@@ -27,8 +27,7 @@ export const preemptPair = {
   released: z.array(event).max(12).optional(),
   within_first: z.literal(true).optional()
     .describe('Raft takes no step in step 2 once the call of `first` has returned, or if `first` is no call.'),
-  resumes: z.literal(true).optional()
-    .describe('The events of `meanwhile` that have not run while the store was parked run as soon as it resumes.'),
+  resumes: z.literal(true).optional().describe('Step 4 plays the remaining events of `meanwhile` before `released`.'),
   pipelined: z.literal(true).optional().describe('The event `raft` appends all proposals before it applies.'),
 };
 export type PreemptPair = z.infer<z.ZodObject<typeof preemptPair>>;
@@ -56,8 +55,8 @@ export function needsOfPair(
 }
 
 export const schedule = z.object({
-  point: z.string().min(1).describe('The yield point at which to park, as `points` has named it.'),
-  steps: z.int().min(1).describe('Release the store after this many events. Each append or apply counts as one.'),
+  point: z.string().min(1),
+  steps: z.int().min(1),
 }).meta({ id: 'PreemptSchedule' });
 export type Schedule = z.infer<typeof schedule>;
 
@@ -65,7 +64,7 @@ export const preemptArgs = z.object({
   ...preemptPair,
   schedule: schedule.optional(),
   writes: z.array(hex).describe('A plaintext payload for each event `write`, in their order.'),
-  last_write: hex.describe('The payload of the last probe.'),
+  last_write: hex,
   rotation: hex.optional().describe('The payload of the event `rotation`.'),
   rotations: z.array(hex).optional().describe('Replaces `rotation`, with a payload for each such event.'),
   impatient: z.literal(true).optional().describe('Do not wait for a closed gate once all cutover calls have returned.'),
@@ -76,9 +75,9 @@ export const preemptArgs = z.object({
 export type PreemptArgs = z.infer<typeof preemptArgs>;
 
 export const preemptReply = z.object({
-  points: z.array(z.string()).describe('Without a schedule: the yield points that step 2 has passed.'),
+  points: z.array(z.string()).describe('The yield points that step 2 has passed.'),
   later_points: z.array(z.string()).optional().describe('With `within_first`: the yield points of the later steps.'),
-  parked: z.boolean().describe('The store has reached the point of the schedule.'),
+  parked: z.boolean(),
   steps: z.array(z.string()).describe('What happened while the store was parked, in words.'),
   more: z.boolean().describe('Step 3 could have taken another event.'),
   random: z.boolean()
@@ -104,6 +103,6 @@ export type PreemptReply = z.infer<typeof preemptReply>;
 export const preemptOperations = {
   'preempt': {
     args: preemptArgs, ok: preemptReply, needs: 'preempt',
-    about: 'Play one schedule on a copy of the node, as described above.',
+    about: 'Play one schedule.',
   },
 } as const;

@@ -60,11 +60,11 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** The page ends with those of level L2. */
-const dialogues = dialoguesOf('docs/protocol.md').slice(-3);
+const dialogues = dialoguesOf('docs/protocol.md').slice(-4);
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;
-  t.deepEqual(dialogues.map(({ length }) => length), [8, 12, 14]);
+  t.deepEqual(dialogues.map(({ length }) => length), [8, 12, 14, 2]);
   const { root, directory } = place();
   const first = await greeted(root);
   await first.ok('open', { disk: 'dir', directory, sync: false });
@@ -86,6 +86,12 @@ test('so is the one about the calls of an operator', async (t) => {
   answers.logged(1n);
   t.is(answers.problem('role', { is: 'leader', term: '2' }, { entry: { index: '2', term: '2', type: 'normal', data: '' } }), null);
   await hold(t, adapter, whole ?? [], answers);
+  await adapter.leave();
+});
+
+test('so is the one about a forced schedule', async (t) => {
+  const adapter = await leading();
+  await hold(t, adapter, dialogues.at(-1) ?? []);
   await adapter.leave();
 });
 

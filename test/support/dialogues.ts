@@ -17,11 +17,18 @@ export const dialoguesOf = (page: string): readonly Dialogue[] => [...readFileSy
   .map(([, text = '']) => text.trim().split('\n').map((line) => JSON.parse(line.slice(2)) as Message))
   .map((messages) => messages.flatMap((asked, at): [Message, Message][] => at % 2 === 0 ? [[asked, messages[at + 1] ?? {}]] : []));
 
-/** What the guide leaves out stands there as `…`, and may be anything. */
+/** What the guide leaves out stands there as `…`, and may be anything. As a last item or a field, it stands for all the rest. */
 function withoutOmissions(shown: unknown, said: unknown): unknown {
   if (shown === '…') return shown;
-  if (Array.isArray(said)) return said.map((item, at) => withoutOmissions((shown as unknown[] | undefined)?.[at], item));
+  if (Array.isArray(said)) {
+    const items = Array.isArray(shown) && shown.at(-1) === '…' ? said.slice(0, shown.length) : said;
+    return items.map((item, at) => withoutOmissions((shown as unknown[] | undefined)?.[at], item));
+  }
   if (typeof said !== 'object' || said === null) return said;
+  if (typeof shown === 'object' && shown !== null && '…' in shown) {
+    const fields = Object.entries(shown).map(([name, value]) => [name, withoutOmissions(value, (said as Message)[name])]);
+    return Object.fromEntries(fields);
+  }
   return Object.fromEntries(Object.entries(said).map(([name, value]) => [name, withoutOmissions((shown as Message | undefined)?.[name], value)]));
 }
 
