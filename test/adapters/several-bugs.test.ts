@@ -85,7 +85,7 @@ test('TypeScript: an exception shows its source line, and an unhandled rejection
   }
   const { story } = ran.causes.find((cause) => cause.name === name) ?? {};
   t.is(story?.at(-1), 'n1 gives no valid answer in the step "open".');
-  t.true(ran.html.indexOf(name) < ran.html.indexOf('<table class="milestones">'));
+  t.true(ran.html.indexOf(name) < ran.html.indexOf('<section class="tested">'));
   t.regex(ran.failures.find(({ kind }) => kind === 'fault')?.clause ?? '', /^(base|6E-\d)\//);
 });
 

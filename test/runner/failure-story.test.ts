@@ -50,7 +50,7 @@ test('report.html folds what the selection left out into one line, and lists no 
   const scenarios = new Map(['holes/h1', 'holes/h2'].map((id) => [id, { title: `about ${id}`, checks: new Map() }]));
   const [open = '', folded = ''] = reportPage(tallied, report, new Map(), scenarios).split('<details class="left-out">');
   t.regex(report.headline, /all \d+ formats/);
-  t.notRegex(open, /\d formats|left out|does not declare|about holes\/h2|base\/raft-aad/);
+  t.notRegex(open, /\d formats|not selected|left out|does not declare|about holes\/h2|base\/raft-aad/);
   t.regex(open, /about holes\/h1/);
   t.regex(folded, /^<summary>The selection left out \d+ checks<\/summary>[^]*about holes\/h2[^]*base\/raft-aad/);
 });

@@ -89,7 +89,7 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     ...notRepeatedLines(report.not_repeated ?? []).map((line) => `<p class="problem">${text(line)}</p>`),
     ...harm === '' ? [] : [`<p class="problem">${text(harm)}</p>`],
     ...news,
-    ...milestoneHtml(report.milestones ?? [], tallied.run),
+    ...tallied.run.selection.run.length > 0 ? [] : milestoneHtml(report.milestones ?? [], tallied.run),
     ...gapsHtml(tallied),
     ...remarks.filter((remark) => remark !== '').map((remark) => `<p>${text(remark)}</p>`),
     ...report.holesExposed.length === 0 || namesOnlyFinding ? [] : [`<p>Known flaws of the published design in this store: ${text(report.holesExposed.join(', '))}</p>`],
