@@ -21,7 +21,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     requiredLine(report),
     ...missingClauses(tallied, report),
     ...unrequiredLines(tallied, report),
-    ...scenarioLines(report, tallied.crashes),
+    ...scenarioLines(report, tallied),
     ...excusedList(report.excused ?? []),
   ];
 }
@@ -68,10 +68,12 @@ function unrequiredLines({ checks }: Tally, { notRequired, holesExposed }: Repor
 }
 
 /** What was done about the disk: how often it was asked to sync, and the crashes. Nothing of a run without scenarios. */
-function scenarioLines({ scenarios, crashes }: Report, made: Tally['crashes']): string[] {
+function scenarioLines({ scenarios, crashes }: Report, { run, crashes: made }: Tally): string[] {
   if (scenarios.run + crashes.run === 0) return [];
   const syncs = scenarios.run === 0 ? '' : `syncs asked for in ${scenarios.synced} of ${count(scenarios.run, 'scenario')} · `;
-  if (crashes.asked === 'none') return [`${syncs}crash points: not run (--crash all runs them)`];
+  // --last-failed refuses another value of --crash.
+  const advice = run.repeats === undefined ? ' (--crash all runs them)' : '';
+  if (crashes.asked === 'none') return [`${syncs}crash points: not run${advice}`];
   if (crashes.run === 0) return [`${syncs}no crash was tested`];
   const points = new Set(crashes.points.map(({ point }) => point));
   type Point = Report['crashes']['points'][number];
