@@ -30,7 +30,7 @@ export function testedPart(tallied: Tally, report: Report, scenarios: Scenarios,
   for (const each of checks) by.set(each.check.clause, [...by.get(each.check.clause) ?? [], each]);
   const link = (words: string, scenario: string, step?: number): string => plays ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
   return [
-    '<section class="tested">', '<h2>What was tested</h2>', totals(report), ...untested(checks),
+    '<section class="tested">', '<h2>What was tested</h2>', totals(report, tallied), ...untested(checks),
     plays ? `<p>Open a page of the spec to see its clauses and their checks. Each link plays a scenario at the step of the check${scenarios.has(FIRST) ? `: begin with ${link('the six steps of the cutover', FIRST)}` : ''}.</p>`
       : '<p>This page can also play the scenarios: run <code>npm run book</code> once, then test again.</p>',
     ...chapters.flatMap(({ id, about, pages }) => {
@@ -82,10 +82,14 @@ function sum(checks: readonly TalliedCheck[]): string {
 /** What a reader wants to see first. */
 const FIRST = 'barrier/six-steps';
 
-const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes }: Report): string => `<p>${[
+const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes }: Report, { run }: Tally): string => `<p>${[
   `${exercised} of ${count(required, 'clause')}`, `${count(vectors.cases, 'vector')}`, count(scenarios.run, 'scenario'),
-  ...scenarios.run === 0 ? [] : [crashes.run === 0 ? 'no crashes (<code>--crash all</code> adds them)' : count(crashes.run, 'crash', 'crashes')],
+  ...scenarios.run === 0 ? [] : [crashes.run === 0 ? noCrashes(run) : count(crashes.run, 'crash', 'crashes')],
 ].join(' · ')}</p>`;
+
+/** `--last-failed` refuses another value of `--crash`. */
+const noCrashes = ({ repeats }: Tally['run']): string =>
+  repeats === undefined ? 'no crashes (<code>--crash all</code> adds them)' : 'no crashes';
 
 function untested(checks: readonly TalliedCheck[]): string[] {
   const counts = new Map<string, number>();
