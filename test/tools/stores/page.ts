@@ -154,13 +154,13 @@ function runRow(store: Store, { run, digest }: Result): string[] {
 
 const runBlocks = (stores: readonly Store[]): string[] => [
   '## The runs',
-  paragraph('Each of these adapters imports its store as a pinned Go module. A verdict covers the part that runs',
+  paragraph('Each adapter here imports its store as a pinned Go module. A verdict covers the part that runs',
     "under the suite's model of Raft, and says nothing about the rest of that product. A store with files gets a",
     'sample of',
     `${CRASH_BUDGET} crash states, so a run can miss a bug that its own scenario shows. "J1 or J3" marks a failure`,
     'whose message fits both.'),
-  paragraph('The links lead to the details of each run, and to what it has not tested. The spec lists what the',
-    'profile [never tests](../spec/safety/properties.md#never-tested).'),
+  paragraph("In a clone, the links lead to each run's details, and to what it has not tested. The spec lists",
+    'what the profile [never tests](../spec/safety/properties.md#never-tested).'),
   table(['run', 'version', 'verdict', 'scenarios and random schedules', 'crash states checked'],
     stores.flatMap((store) => resultsOf(store).map((result) => runRow(store, result)))),
 ];
