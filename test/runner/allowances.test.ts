@@ -1,5 +1,9 @@
 /** What an adapter says of itself earns it no allowance, and the allowances of crash runs hide no fault. */
 import test from 'ava';
+import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
+import { startsInProcess } from '../../conformance/driver/process/in-process.js';
+import { Able } from '../../conformance/runner/explore/able.js';
+import { Player } from '../../conformance/runner/explore/player.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
 import { runReference } from '../support/reference-run.js';
@@ -24,7 +28,8 @@ test.serial('the profile that hello claims changes no request and no verdict', a
     const plays = [];
     for (const claimed of ['proposal', 'repaired']) {
       const ops: string[] = [];
-      const fault = both(declaring(() => ({ profile: claimed })), ({ op }) => void ops.push(op.replace(/^no-such.*/, '')));
+      const noting: Fault = ({ op }) => void ops.push(op.replace(/^no-such.*/, ''));
+      const fault = both(declaring(() => ({ profile: claimed })), noting);
       const { report } = await play(PROPOSAL, fault, { library, profile });
       plays.push({ ops, failures: report.failures });
     }
@@ -41,7 +46,8 @@ function goAdapter(unopened: string, isRacing = false): Fault {
   return both(hello, ({ op }, _, earlier) => {
     const ops = earlier.map((one) => one.op);
     if (op === 'state' && !ops.includes('open')) return { fault: { message: unopened } };
-    const isReplay = ops.lastIndexOf('compact') > ops.lastIndexOf('open') && ops.filter((one) => one === 'open').length > 1;
+    const isReplay = ops.lastIndexOf('compact') > ops.lastIndexOf('open')
+      && ops.filter((one) => one === 'open').length > 1;
     return op === 'apply' && isReplay ? { fault: { message: 'no such entry' } } : undefined;
   });
 }
@@ -62,7 +68,8 @@ test.serial('only a recognised Go kit is excused for its fault, and the probe is
 
 test.serial('the fault of an old kit excuses no second exception in its scenario', async (t) => {
   const atReset: Fault = ({ op }) => op === 'reset' ? { fault: { message: 'no such entry' } } : undefined;
-  const { report } = await play([], both(goAdapter(OLD_KIT), atReset), { run: ['compaction/at-once/*'], profile: 'proposal' });
+  const options = { run: ['compaction/at-once/*'], profile: 'proposal' } as const;
+  const { report } = await play([], both(goAdapter(OLD_KIT), atReset), options);
   t.is(report.verdict, 'nonconformant');
 });
 
@@ -92,4 +99,13 @@ test.serial('a halt counts in a play whose second crash did not come', async (t)
   t.deepEqual((await play([], () => undefined, crash)).failed, []);
   const { report } = await play([], halts, crash);
   t.true(report.failures.some((one) => one.required && one.case.includes(',')));
+});
+
+test.serial('a history that runs out of keys gives no id to a second key', async (t) => {
+  const start = startsInProcess(servedInProcess);
+  const player = new Player({ command: baseCommand('repaired'), start, profile: 'repaired', seed: '5e1f02', slow: 60 });
+  t.teardown(() => player.end());
+  const { history, violations } = await player.draw(8, new Able({ ...await player.hello(), level: 'L1' }));
+  t.true(JSON.stringify(history.entries).split('"raft-19"').length > 3);
+  t.deepEqual(violations, []);
 });

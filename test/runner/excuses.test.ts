@@ -80,7 +80,7 @@ test.serial('those steps are still judged, for a list that guards the repairs', 
   t.is(report.failures.find(({ check }) => check.endsWith('/evidence'))?.step?.op, 'capability');
 });
 
-test.serial('an exception in a snapshot before the replay is an error, and fails no check that proposal requires', async (t) => {
+test.serial('an exception in a snapshot before the replay is an error, also under proposal', async (t) => {
   const throwsBeforeReplay: Fault = ({ op, node }, _, earlier) => {
     const own = earlier.filter((one) => one.node === 'n1').map((one) => one.op);
     const awaitsReplay = own.lastIndexOf('open') > own.lastIndexOf('apply');

@@ -57,7 +57,9 @@ test('damage excuses another invariant only if the reference violates it too', (
 test('the reference excuses the same violation only on the same node at the same step', (t) => {
   const ofReference = [['I2', 'n1', 6]] as const;
   t.is(excuseOf(['I2', 'n1', 6], ofReference), 'reference');
-  for (const at of [['I2', 'n3', 6], ['I2', 'n1', 12], ['I13', 'n1', 6]] as const) t.is(excuseOf(at, ofReference), undefined);
+  for (const at of [['I2', 'n3', 6], ['I2', 'n1', 12], ['I13', 'n1', 6]] as const) {
+    t.is(excuseOf(at, ofReference), undefined);
+  }
 });
 
 test('the published design excuses a halt only after it has stopped a sound node of the reference', (t) => {
@@ -77,6 +79,7 @@ test('a step that Raft forbids excuses only what comes from there on', (t) => {
   const entry = (data: string) => [{ index: 1n, term: 1n, data }] as unknown as Moment['log'];
   const store = playOf('repaired', [['I2', 'n3', 1], ['I2', 'n3', 12]], { step: 11, log: entry('aa'), commit: 1n });
   const moments = store.played.moments.map((one) => one.step === 6 ? { ...one, log: entry('bb'), commit: 1n } : one);
-  const { counted, excused } = excuseViolations(playOf('repaired', []), { ...store, played: { ...store.played, moments } });
+  const played = { ...store.played, moments };
+  const { counted, excused } = excuseViolations(playOf('repaired', []), { ...store, played });
   t.deepEqual([counted.map(({ step }) => step), excused.map(({ excuse }) => excuse)], [[1], ['illegal-step']]);
 });

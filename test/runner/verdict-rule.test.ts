@@ -110,7 +110,8 @@ test('only --skip and the list excuse an error in an unrequired check', async (t
 });
 
 test('--skip of one check excuses no error that also hits another', async (t) => {
-  const { code } = await run(repair, atRequest(2, throws, ['state']), { profile: 'proposal', skip: ['extra/toy/repair/first'] });
+  const options = { profile: 'proposal', skip: ['extra/toy/repair/first'] } as const;
+  const { code } = await run(repair, atRequest(2, throws, ['state']), options);
   t.is(code, 1);
 });
 

@@ -9,7 +9,8 @@ import type { Exit } from '../../conformance/shared/processes.js';
 
 /** No correct adapter does any of these. */
 export const ERRORS = [
-  'exception', 'panic', 'no-outcome', 'misshapen', 'garbage', 'unsupported', 'twice', 'hang', 'death', 'deadlock', 'expiry',
+  'exception', 'panic', 'no-outcome', 'misshapen', 'garbage', 'unsupported', 'twice', 'hang', 'death',
+  'deadlock', 'expiry',
 ] as const;
 export type Injection = typeof ERRORS[number] | 'halt';
 
@@ -139,7 +140,8 @@ export class Saboteur {
       case 'exception': return { fault: { message: 'the saboteur throws' } };
       case 'panic': return { fault: { message: 'the saboteur panics', panic: true } };
       case 'no-outcome': return {};
-      case 'misshapen': return /^(state|apply|vec|preempt)$/.test(op) ? { ok: { applied: true, results: true } } : undefined;
+      case 'misshapen':
+        return /^(state|apply|vec|preempt)$/.test(op) ? { ok: { applied: true, results: true } } : undefined;
       case 'unsupported': return op === 'reset' || op === 'bye' ? undefined : { unsupported: { what: op } };
       case 'twice': return forward(request);
       case 'garbage': case 'hang': case 'death': return injection;

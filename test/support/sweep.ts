@@ -46,7 +46,8 @@ const signal = new AbortController().signal;
 
 const scenariosWhere = (ids: RegExp, has: (one: LoadedScenario) => boolean = () => true) =>
   library.scenarios.filter((one) => ids.test(one.scenario.id) && has(one));
-const hasOp = (op: string) => ({ scenario }: LoadedScenario) => scenario.steps.some((step) => 'op' in step && step.op === op);
+const hasOp = (op: string) => ({ scenario }: LoadedScenario) =>
+  scenario.steps.some((step) => 'op' in step && step.op === op);
 const WRITTEN = scenariosWhere(/^(?!tables|race|preempt|disk)/, (one) => hasOp('apply')(one)
   && one.scenario.steps.length <= 40 && one.scenario.suspends.length === 0 && !one.scenario.needs.includes('disk.dir')
   && !one.scenario.steps.some((step) => !('op' in step)));
@@ -90,7 +91,8 @@ const HISTORY_EXCUSES = { repaired: ['illegal-step'], proposal: ['published-desi
 const KINDS: Readonly<Record<string, Kind>> = {
   'a written scenario': scenarioKind(WRITTEN),
   'the scenario of a finding': scenarioKind(WRITTEN.filter(({ scenario }) => scenario.id.startsWith('holes/'))),
-  'a cell with an audit': scenarioKind(scenariosWhere(/^tables/, (one) => hasOp('compare')(one) && !one.repairSteps?.length)),
+  'a cell with an audit':
+    scenarioKind(scenariosWhere(/^tables/, (one) => hasOp('compare')(one) && !one.repairSteps?.length)),
   'a cell with repair steps': scenarioKind(scenariosWhere(/^tables/, ({ repairSteps = [] }) => repairSteps.length > 0)),
   'a race': { ...scenarioKind(scenariosWhere(/^race\//, hasOp('race'))), ops: /^(race|reset)$/ },
   'a forced schedule': { ...scenarioKind(scenariosWhere(/^race\/pairs/)), ops: /^(preempt|reset)$/ },
@@ -108,7 +110,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
       // `repaired` does not require these vectors, and sends them all the same.
       const check = draws.pick(library.checks.filter((one) => one.profile !== 'both'));
       const checks = [{ ...check, cases: check.cases.slice(0, 2) }, ...ANCHOR];
-      return runOf(profile, { library: { ...library, checks, scenarios: [], scenarioChecks: [], invariantChecks: [] } });
+      const vectors = { ...library, checks, scenarios: [], scenarioChecks: [], invariantChecks: [] };
+      return runOf(profile, { library: vectors });
     },
     ops: /^vec$/,
   },
@@ -131,7 +134,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     draw(draws, profile) {
       const only = draws.pick(SEEDS);
       const id = `${DRAWN}${only}`;
-      const common = { command: commandOf(profile), profile, slow: SLOW, signal, checks: library.invariantChecks, only };
+      const checks = library.invariantChecks;
+      const common = { command: commandOf(profile), profile, slow: SLOW, signal, checks, only };
       return (start) => runOf(profile, {
         run: [id], slow: WITHOUT_SABOTEUR, repeats: [{ check: 'invariants/i2-no-halt', case: id }],
         histories: (emit) => tellFirst(emit, { ...common, start }),
@@ -184,7 +188,12 @@ export function declareSweep(errors: number): void {
   });
 }
 
-interface Setting { readonly draws: Draws; readonly errors: number; readonly inner: StartAdapter; readonly profile: Profile }
+interface Setting {
+  readonly draws: Draws;
+  readonly errors: number;
+  readonly inner: StartAdapter;
+  readonly profile: Profile;
+}
 
 async function sweep(t: ExecutionContext, kind: Kind, play: Play, { draws, errors, inner, profile }: Setting) {
   // 1. The correct store passes, and shows where a fault can be injected.

@@ -24,7 +24,8 @@ export interface KitPort {
 
 const UPDATE = 'Run cutcheck init --update';
 
-const REPLAY_OF_REMOVED_ENTRIES = `the Go kit of 0.6.0 or earlier replays entries that a compaction has removed. ${UPDATE}`;
+const REPLAY_OF_REMOVED_ENTRIES =
+  `the Go kit of 0.6.0 or earlier replays entries that a compaction has removed. ${UPDATE}`;
 
 const probes = new WeakMap<Sessions, boolean>();
 

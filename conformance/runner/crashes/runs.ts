@@ -272,7 +272,8 @@ class Enumeration {
       return null;
     }
 
-    const broken = recovery.broken ?? (recovery.at === null ? null : firstDeparture(uncrashed, played, recovery.at.number));
+    const broken = recovery.broken
+      ?? (recovery.at === null ? null : firstDeparture(uncrashed, played, recovery.at.number));
     const verdicts: ScenarioVerdict[] = [];
     if (recovery.at === null) {
       const got = played.stopped?.got ?? ('got' in answered ? answered.got : `it reports that "${point}" was reached, and the node still runs`);

@@ -1,8 +1,8 @@
 /**
  * The excuses for a violation in a random history. Pure.
  *
- * A history damages nodes on purpose, and under `proposal` it meets the flaws of the published design. So a correct store
- * violates invariants in it too. Each violation is judged by itself, at its node and step.
+ * A history damages nodes on purpose, and under `proposal` it meets the flaws of the published design. So a correct
+ * store violates invariants in it too. Each violation is judged by itself, at its node and step.
  */
 import { historyExcuse, type HistoryExcuse } from '../../driver/events.js';
 import type { Followed } from '../../suite/scenarios/follow.js';

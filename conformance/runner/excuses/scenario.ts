@@ -41,7 +41,12 @@ export interface ScenarioVerdict { readonly check: string; readonly failure: Fai
 /** The verdicts of a play, and all else that went wrong in it. */
 export interface Account { readonly verdicts: readonly ScenarioVerdict[]; readonly excused: Excused[] }
 
-interface Prepared { readonly batch: ScenarioBatch; readonly scenario: Scenario; readonly followed: readonly Followed[] }
+interface Prepared {
+  readonly batch: ScenarioBatch;
+  readonly scenario: Scenario;
+  readonly followed: readonly Followed[];
+}
+
 interface Play extends Prepared { readonly played: Played }
 
 /** A stop of the scenario, or a failure of the reset after it, which has no step. */
@@ -130,7 +135,8 @@ export class VerdictRule {
       if (this.#excuseOf(check) === null) return isRefusal(stop) || failure.kind === stop.kind;
       // A list of known failures can make an unrequired check count.
       const planned = this.#planned.get(check);
-      return isError(stop) && failure.kind === stop.kind && planned !== undefined && isGuarded(planned, this.#scope.list);
+      const isCounted = planned !== undefined && isGuarded(planned, this.#scope.list);
+      return isCounted && isError(stop) && failure.kind === stop.kind;
     });
   }
 

@@ -41,7 +41,9 @@ export function errorsIn(events: readonly RunEvent[]): AdapterError[] {
   const errorOf = (check: string, id: string, kind: Failure['kind'], got: string): AdapterError =>
     ({ check, case: id, failure: { kind, expected: EXPECTED, got } });
   const deaths = events.flatMap((event) => {
-    if (event.type === 'fault' && event.panic) return errorOf(DEATHS_CHECK, event.case, 'fault', event.exception.message);
+    if (event.type === 'fault' && event.panic) {
+      return errorOf(DEATHS_CHECK, event.case, 'fault', event.exception.message);
+    }
     if (event.type !== 'breakdown' || event.case === undefined) return [];
     return errorOf(DEATHS_CHECK, event.case, event.kind, `the adapter ${event.detail}`);
   });

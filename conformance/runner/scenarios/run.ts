@@ -71,14 +71,16 @@ interface Setup {
   readonly once: Omit<Once, 'asked'>;
 }
 
-async function setUp(batch: ScenarioBatch, { sessions, kek, brief, syncs, probation }: ScenarioContext): Promise<Setup> {
+async function setUp(batch: ScenarioBatch, context: ScenarioContext): Promise<Setup> {
+  const { sessions, kek, brief, syncs, probation } = context;
   // Invariants are watched to the end, in what the nodes say behind every step.
   const isUnwatched = brief === true && batch.invariants.length === 0;
   const ready = isUnwatched ? asFarAsChecked(prepared(batch, kek)) : prepared(batch, kek);
   const main = { ...ready, followed: mainSteps(ready.followed, batch.loaded, sessions.profile) };
   const disk = diskOf(ready.scenario, (await sessions.current()).hello);
   const sync = ready.scenario.sync || syncs === true;
-  return { ready, main, once: { disk, sync, impatient: probation.on, ...isUnwatched && { play: { unwatched: true } } } };
+  const once = { disk, sync, impatient: probation.on, ...isUnwatched && { play: { unwatched: true } } };
+  return { ready, main, once };
 }
 
 /** Without the steps behind the last one that a selected check needs. */

@@ -80,7 +80,8 @@ export class Ledger {
     const failure = judgeCase(item, got, this.#hello, this.#profile);
     const at = { type: 'verdict', check: item.check.id, case: item.case.id } as const;
     if (failure === null) return this.#emit({ ...at, verdict: 'passed' });
-    if (WRONG_FORMS.has(failure.kind)) this.#emit({ type: 'error', case: at.case, kind: failure.kind, got: failure.got });
+    const { kind, got: words } = failure;
+    if (WRONG_FORMS.has(kind)) this.#emit({ type: 'error', case: at.case, kind, got: words });
     this.#emit({ ...at, verdict: failure.kind === 'unsupported' ? 'unsupported' : 'failed', failure: { ...failure, ...(orderDependent && { order_dependent: true }) } });
   }
 }
