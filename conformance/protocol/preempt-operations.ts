@@ -20,13 +20,15 @@ export type PreemptEvent = z.infer<typeof event>;
 export const preemptPair = {
   at: z.literal('io').optional().describe('Park where the store waits for I/O or for Raft. '
     + 'This needs the capability `interleave` in place of `preempt`.'),
-  before_append: z.literal(true).optional().describe('With `at`: no point counts once the cutover entry is appended.'),
+  before_append: z.literal(true).optional()
+    .describe('Only with `at`. After the cutover entry is appended, neither list a yield point nor park at one.'),
   before: z.array(event).max(12).optional(),
   first: event,
   meanwhile: z.array(event).min(1).max(12),
   released: z.array(event).max(12).optional(),
   within_first: z.literal(true).optional()
-    .describe('Raft takes no step in step 2 once the call of `first` has returned, or if `first` is no call.'),
+    .describe('Park only inside `first`. In step 2, append and apply only until its call has returned. '
+      + 'If `first` is no call, such as `apply`, play that event alone.'),
   resumes: z.literal(true).optional().describe('Step 4 plays the remaining events of `meanwhile` before `released`.'),
   pipelined: z.literal(true).optional().describe('The event `raft` appends all proposals before it applies.'),
 };
@@ -67,7 +69,8 @@ export const preemptArgs = z.object({
   last_write: hex,
   rotation: hex.optional().describe('The payload of the event `rotation`.'),
   rotations: z.array(hex).optional().describe('Replaces `rotation`, with a payload for each such event.'),
-  impatient: z.literal(true).optional().describe('Do not wait for a closed gate once all cutover calls have returned.'),
+  impatient: z.literal(true).optional()
+    .describe('In step 5, once all cutover calls have returned, do not wait for the gate to open. Report `gate_closed`.'),
   snapshot: z.object({ index: u64, term: u64, data: hex }).meta({ id: 'PreemptSnapshot' }).optional()
     .describe('The snapshot of the event `install`. The node then stays a follower, and gets no probes.'),
   tail: z.array(logEntry).optional().describe('Raft appends and applies these as soon as that install has returned.'),
