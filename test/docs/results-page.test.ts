@@ -150,7 +150,7 @@ test('the README counts the current bugs that a restart does not heal as the pag
   const modelled = lasting.filter(([, , , , needs]) => needs!.includes('modelled'));
   const words = 'no one two three four five six seven eight nine ten eleven twelve'.split(' ');
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  t.regex(readme, new RegExp(`found ${words[lasting.length]} bugs that survive a restart`));
+  t.regex(readme, new RegExp(`found ${words[lasting.length]} unfixed bugs that survive a restart`));
   t.regex(readme, new RegExp(`${words[modelled.length]} of them need a simulated power loss`, 'i'));
 });
 

@@ -11,7 +11,7 @@ const STEPS: readonly Step[] = [
   /*  1 */ { on: 'n1', op: 'open' },
   /*  2 */ { on: 'n1', op: 'disk.fail', what: 'fsm' },
   /*  3 */ { on: 'n1', op: 'apply' },
-  /*  4 */ { on: 'n1', op: 'close' },
+  /*  4 */ { on: 'n1', op: 'disk.heal' },
   /*  5 */ { on: 'n1', op: 'open' },
   /*  6 */ { on: 'n1', op: 'apply' },
   /*  7 */ { on: 'n2', file: 'fsm', edit: { keep: 'copy' } },
@@ -40,8 +40,8 @@ function playOf(profile: Profile, violations: readonly At[], change: Partial<Mom
 const excuseOf = (at: At, ofReference: readonly At[] = [], profile: Profile = 'repaired') =>
   excuseViolations(playOf(profile, ofReference), playOf(profile, [at])).excused[0]?.excuse;
 
-test('a failing disk excuses a halt of its node until the next start', (t) => {
-  t.deepEqual([1, 3, 5, 6].map((step) => excuseOf(['I2', 'n1', step])), [undefined, 'damage', 'damage', undefined]);
+test('a failing disk excuses a halt of its node, but none at the next start', (t) => {
+  t.deepEqual([1, 3, 5, 6].map((step) => excuseOf(['I2', 'n1', step])), [undefined, 'damage', undefined, undefined]);
   t.is(excuseOf(['I2', 'n3', 3]), undefined);
 });
 

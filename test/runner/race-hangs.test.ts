@@ -37,6 +37,8 @@ test('a gate that a failed call has left closed is no hang, whoever waits at it'
 test('a cutover call that is stuck for another cause is a hang', (t) => {
   const stuck = { call: 'cutover', end: 'never' } as const;
   t.is(hangsIn('cutover-x-step-down', { gate_closed: true, stalled: [{ ...stuck, has_gated: true }] }).length, 1);
+  const second = [stuck, { ...stuck, has_gated: true }];
+  t.is(hangsIn('cutover-x-step-down', { gate_closed: true, stalled: second }).length, 1);
   t.is(hangsIn('cutover-x-step-down', { stalled: [stuck] }).length, 1);
   t.is(hangsIn('cutover-x-cutover', { gate_closed: true, stalled: [stuck] }).length, 1);
   t.regex(hangsIn('cutover-x-step-down', { gate_closed: true, in_flight: 1, stalled: [stuck] }).join(), /its drain/);

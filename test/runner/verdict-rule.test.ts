@@ -109,6 +109,15 @@ test('only --skip and the list excuse an error in an unrequired check', async (t
   }
 });
 
+test('a listed stop hides no error of another kind in its scenario', async (t) => {
+  const check = 'adapter/finishes-scenarios';
+  const known = [{ check, fails: 'setup', remark: '', cases: [{ case: 'extra/toy/trailing', fails: 'setup' }] }];
+  const options = { profile: 'proposal', baseline: { file: 'known.txt', known, version: '0.12.0' } } as const;
+  const selection = { ...options, run: ['extra/toy/trailing/**'] };
+  t.is((await run(trailing, { apply: refuses }, selection)).code, 0);
+  t.is((await run(trailing, { apply: refuses, bye: throws }, selection)).code, 1);
+});
+
 test('--skip of one check excuses no error that also hits another', async (t) => {
   const options = { profile: 'proposal', skip: ['extra/toy/repair/first'] } as const;
   const { code } = await run(repair, atRequest(2, throws, ['state']), options);

@@ -7,7 +7,7 @@
 import { historyExcuse, type HistoryExcuse } from '../../driver/events.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
-import type { Played } from '../cluster/played.js';
+import { opOf, type Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
 import type { Violations } from '../invariants/index.js';
 import { resultsOf } from '../invariants/watched.js';
@@ -66,18 +66,22 @@ export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
 }
 
 /**
- * A node is damaged from a failing disk or a missing KEK until its next start. After an older file, a start proves
- * nothing: the node is damaged until it has also applied an entry.
+ * A node is damaged from a failing disk or a missing KEK until its next start, which must succeed again. After an older
+ * file, a start proves nothing: the node is damaged until it has also applied an entry.
  */
 function isDamaged({ followed, played }: HistoryPlay, { node, step: at }: Broken): boolean {
+  const steps = followed.filter(({ number, step }) => step.on === node && number <= at);
   const successes = played.moments.filter((one) => one.node === node && one.step < at && 'ok' in one.outcome);
+  const nextStep = (op: string, after: number): number =>
+    steps.find(({ number, step }) => number > after && opOf(step) === op)?.number ?? Infinity;
+
   const hasRecovered = ({ number, step }: Followed): boolean => {
-    const start = successes.find((one) => one.op === 'open' && one.step > number);
-    if (start === undefined) return false;
-    return !('file' in step)
-      || successes.some((one) => one.op === 'apply' && one.step > start.step && resultsOf(one).length > 0);
+    if (opOf(step) === 'disk.fail') return nextStep('open', nextStep('disk.heal', number)) <= at;
+    if (opOf(step) === 'open') return nextStep('open', number) <= at;
+    const start = successes.find((one) => one.op === 'open' && one.step > number)?.step ?? Infinity;
+    return successes.some((one) => one.op === 'apply' && one.step > start && resultsOf(one).length > 0);
   };
-  return followed.some((one) => one.step.on === node && one.number <= at && damages(one.step) && !hasRecovered(one));
+  return steps.some((one) => damages(one.step) && !hasRecovered(one));
 }
 
 function damages(step: Step): boolean {

@@ -15,21 +15,22 @@ interface Case { readonly id: string; readonly failure: Failure | undefined }
 type FailedCase = Case & { readonly verdict: 'failed' };
 
 /**
- * By case, the first error that has no excuse, and that none of these checks reports.
+ * The errors that have no excuse, and that none of these checks reports: for each case, the first of each kind.
  *
- * @param failing the failed checks that count in this run
+ * @param failing the checks that count in this run, with their failed cases
  */
 export function unreportedErrors(
   events: readonly RunEvent[], failing: readonly { readonly cases: readonly Case[] }[],
-): Map<string, FailedCase> {
+): FailedCase[] {
   const reported = failing.flatMap(({ cases }) => cases).flatMap(errorOfCase);
   const accounted = new Set([...reported, ...skippedErrors(events)]);
-  const unreported = new Map<string, FailedCase>();
+  const unreported: FailedCase[] = [];
   for (const { case: played, kind, got } of errorsOfStore(events)) {
     const id = played.replace(ONCE_MORE, '');
-    if (accounted.has(`${id} ${kind}`) || unreported.has(id)) continue;
+    if (accounted.has(`${id} ${kind}`)) continue;
+    accounted.add(`${id} ${kind}`);
     const failure = { kind, expected: EXPECTED, got, since: ERRORS_SINCE };
-    unreported.set(id, { id, verdict: 'failed', failure });
+    unreported.push({ id, verdict: 'failed', failure });
   }
   return unreported;
 }

@@ -213,10 +213,12 @@ function liveness(race: RaceRecord): RaceProblem[] {
   const isAppended = ({ data }: StalledCall): boolean => race.appended.some(({ plain }) => plain === data);
   const hangs = (calls: readonly StalledCall[]): RaceProblem[] =>
     calls.map((call) => hang(race, call, isAppended(call)));
+  const ofCutovers = hangs(stalled.filter(({ call }) => call === 'cutover'));
   return [
     ...hangs(stalled.filter(isAppended)),
     ...leakedCount(race),
-    ...hangs(stalled.filter(({ call }) => call === 'cutover')),
+    ...ofCutovers.filter(({ isHang }) => isHang),
+    ...ofCutovers,
     ...closedGate(race),
     ...hangs(stalled),
     ...refusedLastWrite(race),
@@ -232,7 +234,8 @@ function hang(race: RaceRecord, stalled: StalledCall, isApplied: boolean): RaceP
   if (probe === true && end === 'expired') {
     return {
       ...problem, isHang: true, found: `${PROBES[call]} expires on the idle leader, although no other call runs`,
-      advice: 'Let no cancellation or deadline outlast the call that it belongs to',
+      advice: 'Let no cancellation or deadline outlast the call that it belongs to. '
+        + 'A kit older than 0.12.0 can also report this on a busy machine',
     };
   }
   const outcome = end === 'never' ? 'never returns' : 'returns only when it expires';

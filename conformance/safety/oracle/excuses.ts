@@ -1,6 +1,6 @@
 /** Every reason why a halt, an exit, a hang or another violation does not fail a run of the profile `safety`. */
 
-/** By name, what each excuses. The list of known failures excuses too, and marks those failures as `known`. */
+/** By name, what each excuses. A listed failure itself is not among them: it has the mark `known`. */
 export const EXCUSES = {
   'flipped-bit': 'a halt or an exit of the node that was given a flipped bit',
   'wrong-key': 'a halt or an exit of the node that was started with another master key',
@@ -10,6 +10,7 @@ export const EXCUSES = {
   'log-before-snapshot': 'applied entries that a log lacks after a crash in the call that returns the snapshot',
   'strace': 'a hang or a lack of progress while strace slows the adapter down',
   'skip': 'a halt, a hang or an exit in the control runs, which --skip names',
+  'known': 'a halt in other words, while a known halt was repeated or shrunk',
 } as const;
 export type Excuse = keyof typeof EXCUSES;
 export const EXCUSE_NAMES = Object.keys(EXCUSES) as [Excuse, ...Excuse[]];
