@@ -52,14 +52,14 @@ function goAdapter(unopened: string, isRacing = false): Fault {
   });
 }
 
-const OLD_KIT = 'the node n1 is not open';
+const OLD_KIT = 'state: the node n1 is not open (if this is a refusal of the store, add the error to Reasons)';
 const compaction = { run: ['compaction/at-once/*', 'cutover/first-wins/*'] };
 
 test.serial('only a recognised Go kit is excused for its fault, and the probe is no error', async (t) => {
   const recognised = await play([], goAdapter(OLD_KIT), compaction);
   t.like(recognised, { failed: [], excuses: ['old-kit'] });
   t.regex(recognised.report.notes.join(), /the Go kit of 0\.6\.0/);
-  for (const adapter of [goAdapter('unknown node'), goAdapter(OLD_KIT, true)]) {
+  for (const adapter of [goAdapter('the node n1 is not open'), goAdapter(OLD_KIT, true)]) {
     const { report, excuses } = await play([], adapter, compaction);
     t.deepEqual([report.verdict, excuses], ['nonconformant', []]);
     t.notRegex(report.notes.join(), /Go kit/);

@@ -27,6 +27,10 @@ const UPDATE = 'Run cutcheck init --update';
 const REPLAY_OF_REMOVED_ENTRIES =
   `the Go kit of 0.6.0 or earlier replays entries that a compaction has removed. ${UPDATE}`;
 
+/** Their answer to `state` on a node that was never opened. */
+const FAULT_OF_NAMELESS_KIT =
+  'state: the node n1 is not open (if this is a refusal of the store, add the error to Reasons)';
+
 const probes = new WeakMap<Sessions, boolean>();
 
 /**
@@ -40,7 +44,7 @@ async function hasNamelessGoKit(sessions: Sessions): Promise<boolean> {
   if (!probes.has(sessions)) {
     const answer = await sessions.probe('state', 'n1');
     const fault = answer.kind === 'reply' && 'fault' in answer.reply ? answer.reply.fault : undefined;
-    probes.set(sessions, fault?.message === 'the node n1 is not open');
+    probes.set(sessions, fault?.message === FAULT_OF_NAMELESS_KIT);
   }
   return probes.get(sessions) === true;
 }
