@@ -187,7 +187,8 @@ async function throwUnlessDeclared(point: string, options: RunOptions): Promise<
   try {
     const opened = await openSession({ command, profile, seed, slow, out: null, dataRoot: directories.root, digest: library.digest, ...startOf(options) });
     ({ hello } = opened);
-    await opened.client.close();
+    // Without `bye`, since no report would have an error there.
+    await opened.client.end();
   } catch (error) {
     if (error instanceof HandshakeError || error instanceof SpawnError) return;
     throw error;
