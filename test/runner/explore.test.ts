@@ -143,7 +143,8 @@ test('the command says what is wrong with its arguments, and ends with 5 where t
 });
 
 test('a history that fails a check of a run is played again by its seed', (t) => {
-  const run = { again: { options: ['--seed', 'ab', '--profile', 'proposal', '--slow', '3'], command: ['./my node'] } } as EventOf<'run'>;
+  const run = { again: { options: ['--seed', 'ab', '--profile', 'proposal', '--slow', '3'], command: ['./my node'] },
+    selection: { run: [] as string[] } } as EventOf<'run'>;
   t.is(again(run, 'invariants/i2-no-halt', `${DRAWN}3`), "cutcheck explore --seed 3 --histories 1 --profile proposal --slow 3 -- './my node'");
   t.is(again(run, 'invariants/i2-no-halt', 'holes/h2'), "cutcheck run --run invariants/i2-no-halt --seed ab --profile proposal --slow 3 -- './my node'");
 });

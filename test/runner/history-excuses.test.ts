@@ -46,7 +46,9 @@ test('a failing disk excuses a halt of its node, but none at the next start', (t
 });
 
 test('an older file excuses a halt until the node has applied an entry', (t) => {
-  t.deepEqual([7, 9, 10, 11].map((step) => excuseOf(['I2', 'n2', step])), [undefined, 'damage', 'damage', undefined]);
+  const excuses = [7, 9, 10, 11].map((step) => excuseOf(['I2', 'n2', step], [['I2', 'n1', 3]]));
+  t.deepEqual(excuses, [undefined, 'damage', 'damage', undefined]);
+  t.is(excuseOf(['I2', 'n2', 10]), undefined, 'the reference never halts');
 });
 
 test('damage excuses another invariant only if the reference violates it too', (t) => {

@@ -34,14 +34,14 @@ interface Setting {
 /** The first that applies names the excuse. */
 const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, setting: Setting) => boolean>> = {
   // Stores differ in which write meets a failing disk, and in whether they start with an older file.
-  'damage': (violation, { store, ofReference }) => isDamaged(store, violation)
-    && (violation.invariant === 'I2' || violation.op === 'open' || ofReference.length > 0),
+  'damage': (violation, { store, ofReference }) => damageAt(store, violation).some((damage) =>
+    violation.op === 'open' || ofReference.length > 0 || (violation.invariant === 'I2' && !('file' in damage.step))),
 
   'reference': ({ node, step }, { ofReference }) => ofReference.some((one) => one.node === node && one.step === step),
 
   // A flaw of the design may show on any node, but it explains a halt only once it has stopped a sound node.
   'published-design': ({ invariant, step }, { store, reference, ofReference }) => store.played.profile === 'proposal'
-    && ofReference.some((one) => invariant !== 'I2' || (one.step <= step && !isDamaged(reference, one))),
+    && ofReference.some((one) => invariant !== 'I2' || (one.step <= step && damageAt(reference, one).length === 0)),
 
   // The steps were drawn for the logs of the reference. On other logs, they may not be a run of Raft.
   'illegal-step': ({ step }, { illegalStep }) => step >= illegalStep,
@@ -66,10 +66,12 @@ export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
 }
 
 /**
+ * The steps that have damaged the node, and still count.
+ *
  * A node is damaged from a failing disk or a missing KEK until its next start, which must succeed again. After an older
  * file, a start proves nothing: the node is damaged until it has also applied an entry.
  */
-function isDamaged({ followed, played }: HistoryPlay, { node, step: at }: Broken): boolean {
+function damageAt({ followed, played }: HistoryPlay, { node, step: at }: Broken): Followed[] {
   const steps = followed.filter(({ number, step }) => step.on === node && number <= at);
   const successes = played.moments.filter((one) => one.node === node && one.step < at && 'ok' in one.outcome);
   const nextStep = (op: string, after: number): number =>
@@ -81,7 +83,7 @@ function isDamaged({ followed, played }: HistoryPlay, { node, step: at }: Broken
     const start = successes.find((one) => one.op === 'open' && one.step > number)?.step ?? Infinity;
     return successes.some((one) => one.op === 'apply' && one.step > start && resultsOf(one).length > 0);
   };
-  return steps.some((one) => damages(one.step) && !hasRecovered(one));
+  return steps.filter((one) => damages(one.step) && !hasRecovered(one));
 }
 
 function damages(step: Step): boolean {
