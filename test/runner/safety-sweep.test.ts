@@ -29,7 +29,7 @@ const outcomeOf = (report: SafetyReport): [number, string[]] => {
 test.serial('these are all the excuses', (t) => {
   t.deepEqual(EXCUSE_NAMES, [
     'flipped-bit', 'wrong-key', 'refusal-after-restore', 'first-start', 'install-order', 'log-before-snapshot',
-    'strace', 'skip',
+    'strace', 'skip', 'known',
   ]);
 });
 
