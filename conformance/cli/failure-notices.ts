@@ -1,7 +1,8 @@
 /** Names the first failures of a Stage 6E run as they happen. The causes in the report stay the authority. */
 import { printable } from '../../spec/common/text.js';
 import { ADAPTER_CHECKS, type EventOf, type PlannedCheck, type RunEvent } from '../driver/events.js';
-import { listedIn, type KnownList } from '../runner/report/baseline.js';
+import { listedIn } from '../runner/report/baseline.js';
+import type { KnownList } from '../runner/report/guarded.js';
 
 const MOST_NOTICES = 3;
 

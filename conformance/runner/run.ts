@@ -10,7 +10,7 @@ import { UsageError } from '../../spec/common/errors.js';
 import { packageVersion } from '../../spec/common/package-root.js';
 import type { Milestone } from '../../spec/milestones.js';
 import type { HelloReply, Profile } from '../protocol/messages.js';
-import { isGuarded } from './report/baseline.js';
+import { isGuarded } from './report/guarded.js';
 import { ADAPTER_CHECKS, REPORT_SCHEMA, type EventOf, type PlannedCheck, type RunEvent } from '../driver/events.js';
 import { junitOf } from './report/junit.js';
 import { RunLog } from '../driver/log.js';

@@ -29,7 +29,8 @@ import { opOf, type Played } from '../cluster/played.js';
 import { brokenFailure, verdictsOn } from '../scenarios/judgement.js';
 import { brokeDown, playOnce, prepared, type Prepared } from '../scenarios/play-once.js';
 import type { ScenarioContext } from '../scenarios/run.js';
-import { ScenarioAsked, type ScenarioVerdict } from '../scenarios/ledger.js';
+import type { ScenarioVerdict } from '../excuses/scenario.js';
+import { ScenarioAsked } from '../scenarios/ledger.js';
 import type { Sessions } from '../../driver/process/sessions.js';
 
 export interface CrashOptions {

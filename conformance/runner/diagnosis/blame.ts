@@ -1,5 +1,6 @@
 /** Chooses the checks that the diagnosis of a play may blame, so that a known failure hides no new one. Pure. */
-import { listedIn, type KnownList } from '../report/baseline.js';
+import { listedIn } from '../report/baseline.js';
+import type { KnownList } from '../report/guarded.js';
 import type { PlannedCheck } from '../../driver/events.js';
 import type { FailedPlay } from './diagnosis.js';
 

@@ -1,6 +1,6 @@
 /** A list of known failures in a run of Stage 6E: what the run is compared with, and what `--record` writes. */
 import { packageVersion } from '../../../spec/common/package-root.js';
-import type { KnownList } from './baseline.js';
+import type { KnownList } from './guarded.js';
 import type { Compared } from '../../driver/known-failures.js';
 import {
   baselineText, dataRacesIn, hasPreemptions, knownIn, notRunIn, repairsIn, stamped, versionOf, withDataRace,

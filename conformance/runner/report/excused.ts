@@ -1,7 +1,8 @@
 /** What went wrong in a run and does not fail it, each with its excuse. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { fitLine } from '../../shared/fit-line.js';
-import { isGuarded, newsOf } from './baseline.js';
+import { newsOf } from './baseline.js';
+import { isGuarded } from './guarded.js';
 import { excuse as excuses, historyExcuse, isAdapterCheck, type Excuse, type Excused } from '../../driver/events.js';
 import { shapeOf } from './symptoms.js';
 import { isFailing, type Tally } from './tally.js';

@@ -1,5 +1,6 @@
 /** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
-import { isGuarded, knownBy, newsOf, noLongerRun } from './baseline.js';
+import { knownBy, newsOf, noLongerRun } from './baseline.js';
+import { isGuarded } from './guarded.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { failureTexts } from './junit-failure.js';
 import { shelfOf, type Tally, type TalliedCheck } from './tally.js';

@@ -6,8 +6,6 @@ import type { Failure, RunEvent } from '../../driver/events.js';
 import type { Asked } from '../../driver/process/current-case.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 
-export type { ScenarioVerdict };
-
 /** One run of a scenario, which answers for its requests. */
 export class ScenarioAsked implements Asked {
   readonly case: { readonly id: string };

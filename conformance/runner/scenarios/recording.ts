@@ -3,7 +3,7 @@ import type { Recording } from '../report/page.js';
 import { entryKind, entryNoun } from '../../suite/scenarios/entry-names.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
-import type { ScenarioVerdict } from './ledger.js';
+import type { ScenarioVerdict } from '../excuses/scenario.js';
 
 export function recordingOf(scenario: Scenario, { moments, stopped }: Played, verdicts: readonly ScenarioVerdict[]): Recording {
   const failed = verdicts.flatMap(({ check, failure }) => failure === null ? [] : [{ check, expected: failure.expected, got: failure.got, ...(failure.step !== undefined && { step: failure.step }) }]);
