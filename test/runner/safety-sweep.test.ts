@@ -1,6 +1,7 @@
 /** Under the profile `safety`, an injected fault fails the run, or has a named excuse. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import type { NodeContext } from '../../conformance/index.js';
 import { EXCUSE_NAMES } from '../../conformance/safety/oracle/excuses.js';
 import { safetyPage } from '../../conformance/safety/report/page.js';
 import { safetyExitCode, type SafetyReport } from '../../conformance/safety/report/report.js';
@@ -88,4 +89,30 @@ withStrace('one order of an install excuses a halt in the other, and no hang', a
   const number = places.find(({ isTraced, op }) => !isTraced && op === 'open')?.number ?? 0;
   t.deepEqual(outcomeOf((await sabotaged(setup, { number, injection: 'halt' })).report), [0, ['install-order']]);
   t.deepEqual(outcomeOf((await sabotaged(setup, { number, injection: 'hang' })).report), [1, []]);
+});
+
+withStrace('a crash in a compaction excuses the loss of applied entries from the log, and of no others', async (t) => {
+  const crash = { on: 'n1', kind: 'process-crash', during: 'compaction', after: 'rename(log.tmp, log)' } as const;
+  const cases = own('n1 elect, n1 write!, n1 write, n1 admit, n1 compact', { crash });
+  const { report } = await sabotaged({ ...withFiles('ownFiles', 'own-log-only'), cases });
+  t.deepEqual([safetyExitCode(report), report.excused?.map(({ excuse }) => excuse)], [0, ['log-before-snapshot']]);
+
+  const faulty = await sabotaged({ ...withFiles('ownFiles', 'own-log-only-drops-tail'), cases });
+  const [failure] = faulty.report.failures;
+  t.regex(failure?.got ?? '', /has lost entry 3 from its own log/);
+  t.regex(failure?.steps.at(-1) ?? '', /crashes while it takes a snapshot/);
+});
+
+test.serial('a known halt excuses another halt while it is repeated, and no exit', async (t) => {
+  const { store: sound } = withFiles('stateFile', 'in-memory');
+  const apply = (): never => { throw new Error('an unknown entry'); };
+  const store = { ...sound, open: async (context: NodeContext) => ({ ...await sound.open(context), apply }) };
+  const setup = { store, cases: own('n1 elect, n1 write!'), records: true };
+  await sabotaged({ ...setup, list: '' });
+  const listed = { ...setup, list: readFileSync(LIST, 'utf8') };
+
+  t.deepEqual(outcomeOf(await reportWith(listed, 'halt', lastOf('open'))), [0, ['known']]);
+  t.notRegex(readFileSync(LIST, 'utf8'), INJECTED);
+  t.deepEqual(outcomeOf(await reportWith(listed, 'death', lastOf('open')))[1], []);
+  t.regex(readFileSync(LIST, 'utf8'), /exited with code/);
 });

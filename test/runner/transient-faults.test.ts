@@ -81,6 +81,23 @@ test.serial('a written scenario that is played again after a crash keeps the fai
   t.true(failedIn(report).includes('i8-applied-means-sealing'));
 });
 
+test.serial('a deadlock in an impatient schedule fails the run, although the patient one has none', async (t) => {
+  const closedGate: Fault = ({ op, args }, ok) => {
+    if (op === 'hello') ok['caps'] = [...new Set([...ok['caps'] as string[], 'preempt.pairs'])];
+    if (op === 'preempt' && args?.['schedule'] !== undefined) ok['gate_closed'] = true;
+  };
+  const deadlock: Fault = ({ args }, ok) => {
+    if (args?.['impatient'] === true) ok['deadlocked'] = true;
+  };
+  const requiredFailures = async (fault: Fault): Promise<string[]> => {
+    const options = { start: filtered(fault), profile: 'proposal', run: ['race/cutover-x-step-down/**'] } as const;
+    const { report } = await runReference([], options);
+    return report.failures.filter(({ required }) => required).map(({ got }) => got);
+  };
+  t.deepEqual(await requiredFailures(closedGate), []);
+  t.regex((await requiredFailures(both(closedGate, deadlock))).join(), /never returns, although no work is pending/);
+});
+
 test.serial('a wrong answer in the play that prepares the crash runs fails the run', async (t) => {
   const fault = inPlays([2], changing('n1', 'state', (ok) => ok['wrap'] = ok['wrap'] !== true));
   const onePoint: Fault = ({ op }, ok) => {

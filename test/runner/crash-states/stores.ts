@@ -166,7 +166,8 @@ export const stateFile = (variant: string): NodeAdapter => ({
 
 /** It keeps its own log and its own snapshot, and its state is in memory. */
 export const ownFiles = (variant: string): NodeAdapter => ({
-  name: variant, proposalsOutliveTerm: true, encryptsState: true, syncs: true, ownSnapshot: variant !== 'own-unseen',
+  name: variant, proposalsOutliveTerm: true, encryptsState: true, syncs: true,
+  ownSnapshot: variant !== 'own-unseen' && !variant.startsWith('own-log-only'),
   open(context) {
     const files = new Files(context);
     // A damaged snapshot is dropped in silence, so Raft's copy could conceal the loss.
@@ -204,6 +205,12 @@ export const ownFiles = (variant: string): NodeAdapter => ({
       },
       ...variant !== 'own-unseen' && { readLog: () => log },
       snapshot() {
+        if (variant.startsWith('own-log-only')) {
+          // Raft keeps the snapshot, so this call is the only one in which the store can compact its log.
+          log = variant === 'own-log-only-drops-tail' ? [] : log.filter(({ index }) => index > state.applied);
+          files.replace('log', linesOf(log));
+          return files.encode(state, state.encrypted);
+        }
         if (variant !== 'own-lazy-snapshot') return saveSnapshot(log.filter(({ index }) => index > state.applied));
         // It may lose the new snapshot, since it keeps its log.
         const bytes = files.encode(state, state.encrypted);
@@ -212,7 +219,7 @@ export const ownFiles = (variant: string): NodeAdapter => ({
       },
       restore({ data }) {
         state = files.decode(data);
-        saveSnapshot([]);
+        if (!variant.startsWith('own-log-only')) saveSnapshot([]);
       },
     };
   },
