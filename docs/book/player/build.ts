@@ -31,6 +31,10 @@ const forBundle = (source: string): string => source.replace("import { z } from 
 const withoutSources = (clauses: string): string =>
   clauses.replace(/"source": ".*",|"implemented": \w+,|"(links|free|aliases)": \[[^\]]*\],/g, '');
 
+/** The parser of strict JSON spells out two Unicode properties, which only the identifiers of JSON5 need. */
+const withoutUnicodeTables = (parser: string): string =>
+  parser.replace(/^const (ID_Start|ID_Continue) = .*/gm, 'const $1 = /\\p{$1}/u;');
+
 /** These fields only say what format a scenario has, which runs include it, and which documents cite it. */
 const NOT_PLAYED = new Set(['$schema', 'since', 'verification', 'crashable', 'model', 'milestone']);
 
@@ -64,6 +68,7 @@ const platform: Plugin = {
     onLoad({ filter: /\/dist\/(conformance|docs)\/.*\.js$/ }, ({ path }) => ({ contents: forBundle(readFileSync(path, 'utf8')), loader: 'js' }));
     onLoad({ filter: /\/dist\/spec\/clauses\.js$/ }, ({ path }) =>
       ({ contents: withoutSources(readFileSync(path, 'utf8')), loader: 'js' }));
+    onLoad({ filter: /\/momoa\.js$/ }, ({ path }) => ({ contents: withoutUnicodeTables(readFileSync(path, 'utf8')) }));
     // A page writes no JSON Schema.
     onResolve({ filter: /\/json-schema-processors\.js$/ }, ({ path }) => ({ path, namespace: 'absent' }));
     onResolve({ filter: /^\.\.\/core\/to-json-schema\.js$/ }, ({ path }) => ({ path, namespace: 'json-schema' }));
