@@ -70,8 +70,10 @@ const LOST_WAKE_UPS = {
 for (const [how, wakes] of Object.entries(LOST_WAKE_UPS)) {
   test.serial(`a caller at the gate that ${how} fails`, async (t) => {
     const report = await judge([wrappedIn(waitingAtTheGate(wakes)), IMPATIENT], AT_THE_GATE);
+    // A call that never returns is a hang, which fails the run although its check is optional.
+    const hang = how === 'waits for good' ? ['adapter/finishes-scenarios'] : [];
     t.deepEqual(failedIn(report), [
-      'gate/waiting-call/returns', 'gate/waiting-for-a-cancelled-call/call-goes-on',
+      ...hang, 'gate/waiting-call/returns', 'gate/waiting-for-a-cancelled-call/call-goes-on',
       'gate/waiting-for-a-cancelled-call/write-goes-on', 'gate/waiting-write/goes-on',
     ]);
   });
