@@ -30,6 +30,17 @@ async function judge(...args: string[]) {
   return reportSchema.parse(JSON.parse(readFileSync(join(project, 'report/report.json'), 'utf8')));
 }
 
+const NEW_IN_0_12 = [
+  /^tables\/pairs\/(members\/|[^/]+\/members\b|(cutover|raft-key|install-cutover)\/restart\b)/,
+  /^[^/]+\/[^/]*-a-restart\b/, /^barrier\/cancelled-[^/]*drain/, /^snapshot\/without-a-header/, /^invariants\/i21-/,
+];
+
+/** The version that added a check or a case which 0.9.0 did not play. */
+function versionOf(id: string): string {
+  if (NEW_IN_0_12.some((pattern) => pattern.test(id))) return '0.12.0';
+  return id.startsWith('race/pairs/') ? '0.11.0' : '0.10.0';
+}
+
 test.serial('the example passes every required cell, and all news to a list of 0.9.0 are marked as new', async (t) => {
   const list = readFileSync(join(packageRoot(), 'test/adapters/example-known-failures-0.9.0.txt.gz'));
   writeFileSync(join(project, 'known.txt'), gunzipSync(list));
@@ -37,8 +48,9 @@ test.serial('the example passes every required cell, and all news to a list of 0
   t.deepEqual(failures.filter(({ required }) => required), []);
 
   const differing = baseline?.differing ?? [];
-  const versionsOf = (check: string): string[] => [check.startsWith('race/pairs/') ? '0.11.0' : '0.10.0', '0.12.0'];
-  t.deepEqual(differing.filter(({ check, is, since = '' }) => is !== 'new' || !versionsOf(check).includes(since)), []);
+  const isMarked = ({ check, cases = [check], is, since }: typeof differing[number]): boolean =>
+    is === 'new' && cases.every((id) => since === versionOf(id));
+  t.deepEqual(differing.filter((one) => !isMarked(one)), []);
   t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/new-leader/restarted'));
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });
