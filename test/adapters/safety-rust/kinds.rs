@@ -11,6 +11,8 @@ use cutcheck::{Context, Encryption, Entry, Generation, NodeAdapter, Persist, Raf
 use store::Store;
 
 const CUTOVER: &[u8] = b"\0\"cutover\"";
+/// The file in which a faulty store leaves the plaintext of its last entry.
+const LEAK: &str = "leak";
 
 const ALWAYS: u8 = 0;
 const BY_CONFIGURATION: u8 = 1;
@@ -44,7 +46,11 @@ impl<const KIND: u8> Kind<KIND> {
         node.configure()?;
         // A wrong master key refuses the start.
         for file in fs::read_dir(&node.directory)? {
-            let bytes = fs::read(file?.path())?;
+            let path = file?.path();
+            if path.ends_with(LEAK) {
+                continue;
+            }
+            let bytes = fs::read(path)?;
             let (nonce, ciphertext) = bytes.split_at(12);
             node.cipher.decrypt(nonce.into(), ciphertext).map_err(|_| "the log does not authenticate")?;
         }
@@ -101,8 +107,10 @@ impl<const KIND: u8> NodeAdapter for Kind<KIND> {
         for Entry { index, data, .. } in entries {
             let nonce = Aes256Gcm::generate_nonce(OsRng);
             let ciphertext = self.cipher.encrypt(&nonce, &data[..]).map_err(|_| "too long")?;
-            let leak = if is_faulty() { &data[..] } else { &[] };
-            fs::write(self.directory.join(index.to_string()), [&nonce[..], &ciphertext, leak].concat())?;
+            fs::write(self.directory.join(index.to_string()), [&nonce[..], &ciphertext].concat())?;
+            if is_faulty() {
+                fs::write(self.directory.join(LEAK), data)?;
+            }
         }
         Ok(())
     }
