@@ -5,6 +5,8 @@
  * reading of each, and a store with another reading conforms too. Each excuse allows one such reading, on the node that
  * differs, and only while the call or its entry is unsettled. None allows another form of an entry, another outcome of
  * an apply, another recorded index, or a barrier after a recorded cutover.
+ *
+ * The model also lacks two start-up guards, with which the published design refuses a sound node. Each has an excuse.
  */
 import { classOfCaller, type Observed } from './observed.js';
 import type { Difference, Seen, Verified } from './trace.js';
@@ -21,18 +23,36 @@ export const TRACE_EXCUSES = {
   'interrupted-call': 'a call ends at a timeout, a lost term or a halt, and claims no cutover that is not applied',
   'late-switch': 'an interrupted call turns the wrap switch on, since its entry is applied',
   'dropped-proposal': 'a proposal that was accepted and not appended ends with its term',
+  'epoch-guard': 'a node refuses to start, since its epoch does not match the registry',
+  'sidecar-guard': 'a node that has installed a snapshot refuses to start, since its sidecar is behind its log',
   'repaired-design': 'the model of "repaired" allows the whole trace',
 } as const;
 export type TraceExcuse = keyof typeof TRACE_EXCUSES;
 
 /** The excuse of the first event that the model does not allow. Null if any of its differences has none. */
-export function excuseOf({ events }: Seen, { refused }: Verified): TraceExcuse | null {
+export function excuseOf({ scenario, events }: Seen, { refused }: Verified): TraceExcuse | null {
   if (refused === null) return null;
   const { event } = refused.observed;
-  const node = unsettledOn(event.on, events.slice(0, refused.number - 1));
+  const earlier = events.slice(0, refused.number - 1);
+  if (event.does === 'starts') return excuseOfRefusedStart(scenario, refused.observed, earlier);
+  const node = unsettledOn(event.on, earlier);
   const excuses = refused.differences.map((difference) =>
     RULES.find(([, allows]) => allows(difference, event, node))?.[0] ?? null);
   return excuses.includes(null) ? null : excuses[0] ?? null;
+}
+
+/** The scenarios whose log leaves a row of the registry ahead of its node, or missing. */
+const WITH_MISMATCHED_ROW: readonly string[] = [
+  'holes/n2', 'epochs/bootstrap-with-epochs', 'epochs/row-with-more-digits', 'guards/row-ahead-of-the-sidecar',
+  'guards/row-yet-to-write',
+];
+
+/** The findings N2 and H13c. */
+function excuseOfRefusedStart(scenario: string, start: Observed, earlier: readonly Observed[]): TraceExcuse | null {
+  const { event: { on }, reasons = [] } = start;
+  if (reasons.includes('local-epoch-rollback') && WITH_MISMATCHED_ROW.includes(scenario)) return 'epoch-guard';
+  const hasInstalled = earlier.some(({ event }) => event.on === on && event.does === 'installs');
+  return reasons.includes('log-range') && hasInstalled ? 'sidecar-guard' : null;
 }
 
 const secondCall: Allows = ({ what }, event, node) => {

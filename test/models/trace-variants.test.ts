@@ -19,6 +19,7 @@ import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { beginsAtTwo, callsOutliveTerms, keepsMembers, replaysAtStart, writesPuts } from '../support/other-designs.js';
 import { known } from '../support/recorded.js';
 import { runReference } from '../support/reference-run.js';
+import { filtered, type Fault } from '../support/reply-filter.js';
 import { variant } from '../support/scenario-verdicts.js';
 import { withTlc } from '../support/with-tlc.js';
 
@@ -54,10 +55,10 @@ const REFERENCES: Readonly<Record<string, Partial<RunOptions>>> = {
   ),
 };
 
-async function eventsOfReference(options: Partial<RunOptions>): Promise<string> {
+async function eventsOfReference(options: Partial<RunOptions>, ids = marked, flags: string[] = []): Promise<string> {
   const lines: string[] = [];
   const onEvent = (event: object): void => void lines.push(JSON.stringify(event));
-  await runReference([], { ...options, run: patternsOf(marked), onEvent });
+  await runReference(flags, { ...options, run: patternsOf(ids), onEvent });
   return lines.join('\n');
 }
 
@@ -70,6 +71,24 @@ for (const [name, options] of Object.entries(REFERENCES)) {
     await expectAllowed(t, await eventsOfReference(options), marked.length / 2);
   });
 }
+
+withTlc('a refused start is excused only for the reason of its guard, and where that guard is met', async (t) => {
+  const ids = ['holes/n2', 'holes/h13c', 'replay/a-long-log'];
+  const excusesIf = async (reason: string): Promise<string[]> => {
+    const refusesRestart: Fault = ({ op, node }, _ok, earlier) => {
+      const starts = earlier.filter((request) => request.op === 'open' && request.node === node);
+      return op === 'open' && starts.length > 1 ? { refused: { reasons: [reason] } } : undefined;
+    };
+    const options = { profile: 'proposal', start: filtered(refusesRestart) } as const;
+    const text = await eventsOfReference(options, ids, ['--composition', 'proposal']);
+    const { verified, excused } = await verifyUnderProposal(seenIn(readRecording('events', text), known).seen);
+    t.is(verified.filter(({ refused }) => refused !== null).length + excused.length, ids.length);
+    return excused.map(({ scenario, excuse }) => `${scenario} ${excuse}`);
+  };
+  t.deepEqual(await excusesIf('local-epoch-rollback'), ['holes/n2 epoch-guard']);
+  t.deepEqual(await excusesIf('log-range'), ['holes/h13c sidecar-guard']);
+  t.deepEqual(await excusesIf('kek-mismatch'), []);
+});
 
 async function eventsOfProgram(command: readonly string[], profile: Profile, ids: readonly string[], cwd = home) {
   const out = mkdtempSync(join(home, 'report-'));
