@@ -60,11 +60,11 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** The page ends with those of level L2. */
-const dialogues = dialoguesOf('docs/protocol.md').slice(-4);
+const dialogues = dialoguesOf('docs/protocol.md').slice(-5);
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;
-  t.deepEqual(dialogues.map(({ length }) => length), [8, 12, 14, 2]);
+  t.deepEqual(dialogues.map(({ length }) => length), [8, 12, 14, 2, 1]);
   const { root, directory } = place();
   const first = await greeted(root);
   await first.ok('open', { disk: 'dir', directory, sync: false });
@@ -89,9 +89,12 @@ test('so is the one about the calls of an operator', async (t) => {
   await adapter.leave();
 });
 
-test('so is the one about a forced schedule', async (t) => {
+test('so are those about a forced schedule and a race', async (t) => {
   const adapter = await leading();
-  await hold(t, adapter, dialogues.at(-1) ?? []);
+  const answers = new LeaderAnswers();
+  answers.logged(1n);
+  answers.problem('role', { is: 'leader', term: '2' }, { entry: { index: '2', term: '2', type: 'normal', data: '' } });
+  await hold(t, adapter, dialogues.slice(-2).flat(), answers);
   await adapter.leave();
 });
 
