@@ -41,16 +41,19 @@ export function excuseOf({ scenario, events }: Seen, { refused }: Verified): Tra
   return excuses.includes(null) ? null : excuses[0] ?? null;
 }
 
-/** The scenarios whose log leaves a row of the registry ahead of its node, or missing. */
-const WITH_MISMATCHED_ROW: readonly string[] = [
-  'holes/n2', 'epochs/bootstrap-with-epochs', 'epochs/row-with-more-digits', 'guards/row-ahead-of-the-sidecar',
-  'guards/row-yet-to-write',
-];
+/** By scenario, the step of the first start at which the node's registry row is ahead of it, or missing. */
+const START_WITH_MISMATCHED_ROW: ReadonlyMap<string, number> = new Map([
+  ['holes/n2', 6],
+  ['epochs/bootstrap-with-epochs', 8],
+  ['epochs/row-with-more-digits', 12],
+  ['guards/row-ahead-of-the-sidecar', 13],
+  ['guards/row-yet-to-write', 17],
+]);
 
 /** The findings N2 and H13c. */
 function excuseOfRefusedStart(scenario: string, start: Observed, earlier: readonly Observed[]): TraceExcuse | null {
-  const { event: { on }, reasons = [] } = start;
-  if (reasons.includes('local-epoch-rollback') && WITH_MISMATCHED_ROW.includes(scenario)) return 'epoch-guard';
+  const { event: { on }, step, reasons = [] } = start;
+  if (reasons.includes('local-epoch-rollback') && START_WITH_MISMATCHED_ROW.get(scenario) === step) return 'epoch-guard';
   const hasInstalled = earlier.some(({ event }) => event.on === on && event.does === 'installs');
   return reasons.includes('log-range') && hasInstalled ? 'sidecar-guard' : null;
 }

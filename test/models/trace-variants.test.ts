@@ -73,7 +73,8 @@ for (const [name, options] of Object.entries(REFERENCES)) {
 }
 
 withTlc('a refused start is excused only for the reason of its guard, and where that guard is met', async (t) => {
-  const ids = ['holes/n2', 'holes/h13c', 'replay/a-long-log'];
+  // The first restart in `row-with-more-digits` has a sound row; only its last has a mismatched one.
+  const ids = ['holes/n2', 'holes/h13c', 'replay/a-long-log', 'epochs/row-with-more-digits'];
   const excusesIf = async (reason: string): Promise<string[]> => {
     const refusesRestart: Fault = ({ op, node }, _ok, earlier) => {
       const starts = earlier.filter((request) => request.op === 'open' && request.node === node);
