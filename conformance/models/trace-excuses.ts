@@ -53,7 +53,8 @@ const START_WITH_MISMATCHED_ROW: ReadonlyMap<string, number> = new Map([
 /** The findings N2 and H13c. */
 function excuseOfRefusedStart(scenario: string, start: Observed, earlier: readonly Observed[]): TraceExcuse | null {
   const { event: { on }, step, reasons = [] } = start;
-  if (reasons.includes('local-epoch-rollback') && START_WITH_MISMATCHED_ROW.get(scenario) === step) return 'epoch-guard';
+  const hasMismatchedRow = START_WITH_MISMATCHED_ROW.get(scenario) === step;
+  if (reasons.includes('local-epoch-rollback') && hasMismatchedRow) return 'epoch-guard';
   const hasInstalled = earlier.some(({ event }) => event.on === on && event.does === 'installs');
   return reasons.includes('log-range') && hasInstalled ? 'sidecar-guard' : null;
 }
