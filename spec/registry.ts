@@ -13,8 +13,9 @@
  * The line of facts has, between middle dots: MUST or SHOULD; the level at which the clause can be exercised
  * (`L0` to `L3`, or `no level`); its sources; and, where they apply, `` choice `a` | `b` ``, `` free `a` | `b` `` and `` alias `old/id` ``.
  *
- * Sources have semicolons between them. A source outside of this repository is a link in brackets, and the page gives its
- * address in a line of its own: `[elastickv raft_envelope.go]: https://…`. The others are those of `SOURCE_HERE`.
+ * Sources have semicolons between them, and the main one is first. A source outside of this repository is a link in brackets, and the
+ * page gives its address in a line of its own: `[elastickv raft_envelope.go]: https://…`. The others are those of `SOURCE_HERE`.
+ * Sections of the design document are written `design document [§2.3], [§2.1]`.
  */
 export type Level = 'L0' | 'L1' | 'L2' | 'L3';
 
@@ -54,7 +55,7 @@ export class SpecPageError extends Error {
 const HEADING = /^#{1,6} /;
 const CLAUSE_HEADING = /^#{2,4} `([^`]+)`$/;
 const LINK = /\[([^\]]+)\]/g;
-const SOURCE_HERE = /^(reading|rules? R\d+.*|findings? [HN]\d+.*|I\d+)$/;
+const SOURCE_HERE = /^(ours|reading|rules? R\d+.*|findings? [HN]\d+.*|I\d+)$/;
 const CLAUSE_ID = /^(base|6E-1|6E-2|6E-3|repair|safety)\/[a-z0-9]+(-[a-z0-9]+)*$/;
 
 /** Reads the clauses of one page, in order. @throws SpecPageError naming page and line. */
