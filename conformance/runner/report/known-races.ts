@@ -18,6 +18,9 @@ const FOUND_WITHOUT_NAMES: readonly RaceProblemName[] = [
   'shared-proposal-id', 'closed-gate',
 ];
 
+/** The problems that a race could not show when it was added, with the version that first looked for them. */
+export const PROBLEMS_SINCE: Partial<Record<RaceProblemName, string>> = { 'wrong-state': '0.13.0' };
+
 const isNewer = ({ since = UNNAMED_VERSION }: PlannedCheck): boolean => isOlder(UNNAMED_VERSION, since);
 
 /** The lines that can cover a failure of this race. */
