@@ -6,6 +6,7 @@ import test from 'ava';
 import { sidecarAtPath } from '../../src/base/sidecar-file.js';
 import { addressText } from '../../src/server/listen.js';
 import { earlierReplica, earlierVersion, type OpenReplica } from '../support/earlier-version.js';
+import { NEWEST_RELEASE } from '../support/releases.js';
 import { applied, bootstrap, logOf, machine, NEXT, request, rotation, wrapped } from '../support/replica-logs.js';
 import { withWrongKek } from '../support/wrong-kek.js';
 import { ENTRIES, GROUP_KEK } from '../tools/key-entries/logs.js';
@@ -23,6 +24,12 @@ const SIDECAR = '/n1/encryption/keys.json';
 test.serial('0c71452 opens the directory after every kind of key entry, with its own results', async (t) => {
   t.timeout(LONG_MS);
   t.deepEqual(await resultsOf(openToday, released), recordOf('0c71452'));
+});
+
+test.serial('so does the newest release', async (t) => {
+  t.timeout(LONG_MS);
+  const newest = await earlierReplica(NEWEST_RELEASE, join(home, NEWEST_RELEASE));
+  t.deepEqual(await resultsOf(openToday, newest), recordOf('0c71452'));
 });
 
 test.serial('f4d7b6f differs only in the entries that the upgrade table lists', async (t) => {

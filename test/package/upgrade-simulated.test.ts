@@ -6,6 +6,7 @@ import test from 'ava';
 import { GroupNode } from '../../src/group/group-node.js';
 import { earlierGroupNode } from '../support/earlier-version.js';
 import { proposer, TestGroup, text } from '../support/groups.js';
+import { NEWEST_RELEASE } from '../support/releases.js';
 import { wrapped } from '../support/replica-logs.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-upgrade-'));
@@ -14,7 +15,7 @@ test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const NAMES = ['n1', 'n2', 'n3'];
 /** The bytes of the KEK that a `TestGroup` has. */
 const KEK = Buffer.alloc(32, 0x42);
-const RELEASES = new Map(['25f217b', '9314957', '67fc15a']
+const RELEASES = new Map([NEWEST_RELEASE, '25f217b', '9314957', '67fc15a']
   .map((commit) => [commit, earlierGroupNode(commit, join(home, commit), KEK)]));
 
 /** A group of a release, with keys. A member in `upgraded` runs today's code from its next start on. */

@@ -1,4 +1,4 @@
-/** A group is upgraded member by member: nodes of the last release and of today work together, under a leader of either version. */
+/** A group is upgraded member by member: nodes of a release and of today work together, under a leader of either version. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,11 +11,12 @@ import { CallFailed } from '../../src/server/client.js';
 import { addressText } from '../../src/server/listen.js';
 import { keyValueService } from '../../src/server/services.js';
 import { earlierVersion } from '../support/earlier-version.js';
+import { NEWEST_RELEASE } from '../support/releases.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-upgrade-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
-/** The last release whose nodes run in groups. */
+/** The first release whose nodes run in groups. */
 const RELEASE = '8273916';
 let OLD = '';
 test.before(async () => { OLD = await earlierVersion(RELEASE, join(home, 'old')); });
@@ -68,10 +69,12 @@ class Writing {
   }
 }
 
-test.serial('each of three members becomes a new one while clients write, the leader too, and the cutover comes between', async (t) => {
-  const group = await groupOf(t, 'rolling');
-  await Promise.all(NAMES.map((name) => group.start(name, { peers: NAMES.filter((other) => other !== name) }, OLD)));
-  await done(group, ['put', 'before', 'v'], { version: OLD });
+/** Each of three members is upgraded while clients write, the leader too, and the cutover comes between. */
+async function rollingUpgrade(t: ExecutionContext, release: string): Promise<void> {
+  const version = release === RELEASE ? OLD : await earlierVersion(release, join(home, release));
+  const group = await groupOf(t, `rolling-${release}`);
+  await Promise.all(NAMES.map((name) => group.start(name, { peers: NAMES.filter((other) => other !== name) }, version)));
+  await done(group, ['put', 'before', 'v'], { version });
   const writing = new Writing(group);
   t.teardown(() => writing.stop());
   const first = await leaderOf(group);
@@ -83,20 +86,24 @@ test.serial('each of three members becomes a new one while clients write, the le
     t.deepEqual(await valuesAt(group, name, ['before']), ['v'], name);
   };
   await upgrade(second);
-  await done(group, ['bootstrap', '--kek', group.kek], { version: OLD });
+  await done(group, ['bootstrap', '--kek', group.kek], { version });
   await upgrade(first);
   // A cutover is refused while a member has not applied the last key change. A read waits for that.
   const caughtUp = () => Promise.all(NAMES.map((name) => valuesAt(group, name, ['before'])));
   await caughtUp();
-  await done(group, ['enable-storage-envelope'], { version: OLD });
+  await done(group, ['enable-storage-envelope'], { version });
   await caughtUp();
-  t.regex(await done(group, ['enable-raft-envelope'], { version: OLD }), /^enabled /);
+  t.regex(await done(group, ['enable-raft-envelope'], { version }), /^enabled /);
   await writing.goesOn();
   await upgrade(last);
   await writing.goesOn();
   const confirmed = await writing.stop();
   for (const name of NAMES) t.deepEqual(await valuesAt(group, name, confirmed), confirmed, name);
-});
+}
+
+for (const release of [RELEASE, NEWEST_RELEASE]) {
+  test.serial(`a group of ${release} is upgraded member by member, around a cutover`, rollingUpgrade, release);
+}
 
 test.serial('a group of 67fc15a gets its id during an upgrade under writes, and keeps it through a rollback', async (t) => {
   const released = await earlierVersion('67fc15a', join(home, 'without-id'));

@@ -1,6 +1,6 @@
 /** What the tests of released behaviour share: the files that the release has written, its programs compiled against today's declarations, and the command. */
 import { execFile, execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
@@ -10,17 +10,8 @@ const released = join(root, 'test', 'released');
 /** A folder outside the checkout. */
 export const home = mkdtempSync(join(tmpdir(), 'cutcheck-released-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true }));
-/** The releases after the first, whose data directories are in folders of these names. */
-export const LATER = [
-  '8273916', '7e8c764', '67fc15a', '9314957', '25f217b', '0ccedc5', 'f4d7b6f', '0c71452', '17c0591', '20c93b2',
-  '0ee94b4',
-] as const;
-const SUITE_FILES = [
-  'safety-25f217b', 'stage-6e-0ccedc5', 'stage-6e-f4d7b6f', 'stage-6e-0c71452', 'safety-0c71452', 'stage-6e-17c0591',
-  'stage-6e-20c93b2', 'stage-6e-0ee94b4', 'kits',
-];
-for (const archive of ['stored', ...LATER.map((commit) => `stored-${commit}`), ...SUITE_FILES]) {
-  execFileSync('tar', ['-xzf', join(released, `${archive}.tar.gz`), '-C', home]);
+for (const archive of readdirSync(released).filter((name) => name.endsWith('.tar.gz'))) {
+  execFileSync('tar', ['-xzf', join(released, archive), '-C', home]);
 }
 
 export const json = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
