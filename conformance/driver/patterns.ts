@@ -16,29 +16,39 @@ const ADDED = 'extra/';
 /** Before the id of a clause. */
 export const OF_CLAUSE = 'clause:';
 
-interface Pattern { readonly text: string; readonly from: string }
+/** `from` names the flag, or the file and line, for messages. */
+export interface Pattern { readonly text: string; readonly from: string }
+
+/** Patterns as the user gave them, or as `readPatterns` has read them. */
+export type Patterns = readonly (string | Pattern)[];
 
 /** The clauses of checks, by their ids. */
 type Clauses = ReadonlyMap<string, string>;
 
 /** The ids that are meant. @throws UsageError or InputError naming the pattern or the file */
-export function selectIds(ids: readonly string[], run: readonly string[], skip: readonly string[], clauses: Clauses = new Map()): ReadonlySet<string> {
+export function selectIds(
+  ids: readonly string[], run: Patterns, skip: Patterns, clauses: Clauses = new Map(),
+): ReadonlySet<string> {
   const meant = matching(ids, '--run', run, clauses);
   const left = matching(ids, '--skip', skip, clauses);
   return new Set(ids.filter((id) => (run.length === 0 || meant.has(id)) && !left.has(id)));
 }
 
-/** The patterns of a flag, with those in its files. It skips a pipe, which can be read only once. @throws InputError */
+/** The patterns of a flag, with those in its files. @throws InputError */
+export const readPatterns = (flag: string, given: Patterns): Pattern[] =>
+  given.flatMap((each) => typeof each === 'string' ? expand(flag, each) : each);
+
+/** The same as text. It skips a pipe, which can be read only once. @throws InputError */
 export function peekPatterns(flag: string, given: readonly string[]): string[] {
   const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
-  return given.filter((each) => !each.startsWith('@') || isFile(each.slice(1)))
-    .flatMap((each) => expand(flag, each)).map(({ text }) => text);
+  const readable = given.filter((each) => !each.startsWith('@') || isFile(each.slice(1)));
+  return readPatterns(flag, readable).map(({ text }) => text);
 }
 
-function matching(ids: readonly string[], flag: string, given: readonly string[], clauses: Clauses): ReadonlySet<string> {
+function matching(ids: readonly string[], flag: string, given: Patterns, clauses: Clauses): ReadonlySet<string> {
   const known = new Set(ids);
   const found = new Set<string>();
-  for (const { text, from } of given.flatMap((each) => expand(flag, each))) {
+  for (const { text, from } of readPatterns(flag, given)) {
     // `--last-failed` gives hundreds of ids, which need no matcher.
     const hits = known.has(text) ? [text] : hitsOf(ids, { text, from }, clauses);
     if (hits.length === 0) {

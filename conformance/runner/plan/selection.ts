@@ -1,5 +1,5 @@
 /** What `--run` and `--skip` select: checks, whole scenarios, and the invariants of the scenarios that are played. */
-import { selectIds } from '../../driver/patterns.js';
+import { selectIds, type Patterns } from '../../driver/patterns.js';
 import { checkIds, wholeScenario, type Judged } from './plan.js';
 
 export interface Selection {
@@ -14,7 +14,7 @@ export interface Selection {
  * @throws UsageError or InputError for a pattern that matches nothing
  */
 export function selectionOf(
-  library: Judged, run: readonly string[], skip: readonly string[], histories: readonly string[] = [],
+  library: Judged, run: Patterns, skip: Patterns, histories: readonly string[] = [],
 ): Selection {
   const { checks, scenarios = [], scenarioChecks = [], invariantChecks = [] } = library;
   const clauses = new Map([...checks, ...scenarioChecks, ...invariantChecks].map(({ id, clause }) => [id, clause]));
