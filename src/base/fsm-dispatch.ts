@@ -113,6 +113,6 @@ function attempt<Answer>(onRefusal: 'refused' | 'halted', handler: () => Answer)
   }
 }
 
-/** A refusal that halts carries the outer mark `apply-refused`; a cause whose slug is only informative gives way to it, and leaves its details. */
+/** A refusal that halts carries the outer mark `apply-refused`; a cause that elastickv has no name for gives way to it, and leaves its details. */
 const halting = (refusal: Refusal): Refusal => reasons[refusal.reason].error === null ? new Refusal('apply-refused', refusal)
   : refusal.reasons.includes('apply-refused') ? refusal : refusal.marked('apply-refused');

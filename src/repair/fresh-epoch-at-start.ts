@@ -70,8 +70,9 @@ export const bootstrapEpoch = (before: LocalEpoch | null): LocalEpoch => before 
 
 /**
  * Steps 3 and 4: does a registry row that does not fit the storage epoch refuse the start? As published, always. In the
- * repaired design, not before the raise, which will pass the row. Nor if the row is missing: the node registers before
- * it encrypts a value.
+ * repaired design, not before the raise, which will pass the row. Nor if the row is missing, which is normal after
+ * another node has rotated the key. The raised epoch and the random counter then keep the nonces of stored values
+ * apart: the node encrypts those without a registration.
  *
  * @clause repair/fresh-epoch-at-start
  */

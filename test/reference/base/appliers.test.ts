@@ -338,7 +338,7 @@ test('an entry that halts leaves the sidecar as it was or as an applied one woul
   }), { numRuns: runs(150) });
 });
 
-test('a cause whose slug is only informative gives way to the mark, and leaves its details', (t) => {
+test('a cause that elastickv has no name for gives way to the mark, and leaves its details', (t) => {
   for (const fault of ['get', 'put'] as const) {
     const node = new Node(repaired, NOTHING);
     node.fault = fault;

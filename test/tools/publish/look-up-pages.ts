@@ -39,6 +39,7 @@ requires the recorded answer, and \`repaired\` also accepts the answer of the re
 | those of \`raft-dispatch\` | an envelope reaches the state machine unopened, or is skipped behind a damaged header above the cutover | the replica halts at that entry |
 
 A malformed key entry must halt the replica under both profiles. So must a fault of its own, such as a damaged registry row.
+For \`proposal-wrapping\`, start the nonce counter at 0 under both profiles, because its vectors compare whole envelopes.
 `;
 
 /** A format with its groups. A group names an earlier one that has the same types, instead of repeating them. */
