@@ -37,6 +37,7 @@ const RUN_BY: readonly (readonly [page: RegExp, kind: string, test: string])[] =
   [/^docs\/walk-through\.md$/, 'sh', 'walk-through'],
   [/^docs\/tutorial\.md$/, 'sh', 'tutorial'],
   [/^conformance\/adapters\/go-store\//, 'sh', 'go-store-whole'],
+  [/^conformance\/adapters\/go-etcd-raft\//, 'sh', 'go-etcd-raft-whole'],
   [/^conformance\/adapters\/templates\//, 'sh', 'init'],
   [/^conformance\/adapters\/typescript-store\//, 'sh', 'install'],
   [/^conformance\/adapters\/safety\/templates\/go\//, 'sh', 'safety-go'],
