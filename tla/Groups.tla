@@ -8,8 +8,8 @@
 (* where it stands for nothing.  In the reference PerGroup is the rule     *)
 (* index-per-group.                                                        *)
 (*                                                                         *)
-(* Leaders keep the append rule, each in its own group: they append behind *)
-(* all that they have applied, in the form that is due there.              *)
+(* Leaders keep the append rule, each in its own group: they append only   *)
+(* after they have applied their log, and encrypt exactly after a cutover. *)
 (***************************************************************************)
 EXTENDS Rules, Sequences
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
-import { listed } from '../../spec/common/text.js';
+import { count, listed } from '../../spec/common/text.js';
 import { newJunit } from '../shared/junit-builder.js';
 import { withSignals } from '../shared/processes.js';
 import { runDistributed } from '../models/tlc/distributed.js';
@@ -179,7 +179,7 @@ async function checkAll(file: string, flags: Flags): Promise<void> {
       ...judged.flatMap(({ result }) => warningLines(result)),
       ...wrong.map(({ name, problem }) => `DIFFERS  ${name}: ${problem ?? ''}`),
       ...record ? judged.filter(({ result }) => !gaveResult(result)).map(({ name, result }) => `NOT RECORDED  ${name}: ${wordsOfResult(result)}`) : [],
-      record ? `${judged.filter(({ result }) => gaveResult(result)).length} results written to ${file}` : `${judged.length} configurations: ${judged.length - wrong.length} as expected, ${wrong.length} not`,
+      record ? `${judged.filter(({ result }) => gaveResult(result)).length} results written to ${file}` : `${count(judged.length, 'configuration')}: ${judged.length - wrong.length} as expected, ${wrong.length} not`,
     ]);
   }
   process.exitCode = judged.some(({ result }) => !gaveResult(result)) ? BROKEN : wrong.length > 0 ? 1 : 0;

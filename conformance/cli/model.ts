@@ -17,7 +17,7 @@ import { dated, parseRecord, recordText, type RecordRow } from '../models/record
 import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
 import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { toKeep, traceFile, TRACES, traceText } from '../models/traces.js';
-import { listed, shellWords } from '../../spec/common/text.js';
+import { count, listed, shellWords } from '../../spec/common/text.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withSignals } from '../shared/processes.js';
 import { runDistributed } from '../models/tlc/distributed.js';
@@ -25,7 +25,7 @@ import { SetUpError } from '../models/tlc/errors.js';
 import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
 import { checkerLines } from '../models/tlc/told.js';
-import { BROKEN, checkedLines, tellAnswer, type AnswerFormat } from './model-answer.js';
+import { BROKEN, checkedLines, counterexampleLines, tellAnswer, type AnswerFormat } from './model-answer.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
@@ -166,16 +166,20 @@ async function checkSet(name: string | undefined, options: Options): Promise<voi
     printJson({ configurations: checked.map(({ configuration, result, row, problem }) => ({ name: configuration.name, row, problem, milliseconds: result.milliseconds, generated: result.generated, tlc: result.tlc })), seconds });
   } else {
     printLines([
+      ...name === undefined ? [] : checked.flatMap(counterexampleOf),
       ...columns(['configuration', 'result', 'states', 's'], checked.map(({ configuration, result, row }) =>
         [configuration.name, row === null ? 'no answer' : row.comes_to === 'holds' ? 'holds' : wordsOf(row), result.distinct ?? '–', (result.milliseconds / 1000).toFixed(1)])),
       ...name === undefined ? [] : checked.flatMap(limitsOf),
       ...checkerLines(...checked.map(({ result }) => result)),
       ...wrong.map((one) => `WRONG  ${one.configuration.name}: ${one.problem ?? ''}`),
-      `${checked.length} configurations: ${checked.length - wrong.length} as expected, ${wrong.length} not · ${seconds} s`,
+      `${count(checked.length, 'configuration')}: ${checked.length - wrong.length} as expected, ${wrong.length} not · ${seconds} s`,
     ]);
   }
   process.exitCode = checked.some(({ row }) => row === null) ? BROKEN : wrong.length > 0 ? 1 : 0;
 }
+
+const counterexampleOf = ({ configuration: question, result }: Checked): string[] =>
+  result.trace === null ? [] : [...counterexampleLines({ question, result }, result.trace), ''];
 
 /** What it means that a configuration without a rule holds. */
 const limitsOf = ({ configuration, row }: Checked): string[] =>

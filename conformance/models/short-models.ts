@@ -26,6 +26,7 @@ export interface ShortModel {
 const OF_BARRIER = {
   NoPlaintextAfterCutover: 'every proposal after the cutover entry is encrypted',
   NoEncryptedBeforeCutover: 'no entry before the cutover entry is encrypted',
+  SwitchFollowsLog: 'the leader encrypts exactly if it has applied the cutover entry',
   GateReopens: 'a closed gate eventually opens (gate-opens in the larger models)',
   WritesResume: 'an open gate lets writes through, also after the cutover',
   CallerAnswered: 'every caller eventually gets an answer',
@@ -59,6 +60,8 @@ export const SHORT_MODELS: readonly ShortModel[] = [
       LateLeaderChange: { says: 'the leader changes after the cutover (H1)', breaks: 'NoPlaintextAfterCutover' },
       RepairedLateChange: { says: 'the leader changes after the cutover, with the repair of H1', breaks: null },
       LeaderChange: { says: 'the leader changes during the barrier (H2)', breaks: 'NoPlaintextAfterCutover' },
+      AppendRule: { says: 'the leader changes during the barrier, with the append rule', breaks: null },
+      HalfAppendRule: { says: 'the append rule lacks its check for plaintext', breaks: 'NoPlaintextAfterCutover' },
       NoExemption: { says: 'the gate stops the cutover entry too', breaks: 'GateReopens' },
     },
     clauses: {
@@ -107,7 +110,6 @@ export const SHORT_MODELS: readonly ShortModel[] = [
     ],
     properties: {
       ...OF_BARRIER,
-      SwitchFollowsLog: 'the leader encrypts exactly if it has applied the cutover entry',
       AcceptedWritesAppended: 'the append rule never has to refuse a write that the leader has accepted',
       AnswersAreTrue: 'each answer of a call is true of the log',
       CallSucceeds: 'a call that has begun answers "applied", unless there is a timeout, a restart, a key rotation or '

@@ -50,6 +50,12 @@ const QUIESCENCE_BARRIER = [
   breaks('GateReopens', 'Step6Open', 'leaves the gate closed', ['"open"', 'gate']),
   breaks('GateReopens', 'ChangeLeader', 'keeps the closed gate of the old leader', ['"open"', 'gate'],
     { config: 'RepairedLateChange' }),
+  breaks('WritesResume', 'FinishWrite', 'refuses encrypted writes too', ['== ', tla`== ~wrap /\ `],
+    { within: 'AppendRule', config: 'AppendRule' }),
+  breaks('NoPlaintextAfterCutover', 'FinishWrite', 'ignores an unapplied cutover entry',
+    ['NoUnappliedCutover(form)', 'TRUE'], { within: 'AppendRule', config: 'AppendRule' }),
+  breaks('SwitchFollowsLog', 'Apply', 'leaves the switch of a new leader off', ['THEN TRUE', 'THEN wrap'],
+    { config: 'AppendRule' }),
 ];
 
 const DISPATCH_SAFETY = [

@@ -56,7 +56,9 @@ test('in every model that reads a rule, --drop checks the property of that rule'
 
 test('a search that holds without a rule says why', async (t) => {
   const why = async (line: string) => whyItHolds(await ask(line), []).join('\n');
-  t.regex(await why('barrier --drop drain'), /is masked: .*\n {2}cutcheck model cutover --design base-a --drop drain$/);
+  t.regex(await why('barrier --drop drain'), /is masked by .*base-a lacks \(.*append-behind-none.*\)\.\n/);
+  t.regex(await why('barrier --drop drain'),
+    /violation of I\d+:\n {2}cutcheck model cutover --design base-a --drop drain$/);
   t.regex(await why('keys --drop seals-after-own-term'), /is masked by one-key-change-at-a-time/);
   t.regex(await why('dispatch --drop strict-greater --bound crashes=0'), /needs other bounds/);
   t.regex(await why('barrier --drop source-exempt --property I2'), /protects gate-opens, which was not checked/);
