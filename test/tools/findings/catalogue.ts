@@ -1,10 +1,11 @@
 /**
- * The table of all findings, for spec/findings/README.md. A page gives its row: the title says the effect, and the line below it the damage,
+ * The tables of all findings, for spec/findings/README.md. A page gives its row: the title says the effect, and the line below it the damage,
  * where it was seen, and the rule that fixes it. Whether a model and the suite show it follows from the tables.
  */
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { symptomsOf } from '../../../spec/finding-symptoms.js';
 import { rules, type RuleRow } from '../../../spec/rules.js';
+import { AREAS, isFixedInElastickv, originOf, type Area, type Origin } from './origin.js';
 
 /** What a hole does to a cluster, the worst first. */
 export const DAMAGES = [
@@ -14,6 +15,7 @@ export const DAMAGES = [
 /** Where it was seen on elastickv: the words of the page, and those of the table. */
 const SEEN = {
   'seen on a running cluster': 'running cluster', 'seen on a simulated cluster': 'simulated cluster',
+  "seen on elastickv's state machine": 'state machine',
   'only its cause seen on elastickv': 'cause only', 'not seen on elastickv': null,
 } as const;
 
@@ -45,32 +47,78 @@ export function findingOf(path: string, text: string): Finding {
 
 export const isFinding = (path: string): boolean => !path.endsWith('/README.md');
 
-/** The count in one sentence, and the table. */
-export function catalogue(pages: readonly (readonly [path: string, text: string])[], scenarios: Suite['scenarios']): string[] {
-  const texts = new Map(pages.filter(([path]) => isFinding(path)).map(([path, text]) => [findingOf(path, text), text] as const));
-  const findings = [...texts.keys()];
-  const onCluster = findings.filter(({ seen }) => seen === 'running cluster').length;
-  const simulated = findings.filter(({ seen }) => seen === 'simulated cluster').length;
-  const inPart = findings.filter(({ seen }) => seen === 'cause only').sort(seenFirst);
-  const inSuite = (finding: Finding): boolean => scenarios.some(({ scenario }) => scenario.hole.includes(finding.id))
-    || (texts.get(finding) ?? '').includes('safety-scenario');
-  const places = (finding: Finding): string => [
-    finding.seen,
-    inModel(finding.id) || (texts.get(finding) ?? '').includes('cutcheck model ') ? 'model' : null,
-    inSuite(finding) ? 'suite' : null,
-    inTestStore(finding.id) ? 'test store' : null,
-  ].filter((place) => place !== null).join(', ');
+interface Entry extends Finding {
+  readonly origin: Origin;
+  readonly page: string;
+}
+
+const HEADINGS: Readonly<Record<Area, string>> = {
+  'in Stage 6E': 'Root causes in Stage 6E',
+  'in an earlier stage': 'Root causes in earlier stages',
+  'outside encryption': 'Root causes outside encryption',
+};
+
+/**
+ * The counts, and a table for each kind of root cause. The other findings stand under their cause.
+ *
+ * @throws Error for a finding that leads to no root cause
+ */
+export function catalogue(
+  pages: readonly (readonly [path: string, text: string])[], scenarios: Suite['scenarios'],
+): string[] {
+  const entries = pages.filter(([path]) => isFinding(path))
+    .map(([path, page]): Entry => ({ ...findingOf(path, page), origin: originOf(path, page), page }))
+    .sort(worstFirst);
+  const tables = AREAS.map((area) => ({ area, rows: rootsIn(area, entries).flatMap((root) => family(root, entries)) }));
+  const orphan = entries.find((entry) => !tables.some(({ rows }) => rows.includes(entry)));
+  if (orphan !== undefined) throw new Error(`${orphan.file}: expected that its cause leads to a root cause`);
   return [
-    `**${onCluster + simulated} of the ${findings.length} findings were seen on elastickv**: `
-      + `${onCluster} on a running cluster, and ${simulated} only on a simulated one. `
-      + `For ${inPart.length} more (${inPart.map(({ id }) => id).join(', ')}) we saw the cause, but not the damage.`, '',
-    '| finding | what happens | seen in | fixed by |', '|---|---|---|---|',
-    ...DAMAGES.flatMap((damage) => [
-      `| | **${damage}** | | |`,
-      ...findings.filter((finding) => finding.damage === damage).sort(seenFirst)
-        .map((finding) => `| [${finding.id}](${finding.file}) | ${finding.effect} | ${places(finding) || '–'} | ${finding.fix === null ? '–' : `\`${finding.fix}\``} |`),
+    ...counts(entries),
+    ...tables.flatMap(({ area, rows }) => [
+      '', `## ${HEADINGS[area]}`, '', '| finding | what happens | seen in | fixed by |', '|---|---|---|---|',
+      ...rows.map((entry) => row(entry, scenarios)),
     ]),
   ];
+}
+
+const rootsIn = (area: Area, entries: readonly Entry[]): Entry[] =>
+  entries.filter(({ origin }) => 'area' in origin && origin.area === area);
+
+/** A finding, and all that follow from it. */
+const family = (head: Entry, entries: readonly Entry[]): Entry[] => [
+  head,
+  ...entries.filter(({ origin }) => 'cause' in origin && origin.cause === head.id)
+    .flatMap((one) => family(one, entries)),
+];
+
+function counts(entries: readonly Entry[]): string[] {
+  const roots = entries.filter(({ origin }) => 'area' in origin);
+  const seenIn = (place: Finding['seen']): number => roots.filter(({ seen }) => seen === place).length;
+  const [running, simulated, alone] = [seenIn('running cluster'), seenIn('simulated cluster'), seenIn('state machine')];
+  return [
+    `**The ${entries.length} findings have ${roots.length} root causes, ${rootsIn('in Stage 6E', entries).length} of `
+      + 'them in Stage 6E.** The other findings are consequences or further triggers, '
+      + 'and stand under their cause (↳).',
+    `We saw ${running + simulated + alone} of the ${roots.length} root causes do their damage on elastickv: `
+      + `${running} on a running cluster, ${simulated} on a simulated one, and ${alone} on its state machine alone.`,
+  ];
+}
+
+function row({ id, file, effect, seen, fix, origin, page }: Entry, scenarios: Suite['scenarios']): string {
+  const inSuite = scenarios.some(({ scenario }) => scenario.hole.includes(id)) || page.includes('safety-scenario');
+  const places = [
+    seen,
+    inModel(id) || page.includes('cutcheck model ') ? 'model' : null,
+    inSuite ? 'suite' : null,
+    inTestStore(id) ? 'test store' : null,
+  ].filter((place) => place !== null);
+  const cells = [
+    `[${id}](${file})`,
+    'area' in origin ? `**${effect}**` : `↳ ${effect} (${origin.relation})`,
+    places.join(', ') || '–',
+    (fix === null ? '–' : `\`${fix}\``) + (isFixedInElastickv(page) ? '; elastickv has fixed it' : ''),
+  ];
+  return `| ${cells.join(' | ')} |`;
 }
 
 /** Whether a model breaks when a rule against this hole is dropped. */
@@ -79,3 +127,6 @@ const inModel = (hole: string): boolean => (Object.values(rules) as RuleRow[]).s
 const inTestStore = (id: string): boolean => symptomsOf(id).some(({ seenOn }) => seenOn.includes('a test store'));
 
 const seenFirst = (left: Finding, right: Finding): number => Number(right.seen !== null) - Number(left.seen !== null) || left.id.localeCompare(right.id, 'en', { numeric: true });
+
+const worstFirst = (left: Finding, right: Finding): number =>
+  DAMAGES.indexOf(left.damage) - DAMAGES.indexOf(right.damage) || seenFirst(left, right);

@@ -4,7 +4,8 @@
  *
  *     <!-- steps of holes/h2 as proposal -->     numbered steps, what is broken, and where the repaired reference parts from them
  *     <!-- diagram of holes/h2 as proposal -->   the same as a sequence diagram
- *     <!-- what belongs to H2 -->                 rules, mutants, scenarios and clauses, from the tables
+ *     <!-- what belongs to H2 -->                 its repair, scenarios and model (pointers.ts)
+ *     <!-- links to elastickv -->                 the addresses of the page's links to lines of elastickv (elastickv-links.ts)
  *     <!-- all findings -->                       the table of the README, from the first lines of each page (catalogue.ts)
  *     <!-- all symptoms -->                       its table of the cases of the profile safety (symptom-table.ts)
  *     <!-- counterexample cutover/proposal -->   the shortest run that a model has found, from the trace that is kept of it
@@ -15,31 +16,27 @@ import { join } from 'node:path';
 import { beatsOf, broughtUp, cameTo, listed, setUp } from '../../../conformance/runner/diagnosis/narration.js';
 import { storySteps, type StoryStep } from '../../../conformance/runner/diagnosis/story.js';
 import { runsOf, type Run } from '../../../docs/book/player/play.js';
-import { wrapped } from '../publish/type-text.js';
-import type { KnownFault } from '../../../conformance/runner/report/likeness.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
 import { groupOf } from '../../../conformance/suite/scenarios/payloads.js';
-import { INVARIANTS, type Scenario } from '../../../conformance/suite/scenarios/schema.js';
+import { INVARIANTS } from '../../../conformance/suite/scenarios/schema.js';
 import { startsInProcess } from '../../../conformance/driver/process/in-process.js';
 import { servedInProcess } from '../../../conformance/driver/process/bundled.js';
-import { clauses, type ClauseId } from '../../../spec/clauses.js';
-import { symptomsOf } from '../../../spec/finding-symptoms.js';
-import { COMPOSITIONS, rules, type Composition, type RuleId, type RuleRow } from '../../../spec/rules.js';
-import { anchorOf } from '../../../docs/book/pages/anchors.js';
+import { COMPOSITIONS, type Composition } from '../../../spec/rules.js';
 import { catalogue, findingOf, isFinding } from './catalogue.js';
 import { counterexample } from './counterexample.js';
+import { linkDefinitions } from './elastickv-links.js';
 import { checkSteps } from './evidence.js';
+import { checkCause } from './origin.js';
+import { linkTo, pointers } from './pointers.js';
 import { symptomTable } from './symptom-table.js';
 
-const MARK = /^<!-- (steps|diagram) of ([a-z0-9-]+\/[a-z0-9-]+) as ([a-z0-9-]+) -->$|^<!-- what belongs to ([HN]\d+[a-z]?) -->$|^<!-- counterexample ([a-z0-9-]+\/[a-z0-9-]+) -->$|^<!-- all (findings|symptoms) -->$/;
+const MARK = /^<!-- (steps|diagram) of ([a-z0-9-]+\/[a-z0-9-]+) as ([a-z0-9-]+) -->$|^<!-- what belongs to ([HN]\d+[a-z]?) -->$|^<!-- counterexample ([a-z0-9-]+\/[a-z0-9-]+) -->$|^<!-- all (findings|symptoms) -->$|^<!-- links to elastickv -->$/;
 const END = '<!-- end -->';
 
 /** What the pages are made from. */
 export interface Sources {
   readonly scenarios: Suite['scenarios'];
-  /** With what catches them. */
-  readonly mutants: readonly KnownFault[];
 }
 
 /** The runs that pages ask for, by composition and scenario. */
@@ -57,7 +54,11 @@ export async function findingPages(root: string, sources: Sources): Promise<Read
   const findings = pages.filter(([path]) => isFinding(path)).map(([path, text]) => findingOf(path, text));
   const tables = { findings: catalogue(pages, sources.scenarios), symptoms: symptomTable(findings) };
   const made = new Map(pages.map(([path, text]) => [path, madeAnew(path, text, sources, runs, tables)]));
-  for (const [path, text] of made) if (isFinding(path)) checkSteps(path, text);
+  for (const [path, text] of made) {
+    if (!isFinding(path)) continue;
+    checkSteps(path, text);
+    checkCause(path, text);
+  }
   return made;
 }
 
@@ -82,6 +83,13 @@ async function runsFor(pages: readonly string[], { scenarios }: Sources): Promis
 
 /** One page with its generated parts made anew. */
 function madeAnew(path: string, text: string, sources: Sources, runs: Runs, tables: Tables): string {
+  const partFor = ([, what, id = '', composition, hole, configuration, all]: RegExpExecArray): readonly string[] => {
+    if (what !== undefined) return ofRun(what, id, composition as Composition, runs);
+    if (hole !== undefined) return pointers(path, text, sources.scenarios);
+    if (configuration !== undefined) return counterexample(configuration);
+    if (all !== undefined) return tables[all as keyof Tables];
+    return linkDefinitions(path, text);
+  };
   const out: string[] = [];
   let inside: string | null = null;
   for (const line of text.split('\n')) {
@@ -91,8 +99,7 @@ function madeAnew(path: string, text: string, sources: Sources, runs: Runs, tabl
     const found = MARK.exec(line);
     if (found === null) continue;
     inside = line;
-    const [, what, id, composition, hole, configuration, all] = found;
-    out.push('', ...all !== undefined ? tables[all as keyof Tables] : configuration !== undefined ? counterexample(configuration) : hole !== undefined ? belongs(hole, sources) : ofRun(what ?? '', id ?? '', composition as Composition, runs), '');
+    out.push('', ...partFor(found), '');
   }
   if (inside !== null) throw new Error(`${path}: "${inside}" has no end`);
   return out.join('\n');
@@ -170,39 +177,4 @@ const nodesOf = ({ steps: all }: Run): string[] => [...new Set(all.map(({ follow
 const ends = (run: Run): string => {
   const nodes = nodesOf(run);
   return nodes.length === 1 ? nodes[0] ?? '' : `${nodes[0] ?? ''},${nodes.at(-1) ?? ''}`;
-};
-
-// ── What belongs to a hole ──────────────────────────────────────────────────────────────────────────────────
-
-const linkTo = (id: ClauseId): string => `[\`${id}\`](../${clauses[id].page}#${anchorOf(id)})`;
-
-function belongs(hole: string, { scenarios, mutants }: Sources): string[] {
-  const rows = (Object.entries(rules) as [RuleId, RuleRow][]).filter(([, { holes }]) => holes.includes(hole));
-  const all = scenarios.map(({ scenario }) => scenario).filter((scenario) => scenario.hole.includes(hole)).sort(byHoleFirst);
-  // Where a hole of leaders shows on one replica already, it does so nearly everywhere.
-  const shown = all.some(({ level }) => level === 'L2') ? all.filter(({ id, level }) => level === 'L2' || id.startsWith('holes/')) : all;
-  const ids = new Set(shown.filter(({ id }) => id.startsWith('holes/')).map(({ id }) => id));
-  const citing = Object.values(clauses).filter(({ source }) => new RegExp(`\\b${hole}\\b`).test(source)).map(({ id }) => id as ClauseId);
-  const named = [...new Set([...rows.map(([, { clause }]) => clause), ...citing])];
-  if (named.length === 0) throw new Error(`spec/findings: no clause belongs to ${hole}: write "finding ${hole}" in the line of facts of its clauses`);
-  const others = mutants.filter(({ id, clause, caught }) => !id.startsWith('without-') && named.some((one) => one === clause) && [...caught].some((check) => ids.has(check.slice(0, check.lastIndexOf('/')))));
-  const cases = symptomsOf(hole).map((row) => `\`${row.case}\``).join(', ');
-  return [
-    `**Clauses**: ${named.map(linkTo).join(', ')}`, '',
-    ...cases === '' ? [] : [`**[Cases](README.md#from-a-failed-case-to-its-finding) of \`safety\`**: ${cases}`, ''],
-    ...rows.length === 0 ? [] : [
-      '| rule | the mutant without it | composition | check that catches it |', '|---|---|---|---|',
-      ...rows.map(([id, { wrong, base, check }]) => `| \`${id}\` | \`without-${id}\` ${wrong} | \`${base}\` | \`${check.id}\` |`), '',
-    ],
-    ...shown.length === 0 ? [] : ['**Scenarios**:', '', ...shown.map(({ id, title, steps: taken }) =>
-      `- [\`${id}\`](../../conformance/scenarios/${id}.json): ${title}. ${checkCount(taken)}. \`cutcheck show ${id}\` prints it.`), ''],
-    ...shown.length === all.length ? [] : [all.length - shown.length === 1 ? 'One more scenario, without a leader, shows it too.' : `${all.length - shown.length} more scenarios, without a leader, show it too.`, ''],
-    ...others.length === 0 ? [] : ['**Other mutants** that these scenarios catch:', '', ...others.flatMap(({ id, wrong }) => wrapped(`\`${id}\` ${wrong}.`, '- ', '  ')), ''],
-  ].slice(0, -1);
-}
-
-const byHoleFirst = (left: Scenario, right: Scenario): number => Number(right.id.startsWith('holes/')) - Number(left.id.startsWith('holes/')) || (left.id < right.id ? -1 : 1);
-const checkCount = (steps: Scenario['steps']): string => {
-  const count = steps.flatMap((step) => checksOf(step)).length;
-  return count === 1 ? '1 check' : `${count} checks`;
 };
