@@ -2,33 +2,14 @@
  * The TypeScript example in all cells of the tables, beside the list of known failures that cutcheck 0.9.0 recorded for
  * it with `--profile proposal --cells all`. Never record that list again.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
-import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { isCell } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { cutcheck } from '../support/command.js';
-import { editFile, linkPackages } from '../support/example-project.js';
-
-const home = realpathSync(mkdtempSync(join(tmpdir(), 'cutcheck-example-cells-')));
-const project = join(home, 'example');
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
-
-test.before(async () => {
-  await cutcheck(['init', 'typescript', project, '--example']);
-  linkPackages(project);
-});
-
-async function judge(...args: string[]) {
-  execFileSync(join(project, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd: project });
-  const options = ['--profile', 'proposal', '--slow', '30', '--jobs', '1', '--out', 'report', ...args];
-  await cutcheck(['run', ...options, '--', process.execPath, 'dist/adapter.js'], { cwd: project });
-  return reportSchema.parse(JSON.parse(readFileSync(join(project, 'report/report.json'), 'utf8')));
-}
+import { judge } from '../support/judge.js';
+import { example, home, type Edit } from '../support/stores.js';
 
 const NEW_IN_0_12 = [
   /^tables\/pairs\/(members\/|[^/]+\/members\b|(cutover|raft-key|install-cutover)\/restart\b)/,
@@ -43,8 +24,9 @@ function versionOf(id: string): string {
 
 test.serial('the example passes every required cell, and all news to a list of 0.9.0 are marked as new', async (t) => {
   const list = readFileSync(join(packageRoot(), 'test/adapters/example-known-failures-0.9.0.txt.gz'));
-  writeFileSync(join(project, 'known.txt'), gunzipSync(list));
-  const { failures, baseline } = await judge('--cells', 'all', '--baseline', 'known.txt');
+  writeFileSync(join(home, 'known.txt'), gunzipSync(list));
+  const { failures, baseline } =
+    await judge(example, [], [], { cells: 'all', baseline: join(home, 'known.txt'), slow: 30 });
   t.deepEqual(failures.filter(({ required }) => required), []);
 
   const differing = baseline?.differing ?? [];
@@ -56,8 +38,8 @@ test.serial('the example passes every required cell, and all news to a list of 0
 });
 
 test.serial('without step 5 of the barrier, the plaintext write is blamed, and no missing cutover entry', async (t) => {
-  t.teardown(editFile(join(project, '6E-2/barrier.ts'), 'coordinator.wrapOnPropose = true;', ''));
-  const { causes = [] } = await judge('--run', 'tables/waits/call-gated/storage-cutover/*');
+  const noSwitch: Edit = ['6E-2/barrier.js', 'coordinator.wrapOnPropose = true;', ''];
+  const { causes = [] } = await judge(example, [noSwitch], ['tables/waits/call-gated/storage-cutover/*']);
   t.regex(causes[0]?.expected ?? '', /^n1 wraps every proposal after the cutover entry/);
   t.notRegex(JSON.stringify(causes.map(({ expected }) => expected)), /appends the cutover entry/);
 });

@@ -1,18 +1,16 @@
 /** The Go kit finds the races of a store, accuses no correct one, and has no data race of its own. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
-import { runSuite, type Report } from '../../conformance/index.js';
+import { type ExecutionContext } from 'ava';
+import { type Report } from '../../conformance/index.js';
 import { cutcheck } from '../support/command.js';
 import { ACCEPT, before, CUTOVER, RACES, SLEEP, withWindow } from '../support/go-races.js';
-import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+import { withGo } from '../support/go-store.js';
+import { judge, runCommand } from '../support/judge.js';
+import { built, goStore, preemptibleGoStore, raceGoStore, type Edit } from '../support/stores.js';
 
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-races-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
-
-const judge = (edits: readonly Edit[], ...run: string[]): Promise<Report> =>
-  runSuite({ command: [buildGoStore(home, edits)], profile: 'proposal', run, slow: 10, failFast: true });
+const untilFailure = (edits: readonly Edit[], ...run: string[]): Promise<Report> =>
+  judge(goStore, edits, run, { profile: 'proposal', failFast: true });
 
 function conforms(t: ExecutionContext, { causes = [], verdict, not_run: notRun = [] }: Report): void {
   t.deepEqual(causes, []);
@@ -21,28 +19,28 @@ function conforms(t: ExecutionContext, { causes = [], verdict, not_run: notRun =
 }
 
 withGo('the barrier checks of the Go store pass under the race detector', async (t) => {
-  const command = ['env', 'GORACE=halt_on_error=1 atexit_sleep_ms=0', buildGoStore(home, [], ['-race'])];
+  const env = { GORACE: 'halt_on_error=1 atexit_sleep_ms=0' };
   const run = ['barrier/**', 'gate/**', 'race/**', 'admin/**'];
-  conforms(t, await runSuite({ command, run, profile: 'repaired', slow: 10 }));
+  conforms(t, await judge(raceGoStore, [], run, { env }));
 });
 
 for (const [race, edits] of Object.entries(RACES)) {
   withGo(`a store that ${race} fails`, async (t) => {
-    const { causes } = await judge(withWindow(SLEEP, edits), 'race/**');
+    const { causes } = await untilFailure(withWindow(SLEEP, edits), 'race/**');
     t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry|both use the nonce/);
   });
 }
 
 withGo('a store that sleeps in place of a drain fails', async (t) => {
   const sleeps: Edit = ['6e2_barrier.go', 'return n.inFlight() == 0', 'n.window(); return true'];
-  const { causes } = await judge(withWindow('time.Sleep(time.Second)', [sleeps]), 'race/stalled-write/*');
+  const { causes } = await untilFailure(withWindow('time.Sleep(time.Second)', [sleeps]), 'race/stalled-write/*');
   t.regex(causes?.[0]?.got ?? '', /is plaintext, after the cutover entry/);
 });
 
 const SUBMIT = 'var index uint64';
 
 withGo('a store with a blocking gate and harmless delays passes', async (t) => {
-  conforms(t, await judge(withWindow(SLEEP, [
+  conforms(t, await untilFailure(withWindow(SLEEP, [
     before('6e2_intake.go', ACCEPT, 'n.window()\nn.await(ctx, func() bool { return n.gateOpen(sourceOf(caller)) })'),
     before('base_leader.go', SUBMIT, 'n.window()'),
     before('6e2_barrier.go', '// 5. Switch.', 'n.window()'),
@@ -53,35 +51,37 @@ withGo('a store with a blocking gate and harmless delays passes', async (t) => {
 withGo('a second call that nobody wakes fails, whether it waits for ever or expires', async (t) => {
   const waits = 'if n.leader.blockedBy != nil { wait, stop := n.bounded(ctx, maxHold, errHoldExpired); defer stop();'
     + ' return 0, n.await(wait, func() bool { return false }) }';
-  const command = [buildGoStore(home, [before('6e1_enable.go', CUTOVER, waits)])];
-  const [never, expires] = await Promise.all((['proposal', 'repaired'] as const)
-    .map((profile) => runSuite({ command, profile, run: ['race/two-calls/*'], slow: 10 })));
-  t.regex(never?.failures[0]?.got ?? '', /a cutover call never returns/);
-  t.regex(expires?.failures[0]?.got ?? '', /a cutover call returns only when it expires/);
+  const edits = [before('6e1_enable.go', CUTOVER, waits)];
+  const never = await judge(goStore, edits, ['race/two-calls/*'], { profile: 'proposal' });
+  const expires = await judge(goStore, edits, ['race/two-calls/*']);
+  t.regex(never.failures[0]?.got ?? '', /a cutover call never returns/);
+  t.regex(expires.failures[0]?.got ?? '', /a cutover call returns only when it expires/);
 });
 
 withGo('a preemption finds a window without a delay, and its replay repeats that schedule', async (t) => {
-  const store = buildPreemptible(home, withWindow('', RACES['counts a write late']));
-  const run = ['run', '--profile', 'proposal', '--slow', '10', '--out', 'split', '--run', 'preempt/write-x-cutover/*'];
-  const { stdout: summary } = await cutcheck([...run, '--', store], { cwd: home });
+  const edits = withWindow('', RACES['counts a write late']);
+  const flags = ['--profile', 'proposal', '--out', 'split'];
+  const { stdout: summary, folder } =
+    await runCommand(preemptibleGoStore, edits, ['preempt/write-x-cutover/*'], ...flags);
   t.regex(summary, /\d\d forced schedules played, \d+ not reached/);
 
   const transcript = 'split/fail/preempt_write-x-cutover.ndjson';
-  t.is(readFileSync(join(home, transcript), 'utf8').match(/"op":"preempt","args"/g)?.length, 1);
-  const { code, stdout } = await cutcheck(['replay', transcript, '--slow', '10', '--', store], { cwd: home });
+  t.is(readFileSync(join(folder, transcript), 'utf8').match(/"op":"preempt","args"/g)?.length, 1);
+  const { command } = built(preemptibleGoStore, edits);
+  const { code, stdout } = await cutcheck(['replay', transcript, '--slow', '10', '--', ...command], { cwd: folder });
   t.is(code, 1);
   t.regex(stdout.replace(/\s+/g, ' '),
     /n\.mu\.Unlock at go-store\/base_node\.go:\d+ .*6e2_intake\.go:\d+.* Meanwhile a cutover call starts.* is plaintext/);
 });
 
 withGo('a run without the overlay names the option', async (t) => {
-  const run = ['run', '--slow', '10', '--run', 'preempt/**', '--run', 'race/write-first-0/*', '--', buildGoStore(home)];
-  t.regex((await cutcheck(run, { cwd: home })).stdout, /Not tested: .*-overlay/s);
+  const { stdout } = await runCommand(goStore, [], ['preempt/**', 'race/write-first-0/*']);
+  t.regex(stdout, /Not tested: .*-overlay/s);
 });
 
 withGo('a panic in a racing write is named after its line', async (t) => {
   const panics = before('6e2_intake.go', ACCEPT, 'if n.wrap { panic("boom") }');
-  const { causes } = await judge([panics], 'race/write-first-0/*');
+  const { causes } = await untilFailure([panics], 'race/write-first-0/*');
   t.regex(causes?.[0]?.name ?? '', /6e2_intake\.go:\d+/);
 });
 
@@ -90,15 +90,14 @@ const afterDrop = (code: string): Edit =>
   before('base_leader.go', 'p.index = index', `if errors.Is(err, cutcheck.ErrProposalDropped) { ${code} }`);
 
 withGo('a store may hide the error of a dropped proposal, or propose again', async (t) => {
-  conforms(t, await judge([afterDrop('err = errors.New("busy")')], DROPS));
-  conforms(t, await judge(withWindow(SLEEP, [afterDrop('n.window(); return n.submit(ctx, p)')]), DROPS));
+  conforms(t, await untilFailure([afterDrop('err = errors.New("busy")')], DROPS));
+  conforms(t, await untilFailure(withWindow(SLEEP, [afterDrop('n.window(); return n.submit(ctx, p)')]), DROPS));
 });
 
 withGo('a store that keeps a dropped write counted, or its gate closed, fails', async (t) => {
-  const command = [buildGoStore(home, [
+  const { failures } = await judge(goStore, [
     afterDrop('if p.source == sourceUser { n.leader.pending[0] = p } else { n.leader.blockedBy = &cutoverCall{} }'),
-  ])];
-  const { failures } = await runSuite({ command, profile: 'repaired', run: [DROPS], slow: 10 });
+  ], [DROPS]);
   t.deepEqual(new Set(failures.map((failure) => failure.case)),
     new Set(['barrier/dropped-cutover-entry', 'barrier/dropped-write']));
 });

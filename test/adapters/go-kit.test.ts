@@ -3,19 +3,17 @@
  * level L1. A copy of each store with one wrong line has to fail, so that the kit hides nothing.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
-import { cutcheck } from '../support/command.js';
+import { type Report } from '../../conformance/driver/report-schema.js';
+import { editFile } from '../support/example-project.js';
+import { judge } from '../support/judge.js';
+import { goLeader, home, program } from '../support/stores.js';
 import { withGo, withGoModules } from '../support/with-go.js';
 
 const root = packageRoot();
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-kit-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
-
 const run = (cwd: string, command: string, ...args: readonly string[]): SpawnSyncReturns<string> => spawnSync(command, args, { cwd, encoding: 'utf8', maxBuffer: 1 << 26 });
 
 const EXAMPLE = join(root, 'conformance/rehearse/examples/go-store');
@@ -25,11 +23,7 @@ function project(name: string, sources: readonly string[], ...changes: readonly 
   const folder = join(home, name);
   for (const source of sources) cpSync(source, folder, { recursive: true });
   cpSync(join(root, 'conformance/adapters/go-kit'), join(folder, 'cutcheck'), { recursive: true });
-  for (const [file, right, wrong] of changes) {
-    const text = readFileSync(join(folder, file), 'utf8');
-    if (text.split(right).length !== 2) throw new Error(`${file}: expected "${right}" once`);
-    writeFileSync(join(folder, file), text.replace(right, () => wrong));
-  }
+  for (const [file, right, wrong] of changes) editFile(join(folder, file), right, wrong);
   return folder;
 }
 
@@ -39,13 +33,7 @@ function done(t: ExecutionContext, folder: string, ...command: readonly [string,
   return stdout;
 }
 
-async function judged(
-  cwd: string, patterns: readonly string[], adapterArgs: readonly string[] = [], flags: readonly string[] = [],
-): Promise<Report> {
-  const options = ['--json', '--slow', '10', ...patterns.flatMap((pattern) => ['--run', pattern]), ...flags];
-  const { stdout } = await cutcheck(['run', ...options, '--', './adapter', ...adapterArgs], { cwd });
-  return reportSchema.parse(JSON.parse(stdout));
-}
+const adapterIn = (folder: string) => program(join(folder, 'adapter'));
 
 const failures = ({ headline, failures: all }: Report): string => [headline, ...all.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`)].join('\n');
 
@@ -62,17 +50,16 @@ withGo('a store leads under the kit, and conforms at level L2', async (t) => {
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   done(t, folder, 'go', 'vet', './...');
   done(t, folder, 'go', 'test', '-count=1', '.');
-  const overlay = done(t, folder, 'go', 'run', 'cutcheck/overlay.go', '.').trim();
-  done(t, folder, 'go', 'build', '-overlay', overlay, '-o', 'adapter', '.');
-  const whole = await judged(folder, []);
+  const whole = await judge(goLeader, [], []);
   t.is(whole.verdict, 'conformant', failures(whole));
   t.is(whole.partial, null);
   t.true(whole.summary.passed === whole.summary.total && whole.summary.total > 500, `${whole.summary.passed} of ${whole.summary.total} checks`);
   // The same with a layout of its own, which the kit translates both ways.
-  const own = await judged(folder, ['barrier/**', 'leader/**', 'append/**', 'dispatch/**', 'halt/**', 'race/**', 'preempt/write-x-rotation/*'], ['own']);
+  const folders = ['barrier', 'leader', 'append', 'dispatch', 'halt', 'race'].map((name) => `${name}/**`);
+  const own = await judge(goLeader, [], [...folders, 'preempt/write-x-rotation/*'], { args: ['own'] });
   t.is(own.verdict, 'conformant', failures(own));
   // And with the death of its process.
-  const crashed = await judged(folder, ['cutover/stale-key/**'], [], ['--crash', 'state.renamed']);
+  const crashed = await judge(goLeader, [], ['cutover/stale-key/**'], { crash: 'state.renamed' });
   t.is(crashed.verdict, 'conformant', failures(crashed));
   t.true(crashed.crashes.run > 0);
 });
@@ -80,7 +67,7 @@ withGo('a store leads under the kit, and conforms at level L2', async (t) => {
 withGo('the kit hides no fault of a leader', async (t) => {
   const folder = project('wrong-leader', LEADER, ['leading.go', 'return s.unapplied(func(does string) bool { return does == cutcheck.Cutover })', 'return false']);
   done(t, folder, 'go', 'build', '-o', 'adapter', '.');
-  const { verdict, holesExposed } = await judged(folder, ['holes/h2/**', 'holes/h21/**']);
+  const { verdict, holesExposed } = await judge(adapterIn(folder), [], ['holes/h2/**', 'holes/h21/**']);
   t.is(verdict, 'nonconformant');
   t.deepEqual(holesExposed, ['H2', 'H21']);
 });
@@ -109,8 +96,10 @@ withGo('a store that waits for two things at once has the same failures each tim
     ['leading.go', '	if err := s.wait(limited, func() bool { return s.inFlight == 0 }); err != nil {\n		return 0, release(err)\n	}\n', DRAIN],
     ['leading.go', 's.leads, s.held = false, false', 's.leads = false']);
   done(t, folder, 'go', 'build', '-o', 'adapter', '.');
+  const checks = ['barrier/{drain-that-fails,term-lost-at-each-phase}/**', 'gate/**', 'leader/during-the-hold/**'];
   for (let times = 5; times > 0; times -= 1) {
-    t.deepEqual((await judged(folder, ['barrier/drain-that-fails/**', 'gate/**', 'leader/during-the-hold/**', 'barrier/term-lost-at-each-phase/**'])).failures.map(({ check }) => check).sort(), [
+    const report = await judge(adapterIn(folder), [], checks, { seed: `0${times}` });
+    t.deepEqual(report.failures.map(({ check }) => check).sort(), [
       'barrier/drain-that-fails/another-call-succeeds', 'barrier/drain-that-fails/appends-nothing-any-more', 'barrier/drain-that-fails/opens-again',
       'barrier/drain-that-fails/sealed-behind-the-second-call', 'barrier/drain-that-fails/takes-writes-again',
     ]);
@@ -125,12 +114,12 @@ const example = (name: string, rule: string): string =>
 withGoModules(EXAMPLE)('the example store is driven at level L1, as it is', async (t) => {
   const right = example('store', 'return l.cutover != 0 && index > l.cutover');
   done(t, right, 'go', 'test', '-c', '-o', 'adapter', '.');
-  const report = await judged(right, POSSIBLE);
+  const report = await judge(adapterIn(right), [], POSSIBLE);
   t.is(report.verdict, 'conformant', failures(report));
   t.true(report.summary.passed >= 15, `${report.summary.passed} checks`);
   const wrong = example('wrong-store', 'return l.cutover != 0 && index >= l.cutover');
   done(t, wrong, 'go', 'test', '-c', '-o', 'adapter', '.');
-  t.is((await judged(wrong, POSSIBLE)).verdict, 'nonconformant');
+  t.is((await judge(adapterIn(wrong), [], POSSIBLE)).verdict, 'nonconformant');
 });
 
 withGo('a logger that was made before the adapter writes to stderr', (t) => {

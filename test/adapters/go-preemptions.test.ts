@@ -1,33 +1,30 @@
 /** Forced preemptions find races that have no delay in their window, and accuse no correct store. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'ava';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
-import { runSuite } from '../../conformance/index.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { PAUSE_ON_THE_CLOCK, pollingDrain } from '../support/go-designs.js';
 import { ACCEPT, before, FORCED_RACES, RACES, withGate, withWindow } from '../support/go-races.js';
-import { buildGoStore, buildPreemptible, withGo, type Edit } from '../support/go-store.js';
+import { withGo } from '../support/go-store.js';
+import { judge, runCommand } from '../support/judge.js';
+import {
+  built, goStore, home, preemptibleGoStore, preemptibleRaceGoStore, type Edit, type Store,
+} from '../support/stores.js';
 
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-preemptions-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
-
-const judge = (store: string, pairs: string, profile: 'proposal' | 'repaired' = 'proposal') => runSuite({
-  command: ['env', 'GORACE=halt_on_error=1 atexit_sleep_ms=0', store], run: [`preempt/${pairs}/*`], profile, slow: 10,
-});
+const env = { GORACE: 'halt_on_error=1 atexit_sleep_ms=0' };
+const raced = (edits: readonly Edit[], pairs: string) =>
+  judge(preemptibleGoStore, edits, [`preempt/${pairs}/*`], { profile: 'proposal', env });
 
 for (const [mistake, { edits, pair, says }] of Object.entries(FORCED_RACES)) {
   withGo(`a store that ${mistake} fails`, async (t) => {
-    const { failures } = await judge(buildPreemptible(home, edits), pair);
+    const { failures } = await raced(edits, pair);
     t.regex(failures[0]?.got ?? '', says);
   });
 }
 
 withGo('an admin entry that gets behind the cutover entry fails only a repair', async (t) => {
-  const store = buildPreemptible(home);
-  const { verdict, failures } = await judge(store, '{registration,rotation}-x-cutover');
+  const { verdict, failures } = await raced([], '{registration,rotation}-x-cutover');
   t.not(verdict, 'nonconformant');
   t.deepEqual(failures.map(({ required, problems }) => [required, problems]),
     [[false, ['plaintext']], [false, ['plaintext']]]);
@@ -35,8 +32,7 @@ withGo('an admin entry that gets behind the cutover entry fails only a repair', 
 
 withGo('the search goes on after a problem, and finds another', async (t) => {
   const reusesNonce = before('6e2_wrap.go', 'nonce, err := n.nextNonce()', 'n.writeCount = 0');
-  const store = buildPreemptible(home, withWindow('', [...RACES['counts a write late'], reusesNonce]));
-  const { failures } = await judge(store, 'write-x-cutover');
+  const { failures } = await raced(withWindow('', [...RACES['counts a write late'], reusesNonce]), 'write-x-cutover');
   t.deepEqual(failures[0]?.problems?.toSorted(), ['plaintext', 'repeated-nonce']);
 });
 
@@ -44,20 +40,18 @@ withGo('an error without a reason is no timeout, and fails the race', async (t) 
   const breaks = before('6e2_intake.go', ACCEPT, `was := n.wrap; n.window()
     if was != n.wrap { return errUnnamed }`);
   const unnamed: Edit = ['unnamed.go', null, 'package main\nimport "errors"\nvar errUnnamed = errors.New("switched")'];
-  const { failures } = await judge(buildPreemptible(home, withWindow('', [breaks, unnamed])), 'write-x-cutover');
+  const { failures } = await raced(withWindow('', [breaks, unnamed]), 'write-x-cutover');
   t.like(failures, [{ required: true, kind: 'fault' }]);
 });
 
 withGo("a store with only the kit's yield points passes no pair, and fails a list that has preemptions", async (t) => {
-  const store = buildGoStore(home, [
-    ['../go-kit/points.go', null, 'package cutcheck\nfunc init() { hasYieldPoints = true }'],
-  ]);
-  const run = ['run', '--slow', '10', '--run', 'preempt/write-x-cutover/*', '--run', 'race/write-first-0/*'];
-  const { code, stdout } = await cutcheck([...run, '--', store], { cwd: home });
+  const edits: Edit[] = [['../go-kit/points.go', null, 'package cutcheck\nfunc init() { hasYieldPoints = true }']];
+  const run = ['preempt/write-x-cutover/*', 'race/write-first-0/*'];
+  const { code, stdout, folder } = await runCommand(goStore, edits, run);
   t.is(code, 0);
   t.regex(stdout.replace(/\s+/g, ' '), /1 passed, 1 not run.*Not tested: .*has no yield point/);
-  writeFileSync(join(home, 'known.txt'), '#preemptions\n');
-  t.like(await cutcheck([...run, '--baseline', 'known.txt', '--', store], { cwd: home }), { code: 1 });
+  writeFileSync(join(folder, 'known.txt'), '#preemptions\n');
+  t.like(await runCommand(goStore, edits, run, '--baseline', 'known.txt'), { code: 1 });
 });
 
 /** Calls a function with twelve yield points before each of these statements. `STATUS=on` enables it. */
@@ -70,9 +64,9 @@ const WITH_STATUS: Edit[] = [
 ];
 
 withGo('bookkeeping neither hides a race nor multiplies its schedules, except in a rerun or with --cells all', async (t) => {
-  const store = buildPreemptible(home, withWindow('', [...RACES['counts a write late'], ...WITH_STATUS]));
+  const { command } = built(preemptibleGoStore, withWindow('', [...RACES['counts a write late'], ...WITH_STATUS]));
   const reportOf = async (status: string, ...flags: string[]) => {
-    const adapter = ['env', `STATUS=${status}`, store];
+    const adapter = ['env', `STATUS=${status}`, ...command];
     await cutcheck(['run', '--slow', '10', '--out', 'status', ...flags, '--', ...adapter], { cwd: home });
     return reportSchema.parse(JSON.parse(readFileSync(join(home, 'status/report.json'), 'utf8')));
   };
@@ -88,20 +82,21 @@ withGo('bookkeeping neither hides a race nor multiplies its schedules, except in
 withGo('a panic that kills the process shows its schedule', async (t) => {
   const dies = before('6e2_intake.go', ACCEPT, `n.window()
     if n.leader != l { go func() { panic("the term has ended") }() }`);
-  const { causes } = await judge(buildPreemptible(home, withWindow('', [dies])), 'write-x-step-down');
+  const { causes } = await raced(withWindow('', [dies]), 'write-x-step-down');
   t.regex(causes?.[0]?.schedule ?? '', /preempted before .*window\.go.*Meanwhile the node steps down/);
 });
 
-const CORRECT: Record<string, [edits: Edit[], pairs: string, flags?: string[]]> = {
-  'has a gate of atomics, under the race detector': [withGate('atomics'), '*-x-{cutover,step-down}', ['-race']],
+const CORRECT: Record<string, [edits: Edit[], pairs: string, store?: Store]> = {
+  'has a gate of atomics, under the race detector':
+    [withGate('atomics'), '*-x-{cutover,step-down}', preemptibleRaceGoStore],
   'has a gate of channels': [withGate('channels'), '{write-x-cutover,cutover-x-write,drain-x-write}'],
   "polls its drain on the suite's clock": [pollingDrain(PAUSE_ON_THE_CLOCK), 'drain-x-write'],
   'polls its drain in real time': [pollingDrain('time.Sleep(20 * time.Millisecond)'), 'drain-x-write'],
 };
 
-for (const [design, [edits, pairs, flags]] of Object.entries(CORRECT)) {
+for (const [design, [edits, pairs, store = preemptibleGoStore]] of Object.entries(CORRECT)) {
   withGo(`a store that ${design} passes`, async (t) => {
-    const report = await judge(buildPreemptible(home, edits, flags), pairs, 'repaired');
+    const report = await judge(store, edits, [`preempt/${pairs}/*`], { env });
     t.deepEqual([report.verdict, report.failures, report.not_run], ['conformant', [], undefined]);
     t.true((report.schedules?.played ?? 0) > 15);
   });

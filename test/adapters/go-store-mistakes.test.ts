@@ -1,22 +1,8 @@
 /** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
-import { buildGoStore, MISTAKES, withGo, type Edit, type Mistake } from '../support/go-store.js';
-import { cutcheck } from '../support/command.js';
-
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-mistakes-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
-
-async function judge(edits: readonly Edit[], checks: readonly string[], ...options: string[]): Promise<Report> {
-  const { stdout } = await cutcheck([
-    'run', '--json', '--slow', '10', '--jobs', '1', ...options,
-    ...checks.flatMap((check) => ['--run', check]), '--', buildGoStore(home, edits),
-  ], { cwd: home });
-  return reportSchema.parse(JSON.parse(stdout));
-}
+import { type Report } from '../../conformance/driver/report-schema.js';
+import { MISTAKES, withGo, type Mistake } from '../support/go-store.js';
+import { judge } from '../support/judge.js';
+import { goStore, type Edit } from '../support/stores.js';
 
 const failed = ({ failures }: Report): string[] => [...new Set(failures.map(({ check }) => check))].sort();
 
@@ -58,7 +44,7 @@ const IN_THE_CALL: Mistake = {
 
 for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_DECISIONS, IN_THE_CALL]) {
   withGo(`fails: ${title}`, async (t) => {
-    const report = await judge(edits, fails);
+    const report = await judge(goStore, edits, fails);
     t.is(report.verdict, 'nonconformant');
     t.deepEqual(failed(report).filter((check) => fails.includes(check)), [...fails].sort());
   });
@@ -66,25 +52,26 @@ for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_D
 
 withGo('a missing guard is named, although a later guard refuses with the same reason', async (t) => {
   const checks = ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*'];
-  const [cause] = (await judge(MISTAKES[7].edits, checks)).causes ?? [];
+  const [cause] = (await judge(goStore, MISTAKES[7].edits, checks)).causes ?? [];
   t.like(cause, { clause: '6E-3/start-up-order', guard: { clause: '6E-3/cutover-divergence' } });
 });
 
 withGo('a check that passes only because the kit answers it is marked', async (t) => {
-  const report = await judge([...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
+  const report = await judge(goStore, [...IN_DECISIONS.edits, ...LEAVES_ALL_TO_THE_KIT], IN_DECISIONS.fails);
   t.deepEqual(failed(report), []);
   t.deepEqual(report.kit?.checks.toSorted(), [...IN_DECISIONS.fails]);
 });
 
 withGo('a false success fails also if the store leaves outcomes to the kit', async (t) => {
   const { edits, fails } = MISTAKES[8];
-  t.deepEqual(failed(await judge([...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
+  t.deepEqual(failed(await judge(goStore, [...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
 });
 
 withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', async (t) => {
   const ignoresHalt: Edit = ['main.go', '		if n.halted {\n			return reply, errHalted\n		}\n', ''];
-  t.is((await judge([ignoresHalt], ['clause:base/halted-replica'])).verdict, 'nonconformant');
-  t.deepEqual(failed(await judge([ignoresHalt, ...LEAVES_ALL_TO_THE_KIT], ['clause:base/halted-replica'])), []);
+  const checks = ['clause:base/halted-replica'];
+  t.is((await judge(goStore, [ignoresHalt], checks)).verdict, 'nonconformant');
+  t.deepEqual(failed(await judge(goStore, [ignoresHalt, ...LEAVES_ALL_TO_THE_KIT], checks)), []);
 });
 
 /** The two treatments of duplicates that 6E-2/replay-from-applied allows. */
@@ -96,7 +83,7 @@ const DUPLICATES: Readonly<Record<string, readonly Edit[]>> = {
 for (const [treatment, edits] of Object.entries(DUPLICATES)) {
   withGo(`a store that ${treatment} survives its crashes`, async (t) => {
     const scenarios = ['replay/from-below-the-cutover/**', 'entries/refused-without-a-halt/**'];
-    const report = await judge(edits, scenarios, '--crash', 'fsm.written');
+    const report = await judge(goStore, edits, scenarios, { crash: 'fsm.written' });
     t.deepEqual(failed(report), []);
     t.true(report.crashes.run > 10);
     t.is(report.crashes.survived, report.crashes.run);
@@ -116,6 +103,6 @@ withGo('a log that crosses 2^32 passes, unless the store reads its indexes as 32
   const loadState = '	err := n.disk.load(stateFile, &n.state)';
   const narrows: Edit =
     ['base_node.go', loadState, `	n.log.SnapshotIndex = uint64(uint32(n.log.SnapshotIndex))\n${loadState}`];
-  t.like(await judge(BEGINS_BELOW_2_32, scenarios), { verdict: 'conformant', failures: [] });
-  t.is((await judge([...BEGINS_BELOW_2_32, narrows], scenarios)).verdict, 'nonconformant');
+  t.like(await judge(goStore, BEGINS_BELOW_2_32, scenarios), { verdict: 'conformant', failures: [] });
+  t.is((await judge(goStore, [...BEGINS_BELOW_2_32, narrows], scenarios)).verdict, 'nonconformant');
 });

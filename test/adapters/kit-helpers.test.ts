@@ -1,22 +1,18 @@
 /** Correct stores that together use every helper of the TypeScript and Python kits pass a whole run. */
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
 import test from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { runReference } from '../support/reference-run.js';
 import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { variant } from '../support/scenario-verdicts.js';
 import { allCells, withCells } from '../../conformance/suite/tables/cells.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
-import { buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
+import { failuresOf, judge } from '../support/judge.js';
+import { example, program, type Edit } from '../support/stores.js';
 import {
   FORWARDS_TO_THE_LEADER, HAS_ITS_OWN_LAYOUT, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
   REFUSES_EARLY_APPENDS, waitingAtTheGate, WAITS_FOR_ITS_NO_OP, wrappedIn,
 } from './kits/example-variants.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
-import { home, run, withTool } from './kits/tools.js';
-
-test.before(buildExample);
+import { withTool } from './kits/tools.js';
 
 /** The example itself uses `timeout`, `reached`, `askMember`, `again`, `passed` and `operations`. */
 const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
@@ -34,7 +30,7 @@ const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
 
 for (const [features, edits] of Object.entries(LEADERS)) {
   test.serial(`a leader with ${features} conforms`, async (t) => {
-    const report = await judge(edits, []);
+    const report = await judge(example, edits, []);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });
@@ -47,20 +43,15 @@ test.serial('a leader that waits for its no-op conforms to the repaired design',
   t.is(report.verdict, 'conformant');
 });
 
-function judgeReplica(command: readonly string[]): Report {
-  const options = ['--json', '--slow', '10', '--jobs', '1', '--out', mkdtempSync(join(home, 'report-'))];
-  return reportSchema.parse(JSON.parse(run('cutcheck', ['run', ...options, '--', ...command]).stdout));
-}
-
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
-  withTool(language, `a replica in ${language} that decides, and has its own format, conforms`, (t) => {
-    const report = judgeReplica(commandOf('--decides', '--own'));
+  withTool(language, `a replica in ${language} that decides, and has its own format, conforms`, async (t) => {
+    const report = await judge(program(...commandOf('--decides', '--own')), [], []);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });
 
-  withTool(language, `a replica in ${language} whose state is in memory conforms`, (t) => {
-    const report = judgeReplica(commandOf('--in-memory'));
+  withTool(language, `a replica in ${language} whose state is in memory conforms`, async (t) => {
+    const report = await judge(program(...commandOf('--in-memory')), [], []);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });

@@ -3,9 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import type { State } from '../../conformance/adapters/templates/typescript/cutcheck/replica.js';
-import { atStart, buildExample, editedCopy, failuresOf, judge, runIn, type Edit } from './kits/edited-example.js';
-
-test.before(buildExample);
+import { failuresOf, judge, runCommand } from '../support/judge.js';
+import { atStart, example, type Edit } from '../support/stores.js';
 
 /** Each defines `propose` around `raft.propose`. */
 const QUEUES = {
@@ -44,17 +43,17 @@ const MISTAKES: Readonly<Record<string, Edit>> = {
 
 for (const [name, queue] of Object.entries(QUEUES)) {
   test.serial(`a store with ${name} passes, and fails without its gate or its drain`, async (t) => {
-    const report = await judge([through(queue)], [...BARRIER, 'intake/**', 'race/several-writes/*']);
+    const report = await judge(example, [through(queue)], [...BARRIER, 'intake/**', 'race/several-writes/*']);
     t.deepEqual(failuresOf(report), []);
     t.is(report.verdict, 'conformant');
     for (const [clause, mistake] of Object.entries(MISTAKES)) {
-      t.regex(failuresOf(await judge([through(queue), mistake], BARRIER)).join(), new RegExp(clause));
+      t.regex(failuresOf(await judge(example, [through(queue), mistake], BARRIER)).join(), new RegExp(clause));
     }
   });
 }
 
 test.serial('a check that needs one write to overtake another is not run behind a mutex', async (t) => {
-  const { stdout } = await runIn(editedCopy([through(QUEUES['a mutex'])]), ['intake/**'], '--figures');
+  const { stdout } = await runCommand(example, [through(QUEUES['a mutex'])], ['intake/**'], '--figures');
   t.regex(stdout, /proposes\s+in\s+order/);
 });
 
@@ -63,49 +62,50 @@ test.serial('a wait is printed as a wait, and the option that it names cures a s
     if (caller === 'rotation') await new Promise((resolve) => setTimeout(resolve, ${ms}).unref());
     const body =`];
   const checks = ['barrier/rotation-inside-the-call/*'];
-  const { stdout } = await runIn(editedCopy([slowFor(600_000)]), checks);
+  const { stdout } = await runCommand(example, [slowFor(600_000)], checks);
   t.regex(stdout, /still\s+waits[^]*graceMs/);
   t.notRegex(stdout, /refuse[sd] |refusal|cutover-in-progress/);
   const patient: Edit = ['adapter.js', 'open: openStore,', 'open: openStore, graceMs: 800,'];
-  t.like(await judge([slowFor(500), patient], checks), { verdict: 'conformant' });
+  t.like(await judge(example, [slowFor(500), patient], checks), { verdict: 'conformant' });
 });
 
 test.serial('both names of the class for an unknown outcome mean the same', async (t) => {
   const otherName: Edit = [
     'base/engine.js', "{ Unknown } from '#kit/invocation'", "{ UnknownOutcome as Unknown } from '#kit/serve'",
   ];
-  t.like(await judge([otherName], ['intake/what-callers-are-told/*']), { verdict: 'conformant' });
+  t.like(await judge(example, [otherName], ['intake/what-callers-are-told/*']), { verdict: 'conformant' });
 });
 
 test.serial('the kit answers for a store without transfer, and only then are those checks marked', async (t) => {
   const checks = ['intake/leader-alone/*'];
-  const without = await judge([['store.js', 'cutover: (call)', 'transfer: undefined, cutover: (call)']], checks);
-  const { kit } = await judge([], checks);
+  const without =
+    await judge(example, [['store.js', 'cutover: (call)', 'transfer: undefined, cutover: (call)']], checks);
+  const { kit } = await judge(example, [], checks);
   t.is(without.verdict, 'conformant');
   t.true((without.kit?.checks.length ?? 0) > (kit?.checks.length ?? 0));
 });
 
 test.serial('the kit is not marked for a log that the store reads or writes', async (t) => {
-  const { kit } = await judge([], ['disk/stores-damaged/*', 'disk/log/kept-across-a-restart', 'disk/log/hole-*']);
+  const { kit } =
+    await judge(example, [], ['disk/stores-damaged/*', 'disk/log/kept-across-a-restart', 'disk/log/hole-*']);
   t.deepEqual(kit?.checks, ['disk/log/hole-is-refused']);
 });
 
 test.serial('a panic fails the run, even in a call whose answer no check needs', async (t) => {
   const panics: Edit = ['6E-2/barrier.js', 'gate.open();', 'gate.open(); null.field;'];
-  const { code, stdout } = await runIn(editedCopy([panics]), ['gate/slow-commit/*', 'disk/log/*']);
+  const { code, stdout } = await runCommand(example, [panics], ['gate/slow-commit/*', 'disk/log/*']);
   t.is(code, 1);
   t.regex(stdout, /TypeError/);
 });
 
 test.serial('the code after serve runs, and the adapter then exits in spite of an interval', async (t) => {
-  const copy = editedCopy([
+  const { folder } = await runCommand(example, [
     atStart('setInterval(() => {}, 10_000);'),
     ['adapter.js', '}));', `}));
       const { writeFileSync } = await import('node:fs');
       process.on('exit', () => writeFileSync('exited', ''));`],
-  ]);
-  await runIn(copy, ['disk/log/*']);
-  t.true(existsSync(join(copy, 'exited')));
+  ], ['disk/log/*']);
+  t.true(existsSync(join(folder, 'exited')));
 });
 
 // The build checks these types.

@@ -1,8 +1,7 @@
 /** The probes after a forced schedule, on edited copies of the TypeScript example. */
 import test from 'ava';
-import { buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
-
-test.before(buildExample);
+import { failuresOf, judge } from '../support/judge.js';
+import { example, type Edit } from '../support/stores.js';
 
 /** Its cutover has succeeded before the writes that race. */
 const RACE = ['race/write-x-write/*'];
@@ -16,14 +15,14 @@ const lastCutoverExpires = (attempts: number): Edit => ['6E-1/enable-raft-envelo
   `if (!this.needsCutover()) { if ((this.tries = (this.tries ?? 0) + 1) <= ${attempts}) ${EXPIRE}`];
 
 test.serial('a store whose probes each expire once passes', async (t) => {
-  const report = await judge([lastWriteExpires(1), lastCutoverExpires(1)], RACE);
+  const report = await judge(example, [lastWriteExpires(1), lastCutoverExpires(1)], RACE);
   t.like(report, { verdict: 'conformant', not_run: undefined, summary: { passed: 1 } });
 });
 
 test.serial('a store whose last write expires twice fails', async (t) => {
-  t.regex(failuresOf(await judge([lastWriteExpires(2)], RACE)).join(), /the last write expires/);
+  t.regex(failuresOf(await judge(example, [lastWriteExpires(2)], RACE)).join(), /the last write expires/);
 });
 
 test.serial('a store whose last cutover call expires twice fails', async (t) => {
-  t.regex(failuresOf(await judge([lastCutoverExpires(2)], RACE)).join(), /the last cutover call expires/);
+  t.regex(failuresOf(await judge(example, [lastCutoverExpires(2)], RACE)).join(), /the last cutover call expires/);
 });

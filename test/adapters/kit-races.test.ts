@@ -3,11 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { cutcheck } from '../support/command.js';
-import {
-  ADAPTER, buildExample, editedCopy, failuresOf, judge, project, runIn, type Edit,
-} from './kits/edited-example.js';
-
-test.before(buildExample);
+import { failuresOf, judge, runCommand } from '../support/judge.js';
+import { built, example, EXAMPLE_ADAPTER, type Edit } from '../support/stores.js';
 
 const IO = "await crypto.subtle.digest('SHA-256', new Uint8Array(9));";
 const SWITCH = 'coordinator.wrapOnPropose = true;';
@@ -62,7 +59,7 @@ const RACES: Readonly<Record<string, readonly [round: string, message: RegExp, .
 
 for (const [mistake, [round, message, ...edits]] of Object.entries(RACES)) {
   test.serial(`a store that ${mistake} fails a race`, async (t) => {
-    t.regex(failuresOf(await judge(edits, [`race/${round}/*`])).join(), message);
+    t.regex(failuresOf(await judge(example, edits, [`race/${round}/*`])).join(), message);
   });
 }
 
@@ -71,18 +68,18 @@ test.serial('two calls that both pass the test of the gate fail a race', async (
     gate('close() {', 'async close() {'), gate('this.isClosed = true;', 'await null; this.isClosed = true;'),
     barrier('gate.close();', 'await gate.close();'),
   ];
-  const report = await judge(closesLate, ['race/two-calls/*'], '--profile', 'repaired');
+  const report = await judge(example, closesLate, ['race/two-calls/*'], { profile: 'repaired' });
   t.regex(failuresOf(report).join(), /is a second cutover entry/);
 });
 
 /** An election after the append of the cutover entry breaks the published design, and so do cells of the table. */
-const BY_DESIGN = ['--skip', 'race/cutover-x-step-down/**', '--skip', 'race/pairs/**'];
+const BY_DESIGN = ['race/cutover-x-step-down/**', 'race/pairs/**'];
 
 test.serial('a store whose gate blocks its writers passes every race', async (t) => {
   const blocks = gate('if (!this.admits(source))', `
     while (!this.admits(source)) await new Promise((resolve) => setTimeout(resolve, 3));
     if (false)`);
-  const { verdict, summary } = await judge([blocks], ['race/**'], '--profile', 'repaired', ...BY_DESIGN);
+  const { verdict, summary } = await judge(example, [blocks], ['race/**'], { profile: 'repaired', skip: BY_DESIGN });
   t.is(verdict, 'conformant');
   t.true(summary.passed >= 20);
 });
@@ -90,27 +87,27 @@ test.serial('a store whose gate blocks its writers passes every race', async (t)
 test.serial('a store whose steps take longer than a turn passes a race', async (t) => {
   const sleep = 'await new Promise((resolve) => setTimeout(resolve, 150));';
   const slow = [barrier('gate.close();', `${sleep} gate.close();`), barrier(SWITCH, `${sleep} ${SWITCH}`)];
-  t.like(await judge(slow, ['race/cutover-first-4/*']), { verdict: 'conformant' });
+  t.like(await judge(example, slow, ['race/cutover-first-4/*']), { verdict: 'conformant' });
 });
 
 test.serial('a race whose cutover gives up is neither a pass nor a failure', async (t) => {
   const aborts = barrier('gate.drained(), signal', 'gate.drained(), AbortSignal.timeout(300)');
-  t.like(await judge([aborts], ['race/stalled-write/*']), { summary: { passed: 0, failed: 0 } });
+  t.like(await judge(example, [aborts], ['race/stalled-write/*']), { summary: { passed: 0, failed: 0 } });
 });
 
 test.serial('a race in which an applied write times out is neither a pass nor a failure', async (t) => {
   const timesOut = writePath('proposal.applied(signal)', `proposal.applied(
     Buffer.from(payload).includes('racing write 16') ? AbortSignal.abort() : signal)`);
-  t.like(await judge([timesOut], ['race/write-first-0/*']), { summary: { passed: 0, failed: 0 } });
+  t.like(await judge(example, [timesOut], ['race/write-first-0/*']), { summary: { passed: 0, failed: 0 } });
 });
 
 test.serial('the transcript of a race fails again, and passes once the store is repaired', async (t) => {
-  const faulty = editedCopy([countsAfter(IO)]);
-  await runIn(faulty, ['race/write-first-0/*'], '--out', 'report');
+  const edits = [countsAfter(IO)];
+  const { folder: faulty } = await runCommand(example, edits, ['race/write-first-0/*'], '--out', 'report');
   const [name = ''] = readdirSync(join(faulty, 'report/fail'));
-  const replay = ['replay', join(faulty, 'report/fail', name), '--', ...ADAPTER];
+  const replay = ['replay', join(faulty, 'report/fail', name), '--', ...EXAMPLE_ADAPTER];
   t.like(await cutcheck(replay, { cwd: faulty }), { code: 1 });
-  t.like(await cutcheck(replay, { cwd: project }), { code: 0 });
+  t.like(await cutcheck(replay, { cwd: built(example).folder }), { code: 0 });
 });
 
 const DEADLINE = 'node.place.timeout(1000)';
@@ -124,7 +121,7 @@ const BY_CHECK: Readonly<Record<string, Edit>> = {
 
 for (const [check, mistake] of Object.entries(BY_CHECK)) {
   test.serial(`${check} fails a store with that mistake`, async (t) => {
-    const { failures } = await judge([mistake], [check]);
+    const { failures } = await judge(example, [mistake], [check]);
     t.like(failures.find((failure) => failure.check === check), { kind: 'answer' });
   });
 }
@@ -142,7 +139,7 @@ const CORRECT: Readonly<Record<string, Edit>> = {
 
 for (const [habit, edit] of Object.entries(CORRECT)) {
   test.serial(`a store that ${habit} passes`, async (t) => {
-    const { failures, verdict } = await judge([edit], Object.keys(BY_CHECK));
+    const { failures, verdict } = await judge(example, [edit], Object.keys(BY_CHECK));
     t.deepEqual(failures.filter(({ check }) => check in BY_CHECK), []);
     t.is(verdict, 'conformant');
   });

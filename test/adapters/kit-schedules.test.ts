@@ -3,9 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { cutcheck } from '../support/command.js';
-import { ADAPTER, buildExample, editedCopy, failuresOf, judge, project, runIn, type Edit } from './kits/edited-example.js';
-
-test.before(buildExample);
+import { failuresOf, judge, runCommand } from '../support/judge.js';
+import { built, example, EXAMPLE_ADAPTER, type Edit } from '../support/stores.js';
 
 const builtIn = (name: string): string => `process.getBuiltinModule('${name}')`;
 const DIGEST = "await crypto.subtle.digest('SHA-256', new Uint8Array(9));";
@@ -140,7 +139,7 @@ const MISTAKES: Readonly<Record<string, readonly [race: string, message: RegExp,
 
 for (const [mistake, [race, message, ...edits]] of Object.entries(MISTAKES)) {
   test.serial(`a store that ${mistake} fails ${race}`, async (t) => {
-    const { failures } = await judge(edits, [`race/${race}/*`]);
+    const { failures } = await judge(example, edits, [`race/${race}/*`]);
     t.regex(failures.map(({ got }) => got).join(), message);
   });
 }
@@ -179,7 +178,7 @@ const CORRECT: Readonly<Record<string, readonly Edit[]>> = {
 
 for (const [habit, edits] of Object.entries(CORRECT)) {
   test.serial(`a store that ${habit} fails no schedule that the published design survives`, async (t) => {
-    const report = await judge(edits, SCHEDULES);
+    const report = await judge(example, edits, SCHEDULES);
     t.deepEqual(report.failures.map(({ check, got }) => BY_DESIGN.includes(check) ? check : got), BY_DESIGN);
     t.is(report.not_run, undefined);
     t.true((report.schedules?.played ?? 0) > 50);
@@ -188,19 +187,21 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
 
 test.serial('a store that awaits I/O, and applies beside the loop, passes the required races of the table', async (t) => {
   const beside: Edit = ['adapter.js', "'compact.beside-loop', ", "'compact.beside-loop', 'apply.beside-loop', "];
-  const report = await judge([...CORRECT['awaits I/O at every safe place'] ?? [], beside], ['race/**']);
+  const report = await judge(example, [...CORRECT['awaits I/O at every safe place'] ?? [], beside], ['race/**']);
   t.deepEqual([failuresOf(report), report.not_run], [[], undefined]);
 });
 
 test.serial('a store with one loop gets no append during its compaction, and is tested in full', async (t) => {
   const oneLoop: Edit = ['adapter.js', "'compact.beside-loop', ", ''];
-  const report = await judge([...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
+  const report =
+    await judge(example, [...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
   t.like(report, { failures: [], not_run: undefined, summary: { passed: 7 } });
 });
 
 test.serial('the search goes on after a closed gate', async (t) => {
   const staysClosed = barrier('gate.open();', 'if (coordinator.wrapOnPropose) gate.open();');
-  const { failures, schedules } = await judge([staysClosed], ['race/cutover-x-step-down/*'], '--profile', 'repaired');
+  const { failures, schedules } =
+    await judge(example, [staysClosed], ['race/cutover-x-step-down/*'], { profile: 'repaired' });
   t.true(failures[0]?.problems?.includes('gate-left-closed'));
   t.is(schedules?.not_reached, 0);
   t.true((schedules?.played ?? 0) > 5);
@@ -208,8 +209,8 @@ test.serial('the search goes on after a closed gate', async (t) => {
 
 test.serial('a gate that a failed call leaves closed fails a required race only under repaired', async (t) => {
   const edits = [barrier('gate.open();', ''), barrier("await reached('drained');", 'gate.close();')];
-  t.like(await judge(edits, ['race/write-first-0/*']), { summary: { failed: 0 } });
-  const { causes } = await judge(edits, ['race/write-first-0/*'], '--profile', 'repaired');
+  t.like(await judge(example, edits, ['race/write-first-0/*']), { summary: { failed: 0 } });
+  const { causes } = await judge(example, edits, ['race/write-first-0/*'], { profile: 'repaired' });
   t.like(causes, [{ clause: 'repair/gate' }]);
 });
 
@@ -217,7 +218,7 @@ test.serial('an error without a reason is no timeout, and fails the race', async
   const breaks = writePath('const body =', `const key = this.node.encryption.sidecar.active.raft; ${STAT}
     if (key !== this.node.encryption.sidecar.active.raft) throw new Error('the key has changed');
     const body =`);
-  const { failures } = await judge([breaks], ['race/write-x-rotation/*']);
+  const { failures } = await judge(example, [breaks], ['race/write-x-rotation/*']);
   t.like(failures, [{ required: true, kind: 'fault' }]);
 });
 
@@ -226,16 +227,16 @@ test.serial('a refused write that stays counted fails a race without a forced sc
     this.inFlight.add(counted); await null;
     ${REFUSE} throw cutoverInProgress();
     this.inFlight.delete(counted); const proposal =`);
-  t.like(await judge([leaks], ['race/write-first-0/*']), {
+  t.like(await judge(example, [leaks], ['race/write-first-0/*']), {
     failures: [{ required: true, problems: ['leaked-count'] }], causes: [{ clause: '6E-2/liveness' }],
   });
 });
 
 test.serial('the transcript of a schedule fails again, and passes once the store is repaired', async (t) => {
-  const faulty = editedCopy([gate('const proposal =', `${STAT} const proposal =`)]);
-  await runIn(faulty, ['race/write-x-cutover/*'], '--out', 'report');
+  const edits = [gate('const proposal =', `${STAT} const proposal =`)];
+  const { folder: faulty } = await runCommand(example, edits, ['race/write-x-cutover/*'], '--out', 'report');
   const [name = ''] = readdirSync(join(faulty, 'report/fail'));
-  const replay = ['replay', join(faulty, 'report/fail', name), '--', ...ADAPTER];
+  const replay = ['replay', join(faulty, 'report/fail', name), '--', ...EXAMPLE_ADAPTER];
   t.like(await cutcheck(replay, { cwd: faulty }), { code: 1 });
-  t.like(await cutcheck(replay, { cwd: project }), { code: 0 });
+  t.like(await cutcheck(replay, { cwd: built(example).folder }), { code: 0 });
 });

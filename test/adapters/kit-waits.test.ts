@@ -1,8 +1,7 @@
 /** The TypeScript kit waits for a store that awaits real work, and hides none of its mistakes. */
 import test from 'ava';
-import { atStart, buildExample, failuresOf, judge, type Edit } from './kits/edited-example.js';
-
-test.before(buildExample);
+import { failuresOf, judge } from '../support/judge.js';
+import { atStart, example, type Edit } from '../support/stores.js';
 
 /** Each defines the global function `work`. */
 const WORK = {
@@ -55,14 +54,14 @@ const MISTAKES: Readonly<Record<string, Edit>> = {
 
 for (const [name, code] of Object.entries(WORK)) {
   test.serial(`a store that awaits ${name} passes`, async (t) => {
-    const report = await judge([atStart(code), ...AWAITS], [...SCENARIOS, 'intake/what-callers-are-told/*']);
+    const report = await judge(example, [atStart(code), ...AWAITS], [...SCENARIOS, 'intake/what-callers-are-told/*']);
     t.deepEqual(failuresOf(report), []);
     t.is(report.verdict, 'conformant');
   });
 
   test.serial(`a store that awaits ${name} fails without its gate, its drain or step 4`, async (t) => {
     for (const [clause, mistake] of Object.entries(MISTAKES)) {
-      const failures = failuresOf(await judge([atStart(code), ...AWAITS, mistake], SCENARIOS)).join('\n');
+      const failures = failuresOf(await judge(example, [atStart(code), ...AWAITS, mistake], SCENARIOS)).join('\n');
       t.regex(failures, new RegExp(clause));
       t.notRegex(failures, /"fault"/);
     }
@@ -73,7 +72,7 @@ test.serial('work that the kit cannot see is awaited while nothing explains the 
   const unseen = beforePropose(`if (caller === 'client-write') await new Promise((resolve) => {
     const interval = setInterval(() => resolve(clearInterval(interval)), 20);
   });`);
-  t.deepEqual(failuresOf(await judge([unseen], SCENARIOS)), []);
+  t.deepEqual(failuresOf(await judge(example, [unseen], SCENARIOS)), []);
 });
 
 test.serial('deadlines, heartbeats and a drain that polls do not hold the kit up', async (t) => {
@@ -85,14 +84,14 @@ test.serial('deadlines, heartbeats and a drain that polls do not hold the kit up
     })()`],
     ['adapter.js', 'open: openStore,', 'open: openStore, quietMs: 5,'],
   ];
-  t.deepEqual(failuresOf(await judge(edits, SCENARIOS)), []);
+  t.deepEqual(failuresOf(await judge(example, edits, SCENARIOS)), []);
 });
 
 test.serial('a drain that polls with immediates does not hold the kit up', async (t) => {
   const polls: Edit = ['6E-2/barrier.js', 'gate.drained()', `(async () => {
     while (gate.inFlightCount > 0) await new Promise(setImmediate);
   })()`];
-  t.like(await judge([polls], SCENARIOS), { verdict: 'conformant' });
+  t.like(await judge(example, [polls], SCENARIOS), { verdict: 'conformant' });
 });
 
 test.serial('a failed write to the log is no refusal if the store calls its outcome unknown', async (t) => {
@@ -107,13 +106,14 @@ test.serial('a failed write to the log is no refusal if the store calls its outc
       propose: (...args) => store.propose(...args).catch(() => Promise.reject(new Unknown())),
     };
   },`];
-  t.regex(failuresOf(await judge([failsSecondWrite], ['barrier/six-steps/*'])).join(), /admit returned unknown/);
+  const report = await judge(example, [failsSecondWrite], ['barrier/six-steps/*']);
+  t.regex(failuresOf(report).join(), /admit returned unknown/);
 });
 
 test.serial('a wait that nothing explains is a fault that says what to do, and no refusal', async (t) => {
   const hangs = beforePropose("if (caller === 'client-write') await new Promise(() => {});");
   const impatient: Edit = ['cutcheck/pending-work.js', 'PATIENCE_MS = 5000', 'PATIENCE_MS = 100'];
-  const failures = failuresOf(await judge([hangs, impatient], ['barrier/waits-one-by-one/*'])).join('\n');
+  const failures = failuresOf(await judge(example, [hangs, impatient], ['barrier/waits-one-by-one/*'])).join('\n');
   t.regex(failures, /expected propose to call Raft\.propose.*never resolves/);
   t.notRegex(failures, /cutover-in-progress/);
 });

@@ -2,34 +2,34 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { cutcheck } from '../support/command.js';
+import { failuresOf, judge } from '../support/judge.js';
+import { home, program } from '../support/stores.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
-import { home, run, withTool } from './kits/tools.js';
+import { run, withTool } from './kits/tools.js';
 
-async function judged(t: ExecutionContext, options: readonly string[], command: readonly string[]): Promise<Report> {
-  const { stdout, stderr } = await cutcheck(['run', '--json', '--slow', '10', '--out', mkdtempSync(join(home, 'report-')), ...options, '--', ...command]);
-  const report = reportSchema.parse(JSON.parse(stdout));
-  t.is(report.verdict, 'conformant', `${stderr}${report.headline}\n${report.failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n')}`);
+async function conforms(t: ExecutionContext, command: readonly string[], checks: string[], crash = 'none') {
+  const report = await judge(program(...command), [], checks, { crash });
+  t.is(report.verdict, 'conformant', [report.headline, ...failuresOf(report)].join('\n'));
   return report;
 }
 
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
   withTool(language, `with the kit in ${language} five functions are enough for level L1`, async (t) => {
-    const { summary: { passed, total }, partial } = await judged(t, [], commandOf());
+    const { summary: { passed, total }, partial } = await conforms(t, commandOf(), []);
     t.is(partial, null);
     t.is(passed, total);
     t.true(total > 250, `${total} checks`);
   });
   withTool(language, `the kit in ${language} declares what it answers, until the store decides that`, async (t) => {
-    const selected = ['--run', 'disk/log/*', '--run', 'halt/again-after-restart/*'];
-    const marked = (await judged(t, selected, commandOf())).kit?.checks ?? [];
+    const selected = ['disk/log/*', 'halt/again-after-restart/*'];
+    const marked = (await conforms(t, commandOf(), selected)).kit?.checks ?? [];
     t.true(marked.includes('disk/log/hole-is-refused'));
     t.true(marked.includes('halt/again-after-restart/appends-nothing-more'));
-    t.deepEqual((await judged(t, selected, commandOf('--decides'))).kit?.checks ?? [], []);
+    t.deepEqual((await conforms(t, commandOf('--decides'), selected)).kit?.checks ?? [], []);
   });
   withTool(language, `the kit in ${language} translates entries`, async (t) => {
-    const { notes } = await judged(t, ['--run', 'dispatch/**', '--run', 'halt/**', '--run', 'keys/**'], commandOf('--own'));
+    const { notes } = await conforms(t, commandOf('--own'), ['dispatch/**', 'halt/**', 'keys/**']);
     t.regex(notes.join('\n'), /left out, since the adapter declares "wire": "own"/);
   });
 }
@@ -97,7 +97,8 @@ for (const [language, { breaks, forgets, says, build, command }] of Object.entri
 }
 
 test.serial('the kit in typescript ends the process at a crash point, and finds its way back', async (t) => {
-  const { crashes } = await judged(t, ['--run', 'cutover/stale-key/**', '--crash', 'fsm.batch-written'], REFERENCE_ADAPTERS['typescript']?.() ?? []);
+  const command = REFERENCE_ADAPTERS['typescript']?.() ?? [];
+  const { crashes } = await conforms(t, command, ['cutover/stale-key/**'], 'fsm.batch-written');
   t.true(crashes.run > 0);
   t.is(crashes.survived, crashes.run);
 });

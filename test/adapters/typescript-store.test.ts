@@ -1,34 +1,26 @@
 /** The example store in TypeScript, and the kit's level L2 under it. The tutorial's test runs the whole suite on it. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { placesOf } from '../../conformance/cli/book.js';
-import { report as reportSchema } from '../../conformance/driver/report-schema.js';
-import { cutcheck } from '../support/command.js';
-import { editFile, linkPackages } from '../support/example-project.js';
+import type { Profile } from '../../conformance/protocol/messages.js';
+import { linkPackages } from '../support/example-project.js';
+import { judge } from '../support/judge.js';
+import { example, home, type Edit } from '../support/stores.js';
 import { EXAMPLE } from '../tools/tutorial-pages.js';
-import { home, root, run } from './kits/tools.js';
+import { root, run } from './kits/tools.js';
 
-const project = join(home, 'example');
-
-test.before((t) => {
+test('the example passes the type checker', (t) => {
+  const project = join(home, 'example');
   t.is(run('cutcheck', ['init', 'typescript', project, '--example']).status, 0);
   linkPackages(project);
-  const { status, stdout } = run('tsc', [], project);
+  const { status, stdout } = run('tsc', ['--noEmit'], project);
   t.is(status, 0, stdout);
 });
 
-type Edit = readonly [compiledFile: string, before: string, after: string];
-
 /** Runs some checks on a copy of the compiled example with edits, and returns the required clauses that fail. */
-async function failedClauses(t: ExecutionContext, profile: string, checks: string[], edits: readonly Edit[] = []) {
-  const copy = mkdtempSync(join(home, 'edited-'));
-  for (const part of ['dist', 'package.json']) cpSync(join(project, part), join(copy, part), { recursive: true });
-  linkPackages(copy);
-  for (const [file, before, after] of edits) editFile(join(copy, 'dist', file), before, after);
-  const options = ['--json', '--slow', '10', '--profile', profile, ...checks.flatMap((check) => ['--run', check])];
-  const { stdout } = await cutcheck(['run', ...options, '--', 'node', 'dist/adapter.js'], { cwd: copy });
-  const { summary, failures } = reportSchema.parse(JSON.parse(stdout));
+async function failedClauses(t: ExecutionContext, profile: Profile, checks: string[], edits: readonly Edit[] = []) {
+  const { summary, failures } = await judge(example, edits, checks, { profile });
   t.true(summary.passed + summary.failed > 0, 'no check ran');
   t.log(failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n'));
   return [...new Set(failures.filter(({ required }) => required).map(({ clause }) => clause))];

@@ -5,22 +5,20 @@ import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { readRecording, seenIn, verifyUnderProposal } from '../../conformance/models/recording.js';
 import { verifyWithEitherCount, type Seen } from '../../conformance/models/trace.js';
-import type { Profile } from '../../conformance/protocol/messages.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
-import { ADAPTER, buildExample, editedCopy, type Edit } from '../adapters/kits/edited-example.js';
 import {
   FORWARDS_TO_THE_LEADER, HAS_ITS_OWN_LAYOUT, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
   REFUSES_EARLY_APPENDS, waitingAtTheGate, WAITS_FOR_ITS_NO_OP, withReadIndex, wrappedIn,
 } from '../adapters/kits/example-variants.js';
-import { home } from '../adapters/kits/tools.js';
-import { cutcheck } from '../support/command.js';
-import { buildGoStore, withGo, type Edit as GoEdit } from '../support/go-store.js';
+import { withGo } from '../support/go-store.js';
+import { judge } from '../support/judge.js';
 import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { beginsAtTwo, callsOutliveTerms, keepsMembers, replaysAtStart, writesPuts } from '../support/other-designs.js';
 import { known } from '../support/recorded.js';
 import { runReference } from '../support/reference-run.js';
 import { filtered, type Fault } from '../support/reply-filter.js';
 import { variant } from '../support/scenario-verdicts.js';
+import { example, goStore, home, type Edit, type Store } from '../support/stores.js';
 import { withTlc } from '../support/with-tlc.js';
 
 const marked = known.filter(({ model }) => model !== undefined).map(({ id }) => id);
@@ -91,10 +89,9 @@ withTlc('a refused start is excused only for the reason of its guard, and where 
   t.deepEqual(await excusesIf('kek-mismatch'), []);
 });
 
-async function eventsOfProgram(command: readonly string[], profile: Profile, ids: readonly string[], cwd = home) {
+async function eventsOf(store: Store, edits: readonly Edit[], ids: readonly string[]): Promise<string> {
   const out = mkdtempSync(join(home, 'report-'));
-  const options = ['--profile', profile, '--slow', '10', '--jobs', '1', '--out', out];
-  await cutcheck(['run', ...options, ...patternsOf(ids).flatMap((one) => ['--run', one]), '--', ...command], { cwd });
+  await judge(store, edits, patternsOf(ids), { out });
   return readFileSync(join(out, 'events.ndjson'), 'utf8');
 }
 
@@ -109,12 +106,10 @@ const EXAMPLES: Readonly<Record<string, readonly Edit[]>> = {
   ],
 };
 
-let example: Promise<void> | undefined;
 for (const [name, edits] of Object.entries(EXAMPLES)) {
   withTlc(`the TypeScript example ${name}`, async (t) => {
-    await (example ??= buildExample(t));
     const ids = edits.length === 0 ? marked : ofLeader;
-    await expectAllowed(t, await eventsOfProgram(ADAPTER, 'proposal', ids, editedCopy(edits)), ids.length / 3);
+    await expectAllowed(t, await eventsOf(example, edits, ids), ids.length / 3);
   });
 }
 
@@ -151,9 +146,8 @@ const TEMPTATIONS: readonly { excuse: string; needed: string; bug: Edit; shown: 
 ];
 
 withTlc('each excuse covers the example, and no store that takes it too far', async (t) => {
-  await (example ??= buildExample(t));
   const tracesOf = async (edits: readonly Edit[], ids: readonly string[]): Promise<readonly Seen[]> =>
-    seenIn(readRecording('events', await eventsOfProgram(ADAPTER, 'proposal', ids, editedCopy(edits))), known).seen;
+    seenIn(readRecording('events', await eventsOf(example, edits, ids)), known).seen;
   const traces = [...await tracesOf([], TEMPTATIONS.map(({ needed }) => needed))];
   for (const { excuse, bug, shown } of TEMPTATIONS) {
     traces.push(...(await tracesOf([bug], [shown])).map((trace) => ({ ...trace, scenario: excuse })));
@@ -167,7 +161,7 @@ withTlc('each excuse covers the example, and no store that takes it too far', as
 });
 
 const ACCEPTS = 'ctx, stop := l.during(ctx)';
-const GO_STORES: Readonly<Record<string, readonly GoEdit[]>> = {
+const GO_STORES: Readonly<Record<string, readonly Edit[]>> = {
   'as it is': [],
   'that waits for its no-op': [['6e2_intake.go', ACCEPTS,
     `if !n.leaderReady() { return errLeaderNotReady }; ${ACCEPTS}`]],
@@ -179,6 +173,6 @@ const withGoAndTlc: typeof withTlc = spawnSync('go', ['version']).status === 0
 for (const [name, edits] of Object.entries(GO_STORES)) {
   withGoAndTlc(`the Go store ${name}`, async (t) => {
     const ids = edits.length === 0 ? marked : ofLeader;
-    await expectAllowed(t, await eventsOfProgram([buildGoStore(home, edits)], 'repaired', ids), ids.length / 2);
+    await expectAllowed(t, await eventsOf(goStore, edits, ids), ids.length / 2);
   });
 }

@@ -1,8 +1,4 @@
 /** `explore` accuses no store for a choice after which its logs or files differ from those of the reference. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import test from 'ava';
 import { differences } from '../../conformance/runner/explore/differences.js';
 import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { Player } from '../../conformance/runner/explore/player.js';
@@ -10,10 +6,8 @@ import { baseCommand, servedInProcess } from '../../conformance/driver/process/b
 import { startsInProcess } from '../../conformance/driver/process/in-process.js';
 import { bootstrapOf } from '../../conformance/suite/scenarios/beginning.js';
 import type { Edit as FileEdit, NodeName, Payload, Step } from '../../conformance/suite/scenarios/schema.js';
-import { buildGoStore, withGo, type Edit } from '../support/go-store.js';
-
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-freedoms-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
+import { withGo } from '../support/go-store.js';
+import { built, goStore, type Edit } from '../support/stores.js';
 
 const CHOICES: readonly Edit[] = [
   // repair/fresh-epoch, step 4: a leader may count its own rotation as its registration.
@@ -64,7 +58,7 @@ withGo('a store that makes three permitted choices differs, and is not accused',
   const options = { profile: 'repaired', seed: '5e1f02', slow: 10 } as const;
   const inProcess = startsInProcess(servedInProcess);
   const reference = new Player({ ...options, command: baseCommand('repaired'), start: inProcess });
-  const store = new Player({ ...options, command: [buildGoStore(home, CHOICES)] });
+  const store = new Player({ ...options, command: built(goStore, CHOICES).command });
   t.teardown(() => Promise.all([reference.end(), store.end()]));
   for (const [name, steps] of Object.entries(HISTORIES)) {
     const history = { level: 'L2', entries, steps } as const;

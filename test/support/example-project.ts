@@ -1,5 +1,5 @@
 /** A project of `cutcheck init typescript DIR --example` that needs no download, and edits to its files. */
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 
@@ -13,8 +13,12 @@ export function linkPackages(project: string): void {
   }
 }
 
-/** Replaces a text that occurs exactly once in a file. Returns a function that undoes it. */
-export function editFile(path: string, before: string, after: string): () => void {
+/** Replaces a text that occurs exactly once in a file, or with `null` writes the file. @returns the undo */
+export function editFile(path: string, before: string | null, after: string): () => void {
+  if (before === null) {
+    writeFileSync(path, after);
+    return () => rmSync(path);
+  }
   const source = readFileSync(path, 'utf8');
   const count = source.split(before).length - 1;
   if (count !== 1) throw new Error(`${path}: expected this text once, found it ${count} times:\n${before}`);

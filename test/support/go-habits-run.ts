@@ -1,12 +1,13 @@
 /** Runs a Go store with all the habits of go-habits.ts at once, and shows why each required failure is its own. */
 import type { ExecutionContext } from 'ava';
-import { runSuite, type Report } from '../../conformance/index.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { checksOf } from '../../conformance/suite/scenarios/lint.js';
 import { withCellsFor } from '../../conformance/suite/tables/cells.js';
 import { KEEPS_GATE_CLOSED, NO_DECIDES, REPLAYS_IN_OPEN } from './go-habits.js';
-import { buildPreemptible, type Edit } from './go-store-build.js';
+import { judge } from './judge.js';
+import { preemptibleGoStore } from './stores.js';
 
+const PROPOSAL = { profile: 'proposal' } as const;
 const HARMLESS_HABITS = [NO_DECIDES, ...REPLAYS_IN_OPEN];
 
 /** By scenario, the required checks that the closed gate fails. Each scenario cancels a call before its append. */
@@ -25,11 +26,8 @@ export const FAILURES: Readonly<Record<string, readonly string[]>> = {
  *
  * @param run the selection, which must include the pinned scenarios; empty for a whole run
  */
-export async function failsOnlyByItsFlaw(t: ExecutionContext, home: string, run: readonly string[]): Promise<void> {
-  const judge = (edits: readonly Edit[], patterns: readonly string[]): Promise<Report> =>
-    runSuite({ command: [buildPreemptible(home, edits)], profile: 'proposal', run: patterns, seed: '01', slow: 10 });
-
-  const report = await judge([...HARMLESS_HABITS, ...KEEPS_GATE_CLOSED], run);
+export async function failsOnlyByItsFlaw(t: ExecutionContext, run: readonly string[]): Promise<void> {
+  const report = await judge(preemptibleGoStore, [...HARMLESS_HABITS, ...KEEPS_GATE_CLOSED], run, PROPOSAL);
   const failures = report.failures.filter(({ required }) => required);
   const pinned = Object.entries(FAILURES).flatMap(([id, checks]) => checks.map((check) => `${id}/${check}`));
   t.deepEqual(failures.map(({ check }) => check).toSorted(), pinned.toSorted());
@@ -37,7 +35,8 @@ export async function failsOnlyByItsFlaw(t: ExecutionContext, home: string, run:
 
   for (const { check, case: id, step } of failures) t.true(firstOwnCancel(id) < (step?.number ?? 0), check);
 
-  const withoutFlaw = await judge(HARMLESS_HABITS, Object.keys(FAILURES).map((id) => `${id}/**`));
+  const scenarios = Object.keys(FAILURES).map((id) => `${id}/**`);
+  const withoutFlaw = await judge(preemptibleGoStore, HARMLESS_HABITS, scenarios, PROPOSAL);
   t.like(withoutFlaw, { verdict: 'conformant' });
 }
 

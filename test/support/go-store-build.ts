@@ -1,8 +1,9 @@
 /** Builds the Go store of conformance/adapters/go-store, as it is or with a planted mistake. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { editFile } from './example-project.js';
 import { GO_SETTINGS } from './go.js';
 
 export const GO_STORE = join(packageRoot(), 'conformance/adapters/go-store');
@@ -23,10 +24,11 @@ export function buildPreemptible(home: string, edits: readonly Edit[] = [], flag
 }
 
 /** The same for the small leader in test/adapters/go-kit/leader, which has the kit in its own module. */
-export function buildLeader(home: string): string {
+export function buildLeader(home: string, edits: readonly Edit[] = []): string {
   const store = join(mkdtempSync(join(home, 'go-leader-')), 'leader');
   cpSync(join(packageRoot(), 'test/adapters/go-kit/leader'), store, { recursive: true });
   cpSync(join(GO_STORE, '../go-kit'), join(store, 'cutcheck'), { recursive: true });
+  for (const [file, right, wrong] of edits) editFile(join(store, file), right, wrong);
   return build(store, ['-overlay', go(store, 'run', 'cutcheck/overlay.go', '.').trim()]);
 }
 
@@ -42,11 +44,6 @@ function editedCopy(home: string, edits: readonly Edit[]): string {
   for (const part of ['go.mod', 'go-kit', 'go-store']) {
     cpSync(join(GO_STORE, '..', part), join(module, part), { recursive: true });
   }
-  for (const [file, right, wrong] of edits) {
-    const path = join(module, 'go-store', file);
-    const text = right === null ? '' : readFileSync(path, 'utf8');
-    if (right !== null && text.split(right).length !== 2) throw new Error(`${file}: expected "${right}" once`);
-    writeFileSync(path, text.replace(right ?? '', () => wrong));
-  }
+  for (const [file, right, wrong] of edits) editFile(join(module, 'go-store', file), right, wrong);
   return join(module, 'go-store');
 }

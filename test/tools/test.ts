@@ -54,10 +54,12 @@ if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
 }
 
 useTmpfs();
-// The Rust projects of a run compile their dependencies once. Go has one cache for all projects anyway.
-const cargoTarget = mkdtempSync(join(tmpdir(), 'cutcheck-cargo-'));
-process.env['CUTCHECK_CARGO_TARGET'] = cargoTarget;
-process.once('exit', () => rmSync(cargoTarget, { recursive: true, force: true }));
+// The files of a run share the unedited builds of stores, and the dependencies of their Rust projects.
+for (const variable of ['CUTCHECK_TEST_BUILDS', 'CUTCHECK_CARGO_TARGET']) {
+  const folder = mkdtempSync(join(tmpdir(), 'cutcheck-builds-'));
+  process.env[variable] = folder;
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+}
 
 writeFileSync(join(root, FAILURE_LOG), '');
 if (all || presubmit) console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);

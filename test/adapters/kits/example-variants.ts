@@ -1,5 +1,5 @@
 /** Correct variants of the TypeScript example. Each wraps its store, and they can be combined. */
-import type { Edit } from './edited-example.js';
+import type { Edit } from '../../support/stores.js';
 
 /** Each variant is the body of a function of `store` and `place` that returns the methods to replace. */
 export const wrappedIn = (...variants: readonly string[]): Edit => ['adapter.js', 'open: openStore,', `

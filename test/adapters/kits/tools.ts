@@ -1,15 +1,13 @@
 /** What the tests of adapter projects share: commands as a reader of the guides has them, and tests that need the tool of a language. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../../spec/common/package-root.js';
+import { home } from '../../support/stores.js';
 import { withProgram } from '../../support/with-program.js';
 
 export const root = packageRoot();
-export const home = mkdtempSync(join(tmpdir(), 'cutcheck-projects-'));
-process.on('exit', () => rmSync(home, { recursive: true, force: true }));
+export { home };
 
 /** The commands of a clone are on the path, and Go downloads nothing. */
 const env = {

@@ -1,16 +1,12 @@
 /** Finds the cells of the table of races that the published design fails, by playing them on two of its stores. */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Report } from '../../../conformance/driver/report-schema.js';
 import { run } from '../../../conformance/runner/run.js';
 import { hasPairOfRepair, type RaceFlaws } from '../../../conformance/suite/tables/race-excuses.js';
 import { withRaceCells } from '../../../conformance/suite/tables/race-scenarios.js';
 import { pathOf, type RaceCell } from '../../../conformance/suite/tables/races.js';
-import { packageRoot } from '../../../spec/common/package-root.js';
-import { linkPackages } from '../../support/example-project.js';
 import { runReference, suite } from '../../support/reference-run.js';
+import { built, example as exampleStore } from '../../support/stores.js';
 
 /** A suite of nothing but these cells. */
 export const suiteOf = (cells: RaceCell[], flaws?: RaceFlaws) =>
@@ -35,17 +31,7 @@ function flawOf(name: string, { failures }: Report, path: string): string[] {
   });
 }
 
-async function runExample(library: ReturnType<typeof suiteOf>): Promise<Report> {
-  const home = mkdtempSync(join(tmpdir(), 'cutcheck-race-flaws-'));
-  const project = join(home, 'example');
-  try {
-    const cutcheck = join(packageRoot(), 'dist/conformance/cli/main.js');
-    execFileSync(process.execPath, [cutcheck, 'init', 'typescript', project, '--example']);
-    linkPackages(project);
-    execFileSync(join(project, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd: project });
-    const command = [process.execPath, join(project, 'dist/adapter.js')];
-    return await run({ command, library, profile: 'proposal', run: [], skip: [], out: null, seed: '01', slow: 10 });
-  } finally {
-    rmSync(home, { recursive: true, force: true });
-  }
+function runExample(library: ReturnType<typeof suiteOf>): Promise<Report> {
+  const command = [process.execPath, join(built(exampleStore).folder, 'dist/adapter.js')];
+  return run({ command, library, profile: 'proposal', run: [], skip: [], out: null, seed: '01', slow: 10 });
 }
