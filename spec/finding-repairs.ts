@@ -17,7 +17,7 @@ export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
   H15: 'A member reports all that the cutover needs, and the leader compares the membership again at the append',
   H17: 'Open the gate again, and fail the call, if the drain exceeds a short time limit',
   H21: 'A leader refuses a leadership transfer while its log has an unapplied cutover entry',
-  H24: 'Before it encrypts, a new leader applies its no-op and takes an epoch above its row in the registry',
+  H24: 'Before it wraps, a new leader applies its no-op and takes an epoch above its row in the registry',
   H25: 'A build that cannot encrypt and decrypt entries refuses the cutover call',
   N2: 'A start takes an epoch above its row in the registry, instead of refusing',
   N5: 'A member reports that it is capable only if it has a KEK, and the leader asks before the bootstrap',

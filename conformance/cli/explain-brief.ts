@@ -28,13 +28,14 @@ function commentaryOf(id: ClauseId): string | undefined {
 /** The design's own argument, or else what the spec says, or else a mistake that the clause rules out. */
 function reasonOf(id: ClauseId): string | undefined {
   const stated = designArguments.find(({ clause }) => clause === id)?.reason ?? commentaryOf(id);
-  if (stated !== undefined) return plain(stated);
   // Many different mistakes break an invariant, so a single one would mislead.
-  if (Object.values(INVARIANTS).some(({ clause }) => clause === id)) {
+  if (id.startsWith('repair/') && Object.values(INVARIANTS).some(({ clause }) => clause === id)) {
     const findings = clauses[id].source.match(/\b[HN]\d+[a-z]?\b/g) ?? [];
     const known = findings.map((finding) => `${meaningOf(finding)?.[0] ?? finding}.`).join(' ');
-    return `This is an invariant, so the mistake may lie in an earlier step.${known && ` Known causes are ${known}`}`;
+    const advice = 'This is an invariant, so the mistake may lie in an earlier step.';
+    return `${plain(stated ?? '')} ${advice}${known && ` Known causes are ${known}`}`.trim();
   }
+  if (stated !== undefined) return plain(stated);
   const mistake = [...Object.values(rules), ...knownFaults()].find(({ clause }) => clause === id);
   return mistake && `It rules out an implementation that ${plain(mistake.wrong)}.`;
 }

@@ -43,7 +43,7 @@ const RELEASED_NAMES: readonly Row[] = [
   ['admit', "append to the leader's log"],
   ['intake', "the leader's admission of proposals"],
   ['ticket', 'the handle of a pending proposal'],
-  ['run', "in the spec, the lifetime of a node's process"],
+  ['run', "in ids and identifiers, a node's process"],
   ['hold', "a cutover call's block of writes. It ends at the append of the cutover entry, while the gate stays closed"],
   ['not-appended, unknown', 'a definite failure, an indeterminate result'],
   ['call-expired', 'cancelled, or deadline exceeded'],

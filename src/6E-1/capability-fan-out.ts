@@ -41,7 +41,7 @@ export async function* askMembers(design: CapabilityRules, node: AdminNode, ask:
   keepYes({ keepsYes }, node);
   const neededOfOthers = yield* awaitAnswers(node, fanOut, needed);
 
-  // 3. "Check the answers in the order of the configuration:" the first that does not suffice refuses the call.
+  // 3. "Check the reports in the order of the configuration." The first that does not suffice refuses the call.
   const summary = configuration.members.map((member) => {
     // The leader has applied every key change that came meanwhile, though its own answer is older.
     const isLeader = member.raftId === node.raftId;

@@ -35,13 +35,13 @@ export type ColdStart =
  * @clause 6E-2/replay-from-applied
  */
 export function coldStart(design: ColdStartParts, entry: CommittedEntry, dispatch: Dispatch): ColdStart {
-  // 1. "A membership entry moves the start of replay back to just before it."
+  // 1. "A membership entry ends the scan, and replay begins with it."
   if (entry.type === 'conf-change') return { step: 'begin' };
   const opened = design.openEntry(entry, dispatch);
-  // 2. "An entry that does not unwrap moves it back too. The replica halts there, at every start."
+  // 2. "An entry above the cutover index that does not unwrap also ends the scan."
   if (opened.opened === 'halt') return { step: 'begin' };
   if (opened.opened === 'nothing') return { step: 'pass' };
-  // 3. "Of the other entries, the state machine gets the volatile ones again. The replica skips the rest."
+  // 3. "The state machine gets a lease again. The replica skips any other entry."
   switch (design.onDuplicate(isVolatilePayload(opened.payload))) {
     case 'drop': return { step: 'pass' };
     case 'reapply': return { step: 'again', payload: opened.payload };

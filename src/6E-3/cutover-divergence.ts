@@ -10,7 +10,7 @@ import { readSnapshotHeader } from '../base/snapshot-header.js';
 import { cutoverOf, type StartUp } from './guard-facts.js';
 
 /**
- * 1. "The newest snapshot has no other cutover index than the sidecar."
+ * 1. "The newest snapshot's cutover index is 0, or equals the sidecar's."
  *
  * @clause 6E-3/cutover-divergence
  */
@@ -19,7 +19,7 @@ export function snapshotAgreesOnCutover(design: CutoverChecks, facts: StartUp): 
 }
 
 /**
- * 13. "The state machine has restored no other cutover index than the sidecar has."
+ * 13. "The cutover index that the state machine restored is 0, or equals the sidecar's."
  *
  * @clause 6E-3/cutover-divergence
  */

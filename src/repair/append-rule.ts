@@ -24,23 +24,23 @@ import type { KeyId, RaftIndex } from '../base/ids.js';
 export function checkAppend(facts: AppendFacts, { cutoverEntry, key }: AppendedForm): void {
   const { pending, recorded, raftKey } = facts;
 
-  // 1. "A cutover entry is above the applied index of this leader's log: refused, `cutover-in-progress`."
+  // 1. "The leader's log has an unapplied cutover entry: refuse with `cutover-in-progress`."
   // Only applying that entry shows whether it takes effect, and so which form the next one needs (H2, H7).
   if (pending !== null) refuseBehind(pending);
 
-  // 2. "The entry is a cutover entry, and a cutover is recorded: refused, `cutover-already-active` (informative)."
+  // 2. "The proposal is a cutover entry, and a cutover is recorded: refuse (`cutover-already-active`, informative)."
   // A cutover entry is plaintext, so a second one would halt every replica (H5).
   if (cutoverEntry) {
     if (recorded !== 0n) refuseSecondCutover(recorded);
     return;
   }
 
-  // 3. "The entry is another one and has the wrong form: refused, `form-not-due` (informative)."
+  // 3. "Any other proposal has the wrong encoding: refuse (`form-not-due`, informative)."
   // A proposal gets its form when it is accepted, and a cutover or a rotation may have overtaken it since (H8).
   const isDue = recorded === 0n ? key === null : key === raftKey;
   if (!isDue) refuseForm(key, facts);
 
-  // 4. "Otherwise the leader appends the entry, in the same step." The caller does that.
+  // 4. "Otherwise the leader appends the entry, atomically with these checks." The caller does that.
 }
 
 const clause = 'repair/append-rule';

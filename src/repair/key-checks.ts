@@ -2,6 +2,19 @@
  * Key checks: the store keeps a check value of each key of the applied log, so that a start can tell the node's own
  * sidecar from one that has other keys under the same ids.
  *
+ * The check value of a key is the first 16 bytes of the SHA-256 digest of the label `cutcheck key check value`,
+ * followed by the unwrapped key (base/check-value.ts). That of a KEK digests, in place of the key, its AES-GCM tag for
+ * an empty plaintext, with a nonce of zeros and the label as associated data.
+ *
+ * - The values are local: no snapshot or digest contains them. They are written after the sidecar is durable, in the
+ *   batch of the key entry or of the install.
+ * - Further keys in the sidecar refuse no start, and neither does the same key in a new wrapping.
+ * - After a start, nothing is recorded until the replica has replayed the log that it found, without a halt. Then it
+ *   records the values of all keys. So a start with the wrong sidecar that fails in the replay leaves no value behind.
+ * - A start replaces a recorded value only if the stored data proves the sidecar's key; no flag skips this. If the
+ *   applied key entries for that id are still in the log and agree, they decide. Otherwise the log or the state must
+ *   have ciphertext under that id, and the key must decrypt all of it.
+ *
  * Implements "Key check values" of spec/repair/log-decides.md. They are one row: for each key, its id and its value.
  */
 import { concat, equal, join, u32be, view } from '../base/bytes.js';

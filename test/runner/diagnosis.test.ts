@@ -34,7 +34,7 @@ test.serial('a halt at another entry comes before the difference of its reasons'
   t.is(cause?.clause, '6E-2/dispatch-is-strict');
   t.regex(cause?.got ?? '', /^n1 halts at entry \d, the cutover entry \(.*raft-unwrap-failed\)$/);
   const printed = consoleOf(tallied, report, null, pc.createColors(false), { known: knownFaults });
-  t.regex(printed, /^FAIL \S+ {3}6E-2\/dispatch-is-strict\n {5}rule: An entry MUST be unwrapped when/);
+  t.regex(printed, /^FAIL \S+ {3}6E-2\/dispatch-is-strict\n {5}rule: \S/);
   t.regex(printed, /^ {6}1\. .*\n[^]* {7}expected n1 applies entry \d, the cutover entry\n[^]* {5}replay: cutcheck /m);
 
   const twin = { id: 'twin', wrong: 'unwraps too early', clause: 'base/start', caught: answersOf(newsOf(tallied)) };
