@@ -34,6 +34,13 @@ export function selectIds(
   return new Set(ids.filter((id) => (run.length === 0 || meant.has(id)) && !left.has(id)));
 }
 
+/** The ids that these `--run` patterns match. Here a pattern may match nothing. @throws UsageError or InputError */
+export function matchedIds(ids: readonly string[], run: readonly string[], clauses: Clauses): ReadonlySet<string> {
+  const known = new Set(ids);
+  return new Set(peekPatterns('--run', run)
+    .flatMap((text) => known.has(text) ? text : hitsOf(ids, { text, from: '--run' }, clauses)));
+}
+
 /** The patterns of a flag, with those in its files. @throws InputError */
 export const readPatterns = (flag: string, given: Patterns): Pattern[] =>
   given.flatMap((each) => typeof each === 'string' ? expand(flag, each) : each);

@@ -1,69 +1,74 @@
 /**
- * The errors in a recorded run: exceptions, hangs, deaths, and replies that the protocol does not allow. They fail the
- * validation in any case of the run, whether or not the model covers it. Pure.
+ * The errors in a recorded run. They fail the validation in any case, whether or not the model covers it. Pure.
  *
- * The replies are judged here again, since a transcript and the log of an earlier release have no `error` events.
+ * A transcript and the log of an earlier release have no `error` events, so these are derived from the replies.
  */
 import { printable } from '../../spec/common/text.js';
 import { MAY_BE_UNKNOWN } from '../protocol/leader-operations.js';
 import { outcomes, outcomesIn } from '../protocol/messages.js';
 import { isOperation, operations } from '../protocol/operations.js';
+import { errorsIn, type RunError } from '../driver/errors.js';
 import { isTranscript, type EventOf, type Excuse, type FailureKind, type RunEvent } from '../driver/events.js';
 import { isDeath } from '../driver/process/deaths.js';
-import { ONCE_MORE } from '../driver/transcripts.js';
 import { newsOf } from '../runner/report/baseline.js';
 import { excusedIn } from '../runner/report/excused.js';
 import { tally } from '../runner/report/tally.js';
 
 export interface RecordedError {
   readonly case: string;
-  readonly kind: FailureKind;
   readonly why: string;
   /** The run has excused it, so it does not fail the validation either. */
-  readonly excuse?: Excuse;
+  readonly excuse: Excuse | undefined;
 }
 
 type Request = EventOf<'request'>;
-type Problem = Pick<RecordedError, 'kind' | 'why'>;
+interface Problem { readonly kind: FailureKind; readonly why: string }
 
-/** All errors in the order in which they came. One error can appear several times, since several events report it. */
-export function errorsIn(events: readonly RunEvent[]): RecordedError[] {
-  const reader = new ErrorReader();
-  for (const event of events) reader.see(event);
-  return withExcusesOfRun(reader.errors, events);
+/** In the order in which they came. */
+export function recordedErrors(events: readonly RunEvent[]): RecordedError[] {
+  const log = new CompletedLog();
+  for (const event of events) log.add(event);
+  const errors = errorsIn(log.events);
+  const isKnown = errors.length === 0 ? () => false : knownIn(events);
+  return errors.map((error) => {
+    const excuse = error.excuse ?? (isKnown(error) ? 'known' : undefined);
+    return { case: error.case, why: printable(error.got, 300), excuse };
+  });
 }
 
 /** The suite's own failures to send a request. */
 const NOT_THE_STORE: readonly FailureKind[] = ['not-sent', 'suite-fault', 'not-run'];
 
-class ErrorReader {
-  errors: RecordedError[] = [];
+/** A log with one `error` event for each wrong reply and each breakdown. */
+class CompletedLog {
+  readonly events: RunEvent[] = [];
   /** By process. `bye` belongs to the case that ran last, and the handshake to none. */
   readonly #lastRequests = new Map<number, Request>();
   readonly #casesWithCrash = new Set<string | undefined>();
+  /** By case, the kind of the error that was derived since its last request. The log may repeat that error. */
+  readonly #derived = new Map<string | undefined, FailureKind>();
 
-  see(event: RunEvent): void {
-    switch (event.type) {
-      case 'request': return this.#seeRequest(event);
-      case 'reply': return this.#seeReply(event);
-      case 'breakdown': return this.#seeBreakdown(event);
-      case 'error': return this.#add(event.case, { kind: event.kind, why: event.got });
-      case 'fault': return this.#add(event.case, { kind: 'fault', why: event.exception.message });
-      case 'excused': return this.#seeExcused(event);
-      default: return;
+  add(event: RunEvent): void {
+    if (event.type === 'request') this.#seeRequest(event);
+    if (event.type === 'reply') this.#seeReply(event);
+    if (event.type === 'breakdown') this.#seeBreakdown(event);
+    if (event.type === 'fault' && event.panic !== true && this.#derived.get(event.case) !== 'fault') {
+      this.#derive(event.case, { kind: 'fault', why: event.exception.message });
     }
+    if (event.type !== 'error' || this.#derived.get(event.case) !== event.kind) this.events.push(event);
   }
 
   #seeRequest(request: Request): void {
     const id = request.case ?? (request.op === 'bye' ? this.#lastRequests.get(request.process)?.case : undefined);
     this.#lastRequests.set(request.process, { ...request, case: id });
+    this.#derived.delete(id);
     if (request.op === 'crash.arm' || request.op === 'crash.now') this.#casesWithCrash.add(id);
   }
 
   #seeReply(reply: EventOf<'reply'>): void {
     const request = this.#lastRequests.get(reply.process);
     if (request?.id !== reply.id) return;
-    this.#add(request.case, problemInReply(request, reply, this.#casesWithCrash.has(request.case)));
+    this.#derive(request.case, problemInReply(request, reply, this.#casesWithCrash.has(request.case)));
   }
 
   /** The client names a case exactly if a death was not planned. Early releases named none. */
@@ -75,18 +80,13 @@ class ErrorReader {
     if (NOT_THE_STORE.includes(kind) || (isDeath(kind) && blamed === undefined && mayExit)) return;
     const what = request === undefined ? 'the adapter broke down'
       : `${nodeOf(request)} did not answer ${placeOf(request)}`;
-    this.#add(blamed ?? last?.case, { kind, why: `${what}: ${detail}` });
+    this.#derive(blamed ?? last?.case, { kind, why: `${what}: ${detail}` });
   }
 
-  /** The runner excuses the exception of an old kit as soon as it has arrived. */
-  #seeExcused({ excused: { case: id, kind, excuse } }: EventOf<'excused'>): void {
-    if (excuse !== 'old-kit') return;
-    this.errors = this.errors.map((error) => error.case === id && error.kind === kind ? { ...error, excuse } : error);
-  }
-
-  #add(id: string | undefined, problem: Problem | null): void {
+  #derive(id: string | undefined, problem: Problem | null): void {
     if (id === undefined || problem === null) return;
-    this.errors.push({ case: id.replace(ONCE_MORE, ''), kind: problem.kind, why: printable(problem.why, 300) });
+    this.#derived.set(id, problem.kind);
+    this.events.push({ type: 'error', case: id, kind: problem.kind, got: problem.why });
   }
 }
 
@@ -117,15 +117,12 @@ function problemInReply(request: Request, event: EventOf<'reply'>, mayCrash: boo
   return 'crashed' in data && !mayCrash ? answered('malformed', 'a crash that nobody had requested') : null;
 }
 
-/** `--skip` and the list of known failures excuse here what they excused in the run. Only a whole log says what. */
-function withExcusesOfRun(errors: RecordedError[], events: readonly RunEvent[]): RecordedError[] {
-  if (errors.length === 0 || !events.some(({ type }) => type === 'end')) return errors;
+/** The list of known failures accepts here what it accepted in the run. Only a whole log says what. */
+function knownIn(events: readonly RunEvent[]): (error: RunError) => boolean {
+  if (!events.some(({ type }) => type === 'end')) return () => false;
   const tallied = tally(events.filter((event) => !isTranscript(event)));
-  const excused = excusedIn(tallied).filter(({ excuse }) => excuse === 'skip' || excuse === 'known');
+  const known = excusedIn(tallied).filter(({ excuse }) => excuse === 'known');
   const counted = newsOf(tallied).flatMap(({ cases }) => cases);
-  return errors.map((error) => {
-    if (counted.some(({ id, failure }) => id === error.case && failure?.kind === error.kind)) return error;
-    const excuse = error.excuse ?? excused.find((one) => one.case === error.case && one.kind === error.kind)?.excuse;
-    return excuse === undefined ? error : { ...error, excuse };
-  });
+  return (error) => known.some((one) => one.case === error.case && one.kind === error.kind)
+    && !counted.some(({ id, failure }) => id === error.case && failure?.kind === error.kind);
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { playOrder } from '../../conformance/runner/plan/play-order.js';
+import { plannedRerun } from '../../conformance/runner/plan/rerun.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck, cutcheckProcess } from '../support/command.js';
@@ -56,6 +57,17 @@ test.serial('three failures are named at once, and a rerun repeats all with thei
   t.regex(nothing.stderr, /nothing to repeat/);
 });
 
+test('a rerun selects as much of a failed scenario as the earlier run did', (t) => {
+  const library = loadSuite();
+  const checks = library.scenarioChecks.filter(({ scenario }) => scenario === 'holes/h3').map(({ id }) => id);
+  const [first = ''] = checks;
+  const after = (...run: string[]) => plannedRerun({ failures: [{ check: first, case: 'holes/h3' }], run }, library).run;
+  t.true(checks.length > 1);
+  for (const run of [[], ['holes/**'], ['holes/h3/**', 'extra/gone']]) t.deepEqual(after(...run), ['holes/h3/**']);
+  t.deepEqual(after('holes/*/*'), checks);
+  t.deepEqual(after(first, 'holes/h2/**'), [first]);
+});
+
 test.serial('a known failure is neither named nor repeated', async (t) => {
   const { run, report } = runsIn('known');
   const list = join(home, 'known.txt');
@@ -68,7 +80,7 @@ test.serial('a known failure is neither named nor repeated', async (t) => {
     !line.startsWith(`${check} `)).join('\n'));
   t.like(await run(...SELECTION, '--baseline', list, ...FAULTY), { code: 1, stderr: `cutcheck: failed: ${check}\n` });
   t.is((await run('--last-failed', ...FAULTY)).code, 1);
-  t.like(report(), { partial: { run: [check] }, baseline: { file: list } });
+  t.like(report(), { partial: { run: [check.replace(/[^/]+$/, '**')] }, baseline: { file: list } });
 });
 
 test.serial('a rerun that ends early keeps the failures that it did not reach', async (t) => {

@@ -75,5 +75,11 @@ test('--skip and an old kit excuse their own error, and the profile none', async
 
   const ofOldKit = injected(log, 'apply', EXCEPTION, { type: 'excused', excused: { ...stop, excuse: 'old-kit' } });
   t.like(outsideOf(ofOldKit), [{ excuse: 'old-kit', fault: undefined }]);
-  t.deepEqual(failedIn(injected(ofOldKit, 'reset', EXCEPTION)), [MARKED]);
+  for (const op of ['open', 'reset']) t.deepEqual(failedIn(injected(ofOldKit, op, EXCEPTION)), [MARKED], op);
+
+  // A log of today reports the same exception three times.
+  const exception = { message: 'boom', stack: [], stderr: [] };
+  const told = [{ type: 'fault', case: MARKED, exception }, { ...stop, type: 'error' }];
+  const ofToday = injected(log, 'apply', EXCEPTION, ...told, { type: 'excused', excused: { ...stop, excuse: 'old-kit' } });
+  t.deepEqual(failedIn(ofToday), []);
 });

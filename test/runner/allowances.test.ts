@@ -67,10 +67,11 @@ test.serial('only a recognised Go kit is excused for its fault, and the probe is
 });
 
 test.serial('the fault of an old kit excuses no second exception in its scenario', async (t) => {
-  const atReset: Fault = ({ op }) => op === 'reset' ? { fault: { message: 'no such entry' } } : undefined;
+  // No check judges `bye`, so only the rule on errors can fail this run.
+  const atBye: Fault = ({ op }) => op === 'bye' ? { fault: { message: 'no such entry' } } : undefined;
   const options = { run: ['compaction/at-once/*'], profile: 'proposal' } as const;
-  const { report } = await play([], both(goAdapter(OLD_KIT), atReset), options);
-  t.is(report.verdict, 'nonconformant');
+  const { failed, excuses } = await play([], both(goAdapter(OLD_KIT), atBye), options);
+  t.deepEqual([failed, excuses], [['adapter/finishes-scenarios'], ['old-kit']]);
 });
 
 test.serial('after a snapshot install, proposal excuses only the refused start of H13a', async (t) => {

@@ -20,6 +20,10 @@ const STEPS: readonly Step[] = [
   /* 10 */ { on: 'n2', op: 'apply' },
   /* 11 */ { on: 'n2', op: 'apply' },
   /* 12 */ { on: 'n3', op: 'open' },
+  /* 13 */ { on: 'n4', op: 'open', as: { kek: 'none' } },
+  /* 14 */ { on: 'n4', op: 'apply' },
+  /* 15 */ { on: 'n4', op: 'open' },
+  /* 16 */ { on: 'n4', op: 'apply' },
 ];
 
 type At = readonly [invariant: Invariant, node: string, step: number];
@@ -32,7 +36,10 @@ function playOf(profile: Profile, violations: readonly At[], change: Partial<Mom
   return {
     followed: follow(scenarioOf({ level: 'L1', steps: STEPS })),
     played: { moments, verdicts: new Map(), stopped: null, over: null, profile },
-    violations: violations.map(([name, node, step]) => [name, { node, step, op: 'apply', expected: '', got: '' }]),
+    violations: violations.map(([name, node, step]) => {
+      const op = moments.find((moment) => moment.step === step)?.op ?? 'file';
+      return [name, { node, step, op, expected: '', got: '' }];
+    }),
   };
 }
 
@@ -43,6 +50,15 @@ const excuseOf = (at: At, ofReference: readonly At[] = [], profile: Profile = 'r
 test('a failing disk excuses a halt of its node, but none at the next start', (t) => {
   t.deepEqual([1, 3, 5, 6].map((step) => excuseOf(['I2', 'n1', step])), [undefined, 'damage', undefined, undefined]);
   t.is(excuseOf(['I2', 'n3', 3]), undefined);
+});
+
+test('a missing KEK excuses a refused start and a halt, but neither once the KEK is back', (t) => {
+  t.deepEqual([13, 14, 15, 16].map((step) => excuseOf(['I2', 'n4', step])), ['damage', 'damage', undefined, undefined]);
+});
+
+test('damage excuses any violation at a start, and none at the start after it', (t) => {
+  t.deepEqual([13, 14, 15].map((step) => excuseOf(['I6', 'n4', step])), ['damage', undefined, undefined]);
+  t.is(excuseOf(['I2', 'n2', 9]), 'damage');
 });
 
 test('an older file excuses a halt until the node has applied an entry', (t) => {

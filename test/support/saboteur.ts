@@ -14,6 +14,13 @@ export const ERRORS = [
 ] as const;
 export type Injection = typeof ERRORS[number] | 'halt';
 
+/** Can this error be injected into a request with this operation? */
+export function fits(error: Injection, op: string): boolean {
+  if (error === 'misshapen') return /^(state|apply|vec|preempt)$/.test(op);
+  if (error === 'unsupported') return op !== 'reset' && op !== 'bye';
+  return (error !== 'deadlock' && error !== 'expiry') || op === 'race' || op === 'preempt';
+}
+
 /** The `nth` request with this operation, counted from 1 over all processes of a run. */
 export interface Place { readonly op: string; readonly nth: number }
 
@@ -43,7 +50,7 @@ Client.prototype.request = function (op, args, _limitMs, item, node) {
 export class Saboteur {
   /** Every request after the handshake. `canHalt`: a sound node has applied an entry there. */
   readonly places: (Place & { readonly canHalt: boolean })[] = [];
-  /** The injection has fitted its request. */
+  /** The fault has been injected. */
   hasHit = false;
   readonly #inner: StartAdapter;
   readonly #aim: (Place & { readonly injection: Injection }) | undefined;
@@ -140,9 +147,8 @@ export class Saboteur {
       case 'exception': return { fault: { message: 'the saboteur throws' } };
       case 'panic': return { fault: { message: 'the saboteur panics', panic: true } };
       case 'no-outcome': return {};
-      case 'misshapen':
-        return /^(state|apply|vec|preempt)$/.test(op) ? { ok: { applied: true, results: true } } : undefined;
-      case 'unsupported': return op === 'reset' || op === 'bye' ? undefined : { unsupported: { what: op } };
+      case 'misshapen': return { ok: { applied: true, results: true } };
+      case 'unsupported': return { unsupported: { what: op } };
       case 'twice': return forward(request);
       case 'garbage': case 'hang': case 'death': return injection;
       default:

@@ -191,7 +191,9 @@ async function sweep(t: ExecutionContext, kind: Kind, draws: Draws, errors: read
   const place = draws.pick((kind.aims ?? where(({ phase }) => phase !== CONTROL_RUNS))(clean.places));
 
   let haltFails = false;
-  for (const injection of ['halt', ...errors] as const) {
+  // An adapter need not implement `bye`.
+  const fitting = errors.filter((error) => error !== 'unsupported' || place.op !== 'bye');
+  for (const injection of ['halt', ...fitting] as const) {
     const { report, places } = await sabotaged(setup, { number: place.number, injection });
     const fault = `${injection} at ${JSON.stringify(place)} of ${[...setup.cases.keys()].join()}`;
     t.is(places[place.number]?.op, place.op, `${fault} was not injected`);

@@ -8,6 +8,7 @@ export interface Limits {
   readonly firstReplyMs: number;
   /** For a group of vectors, or a scenario. Only one that answers slowly again and again uses it up. */
   readonly groupMs: number;
+  /** From the reply to `bye` until the process is ended. */
   readonly goodbyeMs: number;
   /** How long after its SIGTERM a group is killed. */
   readonly termMs: number;
@@ -16,6 +17,8 @@ export interface Limits {
 export const limitsFor = (slow: number): Limits =>
   ({ softMs: 2_000 * slow, hardMs: 10_000 * slow, firstReplyMs: 5_000 * Math.max(1, slow), groupMs: 300_000 * slow, goodbyeMs: 2_000 * slow, termMs: 2_000 * slow });
 
+/** Ends the message on a request that no `maxLine` could admit. */
+export const BEYOND_PROTOCOL = 'which is more than the protocol allows';
 /** What is kept of a process's stderr, and what it may write during one request. */
 export const STDERR_LIMIT = 1_048_576;
 /** So many characters of a store's message are kept. */

@@ -14,6 +14,7 @@ import { playAgainWhereNeeded, type FurtherPlays } from './further-plays.js';
 import { flawIn } from './harm.js';
 import { checksNotRun, verdictsOn } from './judgement.js';
 import type { ScenarioLedger } from './ledger.js';
+import { throwIfOversized } from './line-limit.js';
 import { diskOf, playOnce, prepared, type Once, type Prepared } from './play-once.js';
 import { mainSteps } from './repair-steps.js';
 
@@ -34,7 +35,11 @@ export interface ScenarioContext extends FurtherPlays {
 /** Told of each case in which something failed. It returns the events to add to the run. */
 export type Recorder = (id: string, scenario: Scenario, played: Played, verdicts: readonly ScenarioVerdict[]) => readonly RunEvent[];
 
-/** Errors need no step here: the client has recorded each one as it arrived. @throws NotDriven, Interrupted */
+/**
+ * Errors need no step here: the client has recorded each one as it arrived.
+ *
+ * @throws NotDriven, Interrupted, InputError
+ */
 export async function runScenario(batch: ScenarioBatch, context: ScenarioContext): Promise<void> {
   const { ledger, emit } = context;
   const { ready, main, once } = await setUp(batch, context);
@@ -44,6 +49,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   // 1. Play.
   const asked = ledger.asked(id);
   const first = await playOnce(main, context, { ...once, asked });
+  if (id.startsWith('extra/')) throwIfOversized(ready, first.played);
 
   // 2. Play again where needed.
   const onceMore = { ...once, asked: ledger.asked(id + ONCE_MORE) };

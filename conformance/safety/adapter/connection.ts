@@ -204,7 +204,7 @@ export class Connection {
   /** @param isAfterHalt a node has just halted, so it may halt again, and the process may exit with it */
   async close(isAfterHalt = false): Promise<void> {
     const end = await this.#end();
-    if (end === null || 'ok' in end) return;
+    if (end === null || 'ok' in end || 'unsupported' in end) return;
     if (isAfterHalt && ('halted' in end || ('kind' in end && end.kind === 'exited'))) return;
     const words = 'kind' in end ? wordsOf(end) : `the adapter answered ${printable(JSON.stringify(end), 300)}`;
     this.byeProblem ??= `${words}, at "bye".`;
