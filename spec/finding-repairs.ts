@@ -1,13 +1,15 @@
 /** For each finding with a scenario of its own, the repair in one sentence. The finding's page has the whole rule. */
-import { REPAIRS } from './finding-symptoms.js';
+import { APPEND_RULE, REPAIRS } from './finding-symptoms.js';
 
 export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
   ...REPAIRS,
   H1: 'Every replica turns its wrap switch on when it applies the cutover entry',
   H3: 'A snapshot carries the cutover index; the install records it, and turns the wrap switch on',
   H4: 'Record the cutover index for each Raft group separately',
+  H5: APPEND_RULE,
   H6: 'Keep the gate closed while the log has an unapplied cutover entry, even after the call has ended',
-  H7: 'A leader appends no proposal after an unapplied cutover entry, not even an admin entry',
+  H7: `${APPEND_RULE}; admin entries are not exempt`,
+  H8: APPEND_RULE,
   H9: 'The leader tries a key entry on a copy of its state, and appends it only if it applies',
   H11: 'Store one identity in the log and beside the sidecar, and refuse to start if the two differ',
   H13b: 'The start-up guard decrypts an entry before it decides whether that is a key entry',
@@ -25,7 +27,7 @@ export const FINDING_REPAIRS: Readonly<Record<string, string>> = {
 
 /** By clause, the repairs that the scenario of a finding checks besides the one that its page names. */
 export const FURTHER_REPAIRS: ReadonlyMap<string, string> = new Map([
-  ['repair/append-rule', REPAIRS.H2],
+  ['repair/append-rule', APPEND_RULE],
   ['repair/derived-identity', 'The leader registers its own id and epoch, whatever the request names'],
   ['repair/honest-outcomes', 'Report an unknown outcome, not a failure, while an appended entry may still commit'],
   ['repair/ok-means-writable', REPAIRS.H12],

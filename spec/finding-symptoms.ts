@@ -15,11 +15,15 @@ export interface FindingSymptom {
   readonly seenOn: readonly Witness[];
 }
 
+/** Both halves of `repair/append-rule`. Either alone lets a replica halt. */
+export const APPEND_RULE = 'Atomically with the append, a leader refuses every proposal while its log has an unapplied '
+  + 'cutover entry, and plaintext once one has taken effect';
+
 /** The repair in one sentence, without the formats of Stage 6E. The page of a finding has the rule. */
 export const REPAIRS = {
-  H2: 'A leader appends no proposal, only its no-op, after an unapplied cutover entry',
+  H2: APPEND_RULE,
   H3: 'A snapshot carries the cutover index, and the install adopts it',
-  H5: 'A leader appends no second cutover entry while the first is unapplied',
+  H5: 'A leader appends no second cutover entry, whether the first is applied or not',
   H8: 'Decide at the append whether an entry must be encrypted',
   H10: 'Skip the key entries that the node has applied before',
   H12: 'Release the gate when the call ends, and let the log keep it closed',
@@ -27,7 +31,7 @@ export const REPAIRS = {
   H13c: 'The install makes the cutover index of the snapshot durable',
   H16: 'Fetch missing keys from the leader before the install',
   N1: 'Keep the epoch when the bootstrap is replayed, and start above the registry',
-  N6: 'Begin the nonce counter of each run at a random number',
+  N6: 'Start the nonce counter of each process at a random number',
   N9: 'Only the leader chooses the timestamp of a write, after its read barrier',
   N10: 'Fetch missing keys before the install, and adopt the active keys of the snapshot',
   N11: 'Write a temporary file, fsync it, rename it, and fsync the directory',

@@ -33,6 +33,12 @@ const HEADING = /^# Cause \((\d+) checks?\): /;
 const RULE = '#';
 const LONGEST_SUMMARY = 300;
 
+/** The summary of the failures for want of one repair. */
+export const missingRepair = (clause: string, rule: string): string => `a missing repair: ${clause}. ${rule}`;
+
+/** A missing repair goes by its clause, since another version may word the rule otherwise. */
+const identityOf = (summary: string): string => /^a missing repair: \S+\.(?= |$)/.exec(summary)?.[0] ?? summary;
+
 /**
  * Moves the added lines below the headings of their causes. The user's lines keep their order.
  *
@@ -109,7 +115,8 @@ function firstSummaries(
 
 /** Adds a group if no section has this summary. Lines without a cause stand above all groups. */
 function sectionFor(summary: string | null, sections: Section[]): Section {
-  const found = summary === null ? sections[0] : sections.find((section) => summaryOf(section) === summary);
+  const found = summary === null ? sections[0]
+    : sections.find((section) => isGroup(section) && identityOf(summaryOf(section) ?? '') === identityOf(summary));
   if (found !== undefined) return found;
   const group = { head: [RULE, heading(0, summary ?? '')], lines: [] };
   sections.push(group);

@@ -13,10 +13,12 @@ import { progressBar } from '../../conformance/cli/progress.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
 import { events as eventSchema, type RunEvent } from '../../conformance/driver/events.js';
 import { junitOf } from '../../conformance/runner/report/junit.js';
-import { reportOf } from '../../conformance/runner/report/report-json.js';
+import { plainSentence, reportOf } from '../../conformance/runner/report/report-json.js';
 import { exitCodeOf } from '../../conformance/driver/known-failures.js';
 import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { tally } from '../../conformance/runner/report/tally.js';
+import { labelled } from '../../conformance/runner/report/wrap.js';
+import { clauses } from '../../spec/clauses.js';
 import { shellQuote } from '../../spec/common/text.js';
 import { requiredClauses } from '../../conformance/runner/plan/plan.js';
 import { manyCommands } from '../support/many-commands.js';
@@ -103,9 +105,9 @@ test('the three renderings tell the same', (t) => {
   t.is(report.failures[0]?.again, "cutcheck run --run a/g/c -- './my node' 'it'\\''s'");
   t.is(report.headline, "nonconformant: toy 9, level L0, profile repaired, 3 of 4 formats: a, b, d, in part: 2 of 3 required checks were run (--run 'a/**')");
 
+  const rule = labelled('     rule: ', plainSentence(clauses['base/proposal-decode'].text));
   t.is(consoleOf(tallied, report, 'out', pc.createColors(false), { figures: true }), `FAIL a/g/c   base/proposal-decode
-     rule: A decoder MUST accept entry data as a proposal exactly when it is at least nine bytes long and its first byte
-           is \`01\`; everything after the ninth byte is the payload.
+${rule.join('\n')}
      g/1
        expected valid
        got      <invalid> & "more"

@@ -61,7 +61,8 @@ test('a rerun selects as much of a failed scenario as the earlier run did', (t) 
   const library = loadSuite();
   const checks = library.scenarioChecks.filter(({ scenario }) => scenario === 'holes/h3').map(({ id }) => id);
   const [first = ''] = checks;
-  const after = (...run: string[]) => plannedRerun({ failures: [{ check: first, case: 'holes/h3' }], run }, library).run;
+  const failures = [{ check: first, case: 'holes/h3' }];
+  const after = (...run: string[]) => plannedRerun({ failures, run }, library).run;
   t.true(checks.length > 1);
   for (const run of [[], ['holes/**'], ['holes/h3/**', 'extra/gone']]) t.deepEqual(after(...run), ['holes/h3/**']);
   t.deepEqual(after('holes/*/*'), checks);

@@ -80,6 +80,6 @@ test('--skip and an old kit excuse their own error, and the profile none', async
   // A log of today reports the same exception three times.
   const exception = { message: 'boom', stack: [], stderr: [] };
   const told = [{ type: 'fault', case: MARKED, exception }, { ...stop, type: 'error' }];
-  const ofToday = injected(log, 'apply', EXCEPTION, ...told, { type: 'excused', excused: { ...stop, excuse: 'old-kit' } });
-  t.deepEqual(failedIn(ofToday), []);
+  const excused = { type: 'excused', excused: { ...stop, excuse: 'old-kit' } };
+  t.deepEqual(failedIn(injected(log, 'apply', EXCEPTION, ...told, excused)), []);
 });

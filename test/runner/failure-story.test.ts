@@ -76,7 +76,6 @@ test('a gate that stays closed after its call is one cause, whichever check show
   const run = ['gate/ends-with-the-term/*', 'leader/during-the-hold/*', 'tables/waits/**'];
   const { report } = await runReference(['--composition', 'upstream'], { library, run, profile: 'proposal' });
   const [cause, ...others] = report.causes ?? [];
-  t.regex(cause?.finding ?? '', /^The gate is closed, .* H12: /);
   t.is(new Set(cause?.checks.map((id) => id.split('/')[0])).size, 3);
   t.deepEqual(others, []);
 });

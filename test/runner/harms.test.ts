@@ -7,7 +7,7 @@ import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
 import { flawSentence, harmSentence, matchedFinding } from '../../conformance/runner/report/findings.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
-import { runReference } from '../support/reference-run.js';
+import { runReference, suite } from '../support/reference-run.js';
 
 function failed(id: string, clause: string, failure: Partial<Failure>, more: Partial<PlannedCheck> = {}): TalliedCheck {
   const scenario = id.slice(0, id.lastIndexOf('/'));
@@ -99,7 +99,7 @@ test('a safe deviation, which cannot halt a replica, casts no doubt on the halt 
 
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
-  t.regex(report.causes?.[0]?.finding ?? '', /^This looks like H13a: After its first log compaction/);
+  t.regex(report.causes?.[0]?.finding ?? '', /^It shows the sign of H13a: After its first log compaction/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
 });
 
@@ -110,12 +110,15 @@ test('a cause has the title of a finding whose own check fails in it, but not if
   t.regex(await titleOf('without-replay-by-marks', 'replay/bootstrap-after-rotation/*') ?? '', /H10: /);
   t.regex(await titleOf('without-bootstrap-keeps-epoch', 'replay/bootstrap-and-epochs/*') ?? '', /N1: /);
 
+  const clauseOf = (id: string) => suite.scenarioChecks.find((one) => one.id === id)?.clause ?? 'repair/replay';
   const titleWith = (id: string, failure: Partial<Failure>): string | undefined => {
-    const later = failed(id, 'repair/replay', { ...late('state'), ...failure }, { findings: ['H22'] });
-    return causes(failed('intake/own-entry/x', 'base/start', {}), later).map((cause) => matchedFinding(cause)?.id)[0];
+    const later = failed(id, clauseOf(id), { ...late('state'), ...failure });
+    const earlier = failed(id.replace(/[^/]+$/, 'x'), 'base/start', {});
+    return causes(earlier, later).map((cause) => matchedFinding(cause)?.id)[0];
   };
   const cited = 'intake/own-entry/not-by-the-id-alone';
   t.is(titleWith(cited, {}), 'h22');
   t.is(titleWith(cited, { kind: 'setup' }), undefined);
+  t.is(titleWith('guards/flag-and-kek/off-beside-a-sidecar', {}), undefined, 'H15 cites it, but it tests a guard');
   t.is(titleWith('intake/own-entry/y', {}), undefined, 'it may fail as a consequence of an unrelated flaw');
 });

@@ -6,7 +6,7 @@ import test from 'ava';
 import {
   knownIn, parseBaseline, readBaseline, stamped, withRepairs, writeBaselineText,
 } from '../../conformance/driver/baseline-file.js';
-import { groupedByCause } from '../../conformance/driver/cause-groups.js';
+import { groupedByCause, missingRepair } from '../../conformance/driver/cause-groups.js';
 import { cutcheck } from '../support/command.js';
 import { blocksOf } from '../support/page-blocks.js';
 
@@ -41,6 +41,16 @@ test('a heading and the line of an invariant follow the lines that a later recor
   t.true(without(/a\/d/).includes('# Cause (2 checks): it halts'));
   t.deepEqual(without(/f\/g/), list.slice(0, -5));
   t.deepEqual(without(/a\/[bd]/), [...OWN, ...list.slice(-5).with(3, 'invariants/i2 answer  # ticket 7')]);
+});
+
+test('a missing repair keeps its group when its rule is reworded', (t) => {
+  const list = ['#', `# Cause (1 check): ${missingRepair('repair/gate', 'The old words.')}`, 'a/b/c answer'];
+  const headingsAfter = (clause: string): string[] => {
+    const cause = { summary: missingRepair(clause, 'The new words.'), checks: ['a/d/e'], cases: [] };
+    return groupedByCause(list, [...list, 'a/d/e answer'], [cause]).filter((line) => line.startsWith('# Cause'));
+  };
+  t.deepEqual(headingsAfter('repair/gate'), [`# Cause (2 checks): ${missingRepair('repair/gate', 'The old words.')}`]);
+  t.is(headingsAfter('repair/gate-two').length, 2);
 });
 
 test('a later recording adds to the group of the same cause, and puts marks above all groups', (t) => {

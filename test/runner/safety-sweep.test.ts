@@ -34,6 +34,11 @@ test.serial('these are all the excuses', (t) => {
   ]);
 });
 
+test.serial('an adapter need not implement bye', async (t) => {
+  const setup = { store: byTag(), cases: builtIn('leader/change') };
+  t.deepEqual(outcomeOf(await reportWith(setup, 'unsupported', lastOf('bye'))), [0, []]);
+});
+
 test.serial('a damaged node may halt or exit, and a restored one may only halt', async (t) => {
   const damaged = await reportWith(ending('bit-flip'), 'death', lastOf('apply'));
   t.deepEqual(outcomeOf(damaged), [0, ['flipped-bit']]);

@@ -4,7 +4,7 @@ import { isDeath } from '../../driver/process/deaths.js';
 import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { NO_CLAUSE, type EventOf, type Exception, type Failure, type Symptom } from '../../driver/events.js';
 import { withoutDataRaces } from './known-data-races.js';
-import { shapeOf, symptomOf } from './symptoms.js';
+import { isUnreached, shapeOf, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
 /** A failed play of a scenario, or a failed check of vectors. */
@@ -14,6 +14,8 @@ export interface FailedCase {
   readonly symptoms: readonly Symptom[];
   readonly diagnosis: EventOf<'diagnosis'> | undefined;
   readonly checks: readonly TalliedCheck[];
+  /** The findings whose own scenario this is, if it first went wrong where it tests them. */
+  readonly findings: readonly string[];
   /** The adapter threw or exited, and did not answer. */
   readonly exception?: Exception & { readonly isExit: boolean };
   /** The name of the data race that this failure is. */
@@ -55,7 +57,7 @@ const dataRaceCases = (each: TalliedCheck): FailedCase[] => each.cases.flatMap((
   const { expected, got, data_race: { name, stack, stderr } } = failure;
   const symptom: Symptom = { clause: NO_CLAUSE, source: 'step', expected, got, signature: `data race ${name}` };
   const exception = { message: got, stack, stderr, isExit: false };
-  return { id, symptoms: [symptom], diagnosis: undefined, checks: [each], exception, dataRace: name };
+  return { id, symptoms: [symptom], diagnosis: undefined, checks: [each], findings: [], exception, dataRace: name };
 });
 
 /** The checks of `--strace` share a case, but a missing fsync of the log explains none of the sidecar. */
@@ -75,7 +77,7 @@ function exceptionCase(id: string, failed: readonly FailedCheck[], run: Run): Fa
   };
   const diagnosis = run.diagnoses.get(id);
   return [{
-    id, symptoms: [symptom], checks: failed.map(({ each }) => each), exception: { ...exception, isExit },
+    id, symptoms: [symptom], checks: failed.map(({ each }) => each), findings: [], exception: { ...exception, isExit },
     diagnosis: diagnosis?.symptoms[0]?.step?.number === step?.number ? diagnosis : undefined,
   }];
 }
@@ -88,7 +90,18 @@ function answerCase(id: string, failed: readonly FailedCheck[], run: Run): Faile
   const first = Math.min(...symptoms.map(stepOf));
   const diagnosis = symptoms.length === 0 ? undefined : diagnosisOf(id, checks, run);
   const earliest = diagnosis?.symptoms ?? symptoms.filter((one) => stepOf(one) === first);
-  return [{ id, checks, diagnosis, symptoms: earliest }];
+  const isOfFinding = failed.some(({ failure }) => failure?.holes !== undefined);
+  return [{ id, checks, diagnosis, symptoms: earliest, findings: isOfFinding ? findingsAt(id, earliest, run) : [] }];
+}
+
+/** The profile need not require the check of the finding: an invariant can report the same refused start. */
+function findingsAt(id: string, symptoms: readonly Symptom[], { checks }: Run): string[] {
+  return checks.filter(({ check }) => check.scenario === id).flatMap(({ check, cases }) => {
+    const failure = cases.find((one) => one.id === id)?.failure;
+    if (failure === undefined || isUnreached(failure)) return [];
+    const isFirst = symptoms.some((one) => one.check === check.id || stepOf(one) === failure.step?.number);
+    return isFirst ? failure.holes ?? [] : [];
+  });
 }
 
 /** A play has one diagnosis. If it has new and known failures, that is not about both. */

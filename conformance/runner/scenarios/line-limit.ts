@@ -5,7 +5,7 @@ import { MAX_LINE } from '../../protocol/limits.js';
 import type { Played } from '../cluster/played.js';
 import type { Prepared } from './play-once.js';
 
-const REMEDY = 'A payload is sent in hex, at twice its size. Shorten the payloads, or put fewer into one step or snapshot';
+const REMEDY = 'Hex doubles the size of a payload. Shorten the payloads, or put fewer into one step or snapshot';
 
 /** @throws InputError if the play has stopped at a line that the scenario has made longer than the protocol allows */
 export function throwIfOversized(ready: Prepared, played: Played): void {

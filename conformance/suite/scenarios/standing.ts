@@ -82,5 +82,8 @@ const established = new LogFold<Standing, Established>((before = NOTHING, { form
   return before;
 });
 
+/** The id of the active raft key after a log, or at its cutover; null before the bootstrap. */
+export const activeKeyIn = (log: readonly Standing[]): number | null => established.states(log).at(-1)?.active ?? null;
+
 /** Index of the first cutover entry of a log whose key is the active raft key by then; null when there is none. What is sealed below it reaches no applier. */
 export const cutoverIn = (log: readonly Standing[]): bigint | null => established.states(log).at(-1)?.cutover ?? null;
