@@ -1,41 +1,29 @@
 /** The stand-in for etcd's `RawNode`, its example, and the guide's section on both. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
-import { report as reportSchema } from '../../conformance/driver/report-schema.js';
+import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { MAIN } from '../support/command.js';
 import { copyExample, ETCD_RAFT, shell, withEtcdRaft } from '../support/go-etcd-raft.js';
-import type { Edit } from '../support/go-store-build.js';
+import { failuresOf, judge } from '../support/judge.js';
 import { blocksOf } from '../support/page-blocks.js';
+import { home, program, type Edit } from '../support/stores.js';
 import { terminal } from '../support/terminal.js';
 
 const root = packageRoot();
-const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-etcd-raft-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
 const env = terminal(join(home, 'npm'));
 
 const SELECTION = ['append/**', 'holes/h2*/*', 'barrier/dropped*/*'];
 const RACES = ['preempt/write-x-cutover/*', 'preempt/pairs/cutover/cancel/plaintext/stepwise/*'];
 
-/** Returns the ids of the checks that the example in this copy fails. */
-function failuresOf(t: ExecutionContext, clone: string, patterns: readonly string[]): string[] {
-  const selection = patterns.flatMap((pattern) => ['--run', pattern]);
-  const args = [MAIN, 'run', '--seed', '01', '--slow', '10', ...selection, '--', join(clone, ETCD_RAFT, 'adapter')];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: clone, encoding: 'utf8' });
-  const report = reportSchema.parse(JSON.parse(readFileSync(join(clone, 'cutcheck-report/report.json'), 'utf8')));
-  const failed = (report.causes ?? []).flatMap(({ checks }) => checks);
-  t.is(status, failed.length === 0 ? 0 : 1, stdout + stderr);
-  return failed;
-}
+const judgeExample = (clone: string, patterns: readonly string[]) =>
+  judge(program(join(clone, ETCD_RAFT, 'adapter')), [], patterns);
 
-/** Builds the example without its Go tests, which an edit may break. */
-function built(t: ExecutionContext, edits: readonly Edit[]): string {
+/** The report on the example with these edits. They may break its Go tests, so none of those runs. */
+function judgeEdited(t: ExecutionContext, edits: readonly Edit[], patterns: readonly string[]) {
   const clone = copyExample(home, edits);
   shell(t, clone, `sh ${ETCD_RAFT}/example.sh -run none`);
-  return clone;
+  return judgeExample(clone, patterns);
 }
 
 withEtcdRaft('the package passes its tests and go vet, on raft v3.7 and v3.6', (t) => {
@@ -46,13 +34,16 @@ withEtcdRaft('the package passes its tests and go vet, on raft v3.7 and v3.6', (
   t.is(shell(t, folder, 'gofmt -l .'), '');
 });
 
-withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes go vet and a selection', (t) => {
+withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes go vet and a selection', async (t) => {
   const clone = copyExample(home);
   const printed = shell(t, clone, `sh ${ETCD_RAFT}/example.sh`);
   const passed = [...printed.matchAll(/^--- PASS: (\w+)/gm)].map(([, name]) => name);
   t.deepEqual(passed, ['TestH2', 'TestUnstableCutoverEntry', 'TestForwardedProposal']);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');
-  t.deepEqual(failuresOf(t, clone, [...SELECTION, 'snapshot/**', 'halt/again-after-restart/*', ...RACES]), []);
+  const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', 'halt/again-after-restart/*', ...RACES]);
+  t.deepEqual(failuresOf(report), []);
+  t.is(report.verdict, 'conformant');
+  t.true((report.schedules?.played ?? 0) > 20);
 });
 
 const PLAINTEXT_AFTER_THE_CUTOVER = 'append/form-not-due/plain-is-refused';
@@ -64,17 +55,23 @@ func (l *loop) earlyRule(data []byte) error {
 	return l.rule(entry{Index: cutcheck.U64(last + 1), Term: cutcheck.U64(term), Type: "normal", Data: data})
 }`];
 
-withEtcdRaft('with the rule only in the adapter\'s MayAppend, the example fails', (t) => {
-  const failed = failuresOf(t, built(t, [NO_RULE_IN_THE_LOOP]), SELECTION);
-  t.true(failed.includes(PLAINTEXT_AFTER_THE_CUTOVER), failed.join());
+withEtcdRaft('with the rule only in the adapter\'s MayAppend, the example fails', async (t) => {
+  const { failures } = await judgeEdited(t, [NO_RULE_IN_THE_LOOP], SELECTION);
+  t.true(failures.some(({ check }) => check === PLAINTEXT_AFTER_THE_CUTOVER));
 });
 
-withEtcdRaft('with the rule only at acceptance, the example fails', (t) => {
+withEtcdRaft('with the rule only at acceptance, the example fails', async (t) => {
   const hold = '_, err = h.kit.Hold';
   const rule = 'if err := h.loop.earlyRule(data); err != nil { return 0, 0, err }';
   const atAcceptance: Edit = ['adapter.go', hold, `${rule}; ${hold}`];
-  const failed = failuresOf(t, built(t, [NO_RULE_IN_THE_LOOP, EARLY_RULE, atAcceptance]), SELECTION);
-  t.true(failed.includes(PLAINTEXT_AFTER_THE_CUTOVER), failed.join());
+  const { failures } = await judgeEdited(t, [NO_RULE_IN_THE_LOOP, EARLY_RULE, atAcceptance], SELECTION);
+  t.true(failures.some(({ check }) => check === PLAINTEXT_AFTER_THE_CUTOVER));
+});
+
+withEtcdRaft('with the rule in the function of Hold, the example passes wrongly, as the guide warns', async (t) => {
+  const send = 'index, term, err = h.loop.Propose';
+  const inHold: Edit = ['adapter.go', send, `if err := h.loop.earlyRule(data); err != nil { return err }; ${send}`];
+  t.is((await judgeEdited(t, [NO_RULE_IN_THE_LOOP, EARLY_RULE, inHold], SELECTION)).verdict, 'conformant');
 });
 
 const GUIDE = blocksOf('docs/adapter-guide.md')

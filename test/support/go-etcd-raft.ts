@@ -1,9 +1,10 @@
 /** Copies of conformance/adapters/go-etcd-raft, so that its commands leave nothing in the repository. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { editFile } from './example-project.js';
 import { GO_ENV, type Edit } from './go-store-build.js';
 import { withGoModules } from './with-go.js';
 
@@ -17,12 +18,7 @@ export function copyExample(home: string, edits: readonly Edit[] = []): string {
     const path = join('conformance/adapters', part);
     cpSync(join(packageRoot(), path), join(clone, path), { recursive: true });
   }
-  for (const [file, right, wrong] of edits) {
-    const path = join(clone, ETCD_RAFT, 'example', file);
-    const text = right === null ? '' : readFileSync(path, 'utf8');
-    if (right !== null && text.split(right).length !== 2) throw new Error(`${file}: expected "${right}" once`);
-    writeFileSync(path, text.replace(right ?? '', () => wrong));
-  }
+  for (const [file, before, after] of edits) editFile(join(clone, ETCD_RAFT, 'example', file), before, after);
   return clone;
 }
 
