@@ -29,7 +29,7 @@ export function pointers(path: string, page: string, scenarios: Suite['scenarios
 /** The scenarios whose steps the page shows, or else the one that catches a store without its rule. */
 function replaysOf(finding: string, page: string, scenarios: Suite['scenarios']): string[] {
   const replay = (id: string, options: string): string =>
-    `[\`${id}\`](../../conformance/scenarios/${id}.json), which \`cutcheck replay ${id}${options}\` plays`;
+    `[\`${id}\`](../../conformance/scenarios/${id}.json). Play it with \`cutcheck replay ${id}${options}\`.`;
   const shown = [...page.matchAll(/^<!-- steps of (\S+) as (\S+) -->$/gm)]
     .map(([, id = '', composition = '']) => replay(id, ` --composition ${composition}`));
   if (shown.length > 0) return shown;
