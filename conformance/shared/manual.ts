@@ -8,7 +8,8 @@ export const pagePath = (page: string): string => join(packageRoot(), page);
 /** The names of pages that earlier releases had, each with the place in the book that has its text now. */
 export const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['go', 'docs/adapter-guide.html'],
-  ['own-formats', 'docs/kits.html#your-own-entry-format'],
+  ['kits', 'docs/races.html'],
+  ['own-formats', 'docs/adapter-guide.html#your-own-entry-format'],
   ['operations', 'docs/protocol.html#l1-a-replica'],
   ['replica', 'docs/protocol.html#l1-a-replica'],
   ['leader', 'docs/protocol.html#l2-a-leader'],

@@ -91,6 +91,6 @@ test('--example and --tutorial are refused for another language or profile, and 
 
 test('the names of merged guides lead to their text in the book', (t) => {
   t.deepEqual(placesOf('go', home), ['docs/adapter-guide.html']);
-  t.deepEqual(placesOf('own-formats', home), ['docs/kits.html#your-own-entry-format']);
-  t.regex(readFileSync(join(root, 'docs/kits.md'), 'utf8'), /^## Your own entry format$/m);
+  t.deepEqual(placesOf('own-formats', home), ['docs/adapter-guide.html#your-own-entry-format']);
+  t.regex(readFileSync(join(root, 'docs/adapter-guide.md'), 'utf8'), /^### Your own entry format$/m);
 });
