@@ -15,8 +15,8 @@ const book = pathToFileURL(join(packageRoot(), 'dist/book/'));
 const browser = await chromium.launch({ executablePath, args: ['--disable-lcd-text'] });
 try {
   const page = await browser.newPage({ viewport: { width: 1440, height: 590 }, reducedMotion: 'reduce' });
-  await page.goto(new URL(pageOfClause('6E-2/barrier-2-drain'), book).href);
-  await page.locator('.docked .lit', { hasText: 'Step2Drain' }).waitFor();
+  await page.goto(new URL(pageOfClause('repair/append-rule'), book).href);
+  await page.locator('.docked .lit', { hasText: 'Propose(n, form)' }).waitFor();
   await page.screenshot({ path: join(packageRoot(), 'docs/book.png') });
 } finally {
   await browser.close();
