@@ -6,9 +6,11 @@ import { join } from 'node:path';
 import test from 'ava';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { buildGoStore, GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
+import { GO_ENV, GO_STORE, withGo } from '../support/go-store.js';
 import { blocksOf, isRun } from '../support/page-blocks.js';
+import { built, goStore } from '../support/stores.js';
 import { withTlc } from '../support/with-tlc.js';
+import { keepWholeRun } from '../tools/stores/stage-6e.js';
 
 const root = packageRoot();
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-store-'));
@@ -57,8 +59,9 @@ for (const profile of PROFILES) {
   withGo(`the Go store conforms under the profile ${profile}`, (t) => {
     const { status, stdout, stderr } = runUnder(profile);
     t.is(status, 0, stdout + stderr);
-    t.regex(stdout, new RegExp(`^conformant: go-store \\(profile ${profile}`, 'm'));
     const report = reportSchema.parse(JSON.parse(readFileSync(join(home, profile, 'report.json'), 'utf8')));
+    t.like(report, { verdict: 'conformant', profile, implementation: { name: 'go-store' } });
+    if (profile === 'repaired') t.deepEqual(keepWholeRun('Go store', report), []);
     t.is(report.partial, null);
     t.is(report.milestones?.length, 5);
     t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 20 && failed === 0));
@@ -76,9 +79,9 @@ const HISTORIES = {
 };
 
 withGo('explore finds no difference in histories with rare events', (t) => {
-  const store = buildGoStore(home);
+  const store = built(goStore).command;
   for (const [seed, event] of Object.entries(HISTORIES)) {
-    const explore = [env.CLI, 'explore', '--seed', seed, '--histories', '1', '--slow', '10', '--', store];
+    const explore = [env.CLI, 'explore', '--seed', seed, '--histories', '1', '--slow', '10', '--', ...store];
     const { status, stdout } = spawnSync(process.execPath, explore, { cwd: home, encoding: 'utf8' });
     t.deepEqual([status, stdout.includes('Found in')], [0, false], `${event}\n${stdout}`);
   }

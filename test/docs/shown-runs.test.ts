@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { playedFiles } from '../tools/generated-files.js';
-import { COMMAND, guidesWithRuns, readmeWithTotals } from '../tools/shown-runs.js';
+import { guidesWithRuns, startAsInReadme } from '../tools/shown-runs.js';
 import { STORES } from '../tools/stores/manifest.js';
-import { checkIdsDigest, readStage6E } from '../tools/stores/stage-6e.js';
+import { keepWholeRun, readStage6E, withTotals } from '../tools/stores/stage-6e.js';
 import { staleAt } from '../support/stale.js';
 
 const root = packageRoot();
-const fresh = (t: ExecutionContext, files: ReadonlyMap<string, string>, remedy?: string): void => {
-  const stale = [...files].flatMap(([name, text]) => staleAt(name, readFileSync(join(root, name), 'utf8'), text, remedy));
+const fresh = (t: ExecutionContext, files: ReadonlyMap<string, string>): void => {
+  const stale = [...files].flatMap(([name, text]) => staleAt(name, readFileSync(join(root, name), 'utf8'), text));
   if (stale.length > 0) t.fail(stale.join('\n'));
   else t.pass();
 };
@@ -20,11 +20,13 @@ test.serial('the pages of the findings tell what the reference does', async (t) 
 
 test.serial('the guides show what their runs print', async (t) => fresh(t, await guidesWithRuns()));
 
-test.serial('the README has the totals of a whole run', async (t) => {
-  fresh(t, await readmeWithTotals(COMMAND), 'npm run generate -- totals');
+test.serial('the README shows what npm start prints', async (t) => {
+  t.deepEqual(keepWholeRun('reference', await startAsInReadme()), []);
 });
 
-test('the recorded results of Stage 6E are for the checks of today', (t) => {
-  t.is(readStage6E(join(root, STORES))?.check_ids, checkIdsDigest(),
-    'the checks have changed: run "npm run stores -- stage-6e --record", and then "npm run generate"');
+test('the README has the recorded totals, and names their version', (t) => {
+  const [readme, record] = [readFileSync(join(root, 'README.md'), 'utf8'), readStage6E(join(root, STORES))];
+  if (record === null) throw new Error('the results of Stage 6E are not recorded');
+  t.is(readme, withTotals(readme, record));
+  t.true(withTotals(readme, { ...record, cutcheck: '9.9.9' }).includes('9.9.9'), 'write "totals of version N.N.N"');
 });

@@ -1,11 +1,11 @@
-/** The command of each step of the tutorial rejects wrong answers to that step. */
+/** The command of each step of the tutorial rejects wrong answers to that step. `tutorial` runs the solutions. */
 import test from 'ava';
 import { tutorialRuns } from '../tools/tutorial/follow.js';
 import { MISTAKES } from '../tools/tutorial/mistakes.js';
 
-test('each step passes with its solution, and fails with each mistake', async (t) => {
+test('each step fails with each mistake', async (t) => {
   const runs = await tutorialRuns('mistakes');
-  t.is(runs.filter(({ mistake }) => mistake !== undefined).length, Object.values(MISTAKES).flat().length);
+  t.is(runs.length, Object.values(MISTAKES).flat().length);
   const wrong = runs.filter(({ code, expectedCode }) => code !== expectedCode);
-  t.deepEqual(wrong.map(({ command, mistake = 'the solution' }) => `${mistake}: ${command}`), []);
+  t.deepEqual(wrong.map(({ command, mistake }) => `${mistake}: ${command}`), []);
 });

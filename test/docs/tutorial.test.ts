@@ -4,6 +4,7 @@ import { GAPS } from '../../conformance/cli/tutorial-gaps.js';
 import { cutcheck } from '../support/command.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { withTlc } from '../support/with-tlc.js';
+import { keepWholeRun } from '../tools/stores/stage-6e.js';
 import { gapNumbered, TUTORIAL } from '../tools/tutorial-pages.js';
 import { excerptOf } from '../tools/tutorial/excerpts.js';
 import { tutorialRuns, type TutorialRun } from '../tools/tutorial/follow.js';
@@ -51,6 +52,7 @@ test('chapter 3 ends with the files of the example, which pass the whole suite',
   t.deepEqual(runs[0]?.differing.toSorted(), [...new Set(GAPS.map(({ file }) => file))].sort());
   const last = runs.findLast(({ chapter }) => chapter === 3);
   t.deepEqual(last?.differing, []);
+  t.deepEqual(last && keepWholeRun('TypeScript example', last.report), []);
   t.is(last?.report.partial, null);
   t.deepEqual(last?.report.milestones?.filter(({ required, passed }) => required && passed === 0), []);
   const mustRun = ['6E-1/capability-check', '6E-1/enable-answer', '6E-2/barrier-2-drain', '6E-3/cutover-divergence'];

@@ -63,6 +63,6 @@ test('an unknown part is refused, with the names of the parts', (t) => {
   const script = join(packageRoot(), 'dist/test/tools/generate.js');
   t.like(spawnSync(process.execPath, [script, 'page'], { encoding: 'utf8' }), {
     status: 2,
-    stderr: 'npm run generate: expected a part (pages, findings, tutorial, guides, totals), got "page"\n',
+    stderr: 'npm run generate: expected a part (results, pages, findings, tutorial, guides), got "page"\n',
   });
 });

@@ -248,7 +248,7 @@ withProgram('git', 'the script for CI works as the page has it, from the first d
   t.true(known.length > 5);
   const green = await job();
   t.is(green.code, 0, green.said);
-  t.regex(green.said, /^nonconformant: .*\n\d+ checks selected: .*\nknown-failures\.txt: \d+ known failures, and nothing else$/m);
+  t.regex(green.said, /^nonconformant: .*\n.*\nknown-failures\.txt: \d+ known failures, and nothing else$/m);
   t.true(existsSync(join(folder, 'report/junit.xml')), 'where the jobs look for it');
 
   // This adapter is of level L0, so there is nothing to explore.

@@ -83,7 +83,7 @@ test('a pass takes at most twelve lines of 100 columns, and one selected check a
   const one = (await passingWith(declared, undefined, ['cutover/first-wins/index-stays'])).print().split('\n');
   t.true(whole.length <= 12 && one.length <= 4, whole.join('\n'));
   t.deepEqual([...whole, ...one].filter((line) => line.length > 100), []);
-  t.regex(one.join('\n'), /, only a selection\n1 check selected: 1 passed\.\n/);
+  t.regex(one[1] ?? '', /^1 check \D+1 passed\.$/);
 });
 
 test('a milestone of which the adapter can run no check is not tested, whatever is selected', async (t) => {

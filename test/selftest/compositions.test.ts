@@ -14,10 +14,11 @@ import { serve } from '../../conformance/adapters/serve.js';
 import { loadSuite, type Suite } from '../../conformance/suite/scenarios/library.js';
 import { drive } from '../../conformance/selftest/drive.js';
 import { startsInProcess, startsServed } from '../../conformance/driver/process/in-process.js';
+import { scenariosOf, trialsOf } from '../../conformance/selftest/judged.js';
 import { parseRecord } from '../../conformance/selftest/kills.js';
-import { listMutants } from '../../conformance/selftest/listed-mutants.js';
+import { listMutants, mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { servedInProcess } from '../../conformance/driver/process/bundled.js';
-import { judgeWhole, parseWhole, wholeMinusEach, wholeText, type WholeMinusOne } from '../../conformance/selftest/whole.js';
+import { judgeWhole, parseWhole, wholeMinusEach, wholeText, WITHOUT, type WholeMinusOne } from '../../conformance/selftest/whole.js';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import type { Rules } from '../../src/node/rules.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
@@ -96,29 +97,48 @@ test('each check of the proposal that the Go implementation fails, it fails by t
 
 const read = (name: string): string => readFileSync(join(packageRoot(), 'conformance/selftest/mutants', name), 'utf8');
 
-/** Each is played through the whole suite: one that the append rule masks, as the research models measured, and one that bears weight. */
-const MASKED = 'gate-users';
-const PLAYED = [MASKED, 'snap-adopts-cutover'];
+const recorded = parseWhole(read('whole-minus-one.json'));
+const dropped = (await listMutants()).filter(({ id }) => id.startsWith(WITHOUT));
 
-test('the whole without one rule comes to what is recorded (all of them: selftest --full)', async (t) => {
-  const start = startsInProcess(servedInProcess);
-  const { rows, findings } = await wholeMinusEach({
-    mutants: (await listMutants()).filter(({ id, base }) => base === 'repaired' || PLAYED.includes(id.replace(/^without-/, ''))),
-    suite, kills: parseRecord(read('kills.json')), drive: (command, trial, profile) => drive(command, trial, profile, { start }),
-  });
-  t.deepEqual(findings, []);
-  const played = new Set(rows.map(({ without }) => without));
-  t.deepEqual(PLAYED.filter((rule) => !played.has(rule)), []);
-  t.deepEqual(judgeWhole(parseWhole(read('whole-minus-one.json')).filter(({ without }) => played.has(without)), rows), []);
-  t.deepEqual(PLAYED.map((rule) => rows.find(({ without }) => without === rule)?.comes_to), ['masked', 'fails']);
+test('the record has every rule, and the rows that follow from kills.json agree with it', async (t) => {
+  t.deepEqual(recorded.map(({ without }) => WITHOUT + without), dropped.map(({ id }) => id));
+  const mutants = dropped.filter(({ base }) => base === 'repaired');
+  const { rows } = await wholeMinusEach({ mutants, suite, recorded, kills: parseRecord(read('kills.json')), drive });
+  t.deepEqual(judgeWhole(recorded.filter(({ without }) => rows.some((row) => row.without === without)), rows), []);
 });
 
-test('any difference from the record of the whole is a finding', (t) => {
+// Only `selftest --only rules` shows that a masked rule breaks no invariant in any scenario.
+test.serial('without each rule, the whole design fails the recorded witness', async (t) => {
+  const start = startsInProcess(servedInProcess);
+  for (const mutant of dropped) {
+    const { comes_to: to, breaks = [], witness } = recorded.find(({ without }) => WITHOUT + without === mutant.id) ?? {};
+    const invariant = suite.invariantChecks.find(({ id }) => id === witness?.check)?.invariant;
+    t.is(to, breaks.some((name) => name === invariant) ? 'fails' : 'masked', mutant.id);
+    if (witness === undefined) continue;
+
+    const [scenario, crash] = witness.case.split('@');
+    const failing: string[] = [];
+    for (const whole of trialsOf(mutant, suite).filter((trial) => (trial.crash === null) === (crash === undefined))) {
+      const checks = whole.suite.checks.filter(({ id }) => id === witness.check);
+      const trial = scenariosOf({ ...whole, suite: { ...whole.suite, checks } }, (id) => id === scenario);
+      if (trial.checks === 0) continue;
+      const { failures } = await drive(mutantCommand(mutant.id, 'repaired'), trial, 'repaired', { start });
+      failing.push(...Object.values(failures.find(({ check }) => check === witness.check)?.answers ?? {}).flat());
+    }
+    t.true(failing.includes(witness.case), `${mutant.id}: ${witness.check} passes in ${witness.case}`);
+  }
+});
+
+test('a changed outcome and a lost witness are findings, and a further failure is none', (t) => {
   t.is(wholeText(parseWhole(read('whole-minus-one.json'))), read('whole-minus-one.json'));
   const row = (without: string, more: Partial<WholeMinusOne> = {}): WholeMinusOne => ({ without, comes_to: 'masked', breaks: [], checks: [], ...more });
   const says = (recorded: readonly WholeMinusOne[], rows: readonly WholeMinusOne[]): string[] => judgeWhole(recorded, rows).map(({ subject, says: what }) => `${subject}: ${what}`);
   t.deepEqual(says([row('a')], [row('a')]), []);
-  t.regex(says([row('a')], [row('a', { comes_to: 'fails', breaks: ['I1'], checks: ['x'] })]).join(), /^a: without this rule, the whole design breaks I1, and fails 1 check; in the record it breaks no invariant/);
+  const fails = row('a', { comes_to: 'fails', breaks: ['I1'], witness: { check: 'x', case: 's' } });
+  t.deepEqual(says([fails], [{ ...fails, breaks: ['I1', 'I2'], checks: ['x', 'y'] }]), []);
+  t.regex(says([row('a')], [fails]).join(), /^a: .* breaks I1, and fails x in s; in the record it breaks no invariant/);
+  t.regex(says([fails], [{ ...fails, witness: { check: 'x', case: 't' } }]).join(), /x in t; in the record .* x in s/);
+  t.regex(says([{ ...fails, breaks: ['I1', 'I2'] }], [fails]).join(), /breaks I1, and .* in the record it breaks I1, I2/);
   t.regex(says([row('a')], []).join(), /^a: is in the record, and is no rule/);
   t.regex(says([], [row('a')]).join(), /^a: without this rule, the whole design breaks no invariant, .* has no result/);
 });

@@ -4,6 +4,7 @@
  */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { InputError } from '../../spec/common/errors.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { refresh, type Part } from './fresh-parts.js';
 
@@ -18,6 +19,10 @@ const OTHER_STORES = /\.(go|rs|py)$|^conformance\/adapters\/stores$/;
 
 /** In the order of a run: `pages` writes scenarios and solutions, which the others play. Each loads its own code. */
 const PARTS: Readonly<Record<string, Part>> = {
+  results: {
+    inputs: [...CODE, 'dist/whole-runs', 'README.md'],
+    files: async () => (await import('./stores/stage-6e.js')).resultFiles(),
+  },
   pages: { inputs: [...CODE, 'docs', 'tla'], files: pages },
   findings: {
     inputs: [...CODE, 'docs', 'tla', 'README.md'],
@@ -34,15 +39,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     ignores: OTHER_STORES,
     files: async () => (await import('./shown-runs.js')).guidesWithRuns(),
   },
-  totals: {
-    inputs: [...CODE, 'README.md'],
-    ignores: OTHER_STORES,
-    files: async () => (await import('./shown-runs.js')).readmeWithTotals(),
-  },
 };
 
-/** `totals` takes a whole run, so it must be named. Only the full tier compares it. */
-const DEFAULT_PARTS = Object.keys(PARTS).filter((name) => name !== 'totals');
+/** `results` publishes the last whole runs of the tests, so it runs only when named. */
+const DEFAULT_PARTS = Object.keys(PARTS).filter((name) => name !== 'results');
 
 const named = process.argv.slice(2);
 const unknown = named.find((name) => !Object.hasOwn(PARTS, name));
@@ -52,9 +52,15 @@ if (unknown !== undefined) {
 }
 for (const [name, part] of Object.entries(PARTS)) {
   if (!(named.length > 0 ? named : DEFAULT_PARTS).includes(name)) continue;
-  const changed = await refresh(root, name, part);
+  const changed = await refresh(root, name, part).catch(explain);
   if (changed === null) console.log(`${name}: skipped, since its inputs are unchanged`);
   else console.log(`${name}: ${changed.length === 0 ? 'up to date' : `wrote ${changed.join(', ')}`}`);
+}
+
+function explain(error: unknown): never {
+  if (!(error instanceof InputError)) throw error;
+  console.error(`npm run generate: ${error.message}`);
+  process.exit(1);
 }
 
 function inDocs(name: string): string {

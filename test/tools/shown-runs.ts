@@ -2,13 +2,14 @@
  * The pages that show what a run prints.
  *
  * A page shows an excerpt: some of the printed lines, in their order. A line may end in `…`, or be nothing else.
- * Only the README has totals, so only its numbers are rewritten; the excerpt of a guide is checked, and stays as it is.
+ * The README has the totals of the last release, so its numbers may differ from those of today's run.
  * The page on the protocol is followed from its skeleton on: its code is put in place, compiled and run.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { report, type Report } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 const root = packageRoot();
@@ -25,33 +26,25 @@ const node = (program: string, args: readonly string[], cwd: string): Promise<Ra
   execFile(process.execPath, [join(root, program), ...args], { cwd, maxBuffer: 1 << 26 }, (error, stdout, stderr) => { resolve({ code: Number(error?.code ?? 0), stdout, stderr }); });
 });
 
-const replaced = async (text: string, pattern: RegExp, by: (match: RegExpMatchArray) => Promise<string>): Promise<string> => {
-  const parts = await Promise.all([...text.matchAll(pattern)].map(by));
-  return text.replace(pattern, () => parts.shift() ?? '');
-};
-
 /** A line without its numbers and their padding. The digits in the name of a milestone are no figure. */
 const shapeOf = (line: string): string => line.replace(/ *(6E-\d)| *\d+/g, '$1#');
 
-/** The excerpt as the run prints it. @throws Error for a line that the run does not print */
-export function excerpt(shown: string, output: string, hasTotals: boolean): string {
+/** @throws Error for a line of the excerpt that the run does not print */
+export function checkExcerpt(shown: string, output: string, hasTotals = false): void {
   let rest = output.split('\n');
-  return shown.replace(/^.+$/gm, (line) => {
-    if (line.trim() === '…') return line;
+  for (const line of shown.split('\n').filter((one) => one !== '' && one.trim() !== '…')) {
     // Seeds and times stay as they are shown.
     const start = /^(.*?)(?: ?…|\(seed \w+, \d+ s\))$/.exec(line)?.[1];
     const at = rest.findIndex((one) => {
       if (start !== undefined) return one.startsWith(start);
       return hasTotals ? shapeOf(one) === shapeOf(line) : one === line;
     });
-    const found = rest[at];
-    if (found === undefined) throw new Error(`a page shows "${line}", but its run prints:\n${output}`);
+    if (at < 0) throw new Error(`a page shows "${line}", but its run prints:\n${output}`);
     rest = rest.slice(at + 1);
-    return start === undefined ? found : line;
-  });
+  }
 }
 
-export const COMMAND = 'dist/conformance/cli/main.js';
+const COMMAND = 'dist/conformance/cli/main.js';
 const QUICK = 'dist/test/tools/print-run.js';
 
 async function inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
@@ -63,11 +56,15 @@ async function inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   }
 }
 
-/** A page with runs of the reference. `start`: the program that `npm start` is run by. */
-const withRuns = (page: string, start: string, hasTotals = false): Promise<string> => replaced(page, RUN, async ([, head = '', args, lines = '']) => {
-  const { stdout, stderr } = await inFolder((folder) => node(args === undefined ? start : QUICK, ['run', '--slow', '10', ...args === undefined ? [] : wordsOf(args)], folder));
-  return `${head}${excerpt(lines, stderr + stdout, hasTotals)}\`\`\``;
-});
+/** Checks the runs of the reference that a page shows. @returns the page */
+async function withRuns(page: string): Promise<string> {
+  await Promise.all([...page.matchAll(RUN)].map(async ([, , args, lines = '']) => {
+    const options = ['run', '--slow', '10', ...args === undefined ? [] : wordsOf(args)];
+    const { stdout, stderr } = await inFolder((folder) => node(QUICK, options, folder));
+    checkExcerpt(lines, stderr + stdout);
+  }));
+  return page;
+}
 
 const followed = (guide: string): Promise<string> => inFolder(async (directory) => {
   const compile = wordsOf(/^npx tsc (.*)$/m.exec(guide)?.[1] ?? '');
@@ -93,7 +90,7 @@ const followed = (guide: string): Promise<string> => inFolder(async (directory) 
     }
     const [, args = '', shown = ''] = /^\$ (?:npx )?cutcheck (.*)\n([^]*)/.exec(block) ?? [];
     const { code, stdout } = await node(COMMAND, wordsOf(args), directory);
-    excerpt(shown, `${stdout}$ echo $?\n${code}\n`, false);
+    checkExcerpt(shown, `${stdout}$ echo $?\n${code}\n`);
   }
   return guide;
 });
@@ -102,10 +99,15 @@ const read = (page: string): string => readFileSync(join(root, page), 'utf8');
 
 /** Path from the root to text. @throws Error if a guide shows what its run does not print */
 export async function guidesWithRuns(): Promise<ReadonlyMap<string, string>> {
-  const [debugging, guide] = await Promise.all([withRuns(read(DEBUGGING), QUICK), followed(read(GUIDE))]);
+  const [debugging, guide] = await Promise.all([withRuns(read(DEBUGGING)), followed(read(GUIDE))]);
   return new Map([[DEBUGGING, debugging], [GUIDE, guide]]);
 }
 
-/** The README with the totals of a whole run. @param start the program that `npm start` is run by */
-export const readmeWithTotals = async (start = QUICK): Promise<ReadonlyMap<string, string>> =>
-  new Map([['README.md', await withRuns(read('README.md'), start, true)]]);
+/** Runs `npm start` as a user does. @returns its report @throws Error if the README shows what it does not print */
+export const startAsInReadme = (): Promise<Report> => inFolder(async (folder) => {
+  const shown = [...read('README.md').matchAll(RUN)].find(([, , args]) => args === undefined)?.[3];
+  if (shown === undefined) throw new Error('README.md: expected the output of "npm start"');
+  const { stdout, stderr } = await node(COMMAND, ['run', '--slow', '10'], folder);
+  checkExcerpt(shown, stderr + stdout, true);
+  return report.parse(JSON.parse(readFileSync(join(folder, 'cutcheck-report/report.json'), 'utf8')));
+});

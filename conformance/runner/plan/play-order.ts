@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { packageRoot } from '../../../spec/common/package-root.js';
 import type { ScenarioBatch } from './plan.js';
 
-/** Ids of scenarios. `test/tools/play-order.ts` writes it. */
-export const PLAY_ORDER_FILE = join(packageRoot(), 'conformance/suite/tables/play-order.json');
+/** Ids of scenarios. The build derives it from kills.json, with `test/tools/play-order.ts`. */
+const PLAY_ORDER_FILE = join(packageRoot(), 'conformance/suite/tables/play-order.json');
 
 export const playOrder = (): string[] => z.array(z.string()).parse(JSON.parse(readFileSync(PLAY_ORDER_FILE, 'utf8')));
 

@@ -1,25 +1,28 @@
 /**
  * The page "Rules" of the site: the rule table, with what the reference does without each rule. Made from spec/rules.ts.
  */
+import type { WholeMinusOne } from '../../../conformance/selftest/whole.js';
 import type { ModelEvidence } from '../../../spec/rule-row.js';
 import { COMPOSITIONS, modelSwitch, rules, type Evidence, type RuleId, type RuleRow } from '../../../spec/rules.js';
-
-/** What comes of the whole without a rule. */
-interface WholeWithout { readonly without: string; readonly comes_to: 'fails' | 'masked'; readonly breaks: readonly string[]; readonly checks: readonly string[] }
 
 const code = (text: string): string => `\`${text}\``;
 const seen = ({ id, crash, outcome, reasons }: Evidence): string =>
   `${code(id)}${crash === undefined ? '' : `, in a crash at ${code(crash.point)} in ${code(crash.scenario)}`}: ${[outcome, ...reasons].join(', ')}`;
 
-const inWhole = (whole: WholeWithout | undefined): string => whole === undefined ? '–'
-  : `${whole.comes_to === 'masked' ? 'masked' : `fails: ${whole.breaks.join(', ')}`}<br>${whole.checks.length === 0 ? 'nothing shows' : `${whole.checks.length} checks see it`}`;
+function inWhole(whole: WholeMinusOne | undefined): string {
+  if (whole === undefined) return '–';
+  const { comes_to: to, breaks, witness } = whole;
+  const outcome = to === 'masked' ? 'masked' : `fails: ${breaks.join(', ')}`;
+  if (witness === undefined) return `${outcome}<br>nothing shows`;
+  return `${outcome}<br>seen ${to === 'masked' ? `by ${code(witness.check)}` : `in ${code(witness.case)}`}`;
+}
 
 /** Where dropping it shows in the models, or why it does not. */
 function inModels(id: RuleId, evidence: ModelEvidence | string): string {
   return `${code(modelSwitch(id))}<br>${typeof evidence === 'string' ? evidence : `breaks ${evidence.property} in ${code(evidence.model)}`}`;
 }
 
-function row(id: RuleId, { wrong, clause, holes, seam, beside = [], base, level, check, models }: RuleRow, whole: WholeWithout | undefined): string {
+function row(id: RuleId, { wrong, clause, holes, seam, beside = [], base, level, check, models }: RuleRow, whole: WholeMinusOne | undefined): string {
   return ['', `**${id}**<br>${code(clause)}${holes.length === 0 ? '' : `<br>${holes.join(', ')}`}`, `${wrong}<br>${[seam, ...beside].map(code).join(', ')}`, `${seen(check)}<br>${base}, ${level}`, inWhole(whole),
     inModels(id, models), ''].join(' | ').trim();
 }
@@ -27,7 +30,7 @@ function row(id: RuleId, { wrong, clause, holes, seam, beside = [], base, level,
 const droppedFrom = (name: string): string => Object.entries(rules).filter(([, { base }]) => base === name).map(([id]) => id).join(', ') || '–';
 
 /** The page. */
-export function rulesPage(whole: readonly WholeWithout[]): string {
+export function rulesPage(whole: readonly WholeMinusOne[]): string {
   return [
     '# Rules', '',
     'Each row is a decision of the design that an implementation can get wrong. It names a check that fails without the rule, and the wrong answer that this check gets.',

@@ -15,7 +15,6 @@ import { NotConfirmed, replay, runWitness } from './findings.js';
 import { BuildError, goVersion, isRecentGo, Workspace } from './go.js';
 import { readStores, selectRuns, STORES, type Run, type Store } from './manifest.js';
 import { play } from './run.js';
-import { hasStage6E, runStage6E, STAGE_6E } from './stage-6e.js';
 
 /** The exit codes with their meanings. If runs end differently, the first of these wins. */
 const ENDS = new Map([
@@ -41,7 +40,7 @@ interface Flags {
 
 const command = new Command('npm run stores --')
   .description('run the suite on the stores of docs/results.md, and compare with their records; this needs Go 1.26')
-  .argument('[names...]', `folders of ${STORES}, such as ${STAGE_6E}, or ids of runs (default: all)`)
+  .argument('[names...]', `folders of ${STORES}, or ids of runs (default: all)`)
   .option('--record', 'rewrite the files in recorded/, from which "npm run generate" makes docs/results.md')
   .option('--findings', 'only replay the findings, and run their witnesses')
   .option('--run <pattern>', 'play only these cases, without crash states and findings (repeatable)',
@@ -145,13 +144,6 @@ class Job {
   }
 }
 
-/** Stage 6E has no findings here, and its record is of whole runs. @throws UsageError */
-function selectsStage6E(names: readonly string[], { run, findings, stores }: Flags): boolean {
-  const isWhole = run === undefined && findings === undefined;
-  if (names.includes(STAGE_6E) && !isWhole) throw new UsageError(`${STAGE_6E}: leave out --run and --findings`);
-  return names.includes(STAGE_6E) || (names.length === 0 && isWhole && hasStage6E(stores));
-}
-
 async function main(): Promise<number> {
   const flags = command.parse().opts<Flags>();
   if (flags.run !== undefined && (flags.record ?? flags.findings)) {
@@ -159,8 +151,7 @@ async function main(): Promise<number> {
   }
   const stores = readStores(flags.stores);
   if (stores.length === 0) throw new UsageError(`--stores: expected a folder with a store.json in ${flags.stores}`);
-  const selected = selectRuns(stores, command.args, hasStage6E(flags.stores) ? [STAGE_6E] : []);
-  const withStage6E = selectsStage6E(command.args, flags);
+  const selected = selectRuns(stores, command.args);
   const go = await goVersion();
   if (go === null || !isRecentGo(go)) {
     throw new UsageError(`expected Go 1.26 or later on the PATH, got ${go ?? 'none'}`);
@@ -169,7 +160,6 @@ async function main(): Promise<number> {
 
   const workspaces = new Map<Store, Workspace>();
   const codes = new Map<string, number>();
-  if (withStage6E) codes.set(STAGE_6E, await runStage6E(flags));
   for (const { store, run } of selected) {
     const workspace = workspaces.get(store) ?? new Workspace(store, join(flags.out, 'builds'));
     workspaces.set(store, workspace);

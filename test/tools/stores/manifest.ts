@@ -136,13 +136,10 @@ export function readStores(parent = join(packageRoot(), STORES)): Store[] {
 
 /**
  * @param names of folders and runs; none means all
- * @param others further names that are allowed, and select no run
  * @throws UsageError
  */
-export function selectRuns(
-  stores: readonly Store[], names: readonly string[], others: readonly string[],
-): { store: Store; run: Run }[] {
-  const known = [...stores.flatMap(({ name, runs }) => [name, ...runs.map(({ id }) => id)]), ...others];
+export function selectRuns(stores: readonly Store[], names: readonly string[]): { store: Store; run: Run }[] {
+  const known = stores.flatMap(({ name, runs }) => [name, ...runs.map(({ id }) => id)]);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     throw new UsageError(`expected a store or a run (${known.join(', ')}), got "${unknown}"`);

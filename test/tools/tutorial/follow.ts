@@ -25,7 +25,7 @@ const QUICK_MILESTONES: Readonly<Record<number, string>> = {
 const NPM_START = 'npm start -- ';
 
 /**
- * `excerpts`: only the runs whose output a page shows. `mistakes`: only the solved steps, and their wrong answers.
+ * `excerpts`: only the runs whose output a page shows. `mistakes`: only the wrong answers to the steps.
  * `quick`: all runs of the pages, but two long ones in part. `whole`: all of them.
  */
 type Extent = 'excerpts' | 'mistakes' | 'quick' | 'whole';
@@ -98,8 +98,8 @@ class Reader {
         solutions.add(block.mark.slice('solution '.length));
         if (isSolution(next)) continue;
         for (const step of unsolved.splice(0)) {
-          await this.#start({ ...step, expectedCode: 0, expectedClause: null, shown: null });
           if (this.#extent === 'mistakes') for (const solution of solutions) await this.#makeMistakes(solution, step);
+          else await this.#start({ ...step, expectedCode: 0, expectedClause: null, shown: null });
         }
         solutions.clear();
       }
