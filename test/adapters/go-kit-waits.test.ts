@@ -4,12 +4,19 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { GO_STORE, withGo } from '../support/go-store.js';
+import { goVariants } from '../support/go-variants.js';
 import { judge } from '../support/judge.js';
 import { goStore, home, type Edit } from '../support/stores.js';
 
 const before = (step: string, code: string): Edit => ['6e2_barrier.go', step, `${code}\n${step}`];
 const BLOCK = '// 1. Block users.';
 const DRAIN = '// 2. Drain.';
+
+const variant = goVariants();
+const panicsAtBoth = variant(before(DRAIN, 'if n.inFlight() == 0 && ctx.Err() != nil { panic("both") }'));
+const panics = variant(before(BLOCK, 'if l != nil { panic("boom") }'));
+const pausesByContext = variant(before(BLOCK, 'reached = func(c context.Context, phase string) {'
+  + ' if c == l.ctx { c = ctx }; n.unlocked(func() { cutcheck.Reached(c, phase) }) }'));
 
 withGo('a cutover may wait for a key change, and a write may sleep', async (t) => {
   const edits: Edit[] = [
@@ -25,8 +32,7 @@ withGo('a cutover may wait for a key change, and a write may sleep', async (t) =
 });
 
 withGo('a drain never finds its end and a cancellation ready at once', async (t) => {
-  const edits: Edit[] = [before(DRAIN, 'if n.inFlight() == 0 && ctx.Err() != nil { panic("both") }')];
-  t.is((await judge(goStore, edits, ['admin/caller-goes/gone-while-held'])).verdict, 'conformant');
+  t.is((await panicsAtBoth(['admin/caller-goes/gone-while-held'])).verdict, 'conformant');
 });
 
 withGo('a wait that nothing explains is a fault, and no refusal', async (t) => {
@@ -46,19 +52,14 @@ withGo('a failed write to the log has the outcome unknown', async (t) => {
 });
 
 withGo('a panic in the cutover is a fault with its location', async (t) => {
-  const edits: Edit[] = [before(BLOCK, 'if l != nil { panic("boom") }')];
-  const { failures } = await judge(goStore, edits, ['barrier/six-steps/*'], { out: join(home, 'panic') });
+  const { failures } = await panics(['barrier/six-steps/*'], { out: join(home, 'panic') });
   t.regex(failures[0]?.got ?? '', /panic: boom/);
   t.regex(readFileSync(join(home, 'panic/events.ndjson'), 'utf8'), /6e2_barrier\.go:\d+/);
   t.regex(readFileSync(join(home, 'panic/events.ndjson'), 'utf8'), /"panic":true/);
 });
 
 withGo('the barrier pauses through its context alone', async (t) => {
-  const edits: Edit[] = [
-    before(BLOCK, 'reached = func(c context.Context, phase string) {'
-      + ' if c == l.ctx { c = ctx }; n.unlocked(func() { cutcheck.Reached(c, phase) }) }'),
-  ];
-  t.is((await judge(goStore, edits, ['barrier/six-steps/*'])).verdict, 'conformant');
+  t.is((await pausesByContext(['barrier/six-steps/*'])).verdict, 'conformant');
 });
 
 withGo('the unit tests of the kit pass', (t) => {

@@ -15,7 +15,7 @@ for (const store of STORES_ON_KITS) {
 }
 
 withProgram('go', 'the run passes a store on the Go kit of 0ccedc5, and says to update the kit', async (t) => {
-  const adapter = await firstGoStoreOn('0ccedc5').build(false);
+  const adapter = firstGoStoreOn('0ccedc5').build(false);
   const selection = [...INSTALLS, COMPACTION].flatMap((pattern) => ['--run', pattern]);
   const options = ['--profile', 'repaired', '--seed', '01', '--jobs', '1', '--slow', '10', '--out', 'older-kit'];
   const { code, stdout } = await cutcheck('run', ...selection, ...options, '--', ...adapter);

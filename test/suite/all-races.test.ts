@@ -1,7 +1,7 @@
 /** Every cell of the table of races, on the reference and on the published design. */
 import test from 'ava';
 import { readRaceFlaws } from '../../conformance/suite/tables/race-excuses.js';
-import { allRaceCells } from '../../conformance/suite/tables/races.js';
+import { allRaceCells, pathOf } from '../../conformance/suite/tables/races.js';
 import { runReference } from '../support/reference-run.js';
 import { findRaceFlaws, suiteOf } from '../tools/races/find-flaws.js';
 
@@ -13,5 +13,7 @@ test.serial('the reference passes every race', async (t) => {
 });
 
 test.serial('race-flaws.json has the races that the published design fails (npm run races)', async (t) => {
-  t.deepEqual(await findRaceFlaws(cells), readRaceFlaws());
+  // `example-cells` shows that the example passes every race that has no record.
+  const recorded = readRaceFlaws();
+  t.deepEqual(await findRaceFlaws(cells, cells.filter((cell) => pathOf(cell) in recorded)), recorded);
 });

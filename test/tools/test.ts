@@ -73,10 +73,9 @@ const pathsOf = (names: readonly string[]): string[] => names.map((name) => buil
 async function runWithShort(longFirst: readonly string[], env: NodeJS.ProcessEnv, into = results): Promise<void> {
   const shared = writeSharedWorkers(root, pathsOf(short.filter((name) => SMALL.includes(name))));
   const alone = pathsOf([...longFirst, ...short.filter((name) => !SMALL.includes(name))]);
-  // A serial ava runs one worker at a time, and the shared workers are more than half of the short tests' work.
-  const halves = [0, 1].map((half) => shared.filter((_, at) => at % 2 === half));
+  // A serial ava runs one worker at a time, so each shared worker has its own.
   await Promise.all([
-    ...halves.map((workers) => runAva(root, workers, into, { env, serial: true })), runAva(root, alone, into, { env }),
+    ...shared.map((worker) => runAva(root, [worker], into, { env, serial: true })), runAva(root, alone, into, { env }),
   ]);
 }
 

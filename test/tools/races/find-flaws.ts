@@ -12,11 +12,12 @@ import { built, example as exampleStore } from '../../support/stores.js';
 export const suiteOf = (cells: RaceCell[], flaws?: RaceFlaws) =>
   withRaceCells({ ...suite, checks: [], scenarios: [], scenarioChecks: [], invariantChecks: [] }, cells, flaws);
 
-/** Leaves out the cells that a released pair excuses. */
-export async function findRaceFlaws(cells: RaceCell[]): Promise<RaceFlaws> {
-  const library = suiteOf(cells.filter((cell) => !hasPairOfRepair(cell)), {});
+/** Leaves out the cells that a released pair excuses. @param onExample the cells that the example plays too */
+export async function findRaceFlaws(cells: RaceCell[], onExample = cells): Promise<RaceFlaws> {
+  const libraryOf = (some: RaceCell[]) => suiteOf(some.filter((cell) => !hasPairOfRepair(cell)), {});
   const [{ report: reference }, example] = await Promise.all([
-    runReference(['--composition', 'proposal'], { library, profile: 'proposal' }), runExample(library),
+    runReference(['--composition', 'proposal'], { library: libraryOf(cells), profile: 'proposal' }),
+    runExample(libraryOf(onExample)),
   ]);
   return Object.fromEntries(cells.map(pathOf).flatMap((path) => {
     const flaws = Object.entries({ reference, example }).flatMap(([name, report]) => flawOf(name, report, path));

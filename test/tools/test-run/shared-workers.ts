@@ -7,8 +7,14 @@ const FOLDER = 'dist/shared-workers';
 /** Before each file, a worker declares a marker with this title and the path. It is not counted as a test. */
 export const MARKER = 'next file: ';
 
+/** These folders share a worker with others. The server's tests mostly wait, so they have their own. */
+const WORKER_OF: Readonly<Record<string, string>> = {
+  'adapters': 'commands', 'cli': 'commands', 'docs': 'commands', 'rehearse': 'commands',
+  'models': 'suite', 'package': 'suite', 'selftest': 'suite', 'reference/server': 'server',
+};
+
 /**
- * Writes one test file for each folder of `dist/test`, which imports the given files of that folder.
+ * Writes one test file for each worker, which imports the given files of its folders in `dist/test`.
  *
  * @returns the paths of the written files. All paths are from `root`
  */
@@ -19,8 +25,8 @@ export function writeSharedWorkers(root: string, files: readonly string[]): stri
     const marker = `${basename(file, '.test.js')}.marker.js`;
     const title = JSON.stringify(MARKER + file);
     writeFileSync(join(root, FOLDER, marker), `import test from 'ava';\ntest(${title}, (t) => t.pass());\n`);
-    const [, , folder] = file.split('/');
-    const worker = `${FOLDER}/shared-${folder}.test.js`;
+    const [, , folder = '', inner] = file.split('/');
+    const worker = `${FOLDER}/shared-${WORKER_OF[`${folder}/${inner}`] ?? WORKER_OF[folder] ?? folder}.test.js`;
     const imports = `import './${marker}';\nimport ${JSON.stringify(pathToFileURL(join(root, file)))};\n`;
     workers.set(worker, (workers.get(worker) ?? '') + imports);
   }
