@@ -24,6 +24,7 @@ import type { Rules } from '../../src/node/rules.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
 
 const suite = loadSuite();
+const dropped = (await listMutants()).filter(({ id }) => id.startsWith(WITHOUT));
 const whole = 'milestones/whole-cutover';
 const flipless = 'milestones/no-cutover-without-the-flip';
 
@@ -98,7 +99,6 @@ test('each check of the proposal that the Go implementation fails, it fails by t
 const read = (name: string): string => readFileSync(join(packageRoot(), 'conformance/selftest/mutants', name), 'utf8');
 
 const recorded = parseWhole(read('whole-minus-one.json'));
-const dropped = (await listMutants()).filter(({ id }) => id.startsWith(WITHOUT));
 
 test('the record has every rule, and the rows that follow from kills.json agree with it', async (t) => {
   t.deepEqual(recorded.map(({ without }) => WITHOUT + without), dropped.map(({ id }) => id));
