@@ -5,7 +5,7 @@
  * function over strings like a record, and tuples like sequences; so they stand here as records and lists.
  */
 import type { Trace } from './result.js';
-import { parseValue, stateTexts, type Shape } from './values.js';
+import { LONGEST_LISTED, readLeniently, type LenientShape } from './values.js';
 
 export type ItfValue = boolean | string | readonly ItfValue[] | { readonly [key: string]: ItfValue };
 
@@ -18,7 +18,7 @@ export interface Itf {
 }
 
 /** Integers are always written as big ones: not every reader takes numbers. */
-const itf: Shape<ItfValue> = {
+const itf: LenientShape<ItfValue> = {
   integer: (value) => ({ '#bigint': String(value) }),
   boolean: (value) => value,
   string: (value) => value,
@@ -27,13 +27,15 @@ const itf: Shape<ItfValue> = {
   sequence: (members) => members,
   record: (fields) => Object.fromEntries(fields),
   function: (pairs) => ({ '#map': pairs }),
+  verbatim: (text) => ({ '#unserializable': text }),
+  longestInterval: LONGEST_LISTED,
 };
 
 /** @param source name of the module, for the reader */
 export function toItf({ states, lasso }: Trace, source: string): Itf {
   const written = states.map(({ action, text }, index) => ({
     '#meta': { index, ...action === null ? {} : { action } },
-    ...Object.fromEntries(stateTexts(text).map(([name, value]) => [name, parseValue(value, itf)])),
+    ...Object.fromEntries(readLeniently(text, itf)),
   }));
   return {
     '#meta': { format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html', source, description: 'Written by cutcheck from a trace of TLC' },

@@ -65,3 +65,12 @@ export const collectorOf = (options: readonly string[], { JDK_JAVA_OPTIONS = '',
 /** Options with which a run of a few seconds ends soonest: no optimizing compiler, and the simplest collector. */
 export const quickStart = (): readonly string[] =>
   collectorOf([]).length > 0 ? ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'] : [];
+
+/**
+ * Options for a tool whose output cutcheck reads. The user's locale would change how numbers are written, and in an
+ * ASCII locale Java would read and write all other letters as one and the same.
+ */
+export const FIXED_LOCALE: readonly string[] = [
+  '-Dfile.encoding=UTF-8', '-Dstdout.encoding=UTF-8', '-Duser.language=en', '-Duser.country=US',
+  '-Duser.language.format=en', '-Duser.country.format=US',
+];

@@ -8,7 +8,7 @@ import { lookup } from 'node:dns/promises';
 import { cp, mkdir, mkdtemp, readdir, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { collectorOf } from './java.js';
+import { collectorOf, FIXED_LOCALE } from './java.js';
 import { runLines, type End } from './process.js';
 import { remoteCommand } from './remote-worker.js';
 import { LOG_CALLS, WorkerMonitor, type WorkerStage } from './worker-monitor.js';
@@ -36,7 +36,7 @@ export interface Workplace {
 
 export const isHere = (host: string): boolean => ['localhost', '127.0.0.1', '::1', hostname()].includes(host);
 
-const commonOptions = (port: number): string[] => [...collectorOf([]), `-D${SERVER}.port=${port}`];
+const commonOptions = (port: number): string[] => [...collectorOf([]), ...FIXED_LOCALE, `-D${SERVER}.port=${port}`];
 
 /** What server and workers have in common: how each is reached, and by which port the server is. */
 export const reached = (host: string, port: number): string[] =>
