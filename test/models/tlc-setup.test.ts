@@ -14,6 +14,7 @@ import test, { type ExecutionContext } from 'ava';
 import { EXIT, SetUpError } from '../../conformance/models/tlc/errors.js';
 import { findJar, MAVEN, RELEASE } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
+import { COMMUNITY, fetched, PRE_RELEASE } from '../../conformance/models/tlc/libraries.js';
 
 const inFolder = (title: string, work: (t: ExecutionContext, folder: string) => Promise<void>): void => {
   test(title, async (t) => {
@@ -124,4 +125,46 @@ inFolder('TLA2TOOLS_JAR comes first, and may be any build; the commands end with
     t.like(none, { status: EXIT.NO_JAR, stdout: '' });
     t.regex(none.stderr, new RegExp(`^${name}: TLA2TOOLS_JAR or --jar: expected a file, .*\n$`));
   }
+});
+
+inFolder('of two cached builds the official one wins; a failed download mentions proxies', async (t, folder) => {
+  const [maven, release] = [{ ...MAVEN, sha256: sha256('fork') }, { ...RELEASE, sha256: sha256('official') }];
+  const env = { PATH: join(folder, 'nothing'), XDG_CACHE_HOME: folder, TLA2TOOLS_URL: 'no address' };
+  await refused(t, findJar({ maven, release, env }), 'NO_JAR', /proxy.*NODE_USE_ENV_PROXY/);
+  await refused(t, fetched(COMMUNITY, 'no address', { env }), 'NO_JAR', /proxy.*NODE_USE_ENV_PROXY/);
+  mkdirSync(join(folder, 'cutcheck'));
+  writeFileSync(join(folder, 'cutcheck', MAVEN.file), 'fork');
+  t.like(await findJar({ maven, release, env }), { version: MAVEN.version });
+  writeFileSync(join(folder, 'cutcheck', RELEASE.file), 'official');
+  t.like(await findJar({ maven, release, env }), { version: RELEASE.version });
+});
+
+inFolder('tlc checks a PROPERTY with one worker, unless its build is known to be fixed', (t, folder) => {
+  command(join(folder, 'bin/java'), 'echo \'openjdk version "17.0.15"\' >&2; echo "$@"');
+  mkdirSync(join(folder, 'cutcheck'));
+  const files = {
+    'own.jar': 'mine', [`cutcheck/${PRE_RELEASE.file}`]: 'newer', 'Live.tla': '', 'Safe.tla': '',
+    'Live.cfg': 'SPECIFICATION Spec PROPERTIES Done', 'Safe.cfg': 'INVARIANT Small \\* PROPERTY Done',
+    'Both.tla': '---- MODULE Both ----\n====\n---- CONFIG Both ----\nPROPERTY Done\n====\n',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const tlc = fileURLToPath(new URL('../../conformance/models/tlc/bin/tlc.js', import.meta.url));
+  const env = { PATH: `${join(folder, 'bin')}:/bin`, XDG_CACHE_HOME: folder, TLA2TOOLS_JAR: 'own.jar' };
+  for (const [given, passed] of [
+    ['-workers 2 Live', '-workers 1 Live'],
+    ['-workers 1 Live.tla -workers AUTO', '-workers 1 Live.tla -workers 1'],
+    ['-workers 4 -config Live Safe', '-workers 1 -config Live Safe'],
+    ['-workers 4 Live -dump Safe', '-workers 1 Live -dump Safe'],
+    ['-workers 4 -config Both.tla Both', '-workers 1 -config Both.tla Both'],
+    ['-workers 4 InALibrary', '-workers 1 InALibrary'],
+    ['-workers 4 Safe', '-workers 4 Safe'],
+    ['-workers 1 Live', '-workers 1 Live'],
+    ['--tlc 1.8 -workers 4 Live', '-workers 4 Live'],
+  ] as const) {
+    const options = { cwd: folder, env, encoding: 'utf8' } as const;
+    const { stdout, stderr } = spawnSync(process.execPath, [tlc, ...given.split(' ')], options);
+    t.is(stdout.trim().split('tlc2.TLC ')[1], passed);
+    t.is(stderr.startsWith('tlc: using one worker'), !given.endsWith(passed), given);
+  }
+  return Promise.resolve();
 });

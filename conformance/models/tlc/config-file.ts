@@ -18,7 +18,7 @@ export interface EarlyEnd {
 const SECTION = /^-{4,}\s*CONFIG\s+\w+\s*-{3,}(?<config>[^]*?)^={4,}/dm;
 
 /** The configuration in a file, with blank lines in place of whatever precedes it. */
-function configTextIn(path: string, text: string): string {
+export function configTextIn(path: string, text: string): string {
   if (!path.endsWith('.tla')) return text;
   const [start, end] = SECTION.exec(text)?.indices?.groups?.['config'] ?? [0, 0];
   return text.slice(0, start).replace(/[^\r\n]/g, ' ') + text.slice(start, end);

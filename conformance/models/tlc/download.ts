@@ -53,6 +53,10 @@ async function store(folder: string, file: string, bytes: Buffer): Promise<strin
   return path;
 }
 
+/** Ends the message about a failed download. */
+export const PROXY_HINT = 'If you are behind a proxy: Node ignores HTTPS_PROXY, unless it is version 24 or newer and '
+  + 'NODE_USE_ENV_PROXY=1 is set';
+
 /** @throws Error with the address and the reason */
 export async function byAddress(address: string): Promise<Buffer> {
   try {

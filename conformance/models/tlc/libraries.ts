@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { byAddress, cacheFolder, hashOf, keep, sha256, wrongHash } from './download.js';
+import { byAddress, cacheFolder, hashOf, keep, PROXY_HINT, sha256, wrongHash } from './download.js';
 import { SetUpError } from './errors.js';
 
 /** A file that is fetched; its hash, where the address always has the same one. */
@@ -34,7 +34,7 @@ export async function fetched({ address, file, sha256: expected }: Fetched, url:
   if (there !== null && (expected ?? there) === there) return path;
   onFetch?.(`downloading ${file}, once`);
   const bytes = await byAddress(url || address).catch((error: unknown) => {
-    throw new SetUpError('NO_JAR', `${file} could not be downloaded (${error instanceof Error ? error.message : String(error)}): download it yourself, and name it with --lib or --jar`);
+    throw new SetUpError('NO_JAR', `${file} could not be downloaded (${error instanceof Error ? error.message : String(error)}): download it yourself, and name it with --lib or --jar. ${PROXY_HINT}`);
   });
   const hash = sha256(bytes);
   if (expected !== null && hash !== expected) throw wrongHash(file, hash, expected, 'download it yourself, and name it with --lib');

@@ -3,6 +3,8 @@
  *
  * The events become the module TraceData, with the operator `Trace`, a sequence of records. The module given extends it, walks through it, and prints
  * `<<"explained", number>>` for each event that a behaviour explains, and `<<"differs", number, what, value>>` where it has another value.
+ * Any other file named TraceData is ignored. An empty object becomes `<<>>`. A field that is named like a keyword is
+ * read as `Trace[at]["IF"]`.
  */
 import { z } from 'zod';
 import { InputError } from '../../../spec/common/errors.js';

@@ -34,6 +34,13 @@ const answer = z.object({
   trace: z.array(z.string()).nullable(), warnings: z.array(z.string()),
 });
 
+/**
+ * Checks invariants and deadlocks without Java.
+ *
+ * The checker handles some of TLA+ incorrectly, including `PROPERTY`, `SYMMETRY`, constraints, overrides, fairness and
+ * `Nat`. For those the result is `broken`, and names the construct. It also mishandles a `LET` operator with parameters
+ * inside a function. That is not detected, so avoid it.
+ */
 export async function runSecond({ module, config, maxStates = 1_000_000, deadlineMs }: SecondRun): Promise<SecondResult> {
   const started = performance.now();
   const result = (verdict: SecondResult['verdict'], rest: Partial<SecondResult> = {}): SecondResult =>

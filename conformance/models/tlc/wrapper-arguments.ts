@@ -19,6 +19,17 @@ export const HELP = `Options of cutcheck; all others are those of the tool itsel
   --jar FILE        use this build of TLC, as TLA2TOOLS_JAR does
   --tlc 1.8         use the current pre-release of TLC, which is downloaded once
   -Xmx8g, -Dx=y     options that begin with -X, and -D with a value, are passed to Java
+
+--with community selects TLC 1.8, unless you name a jar. tlc checks a PROPERTY with one worker, unless the build
+is known to be sound with several.
+
+Exit codes:
+  0         no error found; with -continue, also after a violation
+  10 to 14  false ASSUME, deadlock, violated invariant, violated property, failed Assert
+  75, 76    evaluation error
+  150, 151  parse error, configuration that does not match the module
+  1, 255    bad arguments, out of memory, or errors found by sany
+  2, 101, 102, 103  from cutcheck: bad option, no Java, missing file, wrong SHA-256
 `;
 
 /** What else can be asked of `--with` and `--tlc`. */
