@@ -47,11 +47,12 @@ export const listFaults = (): void => printLines(faultNames.map((name) => {
 const MOST_JOBS = 3;
 
 /** What a run has used of the processors, and what was left, in milliseconds. */
-const used = (): { readonly own: number; readonly idle: number } => ({ own: processorTime(), idle: cpus().reduce((sum, { times }) => sum + times.idle, 0) });
+const used = (): { readonly own: number | null; readonly idle: number } => ({ own: processorTime(), idle: cpus().reduce((sum, { times }) => sum + times.idle, 0) });
 
 /** Nodes wait for each other most of the time. The first run shows how many clusters fit beside it. @param before what was used when it began */
 function jobsAllowed(before: ReturnType<typeof used>): number {
   const now = used();
+  if (now.own === null || before.own === null) return availableParallelism();
   const fit = Math.floor(1 + (now.idle - before.idle) / Math.max(now.own - before.own, 1));
   return Math.max(Math.min(2, availableParallelism()), Math.min(fit, MOST_JOBS * availableParallelism()));
 }

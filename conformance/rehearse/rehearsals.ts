@@ -69,7 +69,7 @@ export class Rehearsals {
       again: shellWords(['cutcheck', 'rehearse', path, '--faults', fault, '--seed', String(seed), ...took === undefined ? [] : ['--cutover-takes', String(took)]]),
       duration_ms: Math.round(performance.now() - begun), ...lastLines.length > 0 && { last_lines: [...lastLines] },
       ...configurations !== null && { configurations },
-      refusals: [...refusals], ...quotes.length > 0 && { quotes: [...quotes] }, slowness, ...took !== undefined && { cutover_takes_ms: took }, ...finding !== null && { finding: pageOf(finding) },
+      refusals: [...refusals], ...quotes.length > 0 && { quotes: [...quotes] }, ...slowness && { slowness }, ...took !== undefined && { cutover_takes_ms: took }, ...finding !== null && { finding: pageOf(finding) },
     };
     const halted = halt !== null;
     if (round.verdict !== 'nonconformant' || !repeat) return { round, timeline, halted };

@@ -57,7 +57,7 @@ export interface Round {
   /** Which round each node runs in the end; null if the change restarts no node. */
   readonly configurations: string | null;
   readonly halt: Halt | null;
-  readonly slowness: Slowness;
+  readonly slowness: Slowness | undefined;
   /** So long the first request took, if it was confirmed. */
   readonly took: number | null;
 }

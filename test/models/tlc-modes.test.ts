@@ -12,6 +12,7 @@ import { findJava } from '../../conformance/models/tlc/java.js';
 import { runLines } from '../../conformance/models/tlc/process.js';
 import { runTlc } from '../../conformance/models/tlc/run.js';
 import { distributed } from '../support/only-loopback.js';
+import { onLinux } from '../support/on-linux.js';
 import { config, COUNTERS, withNamespace, withTlc, write } from '../support/with-tlc.js';
 
 withTlc('Java keeps an archive of the classes in the cache, and starts with it the next time', async (t, folder) => {
@@ -161,7 +162,7 @@ withNamespace('what the distributed mode would hide is run again', async (t, fol
 
 
 // Only Linux can promise it.
-if (process.platform === 'linux') withTlc('TLC ends with the program that runs it, also when a signal ends that one', async (t, folder) => {
+onLinux(withTlc)('TLC ends with the program that runs it, also when a signal ends that one', async (t, folder) => {
   write(folder, {
     'Long.tla': "---- MODULE Long ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n====\n", 'Long.cfg': 'INIT Init\nNEXT Next\n',
     'caller.mjs': `import { runTlc } from ${JSON.stringify(import.meta.resolve('../../conformance/models/tlc/run.js'))};

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { readClusterFile } from '../../conformance/rehearse/config/file.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { testOnLinux } from '../support/on-linux.js';
 import { home, start } from '../support/toy-cluster.js';
 import { COMMAND } from '../tools/kills/process.js';
 
@@ -22,7 +23,7 @@ for (const name of ['without-exec', 'chatty', 'dev-stderr', 'redirect']) {
   });
 }
 
-test('daemons of "before" run beside the store, and its commands bypass http_proxy', async (t) => {
+testOnLinux('daemons of "before" run beside the store, and its commands bypass http_proxy', async (t) => {
   const proxy = createServer((_, answer) => answer.writeHead(502).end()).listen(0, '127.0.0.1');
   t.teardown(() => { proxy.close(); });
   await once(proxy, 'listening');
@@ -60,9 +61,10 @@ test('a node that runs and refuses reads is quoted with the body of its error, a
 test('without /proc, the report says that link faults need Linux', async (t) => {
   const env = { NODE_OPTIONS: `--import ${INPUTS}/without-proc.mjs` };
   const file = { ...read('redirect'), start: read('redirect').start.replace(/ redirect$/, '') };
-  const { output } = await start('without-proc', file, 'leader-isolated-during', ['--no-repeat'], env).ran;
+  const { output, report } = await start('without-proc', file, 'leader-isolated-during', ['--no-repeat'], env).ran;
   t.regex(output, /link\s+faults\s+need\s+Linux/);
   t.notRegex(output, /"start" has to give/);
+  t.deepEqual(report.rounds.flatMap(({ slowness }) => slowness ?? []), []);
 });
 
 test('a client program or a command that crashes is named, and the store is not accused', async (t) => {

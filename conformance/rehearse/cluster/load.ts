@@ -1,6 +1,6 @@
 /** How much the machine held a run up: how late the proxies were, and how long the threads of the nodes waited for a processor. */
 import { availableParallelism } from 'node:os';
-import { numbersIn, processes, textAt } from './proc.js';
+import { numbersIn, processes, tellsProcessorWait, textAt } from './proc.js';
 
 /** The proxies run in this process: they are as late as its timers. */
 const PROCESSORS = availableParallelism();
@@ -54,7 +54,9 @@ export class Load {
     return Math.min(until - from, Math.max(own.reduce((sum, { late }) => sum + late, 0), own.reduce((sum, { lost }) => sum + lost, 0)));
   }
 
-  get total(): Slowness {
+  /** Undefined where the system does not tell how long the nodes waited. */
+  get total(): Slowness | undefined {
+    if (!tellsProcessorWait()) return undefined;
     return { proxies_late_ms: Math.round(this.#latest), nodes_waited_ms: Math.round(this.#samples.reduce((sum, { waited }) => sum + waited, 0)) };
   }
 

@@ -22,11 +22,16 @@ export function hasOnlyZombies(group: number): boolean {
 /** Does the system say which process has made a connection? */
 export const listsConnections = (): boolean => textAt('/proc/net/tcp') !== '';
 
-/** The processor time of this process, and of all that it has started and that have ended, in milliseconds. */
-export function processorTime(): number {
+/** Does the system say how long a thread has waited for a processor? */
+export const tellsProcessorWait = (): boolean => textAt('/proc/self/schedstat') !== '';
+
+/** The processor time of this process and of its ended children, in milliseconds. Null without `/proc`. */
+export function processorTime(): number | null {
+  const stat = textAt('/proc/self/stat');
+  if (stat === '') return null;
   const { user, system } = process.cpuUsage();
   // In hundredths of a second, from the third field on.
-  const ended = textAt('/proc/self/stat').split(') ').at(-1)?.split(' ').slice(13, 15).map(Number) ?? [];
+  const ended = stat.split(') ').at(-1)?.split(' ').slice(13, 15).map(Number) ?? [];
   return (user + system) / 1000 + ended.reduce((sum, ticks) => sum + ticks * 10, 0);
 }
 
