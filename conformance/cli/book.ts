@@ -1,7 +1,7 @@
 /** `cutcheck book [NAME]`: opens the book of the package, which is files on this disk. */
-import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { spawn, spawnSync } from 'node:child_process';
+import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
@@ -14,12 +14,31 @@ import { MOVED_PAGES } from '../shared/manual.js';
 import { didYouMean } from '../shared/nearest.js';
 import { printLines } from '../shared/print.js';
 
-/** `npm ci` in a clone leaves this to the first reader. @throws InputError where there is nothing to build it with */
+/** `npm ci` in a clone leaves this to the first reader. @throws InputError if it cannot be built */
 function build(book: string): void {
   const steps = ['player/build.js', 'pages/main.js'].map((step) => join(packageRoot(), 'dist', 'docs', 'book', step));
   if (!steps.every((step) => existsSync(step))) throw new InputError(`expected the book at ${book}, and it is not there: install cutcheck again`);
+  const remedy = `run "npm run book" in ${packageRoot()}`;
+  if (!isWritable(existsSync(book) ? book : dirname(book))) {
+    throw new InputError(`the book is not built yet, and ${book} is read-only: `
+      + `as a user who may write there, ${remedy}`);
+  }
   tell('building the book, once');
-  for (const step of steps) execFileSync(process.execPath, [step], { stdio: ['ignore', 'ignore', 'inherit'] });
+  for (const step of steps) {
+    const { status, stderr } = spawnSync(process.execPath, [step], { encoding: 'utf8' });
+    if (status === 0) continue;
+    const cause = /^\w*Error\b.*/m.exec(stderr)?.[0] ?? 'it gave no reason';
+    throw new InputError(`building the book failed (${cause}): to see why, ${remedy}`);
+  }
+}
+
+function isWritable(directory: string): boolean {
+  try {
+    accessSync(directory, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 const pagesIn = (book: string): string[] =>

@@ -49,7 +49,7 @@ export interface SuiteOptions {
   readonly seed?: string | undefined;
   /** A factor for all time limits, up to 1,000. Default: 1. */
   readonly slow?: number | undefined;
-  /** The most adapter processes at a time, up to 64. Default: 2. */
+  /** The most adapter processes at a time, up to 64. Default: 2; for the bundled reference, 2 to 4, by the cores. */
   readonly jobs?: number | undefined;
   /** Stop after the first vector group or scenario that fails. */
   readonly failFast?: boolean | undefined;

@@ -1,5 +1,6 @@
 /** What a run of any profile derives from its options. */
 import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import type { AdapterOfAnyKind } from '../adapters/safety/node-adapter.js';
 import { readBaseline, type BaselineFile } from './baseline-file.js';
@@ -30,6 +31,10 @@ export interface CommonOptions extends ReferenceFlags {
  */
 export const temporaryRootOf = ({ command, adapter }: Options, isTraced: boolean): string | undefined =>
   command === undefined && adapter === undefined && !isTraced ? memoryBackedRoot() : undefined;
+
+/** The default of `--jobs`. The bundled reference uses up to four cores. A user's store may need more memory. */
+export const defaultJobs = ({ command, adapter }: Options, cores = availableParallelism()): number =>
+  command === undefined && adapter === undefined ? Math.min(Math.max(cores, 2), 4) : 2;
 
 /** Has the run a verdict that a list of known failures can be written from? */
 export const isRecordable = <Of extends { readonly verdict: string; readonly baseline?: Compared | undefined }>(

@@ -6,7 +6,7 @@ import { stamped } from '../driver/baseline-file.js';
 import { checkAdapter } from '../driver/options.js';
 import { selectIds } from '../driver/patterns.js';
 import { referenceFlags, safetyReferenceCommand } from '../driver/process/bundled.js';
-import { baselineOf, temporaryRootOf, type CommonOptions, type Options } from '../driver/run-setup.js';
+import { baselineOf, defaultJobs, temporaryRootOf, type CommonOptions, type Options } from '../driver/run-setup.js';
 import { safetyCases } from './cases/cases.js';
 import { CONTROL_RUNS, WATCHED_CASES } from './cases/halt-watch.js';
 import type { CrashOptions } from './crash/check.js';
@@ -62,6 +62,7 @@ export async function judgeSafety(
   return await runSafety({
     ...options, ...await more.watch?.(), cases, selected, skipsControlRuns, namesCases: only.length > 0,
     records: record, crashStates, temporaryRoot: temporaryRootOf(options, isTraced),
+    jobs: options.jobs ?? defaultJobs(options),
     target: adapter ?? command ?? safetyReferenceCommand(more, isTraced),
     replayWith: command === undefined ? referenceFlags(more) : undefined,
     baseline: list === null ? undefined : new KnownFailures(list),
