@@ -62,8 +62,9 @@ func (s *server) newPeer(original *node) (*peer, error) {
 
 // peerSnapshot is a snapshot, and the no-op of the next leader, which is the last entry that it covers.
 type peerSnapshot struct {
-	args SnapshotInstallArgs
-	noOp LogEntry
+	args  SnapshotInstallArgs
+	noOp  LogEntry
+	chain Hex // the kit's
 }
 
 // takeSnapshot applies the entries of a trial and a no-op of this term, and takes a snapshot of that state.
@@ -86,7 +87,7 @@ func (p *peer) takeSnapshot(entries []LogEntry, term uint64) (*peerSnapshot, err
 		return nil, err
 	}
 	// The reply may have a type of the store's own.
-	snapshot := &peerSnapshot{noOp: noOp}
+	snapshot := &peerSnapshot{noOp: noOp, chain: n.past.chain(uint64(noOp.Index))}
 	text, err := json.Marshal(encoder{}.plain(reflect.ValueOf(taken)))
 	if err == nil {
 		err = json.Unmarshal(text, &snapshot.args)

@@ -43,6 +43,8 @@ func (t *trial) next(event PreemptEvent) *step {
 	switch event {
 	case PreemptEventWrite:
 		return &step{"a write starts", func() { t.start(CallerClientWrite, shift(&t.args.Writes, nil)) }}
+	case PreemptEventLease:
+		return &step{"a lease renewal starts", func() { t.start(CallerLeaseRenewal, shift(&t.args.Writes, nil)) }}
 	case PreemptEventCutover:
 		return &step{"a cutover call starts", func() { t.start(cutoverCall, nil) }}
 	case PreemptEventEnable:

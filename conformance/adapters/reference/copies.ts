@@ -3,6 +3,7 @@ import type { OperationName } from '../../protocol/operations.js';
 import { Halted, Refused, type OperationHandlers } from '../serve.js';
 import { Nodes, type Setting } from './nodes.js';
 import { Peer } from './peer.js';
+import { restart } from './restart.js';
 
 type Handler = (args: object, node: string) => unknown;
 
@@ -25,7 +26,13 @@ export class CopiedNodes {
         const copy = await this.#copyOf(node);
         return async (op, members) => send(copy, op, members, node);
       });
-      return (await this.#copyOf(node)).playSchedule(args, node, peer);
+      const copy = await this.#copyOf(node);
+      const reply = await copy.playSchedule(args, node, peer);
+      const isAtRest = reply.halted === undefined && reply.lost_entry === undefined && reply.stalled?.length === 0;
+      if (args.restart !== true || !isAtRest) return reply;
+      const opened = this.#requests.findLast((request) => request.node === node && request.op === 'open');
+      const sendToCopy = (op: string, members: object): unknown => send(copy, op, members, node);
+      return { ...reply, restart: await restart(sendToCopy, { ...opened?.args, disk: 'virtual' }) };
     },
   };
 

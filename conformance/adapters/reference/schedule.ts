@@ -109,7 +109,9 @@ export class Schedule {
     const racers = callers.length;
     if (snapshot === undefined && this.#isAtRest) await this.#probe();
     this.#probes = callers.slice(racers);
-    return this.#reply(this.#points.hasParked && rest.length > 0);
+    const reply = this.#reply(this.#points.hasParked && rest.length > 0);
+    this.#member.close();
+    return reply;
   }
 
   async #play(events: readonly PreemptEvent[]): Promise<void> {
@@ -197,6 +199,7 @@ export class Schedule {
       points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more,
       refused: [...lastOutcomes].flatMap(([data, outcome]) => outcome instanceof Refusal ? data ?? [] : []),
       cutover_indexes: member.cutoverIndexes.map(String), chain: hex(this.#node.replica.chain),
+      lease_ms: `${this.#node.replica.state().leaseMs}`,
       lost_cancellation: this.#lostCancellation, lost_entry: hasLostEntry ? `${last + 1n}` : undefined,
       gate_closed: !gate.users, in_flight: inFlight, random: false, deadlocked: false,
     };
@@ -222,6 +225,10 @@ export class Schedule {
     switch (event) {
       case 'write':
         return { words: 'a write starts', take: () => member.write('client-write', this.#unusedWrites.shift() ?? '') };
+      case 'lease': {
+        const take = (): Caller => member.write('lease-renewal', this.#unusedWrites.shift() ?? '');
+        return { words: 'a lease renewal starts', take };
+      }
       case 'cutover':
         return { words: 'a cutover call starts', take: () => member.cutOver() };
       case 'rotation':

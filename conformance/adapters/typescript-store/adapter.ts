@@ -13,7 +13,7 @@ await serve(leaders({
   declare: {
     caps: [
       'admin.enable', 'compact', 'compact.beside-loop', 'crash.points', 'disk.dir',
-      'snapshot', 'snapshot.header', 'start.options',
+      'disk.failures', 'snapshot', 'snapshot.header', 'start.options',
     ],
     files: { log: 'log/**', fsm: 'fsm/**', sidecar: FILES.sidecar },
     crashPoints: CRASH_POINTS,

@@ -62,7 +62,7 @@ function omission(state: StateMessage, twin: StateMessage, { awaitsReplay }: Lee
   return { member, expected: `the state has ${STATE_FIELDS[member].subject}`, got: `the state omits "${member}"` };
 }
 
-const isEmpty = (value: unknown): boolean =>
+export const isEmpty = (value: unknown): boolean =>
   typeof value === 'object' && value !== null ? Object.values(value).every(isEmpty) : !value || value === '0';
 
 /** Compares the fields that need no code of their own. */

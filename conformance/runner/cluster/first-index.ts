@@ -23,7 +23,10 @@ const RECEIVED: { readonly [Name in OperationName]?: Places } = {
   'snapshot.header': ['header'], 'snapshot.take': ['index', 'data'], 'snapshot.install': ['applied'],
   'role': ['entry.index'], 'admit': ['index'], 'cutover.begin': CALL, 'cutover.step': CALL, 'cutover.poll': CALL, 'cutover.expire': CALL,
   'cutover.drop': CALL, 'race': ['entries.*.index', 'results.*.index', 'halted.index'],
-  'preempt': ['entries.*.index', 'cutover_indexes.*', 'halted.index', 'lost_entry'],
+  'preempt': [
+    'entries.*.index', 'cutover_indexes.*', 'halted.index', 'lost_entry', 'restart.halted.index',
+    'restart.*.applied', 'restart.*.cutover', 'restart.*.sidecar_index', 'restart.*.log_first',
+  ],
   'admin': NEXT, 'capability': NEXT, 'admin.poll': NEXT, 'admin.expire': NEXT, 'members.add': NEXT,
 };
 const HALTED: Places = ['index', 'results.*.index'];

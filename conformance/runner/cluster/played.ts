@@ -48,6 +48,8 @@ export interface StepRemarks {
   readonly inconclusive?: string;
   /** What went wrong in a race, in place of the difference that a failing check would print. */
   readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
+  /** Of a forced race: the remarks for a check of its restarts, in place of these. */
+  readonly afterRestart?: StepRemarks;
   /** Why its checks are not run, whether they would pass or fail. */
   readonly unjudged?: string;
   /** Of an audit: the field that differs, in place of the same. */

@@ -1,4 +1,6 @@
 /** What the published design does wrong in any scenario, so that `proposal` cannot require better. Pure. */
+import type { Profile } from '../../protocol/messages.js';
+import type { PreemptRestart } from '../../protocol/preempt-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { opOf, type Played } from '../cluster/played.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
@@ -12,6 +14,16 @@ export function isRefusedAfterCut(followed: readonly Followed[], { stopped, prof
   if (profile !== 'proposal' || stopped?.reasons?.includes('log-range') !== true) return false;
   return followed.some(({ number, step }) =>
     number <= stopped.step && step.on === stopped.node && ['compact', 'snapshot.install'].includes(opOf(step)));
+}
+
+/** The reasons of the guard that scans the log from the sidecar's index on. */
+const OF_THE_LOG_SCAN: readonly string[] = ['log-range', 'scan-failure'];
+
+/** The same for the restart after a schedule. That guard refuses only if the log no longer reaches the sidecar. */
+export function isRestartRefusedByDesign({ before, refused = [] }: PreemptRestart, profile: Profile): boolean {
+  if (profile !== 'proposal' || !refused.some((reason) => OF_THE_LOG_SCAN.includes(reason))) return false;
+  const { sidecar_index: sidecarIndex = '0', log_first: first } = before;
+  return first === undefined || BigInt(sidecarIndex) + 1n < BigInt(first);
 }
 
 /** The first violation of each invariant. That includes one that the scenario suspends: the caller decides. */

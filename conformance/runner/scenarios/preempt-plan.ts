@@ -6,6 +6,7 @@ import { scheduleSentence } from './preempt-problems.js';
 /** A kit can start a call at any time. A step of Raft may have nothing to do, or may wait for the parked goroutine. */
 const CALLER_WORDS = {
   'write': 'a write starts',
+  'lease': 'a lease renewal starts',
   'cutover': 'a cutover call starts',
   'enable': 'a call of EnableRaftEnvelope starts',
   'rotation': 'a rotation starts',

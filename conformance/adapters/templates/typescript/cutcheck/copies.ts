@@ -1,6 +1,7 @@
 /** Plays each schedule on a fresh copy of a node, which gets the same requests in an empty directory. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { Peer } from './peer.ts';
+import { canRestart, restart } from './restart.ts';
 import { AdapterFault, Unsupported, type Handler, type Members } from './serve.ts';
 import { WaitPoints } from './wait-points.ts';
 
@@ -16,6 +17,8 @@ interface PastRequest {
 interface Copy {
   readonly send: (op: string, args: Members) => Promise<Members>;
   readonly directory: string;
+  /** The arguments of its `open`. */
+  readonly opened: Members;
 }
 
 /** These change no node, so a copy does not need them. */
@@ -57,12 +60,13 @@ async function playOnCopy(newCopy: () => Promise<Copy>, args: Members): Promise<
   const copy = await newCopy();
   const peer = events.includes('install') && args['snapshot'] === undefined ? await newCopy() : undefined;
   const reply = await copy.send('preempt', { ...args, peer: peer && new Peer(peer.send) });
+  const restarted = args['restart'] === true && canRestart(reply) ? await restart(copy.send, copy.opened) : undefined;
   for (const { send, directory } of peer === undefined ? [copy] : [copy, peer]) {
     // A deadlocked store would not return from its `close` either.
     if (reply['deadlocked'] !== true) await send('reset', {});
     for (const path of [directory, `${directory}.past`]) rmSync(path, { recursive: true, force: true });
   }
-  return reply;
+  return { ...reply, restart: restarted };
 }
 
 async function copyOf(handlers: Handlers, hello: Members, history: readonly PastRequest[], node: string): Promise<Copy> {
@@ -72,12 +76,13 @@ async function copyOf(handlers: Handlers, hello: Members, history: readonly Past
     return await handler(members, node) as Members;
   };
   copies += 1;
-  const directory = `${String(history.find(({ op }) => op === 'open')?.args['directory'])}.copy${copies}`;
+  const opened = history.find(({ op }) => op === 'open')?.args;
+  const directory = `${String(opened?.['directory'])}.copy${copies}`;
   mkdirSync(directory);
   WaitPoints.prepare();
   await send('hello', hello);
   await repeat(history, directory, send);
-  return { send, directory };
+  return { send, directory, opened: { ...opened, directory, sync: false } };
 }
 
 async function repeat(history: readonly PastRequest[], directory: string, send: Copy['send']): Promise<void> {

@@ -3,6 +3,7 @@
  * appends a log refuses, the halted node, the chain, and the reasons of your errors.
  */
 import { CrashPoints } from './crash-points.ts';
+import { DiskErrors, type WrittenRole } from './disk-errors.ts';
 import { Translator, type OwnFormat } from './entries.ts';
 import { Past } from './past.ts';
 import { Halted, reasonsOf, Refused, refusing, type Handler, type Members, type Reasons } from './serve.ts';
@@ -34,6 +35,11 @@ export interface Place {
   readonly as: Members;
   /** Call it behind each durable effect, if you declare `crash.points`. The process may end there. */
   readonly passed: (point: string) => void;
+  /**
+   * Call it before each write, if you declare `disk.failures`. It throws `ENOSPC` if that write is to fail.
+   * The kit always sets it.
+   */
+  readonly writing?: (role: WrittenRole) => void;
 }
 
 /** Takes the payload that your state machine is about to get. */
@@ -112,6 +118,7 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
   const { name, open, reasons, inMemory = false, decides = {}, declare = {}, format, operations = {} } = adapter;
   const nodes = new Map<string, Replica<Of>>();
   const crashes = new CrashPoints();
+  const diskErrors = new DiskErrors();
   let kek: Uint8Array = new Uint8Array();
   let translator: Translator | undefined;
   const replica = (node: string): Replica<Of> => {
@@ -136,7 +143,10 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
     },
     'open': async (args, node) => {
       const directory = String(args['directory']);
-      const place: Place = { directory, node, kek, sync: args['sync'] === true, as: (args['as'] ?? {}) as Members, passed: (point) => crashes.passed(node, point) };
+      const place: Place = {
+        directory, node, kek, sync: args['sync'] === true, as: (args['as'] ?? {}) as Members,
+        passed: (point) => crashes.passed(node, point), writing: (role) => diskErrors.writing(node, role),
+      };
       const store = await refusing(reasons, () => open(place));
       if ((decides.log === true || decides.halts === true) && store.commit === undefined) {
         throw new Error('"decides" needs the method commit(index) of the store');
@@ -155,10 +165,12 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
     'apply': ({ to, step }, node) => replica(node).apply(to === undefined ? null : BigInt(String(to)), step === true),
     'state': (_, node) => replica(node).state(),
     'reset': async () => {
+      diskErrors.healAll();
       for (const node of nodes.keys()) await close(node);
       return {};
     },
     ...crashes.handlers,
+    ...diskErrors.handlers,
     ...Object.fromEntries(Object.entries(operations).map(([name, operation]): [string, Handler] =>
       [name, (args, node) => replica(node).delegate(name, args, (store) => operation(store, args))])),
   };

@@ -8,7 +8,7 @@ import { CUTOVER_APPEND, RaftSteps, type RacedNode, type RaftArgs, type RaftEven
 import { Halted, type Members } from './serve.ts';
 import { WaitPoints } from './wait-points.ts';
 
-const CALLER_EVENTS = ['write', 'cutover', 'rotation', 'registration', 'cancel'] as const;
+const CALLER_EVENTS = ['write', 'lease', 'cutover', 'rotation', 'registration', 'cancel'] as const;
 type Event = typeof CALLER_EVENTS[number] | RaftEvent | 'raft';
 
 const isOfCaller = (event: Event): boolean => CALLER_EVENTS.some((one) => one === event);
@@ -216,7 +216,8 @@ export class Schedule {
       timed_out: !hasEnded && racers.hasTimedOut, deadlocked: this.#isDeadlocked,
       gate_closed: state?.gate?.users === 'closed', in_flight: state?.in_flight ?? 0,
       lost_cancellation: this.#lostCancellation, lost_entry: lostEntry, cutover_error: this.#cutoverError,
-      chain: state && (await replica.state() as Members)['chain'],
+      chain: state && (await replica.state() as Members)['chain'], chain_by_kit: state && state.chain === undefined,
+      lease_ms: state?.lease_ms,
     };
   }
 
@@ -243,10 +244,11 @@ export class Schedule {
   /** What an event does now, or null if it cannot happen. */
   #next(event: Event): Step | null {
     const racers = this.#racers;
+    const write = (): string => this.#unusedWrites.shift() ?? '';
     const rotation = (): string => this.#unusedRotations.shift() ?? this.#args.rotation ?? '';
     switch (event) {
-      case 'write':
-        return { words: 'a write starts', run: () => racers.write('client-write', this.#unusedWrites.shift() ?? '') };
+      case 'write': return { words: 'a write starts', run: () => racers.write('client-write', write()) };
+      case 'lease': return { words: 'a lease renewal starts', run: () => racers.write('lease-renewal', write()) };
       case 'cutover': return { words: 'a cutover call starts', run: () => racers.cutover() };
       case 'rotation': return { words: 'a rotation starts', run: () => racers.admin(event, rotation()) };
       case 'registration': return { words: 'a registration starts', run: () => racers.admin(event, null) };

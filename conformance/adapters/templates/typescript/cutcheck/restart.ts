@@ -1,0 +1,33 @@
+/** A compaction or an install may leave the memory right and the disk wrong. So a restart can follow a schedule. */
+import { Halted, isPanic, Refused, type Members } from './serve.ts';
+
+type Send = (op: string, args: Members) => Promise<Members>;
+
+/** After a halt or a stall, the state says nothing, and `close` might not return. */
+export const canRestart = ({ deadlocked, halted, lost_entry: lostEntry, stalled = [] }: Members): boolean =>
+  deadlocked !== true && halted === undefined && lostEntry === undefined && (stalled as unknown[]).length === 0;
+
+/**
+ * Closes the copy, starts it on the same directory, and lets it replay its log.
+ * @returns the field `restart` of the answer to `preempt`
+ */
+export async function restart(send: Send, openArgs: Members): Promise<object> {
+  const state = await send('state', {});
+  const before = forRestart(state);
+  await send('close', {});
+  try {
+    await send('open', openArgs);
+    await send('commit', { to: (state['log'] as Members)['last'] });
+    await send('apply', {});
+  } catch (error) {
+    if (error instanceof Halted) return { before, halted: { reasons: error.reasons, index: error.index } };
+    if (isPanic(error)) throw error;
+    return { before, refused: error instanceof Refused ? error.reasons : [String(error)] };
+  }
+  return { before, after: forRestart(await send('state', {})) };
+}
+
+const forRestart = ({ applied, chain, lease_ms: lease, cutover, sidecar, log }: Members): object => ({
+  applied, chain, lease_ms: lease, cutover,
+  sidecar_index: (sidecar as Members | null | undefined)?.['index'], log_first: (log as Members)['first'],
+});
