@@ -35,6 +35,7 @@ import type { EditedMutant } from './edit.js';
 import type { Mutant } from './mutant.js';
 import { proposalEnvelopeMutants } from './proposal-envelope.js';
 import { raceMutants } from './races.js';
+import { silentDamageMutants } from './silent-damage.js';
 import { raftDispatchMutants } from './raft-dispatch.js';
 import { raftEnvelopeMutants } from './raft-envelope.js';
 import { replayMutants } from './replay.js';
@@ -109,6 +110,7 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...catchUpMutants,
   ...logDecidesMutants,
   ...raceMutants,
+  ...silentDamageMutants,
   ...auditMutants,
   ...staleValueMutants,
 ]);

@@ -27,6 +27,12 @@ type FieldsOf<Kind extends string> = Partial<Extract<Payload, Record<Kind, unkno
 /** It is longer than the shortest envelope, 34 bytes, so that no store can tell the two apart by their length. */
 export const write = (name: string): Payload => ({ text: `${name}, a write that is as long as an envelope` });
 
+/** 72,000 bytes, so that its length does not fit into 16 bits. No two parts are equal, so swapped chunks show. */
+export const LARGE_TEXT = Array.from({ length: 720 }, (_, part) => `part ${part} of a large write`.padEnd(100, '.')).join('');
+
+/** The longest line with that write in a log entry: the hex, and the rest of its log. */
+export const LARGE_WRITE_LINE = 160_000;
+
 /** It registers n1, n2 and the known writer under both keys, and then `fields.writers`. */
 export function bootstrap(fields: FieldsOf<'bootstrap'> = {}): Payload {
   const { storage = FIRST_KEYS[0], raft = FIRST_KEYS[1], writers = [] } = fields;

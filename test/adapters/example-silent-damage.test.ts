@@ -1,0 +1,89 @@
+/** The TypeScript example under `proposal`: large writes, disk errors, the restart after a race, and its cutover index. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { failuresOf, judge, runCommand } from '../support/judge.js';
+import { example, home, type Edit } from '../support/stores.js';
+import { LEAVES_THE_CHAIN_TO_THE_KIT, wrappedIn } from './kits/example-variants.js';
+
+const LARGE = ['tables/last-entry/{large-write,own-large-write}/encrypted/restart/*'];
+const LEASE_RACE = 'race/lease-install-x-compaction';
+const AFTER_THE_CUTOVER = 'race/install-x-apply';
+
+const withMaxLine = (bytes: number): Edit => ['adapter.js', 'declare: {', `declare: { limits: { maxLine: ${bytes} },`];
+
+const REFUSES_LARGE_WRITES: Edit = ['6E-2/wrap-on-propose.js', 'engine.checkLeads();',
+  "engine.checkLeads(); if (payload.length > 4096) throw new StoreError('request-invalid', 'at most 4 KiB');"];
+
+test.serial('the example passes the checks on disk errors', async (t) => {
+  const report = await judge(example, [], ['disk/writes-that-fail/*', 'leader/append-that-fails/*', 'snapshot/disk-fails-*/*']);
+  t.deepEqual(failuresOf(report), []);
+  t.false(report.undeclared.some(({ what }) => what === 'disk.failures'));
+});
+
+test.serial('a leader may refuse a large write, and a replica must apply one', async (t) => {
+  t.deepEqual(failuresOf(await judge(example, [REFUSES_LARGE_WRITES], LARGE)), []);
+  const sixteenBits: Edit = ['6E-2/apply-hook.js', 'encryption.unwrap(envelope)',
+    'encryption.unwrap(envelope.subarray(0, envelope.length % 65536))'];
+  const failures = failuresOf(await judge(example, [sixteenBits], LARGE)).join('\n');
+  t.regex(failures, /last-entry\/large-write\//);
+  t.regex(failures, /last-entry\/own-large-write\//);
+});
+
+test.serial('a small maxLine leaves the large writes out, and the summary says so', async (t) => {
+  const { code, stdout } = await runCommand(example, [withMaxLine(65_536)], [...LARGE, 'barrier/six-steps/*']);
+  t.is(code, 0, stdout);
+  t.regex(stdout.replace(/\s+/g, ' '), /Not tested:.* large writes/);
+});
+
+test.serial('a snapshot that exceeds maxLine fails no check', async (t) => {
+  const padded: Edit = ['base/snapshots.js', 'encodeRecord(fsm.state)',
+    'encodeRecord({ ...fsm.state, padding: new Uint8Array(100_000) })'];
+  const report = await judge(example, [withMaxLine(200_000), padded], LARGE);
+  t.deepEqual(failuresOf(report), []);
+  t.regex(report.not_run?.[0]?.why ?? '', /accepts only 200000/);
+});
+
+test.serial("the restart after a race passes with the kit's chain, and finds a lease that was not stored", async (t) => {
+  const report = await judge(example, [wrappedIn(LEAVES_THE_CHAIN_TO_THE_KIT)], [`${LEASE_RACE}/*`]);
+  t.like(report, { failures: [], summary: { passed: 2 } });
+  t.true((report.schedules?.state_unseen ?? 0) > 0);
+
+  const forgets: Edit = ['base/state-machine.js', 'this.lease = this.stored.snapshot.ceiling;', 'this.lease = 0n;'];
+  t.regex(failuresOf(await judge(example, [forgets], [`${LEASE_RACE}/*`])).join('\n'), /^\S+\/restarts .*ceiling is 0[^\n]*$/);
+});
+
+test.serial('proposal excuses the refused restart of the published design, and no other', async (t) => {
+  const asDesigned = await judge(example, [], [`${AFTER_THE_CUTOVER}/*`]);
+  t.like(asDesigned, { failures: [], summary: { passed: 1 }, excused: [{ excuse: 'published-design' }] });
+  t.regex(asDesigned.not_run?.[0]?.why ?? '', /H13a/);
+
+  const otherReason: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "staleSidecar('log-unreadable'"];
+  t.regex(failuresOf(await judge(example, [otherReason], [`${AFTER_THE_CUTOVER}/*`])).join(), /restart \(log-unreadable\)/);
+
+  const anyCompaction: Edit = ['6E-3/guards.js', 'if (seen < log.compactedThrough)', 'if (log.compactedThrough > 0n)'];
+  t.regex(failuresOf(await judge(example, [anyCompaction], [`${LEASE_RACE}/*`])).join(), /restart \(log-range\)/);
+});
+
+/** It reports another cutover index once it has applied two more entries. */
+const MOVES_ITS_CUTOVER = wrappedIn(`return { state() {
+  const state = store.state();
+  return { ...state, cutover: state.cutover > 0n && state.applied > state.cutover + 1n ? state.cutover + 1n : state.cutover };
+} };`);
+
+test.serial('proposal requires I6, and a list of 0.12.0 that has the violation still covers it', async (t) => {
+  const run = ['tables/last-entry/write/encrypted/restart/*'];
+  const list = join(home, 'known.txt');
+  await runCommand(example, [MOVES_ITS_CUTOVER], run, '--baseline', list, '--record');
+  const lines = readFileSync(list, 'utf8').replace(/cutcheck \d+\.\d+\.\d+/, 'cutcheck 0.12.0').split(/\n(?! )/);
+  t.true(lines.some((line) => line.startsWith('invariants/required-cutover-write-once')));
+
+  const without = (check: RegExp): Promise<{ code: unknown; stdout: string }> => {
+    writeFileSync(list, lines.filter((line) => !check.test(line)).join('\n'));
+    return runCommand(example, [MOVES_ITS_CUTOVER], run, '--baseline', list);
+  };
+  t.is((await without(/^invariants\/required-cutover/)).code, 0);
+  const { code, stdout } = await without(/^invariants\/\S+cutover-write-once/);
+  t.is(code, 1);
+  t.regex(stdout.replace(/\s+/g, ' '), /required-cutover-write-once.*new in cutcheck 0\.13\.0/);
+});
