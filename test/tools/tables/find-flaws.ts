@@ -2,7 +2,7 @@
 import { checkIds } from '../../../conformance/runner/plan/plan.js';
 import { isCell } from '../../../conformance/suite/scenarios/library.js';
 import { idOf, withCells } from '../../../conformance/suite/tables/cells.js';
-import { SEPARATE_CHECKS, type Flaws } from '../../../conformance/suite/tables/flaws.js';
+import { KEY_CHECK, type Flaws } from '../../../conformance/suite/tables/flaws.js';
 import type { Cell } from '../../../conformance/suite/tables/script.js';
 import { runReference, suite } from '../../support/reference-run.js';
 
@@ -30,7 +30,7 @@ export async function findFlaws(cells: Cell[]): Promise<Flaws> {
       const { step, got, answer } = failure;
       if (step === undefined) throw new Error(`${id} failed outside its steps: ${got}`);
       const isDamaged = step.op === 'compare' && !olderCells.has(id);
-      if (Object.values(SEPARATE_CHECKS).includes(check.id)) alone.push({ id, name: check.id, step: step.number });
+      if (check.id === KEY_CHECK) alone.push({ id, name: check.id, step: step.number });
       else if (answer !== undefined && check.kind === 'scenario' && check.since !== '0.9.0' && !isDamaged) {
         if (check.required) alone.push({ id, name: check.id.slice(id.length + 1), step: step.number });
       } else if (step.number < (ends.get(id)?.step ?? Infinity)) {
