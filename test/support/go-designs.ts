@@ -5,10 +5,10 @@ import type { Edit } from './go-store-build.js';
 /** Confirms the leadership with ReadIndex, and waits until that index is applied. */
 export const READS_INDEX: readonly Edit[] = [
   ['read_index.go', null, `package main
-    import "context"
+    import ("context"; cutcheck "cutcheck/adapters/go-kit")
     func (n *node) confirm(ctx context.Context) error {
-      if !n.raft.Leads() { return errNotLeader }
-      index, err := n.raft.ReadIndex(ctx)
+      if !n.raft.(*cutcheck.Raft).Leads() { return errNotLeader }
+      index, err := n.raft.(*cutcheck.Raft).ReadIndex(ctx)
       if err == nil && n.state.Applied < min(index, n.leader.noOp) { return errLeaderNotReady }
       return err
     }`],
@@ -19,7 +19,7 @@ export const READS_INDEX: readonly Edit[] = [
 /** Takes a successful ReadIndex to mean that the entries of earlier terms are applied. They are only committed. */
 export const TAKES_COMMITTED_FOR_APPLIED: readonly Edit[] = [
   ['base_leader.go', 'return n.leader != nil && n.state.Applied >= n.leader.noOp',
-    '_, err := n.raft.ReadIndex(context.Background())\nreturn n.leader != nil && err == nil'],
+    '_, err := n.raft.(*cutcheck.Raft).ReadIndex(context.Background())\nreturn n.leader != nil && err == nil'],
   ['repair_append_rule.go', 'for _, e := range n.log.between(n.state.Applied, ', `from := n.state.Applied
     if n.leaderReady() { from = max(from, n.leader.noOp) }
     for _, e := range n.log.between(from, `],
