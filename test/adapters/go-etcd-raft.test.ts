@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { copyExample, ETCD_RAFT, shell, withEtcdRaft } from '../support/go-etcd-raft.js';
-import { failuresOf, judge } from '../support/judge.js';
+import { failuresOf, judge, type JudgeOptions } from '../support/judge.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { home, program, type Edit } from '../support/stores.js';
 import { terminal } from '../support/terminal.js';
@@ -16,14 +16,14 @@ const env = terminal(join(home, 'npm'));
 const SELECTION = ['append/**', 'holes/h2*/*', 'barrier/dropped*/*'];
 const RACES = ['preempt/write-x-cutover/*', 'preempt/pairs/cutover/cancel/plaintext/stepwise/*'];
 
-const judgeExample = (clone: string, patterns: readonly string[]) =>
-  judge(program(join(clone, ETCD_RAFT, 'adapter')), [], patterns);
+const judgeExample = (clone: string, patterns: readonly string[], options?: JudgeOptions) =>
+  judge(program(join(clone, ETCD_RAFT, 'adapter')), [], patterns, options);
 
 /** The report on the example with these edits. They may break its Go tests, so none of those runs. */
-function judgeEdited(t: ExecutionContext, edits: readonly Edit[], patterns: readonly string[]) {
+function judgeEdited(t: ExecutionContext, edits: readonly Edit[], patterns: readonly string[], options?: JudgeOptions) {
   const clone = copyExample(home, edits);
   shell(t, clone, `sh ${ETCD_RAFT}/example.sh -run none`);
-  return judgeExample(clone, patterns);
+  return judgeExample(clone, patterns, options);
 }
 
 withEtcdRaft('the package passes its tests and go vet, on raft v3.7 and v3.6', (t) => {
@@ -72,6 +72,21 @@ withEtcdRaft('with the rule in the function of Hold, the example passes wrongly,
   const send = 'index, term, err = h.loop.Propose';
   const inHold: Edit = ['adapter.go', send, `if err := h.loop.earlyRule(data); err != nil { return err }; ${send}`];
   t.is((await judgeEdited(t, [NO_RULE_IN_THE_LOOP, EARLY_RULE, inHold], SELECTION)).verdict, 'conformant');
+});
+
+/** A buffered proposal channel, and a caller that leaves with this error while its proposal may be in it. */
+const buffered = (error: string): Edit[] => [
+  ['loop.go', 'events: make(chan func() error)', 'events: make(chan func() error, 16)'],
+  ['loop.go', 'err = <-answer', `select { case err = <-answer: case <-ctx.Done(): return 0, 0, ${error} }`],
+  ['../../go-store/base_leader.go', 'err != nil && ctx.Err() != nil',
+    'err != nil && ctx.Err() != nil && !errors.Is(err, cutcheck.ErrUnknown)'],
+];
+
+withEtcdRaft('with a buffered channel, a caller that leaves must hear that the outcome is unknown', async (t) => {
+  const race = ['preempt/pairs/write/cancel/plaintext/stepwise/*'];
+  const judged = (error: string) => judgeEdited(t, buffered(error), race, { cells: 'all' });
+  t.is((await judged('because(cutcheck.ErrUnknown, ctx.Err())')).verdict, 'conformant');
+  t.regex(failuresOf(await judged('ctx.Err()')).join(), /was refused, but entry \d+ holds it/);
 });
 
 const GUIDE = blocksOf('docs/adapter-guide.md')
