@@ -8,8 +8,11 @@ import { findRaceFlaws, suiteOf } from '../tools/races/find-flaws.js';
 const cells = allRaceCells();
 
 test.serial('the reference passes every race', async (t) => {
-  const { report } = await runReference([], { library: suiteOf(cells) });
-  t.like(report, { failures: [], summary: { passed: cells.length }, schedules: { not_reached: 0 } });
+  const library = suiteOf(cells);
+  const { report } = await runReference([], { library });
+  const passed = library.scenarioChecks.filter(({ id }) => id.startsWith('race/')).length;
+  t.true(passed >= cells.length);
+  t.like(report, { failures: [], summary: { passed }, schedules: { not_reached: 0 } });
 });
 
 test.serial('race-flaws.json has the races that the published design fails (npm run races)', async (t) => {
