@@ -19,7 +19,7 @@ export function snapshotAgreesOnCutover(design: CutoverChecks, facts: StartUp): 
 }
 
 /**
- * 13. "The cutover index that the state machine restored is 0, or equals the sidecar's."
+ * 13. "Step 1 also holds for the snapshot from which the state was opened."
  *
  * @clause 6E-3/cutover-divergence
  */

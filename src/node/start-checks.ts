@@ -120,7 +120,7 @@ export function logConfirmsSidecar(start: Start): void {
 }
 
 /**
- * 10d. "Each key has its recorded check value, or the stored data proves the key." Repair.
+ * 10d. "Optionally, each key matches the digest that the store keeps of it." Repair.
  * The sidecar of another cluster may have other keys under the same ids.
  *
  * @clause repair/log-decides

@@ -14,6 +14,9 @@
  * - A start replaces a recorded value only if the stored data proves the sidecar's key; no flag skips this. If the
  *   applied key entries for that id are still in the log and agree, they decide. Otherwise the log or the state must
  *   have ciphertext under that id, and the key must decrypt all of it.
+ * - A key without a value, as after an upgrade, is trusted if the replay succeeds, and a wrong key passes a replay that
+ *   has no ciphertext under it. The right sidecar can then be put back only while each of its keys has such a proof.
+ *   Otherwise the member must be replaced, or restored from a backup.
  *
  * Implements "Key check values" of spec/repair/log-decides.md. They are one row: for each key, its id and its value.
  */
