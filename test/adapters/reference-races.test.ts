@@ -7,7 +7,7 @@ test('the reference passes four races, and reaches all their forced schedules', 
   const { report } = await runReference([], { run: races.map((race) => `race/${race}/**`) });
 
   t.deepEqual(report.failures, []);
-  t.is(report.summary.passed, races.length);
+  t.is(report.summary.passed, races.length + 1, 'the install also restarts');
   t.true((report.schedules?.played ?? 0) > races.length);
   t.is(report.schedules?.not_reached, 0);
 });

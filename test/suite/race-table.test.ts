@@ -33,7 +33,8 @@ test('both kinds of kit get the same valid steps, which are new, and which no re
   t.deepEqual(scenarios.flatMap(({ scenario }) => lintScenario(scenario)), []);
   t.true(scenarios.every(({ scenario }) => scenario.since === '0.11.0'));
   t.true(scenarioChecks.every(({ needs }) => needs.includes('preempt.pairs')));
-  t.false(suite.scenarioChecks.some(({ needs }) => needs.includes('preempt.pairs')));
+  const older = suite.scenarioChecks.filter(({ needs }) => !needs.includes('preempt.lease'));
+  t.false(older.some(({ needs }) => needs.includes('preempt.pairs')));
 });
 
 test("a user's pair needs the new kit as soon as it has an event or a field that is new", (t) => {
@@ -42,13 +43,23 @@ test("a user's pair needs the new kit as soon as it has an event or a field that
   t.deepEqual(needsOfPair({ first: 'write', meanwhile: ['append'] }), ['preempt.pairs']);
   t.deepEqual(needsOfPair({ first: 'write', meanwhile: ['raft'], pipelined: true }), ['preempt.pairs']);
   t.deepEqual(needsOfPair({ first: 'compaction', meanwhile: ['write'] }), ['preempt.pairs', 'compact']);
+  t.deepEqual(needsOfPair({ first: 'lease', meanwhile: ['write'] }), ['preempt.lease']);
+});
+
+test('a cell restarts if it compacts or installs, in both profiles, and only with a kit that can', (t) => {
+  const restartsIn = (path: string) => suiteOf(at(path)).scenarioChecks.filter(({ id }) => id.endsWith('/restarts'));
+  t.deepEqual(restartsIn('write/cutover/plaintext/stepwise'), []);
+  for (const path of ['compaction/write/plaintext/stepwise', 'cutover/install/plaintext/pipelined/call-first']) {
+    const check = { profile: 'both', alsoNeeds: ['preempt.restart'], spec: { since: '0.13.0' } };
+    t.like(restartsIn(path), [check, check]);
+  }
 });
 
 test('a run plays the subset, and other races only if it names the table or asks for all', (t) => {
   const played = (choice: { cells?: 'all'; run?: string[] }) => {
     const { library, narrow } = suiteOfRun(suite, choice);
     const selected = selectIds(checkIds(library), choice.run ?? [], []);
-    return narrow(selected).scenarioChecks.filter(({ id }) => isRaceCell(id) && selected.has(id)).length;
+    return narrow(selected).scenarios.filter(({ scenario: { id } }) => isRaceCell(id) && selected.has(`${id}/safe`)).length;
   };
   t.is(played({}), 2 * subset.length);
   t.is(played({ run: ['preempt/**'] }), subset.length);
@@ -74,7 +85,7 @@ test('the reference plays a compaction, an install and a cancellation', async (t
     'write/cancel/encrypted/stepwise',
   ));
   const { report } = await runReference([], { library });
-  t.like(report, { failures: [], summary: { passed: 3 }, schedules: { not_reached: 0 } });
+  t.like(report, { failures: [], summary: { passed: 5 }, schedules: { not_reached: 0 } });
   const { report: published } = await runReference(['--composition', 'proposal'], { library, profile: 'proposal' });
   t.like(published.failures, [{ check: 'race/pairs/install/write/gated/pipelined/write-first/safe', required: false }]);
 });

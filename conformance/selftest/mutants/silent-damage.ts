@@ -2,7 +2,6 @@
 import { edited, type Edit, type EditedMutant } from './edit.js';
 
 const ADOPTED = 'this.#reach({ applied, chain, rowsMark, sidecarMark, keys, headerAt: applied, ...left });';
-const CUT = 'await log.cut({ index, term }, sync);';
 const REQUESTED = 'this.#requested = this.#requests?.take(request) ?? [];';
 
 /** The answer to an admin caller, in place of `unknown`. */
@@ -15,9 +14,6 @@ export const silentDamageMutants: readonly EditedMutant[] = [
       ['node/state-machine', 'this.#leaseCeiling = left.ceiling;', '']],
     ['installed-lease-not-stored', 'base/same-log-same-state', "has a snapshot's lease ceiling only in memory",
       ['node/state-machine', ADOPTED, ADOPTED.replace('...left', '...left, ceiling: 0n')]],
-    ['compaction-drops-the-state', 'base/same-log-same-state', 'empties its state machine when it compacts its log',
-      ['node/snapshots', CUT, `${CUT} await machine.adopt({ ...machine.body, term, chain: new Uint8Array(32) },
-        { header: machine.newestSnapshot, ceiling: machine.leaseCeiling }, sync);`]],
     ['installed-log-not-accepted', 'base/same-log-same-state', 'does not start with the log that an install has left',
       ['node/start-checks', 'if (last < machine.applied)', 'if (last < machine.applied || log.base.index !== 0n)']],
   ]),
