@@ -6,6 +6,7 @@
  * of the step in the first. repair/snapshot-adoption says which keys a snapshot needs.
  */
 import { ADMIN_PURPOSE, type AdminResponse } from '../6E-1/admin-messages.js';
+import { checkEpoch } from '../6E-1/admin-requests.js';
 import { createdText, neededParts, type ApplierParts, type SidecarAtPath } from '../base/applier.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { refuse } from '../base/errors.js';
@@ -19,13 +20,15 @@ import { decodeRegistryKey } from '../base/writer-registry.js';
  * active and where the cutover is.
  *
  * @clause repair/keys-first repair/resync-keeps-all
- * @throws Refusal `kek-not-configured`, `unwrap-length`, `kek-unwrap-failed`, `key-id-rebound`: then nothing is written; as writing the
- *   sidecar refuses
+ * @throws Refusal `kek-not-configured`, `unwrap-length`, `kek-unwrap-failed`, `key-id-rebound`,
+ *   `local-epoch-out-of-range`: then nothing is written; as writing the sidecar refuses
  */
 export function takeKeys(
   parts: ApplierParts, { wrappedDeksById, purposesById, writerRegistryForCaller }: AdminResponse<'ResyncSidecar'>,
 ): void {
   const { kek, keys, sidecar } = neededParts(parts, 'repair/keys-first');
+  const epochs = new Map([...writerRegistryForCaller]
+    .map(([id, epoch]) => [id, checkEpoch(epoch, 'writer_registry_for_caller')]));
   // 2. The KEK must unwrap all keys, and none may differ from a loaded key with the same id. Otherwise the member takes none.
   const opened = [...wrappedDeksById].map(([id, wrapped]) => ({ id: keyId(id), dek: kek.unwrap(wrapped), wrapped }));
   for (const { id, dek } of opened) keys.set(id, dek);
@@ -34,7 +37,7 @@ export function takeKeys(
   const before = sidecar.read() ?? NO_SIDECAR;
   const lacking = opened.filter(({ id }) => before.keys?.has(`${id}`) !== true).map(({ id, wrapped }): [string, SidecarEntry] => [`${id}`, {
     purpose: purposesById.get(id) === ADMIN_PURPOSE.PURPOSE_RAFT ? 'raft' : 'storage', wrapped, created: createdText(parts.clock),
-    localEpoch: localEpoch(writerRegistryForCaller.get(id) ?? 0),
+    localEpoch: epochs.get(id) ?? localEpoch(0),
   }]);
   if (lacking.length > 0) sidecar.write({ ...before, keys: new Map([...before.keys ?? [], ...lacking]) });
 }
