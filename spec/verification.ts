@@ -23,7 +23,7 @@ export const verification = {
   '6E-3': {
     TestStartup_RefusesOnCutoverDivergence: 'A sidecar and a snapshot that name different cutovers refuse the start.',
     TestEnableRaftEnvelope_RequiresBootstrap: 'The call before the bootstrap is refused, as in 6E-1.',
-    TestGetCapability_LocalEpochOutOfRange: 'An epoch that does not fit into a nonce is refused.',
+    TestGetCapability_LocalEpochOutOfRange: 'An epoch that is too low for the cluster is refused. We read that as: below the registry row of the member.',
   },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>;
 

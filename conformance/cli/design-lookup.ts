@@ -2,6 +2,7 @@
 import { clauses } from '../../spec/clauses.js';
 import { shellWords } from '../../spec/common/text.js';
 import { designName, designNames, scenariosOfTest } from '../../spec/design-names.js';
+import { addressOf, isSection } from '../../spec/design-sections.js';
 import { MILESTONES, milestones } from '../../spec/milestones.js';
 import { COMPOSITIONS, modelSwitch, rules, type RuleId } from '../../spec/rules.js';
 import { MODEL_NAMES, TLA_NAMES } from '../models/models.js';
@@ -103,9 +104,11 @@ function nameLines(given: string): string[] | null {
 
 /** A section of the design document, such as `§2.2`. It may belong to several milestones. */
 function sectionLines(name: string): string[] | null {
+  const asked = name.replace(/^§\s*/, '');
+  if (!isSection(asked)) return null;
   const lines = MILESTONES.flatMap((milestone) => milestones[milestone].sections
-    .filter(({ number }) => number === name.replace(/^§\s*/, ''))
+    .filter(({ number }) => number === asked)
     .flatMap(({ number, subject, clauses: own }) =>
       [`§${number} of the design document, milestone ${milestone}: ${subject}`, ...own.map((id) => `  ${id}`)]));
-  return lines.length === 0 ? null : lines;
+  return [...lines, addressOf(asked)];
 }

@@ -5,6 +5,8 @@
  * Implements 6E-1/admin-messages (spec/6E-1/admin-service.md). The service is `EncryptionAdmin`, in no package, and all its calls are
  * unary. Names are those of the proto file in lowerCamelCase. Fields from 100 on belong to this project. If a program does not
  * know them, it leaves them out, and they read as 0, false or empty.
+ *
+ * @clause 6E-1/enable-answer
  */
 
 /** Types of fields, as proto3 writes them. */

@@ -1,6 +1,6 @@
 /**
  * The capability check: the leader asks all members at once whether they can take an entry. If one cannot, or does not
- * answer in time, the call is refused. Design document: §2.1 and §3.1.
+ * answer in time, the call is refused.
  *
  * The cutover applies to every replica, so a member that cannot decrypt halts or loses every later write (finding H15).
  *

@@ -1,5 +1,5 @@
 /**
- * The member's side of the capability check: what it reports when the leader asks. Design document: §2.1 and §3.1.
+ * The member's side of the capability check: what it reports when the leader asks.
  *
  * A member that says "yes" and cannot decrypt halts at the cutover, or loses writes (findings N5 and H15).
  *

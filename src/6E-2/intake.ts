@@ -1,6 +1,6 @@
 /**
  * The intake: a leader first accepts a proposal, later appends it, and resolves it when its entry is applied. The
- * intake keeps a *ticket* for it all that time. Design document: §2.2, whose drain counts these tickets.
+ * intake keeps a *ticket* for it all that time. The drain of the barrier counts these tickets.
  *
  * A proposal gets its form when it is accepted. If a cutover comes before its append, it is plaintext above the cutover
  * index, and every replica halts (finding H8). If it is resolved by the wrong entry, its client gets the answer to

@@ -1,5 +1,5 @@
 /**
- * What one run wraps its proposals with: its raft key, its nonces and its registration. Design document: §2.1.
+ * What one run wraps its proposals with: its raft key, its nonces and its registration.
  *
  * AES-GCM leaks plaintext if a nonce repeats under one key (finding H24). So a run takes every nonce from one counter,
  * and notes under which keys it has registered its epoch.

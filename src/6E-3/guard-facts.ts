@@ -1,5 +1,5 @@
 /**
- * What the start-up guards see of a node. Design document: §3.3.
+ * What the start-up guards see of a node.
  *
  * A guard gets facts and no files, so the suite can run it on a node that exists only in a test vector.
  */

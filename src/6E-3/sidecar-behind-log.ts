@@ -1,5 +1,5 @@
 /**
- * The guard against a sidecar that has missed a key change. Parent design: §5.5.
+ * The guard against a sidecar that has missed a key change.
  *
  * A start does not replay what the state has applied. So an old copy of the sidecar never learns of a rotation in the
  * *gap* between its own applied index and that of the state, and the node cannot read newer values (finding H13b).

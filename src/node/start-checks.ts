@@ -1,6 +1,6 @@
 /**
  * The steps of a start that read its files and compare them, beside the guards of 6E-3. None of them changes a file.
- * start-replica.ts has their order. They complete §3.3 and §4 of the design document.
+ * start-replica.ts has their order.
  *
  * The published guards pass a sidecar from another node, another cluster or an older backup. The node then loses every
  * write that it cannot unwrap (findings H11 and H13e). The steps marked "Repair" do nothing as published.

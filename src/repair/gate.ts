@@ -1,5 +1,5 @@
 /**
- * The gate, at which a leader accepts or refuses a proposal. Design document: §2.2, steps 1 and 6.
+ * The gate, at which a leader accepts or refuses a proposal. Steps 1 and 6 of the barrier close and open it.
  *
  * The design does not say what becomes of the gate if a call ends early. If it opens, a plaintext write may follow the
  * cutover entry, and every replica halts (finding H6). If it stays closed, the leader refuses all writes (H12).

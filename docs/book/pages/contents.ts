@@ -21,8 +21,8 @@ const spec = (...names: readonly string[]): string[] => names.map((name) => `spe
 
 const PARTS: readonly Part[] = [
   {
-    id: 'index', title: 'One index decides', says: 'What a replica does with an entry, before and after the cutover.',
-    pages: spec('6E-2/apply-hook', '6E-1/apply-cutover-entry', '6E-2/wrap-on-propose', '6E-2/cold-start'),
+    id: 'index', title: 'One index decides', says: 'The whole protocol, and then what a replica does with an entry.',
+    pages: spec('one-page', '6E-2/apply-hook', '6E-1/apply-cutover-entry', '6E-2/wrap-on-propose', '6E-2/cold-start'),
   },
   {
     id: 'steps', title: 'Six steps on the leader', says: 'How the leader keeps plaintext below the cutover index.',
@@ -49,13 +49,13 @@ const PARTS: readonly Part[] = [
   { id: 'spec', title: 'The spec as one document', says: 'All of its pages in one table, and how to read a clause.', pages: spec('README') },
 ];
 
-/** The milestone that a page of the spec belongs to, or that it repairs; with the sections of the design document. */
-export function milestoneOf(path: string): { readonly id: Milestone; readonly repairs: boolean; readonly sections: readonly string[] } | null {
+/** The milestone that a page of the spec belongs to, or that it repairs. */
+export function milestoneOf(path: string): { readonly id: Milestone; readonly repairs: boolean } | null {
   const repairs = path.startsWith('spec/repair/');
-  const sectionsIn = (id: Milestone): string[] => milestones[id].sections.filter((section) => section.listsTests !== true
-    && (repairs ? section.repairs ?? [] : section.clauses).some((clause) => `spec/${clauses[clause].page}` === path)).map(({ number }) => number);
-  const id = MILESTONES.find((one) => repairs ? sectionsIn(one).length > 0 : path.startsWith(`spec/${one}/`));
-  return id === undefined ? null : { id, repairs, sections: sectionsIn(id) };
+  const isRepaired = (id: Milestone): boolean => milestones[id].sections.flatMap((section) => section.repairs ?? [])
+    .some((clause) => `spec/${clauses[clause].page}` === path);
+  const id = MILESTONES.find((one) => repairs ? isRepaired(one) : path.startsWith(`spec/${one}/`));
+  return id === undefined ? null : { id, repairs };
 }
 
 /** The parts that belong to one evening. */
@@ -71,21 +71,21 @@ const STORES = 'conformance/adapters/stores';
 
 const markdownIn = (root: string, folder: string): string[] => readdirSync(join(root, folder)).filter((name) => name.endsWith('.md')).sort().map((name) => `${folder}/${name}`);
 
-/** The chapters, then the findings by damage, then the guides. @throws Error for a page that has no place */
+/** The chapters, then the findings in the order of their index, then the guides. @throws Error for a page that has no place */
 export function contentsOf(root: string): { readonly chapters: readonly Part[]; readonly findings: Part; readonly guides: Part } {
   const placed = new Set(PARTS.flatMap(({ pages }) => pages));
   const chapters = ['6E-1', '6E-2', '6E-3', 'base', 'repair', 'safety'].flatMap((chapter) => markdownIn(root, `spec/${chapter}`));
   const lost = chapters.filter((page) => !placed.has(page));
   if (lost.length > 0) throw new Error(`docs/book/pages/contents.ts: expected a place for every page of the spec, and found none for ${lost.join(', ')}`);
   const table = readFileSync(join(root, 'spec/findings/README.md'), 'utf8');
-  const byDamage = [...new Set([...table.matchAll(/^\| \[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
+  const indexed = [...new Set([...table.matchAll(/^\| (?:↳ )?\[[HN]\d+[a-z]?\]\(([^)]+)\)/gm)].map(([, name]) => `spec/findings/${name}`))];
   const guides = guidesOf(readFileSync(join(root, MANUAL), 'utf8'));
   const unlisted = markdownIn(root, 'docs')
     .filter((page) => page !== DESIGN_MAP && page !== MANUAL && !guides.includes(page));
   if (unlisted.length > 0) throw new Error(`${MANUAL}: expected a link to every page of docs/, and found none of ${unlisted.join(', ')}`);
   return {
     chapters: PARTS,
-    findings: { id: 'findings', title: 'Findings', says: 'The flaws of the design as published, the most severe first.', pages: ['spec/findings/README.md', ...byDamage] },
+    findings: { id: 'findings', title: 'Findings', says: 'The flaws of the design and of its implementations, root causes first.', pages: ['spec/findings/README.md', ...indexed] },
     guides: {
       id: 'guides', title: 'Guides', says: 'How to test a store, run a node, and work on cutcheck.',
       pages: [...guides, 'README.md',

@@ -1,157 +1,116 @@
-/** `docs/design-map.md`, and its longer page in the book. spec/milestones.ts maps sections to clauses; everything else follows from the clause ids. */
-import { basename } from 'node:path';
-import { modelsOf, modelsOfAll } from '../../../conformance/models/clause-models.js';
-import { models, type Model, type ModelName } from '../../../conformance/models/models.js';
-import { SHORT_MODELS, shortModelsOf } from '../../../conformance/models/short-models.js';
+/**
+ * `docs/design-map.md`, and its longer page in the book. spec/design-sections.ts has the requirements of each section;
+ * everything else follows from the clause ids.
+ */
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
-import { mainModuleOf } from '../../../spec/common/reference-files.js';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
-import { count } from '../../../spec/common/text.js';
+import { DIFFERENCES } from '../../../spec/design-differences.js';
 import { scenariosOfTest } from '../../../spec/design-names.js';
-import { clausesOf, DESIGN_DOCUMENT, MILESTONES, milestones, type Milestone, type Section } from '../../../spec/milestones.js';
+import {
+  addressOf, DESIGN_DOCUMENT, designSections, PARENT_REPAIRS, SECTION_NUMBERS, type Requirement, type SectionNumber,
+} from '../../../spec/design-sections.js';
+import { clausesOf, MILESTONES, milestones, repairsOf, type Milestone } from '../../../spec/milestones.js';
+import { citedSections, mainSourceOf, originOf, type Origin } from '../../../spec/sources.js';
 import { verification } from '../../../spec/verification.js';
-import { definitionOf } from '../code/tla-definitions.js';
-import { clauseTags, type ClauseTag } from '../code/traceability.js';
-import { argumentsSection, clauseLink, link, namesSection, scenarioLink } from './design-guide.js';
+import { clauseTags } from '../code/traceability.js';
+import { cellsOfBook, cellsOfManual, slugLink, type Cells } from './design-cells.js';
+import { argumentsSection, link, namesSection, scenarioLink, wrapped } from './design-guide.js';
+import { slugOf } from './markdown.js';
 
-const HEAD = `<!-- Made by \`npm run generate\` from spec/milestones.ts and spec/design-*.ts; change it there. -->
+const HEAD = `<!-- Made by \`npm run generate\` from spec/design-*.ts and the clauses; change it there. -->
 # From the design to the project
 
-This page is for readers of the [Stage 6E design document](${DESIGN_DOCUMENT}).
-It follows the design's [arguments](#the-arguments-of-the-design) and [sections](#the-sections-of-the-design)
-into the spec, the code and the models. The document has [a later revision](../spec/README.md#sources).
+This page follows the [Stage 6E design document](${DESIGN_DOCUMENT})
+section by section. N is the cutover index. *Repairs* are rules that cutcheck adds, because the section is
+[unsafe without them](../spec/findings/README.md). §0, §1 and §8 require nothing. Below the sections are
+[what the document does not contain](#not-in-the-document), and [where we differ](#differences-from-the-document).
 `;
 
-const ONLY_IN_BOOK = `\`cutcheck book design-map\` adds the clauses and checks of each section, and the names of the design.
-\`cutcheck explain wrapOnPropose\` finds such a name in a terminal.
+const ONLY_IN_BOOK = `\`cutcheck book design-map\` adds checks, TLA+ properties, the design's names, and a command that tests each of its arguments.
 `;
 
-const SECTIONS = `## The sections of the design
+/** The page of the manual, in Markdown. */
+export const designMap = (root: string): string =>
+  [HEAD, ONLY_IN_BOOK, ...mapLines(cellsOfManual(root, clauseTags(root)), null)].join('\n');
 
-Each row is a section of the design document, with the spec that restates it, the modules that implement it,
-and the TLA+ properties that depend on it.
-*Repairs* are rules that cutcheck adds, because the section is [unsafe without them](../spec/findings/README.md).
-Three sections need no code, and have no row: §0 (why), §1 (out of scope) and §8 (what follows).
-\`cutcheck explain 6E-2\` prints a milestone in a terminal, with the command that runs its checks.
-`;
-
-const unique = <T>(all: readonly T[]): T[] => [...new Set(all)];
-const fold = (title: string, items: readonly string[], between = ', '): string =>
-  items.length === 0 ? '' : `<details><summary>${title}</summary>${items.join(between)}</details>`;
-const repairsLine = (links: readonly string[]): string => links.length === 0 ? '' : `<br>*Repairs:* ${links.join(', ')}`;
-const clausesIn = ({ clauses: own, repairs = [] }: Section): ClauseId[] => [...own, ...repairs];
-
-function specCell(section: Section): string {
-  const pages = (ids: readonly ClauseId[]): string[] =>
-    unique(ids.map((id) => clauses[id].page)).map((page) => link(basename(page, '.md'), `spec/${page}`));
-  const all = clausesIn(section);
-  return pages(section.clauses).join(', ') + repairsLine(pages(section.repairs ?? []))
-    + fold(count(all.length, 'clause'), all.map((id) => clauseLink(id)));
+/** The page of the book, in Markdown. */
+export function wholeDesignMap(root: string, suite: Suite): string {
+  const tags = clauseTags(root);
+  return [
+    HEAD, 'After those come the design\'s [arguments](#the-arguments-of-the-design) and [names](#the-names-of-the-design).\n',
+    ...mapLines(cellsOfBook(root, tags, suite), suite), ...argumentsSection(tags), ...namesSection(tags, suite),
+  ].join('\n');
 }
 
-/** The modules in the folder of a clause's chapter come first. Those that only use it are folded. */
-function modulesCell(section: Section, tags: readonly ClauseTag[]): string {
-  const files = (id: ClauseId): string[] =>
-    tags.filter((tag) => tag.file.startsWith('src/') && tag.clauses.includes(id)).map(({ file }) => file);
-  const isHome = (id: ClauseId, file: string): boolean =>
-    file.split('/')[1] === id.split('/')[0] || file === mainModuleOf(`spec/${clauses[id].page}`);
-  const home = (ids: readonly ClauseId[]): string[] =>
-    unique(ids.flatMap((id) => files(id).filter((file) => isHome(id, file))));
-  const [own, repairs] = [home(section.clauses), home(section.repairs ?? [])];
-  const others = unique(clausesIn(section).flatMap(files)).filter((file) => ![...own, ...repairs].includes(file)).sort();
-  const short = (file: string): string => link(basename(file), file);
-  return own.map(short).join(', ') + repairsLine(repairs.map(short))
-    + fold(`${others.length} more`, others.map((file) => link(file.slice('src/'.length), file)));
+/** @param suite null leaves out the scenarios of the design's tests */
+const mapLines = (cells: Cells, suite: Suite | null): string[] => [
+  ...MILESTONES.flatMap(milestoneLines),
+  ...SECTION_NUMBERS.flatMap((number) => sectionLines(number, cells, suite)),
+  ...apartLines(cells),
+  '## Differences from the document', '', ...DIFFERENCES.flatMap((text, at) => wrapped(`${at + 1}. ${text}`)), '',
+];
+
+const headingOf = (number: SectionNumber): string => `§${number} ${designSections[number].title}`;
+export const anchorOfSection = (number: SectionNumber): string => slugOf(headingOf(number));
+
+function milestoneLines(milestone: Milestone): string[] {
+  const { title, sections } = milestones[milestone];
+  const links = SECTION_NUMBERS.filter((number) => sections.some((one) => one.number === number))
+    .map((number) => `[§${number}](#${anchorOfSection(number)})`);
+  const review = link('review', `spec/${milestone}/review.md`);
+  return [`## Milestone ${milestone}`, '', ...wrapped(`${title}: ${links.join(', ')}, §6.4 (${review}).`), ''];
 }
 
-function checksCell(section: Section, { checks, scenarioChecks, invariantChecks }: Suite): string {
-  const ids = clausesIn(section);
-  const of = <Check extends { readonly clause: ClauseId }>(all: readonly Check[]): Check[] =>
-    all.filter(({ clause }) => ids.includes(clause));
-  const scenarios = unique(of(scenarioChecks).map(({ scenario }) => scenario)).map(scenarioLink);
-  const formats = unique(of(checks).map(({ format }) => format)).map((format) => `[${format}](../conformance/vectors/formats.md#${format})`);
-  const invariants = of(invariantChecks).map(({ id, clause }) => clauseLink(clause, `\`${id}\``));
-  return fold(`${count(of(scenarioChecks).length, 'check')} in ${count(scenarios.length, 'scenario')}`, scenarios)
-    + fold(count(of(checks).length, 'vector check'), formats)
-    + fold(count(invariants.length, 'invariant'), invariants);
+function sectionLines(number: SectionNumber, cells: Cells, suite: Suite | null): string[] {
+  const { requirements, tested } = designSections[number];
+  const head = [`## ${headingOf(number)}`, ''];
+  const original = `[Original](${addressOf(number)}).`;
+  if (tested !== undefined) return [...head, original, ...testLines(number, tested, suite), ''];
+  const repairs = repairsOf(number);
+  const rows: readonly Requirement[] = repairs.length === 0 ? requirements : [...requirements, ['*Repairs*', ...repairs]];
+  return [...head, original, '', ...table('requirement', rows, cells)];
 }
 
 /** The tests that the design document lists for a milestone, each with the scenarios that answer it. */
-function testsCell(milestone: Milestone, { scenarios }: Suite): string {
-  const tests = Object.keys(verification[milestone])
-    .map((name) => `\`${name}\`: ${scenariosOfTest(name, scenarios).map(scenarioLink).join(', ')}`);
-  return fold(`${count(tests.length, 'test')}, with their scenarios`, tests, '<br>');
+function testLines(number: SectionNumber, tested: readonly ClauseId[], suite: Suite | null): string[] {
+  const names = MILESTONES.filter((id) => milestones[id].sections.some((one) => one.number === number))
+    .flatMap((id) => Object.keys(verification[id]));
+  const summary = wrapped(`${names.length} tests, of ${tested.map(slugLink).join(', ')}.`);
+  if (suite === null) return summary;
+  const scenarios = (name: string): string => scenariosOfTest(name, suite.scenarios).map(scenarioLink).join(', ');
+  return [...summary, '', ...names.map((name) => `- \`${name}\`: ${scenarios(name)}`)];
 }
 
-const byNumber = (left: string, right: string): number => left.localeCompare(right, 'en', { numeric: true });
+const OTHER_ORIGINS: readonly Origin[] = ['parent design', 'later revision', 'elastickv', 'ours'];
 
-/** A model may have its liveness properties in a module of their own, which extends it. */
-function propertyLinks(root: string, model: ModelName, names: readonly string[]): string[] {
-  const { module, fair = module }: Model = models[model];
-  return unique(names).sort(byNumber).map((name) => link(name, definitionOf(root, `tla/${basename(fair)}`, name).module));
-}
-
-function shortModelsText(section: Section): string {
-  const all = clausesIn(section).flatMap(shortModelsOf);
-  return unique(all.map(({ module }) => module)).map((module) => {
-    const properties = unique(all.filter((one) => one.module === module).flatMap((one) => one.properties));
-    return `**${link(basename(module), module)}**: ${properties.map((name) => link(name, module)).join(', ')}<br>`;
-  }).join('');
-}
-
-function modelsCell(root: string, section: Section): string {
-  const all = clausesIn(section).flatMap(modelsOf);
-  const full = modelsOfAll(clausesIn(section)).map(({ model, module, properties }) => {
-    const own = propertyLinks(root, model, all.filter((one) => one.model === model).flatMap((one) => one.properties));
-    const name = `**${link(basename(module), module)}**`;
-    return own.length > 0 ? `${name}: ${own.join(', ')}<br>`
-      : name + fold(`its ${properties.length} properties`, propertyLinks(root, model, properties));
-  });
-  return [shortModelsText(section), ...full].join('').replace(/<br>$/, '') || 'not modelled';
-}
-
-const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-const withoutFolds = (cell: string): string => cell.replace(/<details>.*?<\/details>/g, '<br>').replace(/<br>$/, '');
-const sectionCell = ({ number, subject }: Section): string => `**§${number}** ${subject}`;
-
-const milestoneTable = (milestone: Milestone, head: readonly string[], cells: (section: Section) => string[]): string[] => [
-  `## Milestone ${milestone}`, '',
-  `${milestones[milestone].title}. ${link('The review', `spec/${milestone}/review.md`)} (§6.4) says what can go wrong.`, '',
-  row(head), `|${'---|'.repeat(head.length)}`,
-  ...milestones[milestone].sections.map((section) => row(cells(section))), '',
-];
-
-/** The page of the manual, in Markdown. */
-export function designMap(root: string): string {
-  const tags = clauseTags(root);
-  const table = (milestone: Milestone): string[] =>
-    milestoneTable(milestone, ['section', 'spec', 'modules', 'TLA+ models and properties'], (section) =>
-      [sectionCell(section), specCell(section), modulesCell(section, tags), modelsCell(root, section)].map(withoutFolds));
-  return [HEAD, ONLY_IN_BOOK, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table)].join('\n');
-}
-
-/** The page of the book, in Markdown. It also lists the clauses, checks, names and properties. */
-export function wholeDesignMap(root: string, suite: Suite): string {
-  const tags = clauseTags(root);
-  const table = (milestone: Milestone): string[] =>
-    milestoneTable(milestone, ['section', 'spec', 'modules', 'checks', 'TLA+ models and properties'], (section) => [
-      sectionCell(section), specCell(section), modulesCell(section, tags),
-      section.listsTests === true ? testsCell(milestone, suite) : checksCell(section, suite), modelsCell(root, section),
-    ]);
-  const covered = MILESTONES.flatMap((milestone) => [...clausesOf(milestone), ...milestones[milestone].sections.flatMap(clausesIn)]);
+/** The clauses of the milestones that cite no section, by their main source. */
+function apartLines(cells: Cells): string[] {
+  const apart = MILESTONES.flatMap(clausesOf).filter((id) => citedSections(id).length === 0);
+  const sources = new Set(OTHER_ORIGINS.flatMap((one) => apart.filter((id) => originOf(id) === one).map(sourceText).sort()));
+  const rows = [
+    ...[...sources].map((source): Requirement => [source, ...apart.filter((id) => sourceText(id) === source)]),
+    ...PARENT_REPAIRS.map(({ text, href, repairs }): Requirement => [`*Repairs* of [${text}](${href})`, ...repairs]),
+  ];
   return [
-    HEAD, ...argumentsSection(tags), SECTIONS, ...MILESTONES.flatMap(table),
-    ...namesSection(tags, suite), '## Models', '',
-    'Start with the first two models, which are short. Their property `Safe` is proved without bounds,',
-    `under ${link('assumptions that the design does not meet', 'tla/README.md#what-is-proved')}.`,
-    'TLC checks the other models within bounds. `cutcheck explain PROPERTY` says what a property requires.', '',
-    ...SHORT_MODELS.flatMap(({ name, module, subject, properties }) => [
-      `- **${link(basename(module), module)}** (\`cutcheck model ${name}\`), ${subject}:`,
-      `  ${Object.keys(properties).map((property) => link(property, module)).join(',\n  ')}`,
-    ]),
-    ...modelsOfAll(covered).flatMap(({ model, module, properties }) => [
-      `- **${link(basename(module), module)}** (\`cutcheck model ${model}\`):`,
-      `  ${propertyLinks(root, model, properties).join(',\n  ')}`,
-    ]), '',
-  ].join('\n');
+    '## Not in the document', '',
+    'These clauses have [other sources](../spec/README.md#sources).', '',
+    ...table('main source', rows, cells),
+  ];
+}
+
+/** The parent design is named with its stage, or with its section if the clause gives no stage. */
+function sourceText(id: ClauseId): string {
+  const origin = originOf(id);
+  if (origin === 'elastickv') return "elastickv's code";
+  if (origin !== 'parent design') return origin;
+  const last = mainSourceOf(id).at(-1)?.text ?? '';
+  return `parent design, [${last.replace('parent design ', '')}](${clauses[id].links[0] ?? ''})`;
+}
+
+function table(first: string, rows: readonly Requirement[], { heads, of }: Cells): string[] {
+  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  return [
+    row([first, ...heads]), `|${'---|'.repeat(heads.length + 1)}`,
+    ...rows.map(([says, ...ids]) => row([says, ...of(ids)])), '',
+  ];
 }

@@ -42,6 +42,23 @@ export function targetOf(href: string, { source, page, asks }: Env): string {
   return linkBetween(page, pageOf(file) + (anchor === undefined ? '' : `#${anchor}`));
 }
 
+/** On a phone, each row of the tables of these pages is a card. */
+const WITH_CARDS = [DESIGN_MAP, 'spec/findings/README.md'];
+
+/** Gives each cell the heading of its column, for a card to show. */
+function labelCells(tokens: ReturnType<MarkdownIt['parse']>): void {
+  let headings: string[] = [];
+  let column = 0;
+  tokens.forEach((token, at) => {
+    if (token.type === 'table_open') headings = [];
+    if (token.type === 'th_open') headings.push(tokens[at + 1]?.content ?? '');
+    if (token.type === 'tr_open') column = 0;
+    if (token.type !== 'td_open') return;
+    token.attrSet('data-label', headings[column] ?? '');
+    column += 1;
+  });
+}
+
 const box = (inside: string): string => `<div class="wide">${inside}</div>\n`;
 
 /** @returns a renderer; what it is given beside the text is the `Env` of the page */
@@ -62,7 +79,8 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
           inLink += 1;
           const [href, words] = [child.attrGet('href') ?? '', siblings[place + 1]?.content ?? ''];
           // A link from the name of a property to its module leads to the definition.
-          const property = here.source === DESIGN_MAP && href.endsWith('.tla') && /^\w+$/.test(words);
+          const property = here.source === DESIGN_MAP && href.endsWith('.tla') && /^\w+$/.test(words)
+            && !href.endsWith(`/${words}.tla`);
           child.attrSet('href', targetOf(property ? `${href}#${words}` : href, here));
         }
         if (child.type === 'link_close') inLink -= 1;
@@ -79,6 +97,10 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
     });
   });
 
+  markdown.core.ruler.push('cards', ({ tokens, env }) => {
+    if (WITH_CARDS.includes((env as Env).source)) labelCells(tokens);
+  });
+
   rules['fence'] = (tokens, at) => {
     const { info = '', content = '' } = tokens[at] ?? {};
     const lines = paint(content.replace(/\n$/, ''), info.trim());
@@ -86,7 +108,8 @@ export function markdownRenderer(paint: Paint): MarkdownIt {
     return anchors.join('') + box(`<pre><code>${lines.join('\n')}</code></pre>`);
   };
   rules['code_block'] = (tokens, at) => box(`<pre><code>${escaped((tokens[at]?.content ?? '').replace(/\n$/, ''))}</code></pre>`);
-  rules['table_open'] = () => '<div class="wide"><table>\n';
+  rules['table_open'] = (_tokens, _at, _options, { source }: Env) =>
+    `<div class="wide"><table${WITH_CARDS.includes(source) ? ' class="cards"' : ''}>\n`;
   rules['table_close'] = () => '</table></div>\n';
   return markdown;
 }

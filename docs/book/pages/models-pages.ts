@@ -39,8 +39,8 @@ export function moduleText(module: string): string {
   })].join('\n\n');
 }
 
-const FIRST = 'DispatchSafety.tla';
-const SECOND = 'QuiescenceBarrier.tla';
+const FIRST = 'QuiescenceBarrier.tla';
+const SECOND = 'DispatchSafety.tla';
 const THIRD = 'RepairedBarrier.tla';
 const LIBRARIES = ['EncryptedLog.tla', 'Rules.tla', 'Replica.tla', 'Invariants.tla'];
 
@@ -58,8 +58,9 @@ export function modelPages(root: string): ReadonlyMap<string, string> {
   const others = modules.filter((name) => ![FIRST, SECOND, THIRD, ...LIBRARIES, ...checked.map(({ module }) => module)].includes(name));
   const list = [
     '# Models', '',
-    `Start with ${link(FIRST)}. It shows why dispatch by index is safe, for any number of nodes and any log length.`,
-    `${link(SECOND)} shows the six steps of the barrier, and why a change of leader breaks them.`,
+    `Start with ${link(FIRST)}. It has the six steps of the barrier, and shows how a leader change breaks them,`,
+    'and how the append rule repairs that.',
+    `${link(SECOND)} shows why dispatch by index is safe, for any number of nodes and any log length.`,
     'Both are [proved under assumptions](tla/README.md#what-is-proved).',
     `${link(THIRD)} shows the barrier that the reference runs, and what each repair is for.`,
     '[The guide](tla/README.md) explains how to check the models, and [what is not modelled](tla/README.md#what-is-not-modelled).', '',

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { referenceFiles } from '../../../spec/common/reference-files.js';
-import { sectionsOf } from '../../../spec/milestones.js';
 import { rules } from '../../../spec/rules.js';
 import { moduleLink, modulesOf } from './clause-model.js';
-import { isClause, linkBetween, pageOf, pageOfMilestone } from './places.js';
+import { clausesIn, labelOf, labelText } from './design-label.js';
+import { linkBetween, pageOf } from './places.js';
 
-const MAPPED = /^src\/(6E-[123]|repair)\//;
+const MAPPED = /^src\/(6E-[123]\/|repair\/|node\/start-)/;
 const FINDING = /\b[HN]\d+[a-z]?\b/g;
 
 /** The modules that have a place in the design. Each gets a page. */
@@ -22,25 +22,21 @@ export const mappedModules = (root: string): string[] => referenceFiles(root).fi
 export function aboveSource(root: string, file: string, findingPages: ReadonlyMap<string, string>): string {
   const ids = MAPPED.test(file) ? clausesIn(readFileSync(join(root, file), 'utf8')) : [];
   const href = (to: string): string => linkBetween(pageOf(file), to);
-  const sections = sectionsOf(ids).map(({ milestone, repairs, numbers }) => {
-    const words = [`${repairs ? 'Repairs' : 'Milestone'} ${milestone}`, ...numbers.map((number) => `§${number}`)];
-    return ` <a class="milestone" href="${href(pageOfMilestone(milestone))}">${words.join(', ')}</a>`;
-  });
   const named = new Set(ids.flatMap(findingsOf));
   const findings = [...findingPages].filter(([id]) => named.has(id))
     .sort(([left], [right]) => left.localeCompare(right, 'en', { numeric: true }))
     .map(([id, page]) => `<a href="${href(page)}">${id}</a>`);
   const models = modulesOf(ids).map((module) => moduleLink(pageOf(file), module));
   const lists = listHtml('Findings', findings) + listHtml('Models', models);
-  return `<p class="above">${dirname(file)}${sections.join('')}${lists}</p>`;
+  return `<p class="above">${dirname(file)}${MAPPED.test(file) ? labelHtml(file, ids) : ''}${lists}</p>`;
 }
+
+/** @param path of a module, or of a page of the spec */
+export const labelHtml = (path: string, ids: readonly ClauseId[]): string =>
+  ` <span class="related">${labelText(labelOf(path, ids), (text, href) => `<a href="${href}">${text}</a>`)}</span>`;
 
 const listHtml = (title: string, links: readonly string[]): string =>
   links.length === 0 ? '' : ` <span class="related">${title}: ${links.join(', ')}</span>`;
-
-/** The clauses of all `@clause` tags. A module that has only types or plumbing has such a tag in its header. */
-const clausesIn = (text: string): ClauseId[] =>
-  [...text.matchAll(/@clause\s([^@]*?)(?=@|\*\/)/g)].flatMap(([, ids = '']) => ids.split(/\s+/).filter(isClause));
 
 /** The findings that a clause names as its sources, and those that its rules close. */
 const findingsOf = (id: ClauseId): string[] => [

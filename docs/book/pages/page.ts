@@ -25,7 +25,7 @@ export interface PageParts {
 
 /** Addresses that the bar leads to, and what is marked there while a page is read. */
 const BAR: readonly (readonly [title: string, page: string, below: RegExp])[] = [
-  ['Book', 'index.html', /^(index|spec\/(README|base\/|6E-\d\/|repair\/)|clauses|rules)/], ['Design map', 'docs/design-map.html', /^docs\/design-map/],
+  ['Book', 'index.html', /^(index|spec\/(README|one-page|base\/|6E-\d\/|repair\/)|clauses|rules)/], ['Design map', 'docs/design-map.html', /^docs\/design-map/],
   ['Models', 'models.html', /^(model|tla\/)/], ['Findings', 'spec/findings/README.html', /^spec\/findings\//],
   ['Player', 'play.html', /^play/], ['Guides', 'guides.html', /^(guides|docs\/(?!design-map|api\.)|README|CONTRIBUTING|src\/server\/README|conformance\/)/],
 ];

@@ -229,7 +229,8 @@ const field = form?.querySelector('input');
 const found = form?.querySelector('ol');
 let entries: readonly Entry[] = [];
 
-const plain = (text: string): string => text.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, ' ').trim();
+/** The words of a text. The number of a section, such as 2.2, is one word. */
+const plain = (text: string): string => text.toLowerCase().match(/\d+(?:\.\d+)+|[\p{L}\p{N}]+/gu)?.join(' ') ?? '';
 /** "compared" finds "compares" too. */
 const stem = (word: string): string => word.length > 4 ? word.replace(/(ied|ies|ed|ing|es|e|s|y)$/, '') : word;
 /** First how many of the words are there; then the whole name counts most, then its beginning, then a word of it, then what it says. */

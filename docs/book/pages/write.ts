@@ -5,7 +5,7 @@ import { transformSync } from 'esbuild';
 import { mutants } from '../../../conformance/selftest/mutants/index.js';
 import { loadSuite } from '../../../conformance/suite/scenarios/library.js';
 import { parseWhole } from '../../../conformance/selftest/whole.js';
-import { clauses } from '../../../spec/clauses.js';
+import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { painter } from '../code/paint.js';
 import { piecesHtml, sourceReader } from '../code/panel.js';
 import { checksOf, clauseTags, traceability } from '../code/traceability.js';
@@ -16,7 +16,7 @@ import { wholeDesignMap } from './design-map.js';
 import { withPlayers } from './finding.js';
 import { markdownRenderer, titleOf, type Env } from './markdown.js';
 import { modelPages } from './models-pages.js';
-import { aboveSource, mappedModules } from './module-map.js';
+import { aboveSource, labelHtml, mappedModules } from './module-map.js';
 import { contentsHtml, milestoneWords, openingText, type Listed } from './opening.js';
 import { pageHtml, playPage, type Neighbour, type PageParts } from './page.js';
 import { DESIGN_MAP, MANUAL, isClause, linkBetween, pageOf, pageOfClause, pageOfMilestone } from './places.js';
@@ -74,8 +74,10 @@ export async function writeBook(root: string, target: string, { api }: { readonl
   const milestoneLink = (path: string): string => {
     const milestone = milestoneOf(path);
     if (milestone === null) return '';
-    const words = [`${milestone.repairs ? 'Repairs' : 'Milestone'} ${milestone.id}`, ...milestone.sections.map((number) => `§${number}`)];
-    return ` <a class="milestone" href="${linkBetween(pageOf(path), pageOfMilestone(milestone.id))}">${words.join(', ')}</a>`;
+    const words = `${milestone.repairs ? 'Repairs' : 'Milestone'} ${milestone.id}`;
+    const ids = (Object.keys(clauses) as ClauseId[]).filter((id) => `spec/${clauses[id].page}` === path);
+    const label = ids.length === 0 ? '' : labelHtml(path, ids);
+    return ` <a class="milestone" href="${linkBetween(pageOf(path), pageOfMilestone(milestone.id))}">${words}</a>${label}`;
   };
   inTurn(chapters.flatMap((part, number) => part.pages.map((path) => ({ part, path, above: above(pageOf(path), `index.html#${part.id}`, `Part ${number + 1} · ${part.title}`, milestoneLink(path)) }))),
     { page: 'index.html', title: 'What a cutover is' });
