@@ -133,7 +133,7 @@ func (r *RawNode) Propose(data []byte) error {
 		}
 	})
 	if t == nil {
-		panic(unsupported("a call of RawNode.Propose outside Hold",
+		panic(unsupported("a call of RawNode.Propose outside Hold, or a second one within it",
 			"pass each proposal through Hold, and propose it at once and only once; turn background proposals off"))
 	}
 	t.proposed <- append([]byte{}, data...)
