@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import type { Report } from '../../conformance/driver/report-schema.js';
 import { cutcheck } from '../support/command.js';
 import { failuresOf, judge, runCommand } from '../support/judge.js';
 import { built, example, EXAMPLE_ADAPTER, type Edit } from '../support/stores.js';
@@ -176,11 +177,15 @@ const CORRECT: Readonly<Record<string, readonly Edit[]>> = {
     return this.gate.pass(`)],
 };
 
+/** The checks that were not run, without the restarts that the published design refuses. */
+const unexplainedGaps = ({ not_run: notRun = [] }: Report) =>
+  notRun.filter(({ check, why }) => !(check.endsWith('/restarts') && why.includes('H13a')));
+
 for (const [habit, edits] of Object.entries(CORRECT)) {
   test.serial(`a store that ${habit} fails no schedule that the published design survives`, async (t) => {
     const report = await judge(example, edits, SCHEDULES);
     t.deepEqual(report.failures.map(({ check, got }) => BY_DESIGN.includes(check) ? check : got), BY_DESIGN);
-    t.is(report.not_run, undefined);
+    t.deepEqual(unexplainedGaps(report), []);
     t.true((report.schedules?.played ?? 0) > 50);
   });
 }
@@ -188,7 +193,7 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
 test.serial('a store that awaits I/O, and applies beside the loop, passes the required races of the table', async (t) => {
   const beside: Edit = ['adapter.js', "'compact.beside-loop', ", "'compact.beside-loop', 'apply.beside-loop', "];
   const report = await judge(example, [...CORRECT['awaits I/O at every safe place'] ?? [], beside], ['race/**']);
-  t.deepEqual([failuresOf(report), report.not_run], [[], undefined]);
+  t.deepEqual([failuresOf(report), unexplainedGaps(report)], [[], []]);
 });
 
 test.serial('a store with one loop gets no append during its compaction, and is tested in full', async (t) => {
