@@ -34,11 +34,10 @@ export function selectIds(
   return new Set(ids.filter((id) => (run.length === 0 || meant.has(id)) && !left.has(id)));
 }
 
-/** The ids that these `--run` patterns match. Here a pattern may match nothing. @throws UsageError or InputError */
+/** The ids that these `--run` patterns match. A pattern may match nothing, and names no file. @throws UsageError */
 export function matchedIds(ids: readonly string[], run: readonly string[], clauses: Clauses): ReadonlySet<string> {
   const known = new Set(ids);
-  return new Set(peekPatterns('--run', run)
-    .flatMap((text) => known.has(text) ? text : hitsOf(ids, { text, from: '--run' }, clauses)));
+  return new Set(run.flatMap((text) => known.has(text) ? text : hitsOf(ids, { text, from: '--run' }, clauses)));
 }
 
 /** The patterns of a flag, with those in its files. @throws InputError */

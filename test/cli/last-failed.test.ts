@@ -197,3 +197,18 @@ test.serial('the scenarios of the best-known flaws are played first, and the ord
   const ids = new Set(loadSuite().scenarios.map(({ scenario }) => scenario.id));
   t.deepEqual(playOrder().filter((id) => !ids.has(id)), []);
 });
+
+test.serial('a rerun repeats the whole scenario if the earlier file of patterns has changed, or is gone', async (t) => {
+  const { run, report } = runsIn('pattern-file');
+  const file = join(home, 'patterns.txt');
+  writeFileSync(file, 'halt/again-after-restart/*\n');
+  await run('--run', `@${file}`, '--slow', '30', '--jobs', '1', ...FAULTY);
+  const { failed, passed } = report().summary;
+  t.true(failed > 0 && passed > 0);
+
+  for (const change of [() => writeFileSync(file, 'holes/h2/*\n'), () => rmSync(file)]) {
+    change();
+    t.is((await run('--last-failed', ...FAULTY)).code, 1);
+    t.like(report().summary, { failed, passed });
+  }
+});

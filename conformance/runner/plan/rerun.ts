@@ -46,7 +46,9 @@ function earlierSelection(run: readonly string[], library: Judged): (check: stri
   const { scenarios = [], scenarioChecks = [] } = library;
   const ids = [...scenarioChecks.map(({ id }) => id), ...scenarios.map(({ scenario }) => wholeScenario(scenario.id))];
   const clauses = new Map(scenarioChecks.map(({ id, clause }) => [id, clause]));
-  const selected = run.length === 0 ? new Set(ids) : matchedIds(ids, run, clauses);
+  // A file of patterns may have changed since, or be gone, so it counts as having selected everything.
+  const mayBeAll = run.length === 0 || run.some((pattern) => pattern.startsWith('@'));
+  const selected = mayBeAll ? new Set(ids) : matchedIds(ids, run, clauses);
   return (check) => {
     const scenario = scenarioChecks.find(({ id }) => id === check)?.scenario;
     if (scenario === undefined) return [check];
