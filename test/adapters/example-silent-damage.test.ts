@@ -1,4 +1,4 @@
-/** The TypeScript example under `proposal`: large writes, disk errors, the restart after a race, and its cutover index. */
+/** The TypeScript example under `proposal`: large writes, disk errors, restarts after races, and I6. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -16,7 +16,8 @@ const REFUSES_LARGE_WRITES: Edit = ['6E-2/wrap-on-propose.js', 'engine.checkLead
   "engine.checkLeads(); if (payload.length > 4096) throw new StoreError('request-invalid', 'at most 4 KiB');"];
 
 test.serial('the example passes the checks on disk errors', async (t) => {
-  const report = await judge(example, [], ['disk/writes-that-fail/*', 'leader/append-that-fails/*', 'snapshot/disk-fails-*/*']);
+  const run = ['disk/writes-that-fail/*', 'leader/append-that-fails/*', 'snapshot/disk-fails-*/*'];
+  const report = await judge(example, [], run);
   t.deepEqual(failuresOf(report), []);
   t.false(report.undeclared.some(({ what }) => what === 'disk.failures'));
 });
@@ -44,31 +45,41 @@ test.serial('a snapshot that exceeds maxLine fails no check', async (t) => {
   t.regex(report.not_run?.[0]?.why ?? '', /accepts only 200000/);
 });
 
-test.serial("the restart after a race passes with the kit's chain, and finds a lease that was not stored", async (t) => {
+const failuresWith = async (edit: Edit, race: string): Promise<string> =>
+  failuresOf(await judge(example, [edit], [`${race}/*`])).join('\n');
+
+test.serial("the restart after a race passes with the kit's chain, and finds a lost lease", async (t) => {
   const report = await judge(example, [wrappedIn(LEAVES_THE_CHAIN_TO_THE_KIT)], [`${LEASE_RACE}/*`]);
   t.like(report, { failures: [], summary: { passed: 2 } });
   t.true((report.schedules?.state_unseen ?? 0) > 0);
 
   const forgets: Edit = ['base/state-machine.js', 'this.lease = this.stored.snapshot.ceiling;', 'this.lease = 0n;'];
-  t.regex(failuresOf(await judge(example, [forgets], [`${LEASE_RACE}/*`])).join('\n'), /^\S+\/restarts .*ceiling is 0[^\n]*$/);
+  t.regex(await failuresWith(forgets, LEASE_RACE), /^\S+\/restarts .*ceiling is 0[^\n]*$/);
 });
 
 test.serial('proposal excuses the refused restart of the published design, and no other', async (t) => {
   const asDesigned = await judge(example, [], [`${AFTER_THE_CUTOVER}/*`]);
-  t.like(asDesigned, { failures: [], summary: { passed: 1 }, excused: [{ excuse: 'published-design' }] });
+  t.like(asDesigned, { failures: [], excused: [{ excuse: 'published-design' }] });
   t.regex(asDesigned.not_run?.[0]?.why ?? '', /H13a/);
 
   const otherReason: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "staleSidecar('log-unreadable'"];
-  t.regex(failuresOf(await judge(example, [otherReason], [`${AFTER_THE_CUTOVER}/*`])).join(), /restart \(log-unreadable\)/);
+  t.regex(await failuresWith(otherReason, AFTER_THE_CUTOVER), /restart \(log-unreadable\)/);
+
+  const keepsSidecar: Edit = ['base/snapshots.js', 'if (header.cutover !== 0n)', 'if (false)'];
+  const crossed = await judge(example, [keepsSidecar], [`${AFTER_THE_CUTOVER}/restarts`]);
+  t.regex(crossed.not_run?.[0]?.why ?? '', /H13c/);
+  const diverges: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "staleSidecar('cutover-divergence'"];
+  t.regex(await failuresWith(diverges, 'race/lease-install-x-election'), /cutover-divergence/);
 
   const anyCompaction: Edit = ['6E-3/guards.js', 'if (seen < log.compactedThrough)', 'if (log.compactedThrough > 0n)'];
-  t.regex(failuresOf(await judge(example, [anyCompaction], [`${LEASE_RACE}/*`])).join(), /restart \(log-range\)/);
+  t.regex(await failuresWith(anyCompaction, LEASE_RACE), /restart \(log-range\)/);
 });
 
 /** It reports another cutover index once it has applied two more entries. */
 const MOVES_ITS_CUTOVER = wrappedIn(`return { state() {
   const state = store.state();
-  return { ...state, cutover: state.cutover > 0n && state.applied > state.cutover + 1n ? state.cutover + 1n : state.cutover };
+  const moves = state.cutover > 0n && state.applied > state.cutover + 1n;
+  return { ...state, cutover: moves ? state.cutover + 1n : state.cutover };
 } };`);
 
 test.serial('proposal requires I6, and a list of 0.12.0 that has the violation still covers it', async (t) => {

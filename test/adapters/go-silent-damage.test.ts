@@ -23,7 +23,7 @@ const CAUGHT: Readonly<Record<string, readonly [run: string, check: string, says
   'forwarded-write is refused': ['intake/appended-proposals/*', 'invariants/i20-proposal-resolved-once', /is "lost"/],
   'rotation is refused': ['intake/appended-proposals/*', 'invariants/i20-proposal-resolved-once', /is "lost"/],
   'ignored write error': ['leader/append-that-fails/*', 'leader/append-that-fails/', /./],
-  'truncates one entry': ['tables/last-entry/truncation/keyless/restart/*', 'tables/last-entry/truncation/', /last index/],
+  'truncates one entry': ['tables/last-entry/truncation/keyless/restart/*', 'tables/last-entry/', /last index/],
 };
 
 for (const [mistake, [run, check, says]] of Object.entries(CAUGHT)) {

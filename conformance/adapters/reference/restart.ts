@@ -19,5 +19,7 @@ export async function restart(send: (op: string, args: object) => unknown, openA
   return { before, after: forRestart(await send('state', {}) as StateMessage) };
 }
 
-const forRestart = ({ applied, chain, lease_ms: lease, cutover, sidecar, log }: StateMessage): PreemptRestart['before'] =>
-  ({ applied, chain, lease_ms: lease, cutover, sidecar_index: sidecar?.index, log_first: log?.first });
+function forRestart(state: StateMessage): PreemptRestart['before'] {
+  const { applied, chain, lease_ms: lease, cutover, sidecar, log } = state;
+  return { applied, chain, lease_ms: lease, cutover, sidecar_index: sidecar?.index, log_first: log?.first };
+}

@@ -19,11 +19,21 @@ export function isRefusedAfterCut(followed: readonly Followed[], { stopped, prof
 /** The reasons of the guard that scans the log from the sidecar's index on. */
 const OF_THE_LOG_SCAN: readonly string[] = ['log-range', 'scan-failure'];
 
-/** The same for the restart after a schedule. That guard refuses only if the log no longer reaches the sidecar. */
-export function isRestartRefusedByDesign({ before, refused = [] }: PreemptRestart, profile: Profile): boolean {
-  if (profile !== 'proposal' || !refused.some((reason) => OF_THE_LOG_SCAN.includes(reason))) return false;
-  const { sidecar_index: sidecarIndex = '0', log_first: first } = before;
-  return first === undefined || BigInt(sidecarIndex) + 1n < BigInt(first);
+/**
+ * The finding by which the published design refuses the restart after a schedule too, or null. Its log must no longer
+ * reach the sidecar's index (H13a), or a snapshot must have brought the cutover, which the sidecar then lacks (H13c).
+ *
+ * @param cutover the index of the log's cutover entry
+ */
+export function findingOfRefusedRestart(
+  { before, refused = [] }: PreemptRestart, cutover: bigint | null, profile: Profile,
+): 'H13a' | 'H13c' | null {
+  if (profile !== 'proposal') return null;
+  const sidecarIndex = BigInt(before.sidecar_index ?? 0);
+  const isRemoved = (index: bigint): boolean => before.log_first === undefined || index < BigInt(before.log_first);
+  if (refused.some((reason) => OF_THE_LOG_SCAN.includes(reason)) && isRemoved(sidecarIndex + 1n)) return 'H13a';
+  const hasSkippedCutover = cutover !== null && sidecarIndex < cutover && isRemoved(cutover);
+  return refused.includes('cutover-divergence') && hasSkippedCutover ? 'H13c' : null;
 }
 
 /** The first violation of each invariant. That includes one that the scenario suspends: the caller decides. */

@@ -13,7 +13,7 @@ export class DiskErrors {
     const roles = this.#left.get(node);
     const left = roles?.get(role);
     if (left === undefined) return;
-    if (left === 0) throw Object.assign(new Error(`ENOSPC: cutcheck fails the writes of the ${role}`), { code: 'ENOSPC' });
+    if (left === 0) throw Object.assign(new Error(`ENOSPC: cutcheck fails a write of the ${role}`), { code: 'ENOSPC' });
     roles?.set(role, left - 1);
   }
 
