@@ -6,7 +6,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
-import { isOlder } from '../../conformance/runner/report/versions.js';
 import { isCell } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { judge } from '../support/judge.js';
@@ -17,8 +16,14 @@ const NEW_IN_0_12 = [
   /^[^/]+\/[^/]*-a-restart\b/, /^barrier\/cancelled-[^/]*drain/, /^snapshot\/without-a-header/, /^invariants\/i21-/,
 ];
 
-/** The version that added a check or a case which 0.9.0 did not play, if 0.12.0 had it. */
+const NEW_IN_0_13 = [
+  /\/restarts$/, /lease-install/, /^tables\/last-entry\/(large-write|own-large-write|truncation)/,
+  /^intake\/appended-proposals/, /^invariants\/(required-cutover-write-once|i15-|i20-)/,
+];
+
+/** The version that added a check or a case which 0.9.0 did not play. */
 function versionOf(id: string): string {
+  if (NEW_IN_0_13.some((pattern) => pattern.test(id))) return '0.13.0';
   if (NEW_IN_0_12.some((pattern) => pattern.test(id))) return '0.12.0';
   return id.startsWith('race/pairs/') ? '0.11.0' : '0.10.0';
 }
@@ -32,7 +37,7 @@ test.serial('the example passes every required cell, and all news to a list of 0
 
   const differing = baseline?.differing ?? [];
   const isMarked = ({ check, cases = [check], is, since }: typeof differing[number]): boolean =>
-    is === 'new' && (isOlder('0.12.0', since ?? '') || cases.every((id) => since === versionOf(id)));
+    is === 'new' && cases.every((id) => since === versionOf(id));
   t.deepEqual(differing.filter((one) => !isMarked(one)), []);
   t.true(differing.some(({ check }) => check === 'tables/waits/call-proposed/new-leader/restarted'));
   t.true(differing.some(({ cases }) => cases?.some(isCell)));

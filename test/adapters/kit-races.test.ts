@@ -72,8 +72,11 @@ test.serial('two calls that both pass the test of the gate fail a race', async (
   t.regex(failuresOf(report).join(), /is a second cutover entry/);
 });
 
-/** An election after the append of the cutover entry breaks the published design, and so do cells of the table. */
-const BY_DESIGN = ['race/cutover-x-step-down/**', 'race/pairs/**'];
+/**
+ * An election after the append of the cutover entry breaks the published design, and so do cells of the table. It also
+ * refuses the restart after an install (H13a).
+ */
+const BY_DESIGN = ['race/cutover-x-step-down/**', 'race/pairs/**', 'race/*/restarts'];
 
 test.serial('a store whose gate blocks its writers passes every race', async (t) => {
   const blocks = gate('if (!this.admits(source))', `
