@@ -79,7 +79,8 @@ export async function wholeMinusEach({ mutants, suite, kills, recorded, drive, r
 
 function rowOf(without: string, failures: readonly Failure[], suite: JudgedSuite, former?: Witness): WholeMinusOne {
   const checks = [...new Set(failures.map(({ check }) => check))].sort();
-  const broken = suite.invariantChecks.filter(({ id, invariant }) => OUTCOMES.includes(invariant) && checks.includes(id));
+  const broken = suite.invariantChecks
+    .filter(({ id, invariant }) => OUTCOMES.includes(invariant) && checks.includes(id));
   const breaks = [...new Set(broken.map(({ invariant }) => invariant))];
   const witnesses = (breaks.length > 0 ? broken.map(({ id }) => id) : checks).flatMap((check) => failures
     .filter((failure) => failure.check === check).flatMap(({ answers }) => Object.values(answers).flat())

@@ -111,7 +111,8 @@ test('the record has every rule, and the rows that follow from kills.json agree 
 test.serial('without each rule, the whole design fails the recorded witness', async (t) => {
   const start = startsInProcess(servedInProcess);
   for (const mutant of dropped) {
-    const { comes_to: to, breaks = [], witness } = recorded.find(({ without }) => WITHOUT + without === mutant.id) ?? {};
+    const { comes_to: to, breaks = [], witness } =
+      recorded.find(({ without }) => WITHOUT + without === mutant.id) ?? {};
     const invariant = suite.invariantChecks.find(({ id }) => id === witness?.check)?.invariant;
     t.is(to, breaks.some((name) => name === invariant) ? 'fails' : 'masked', mutant.id);
     if (witness === undefined) continue;
@@ -138,7 +139,8 @@ test('a changed outcome and a lost witness are findings, and a further failure i
   t.deepEqual(says([fails], [{ ...fails, breaks: ['I1', 'I2'], checks: ['x', 'y'] }]), []);
   t.regex(says([row('a')], [fails]).join(), /^a: .* breaks I1, and fails x in s; in the record it breaks no invariant/);
   t.regex(says([fails], [{ ...fails, witness: { check: 'x', case: 't' } }]).join(), /x in t; in the record .* x in s/);
-  t.regex(says([{ ...fails, breaks: ['I1', 'I2'] }], [fails]).join(), /breaks I1, and .* in the record it breaks I1, I2/);
+  t.regex(says([{ ...fails, breaks: ['I1', 'I2'] }], [fails]).join(),
+    /breaks I1, and .* in the record it breaks I1, I2/);
   t.regex(says([row('a')], []).join(), /^a: is in the record, and is no rule/);
   t.regex(says([], [row('a')]).join(), /^a: without this rule, the whole design breaks no invariant, .* has no result/);
 });
