@@ -1,6 +1,6 @@
 /** overlay.go keeps the meaning of the code that it rewrites, names what it cannot rewrite, and breaks no build. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -86,4 +86,20 @@ withGo('neither a broken test nor a failure of its own breaks a build', (t) => {
   const { status, stderr } = shell(cwd, 'go build -overlay "$(go run cutcheck/overlay.go fmt)" -o adapter .');
   t.is(status, 0);
   t.regex(stderr, /no yield points: expected a package that imports the kit/);
+});
+
+withGo('a yield point in a vendored module has the same name as without vendoring', (t) => {
+  const cwd = mkdtempSync(join(home, 'vendoring-'));
+  cpSync(join(GO_STORE, '../go-kit'), join(cwd, 'cutcheck'), { recursive: true });
+  mkdirSync(join(cwd, 'gate/locks'), { recursive: true });
+  for (const [name, text] of Object.entries({
+    'gate/go.mod': 'module example.com/gate\ngo 1.19\n',
+    'gate/locks/close.go': 'package locks\nimport "sync"\nfunc Close(mu *sync.Mutex) { mu.Lock() }\n',
+    'go.mod': 'module store\ngo 1.19\nrequire example.com/gate v0.0.0\nreplace example.com/gate => ./gate\n',
+    'main.go': 'package main\nimport _ "example.com/gate/locks"\nimport _ "store/cutcheck"\nfunc main() {}\n',
+  })) writeFileSync(join(cwd, name), text);
+  for (const [prepare, mode] of [['true', 'mod'], ['go mod vendor', 'vendor']]) {
+    t.like(shell(cwd, `${prepare}; go run cutcheck/overlay.go -mod=${mode} . > overlay`), { status: 0, stderr: '' });
+    t.regex(rewrittenFile(cwd, 'close.go'), /"mu\.Lock at locks\/close\.go:3"/);
+  }
 });
