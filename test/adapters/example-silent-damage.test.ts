@@ -75,6 +75,26 @@ test.serial('proposal excuses the refused restart of the published design, and n
   t.regex(await failuresWith(anyCompaction, LEASE_RACE), /restart \(log-range\)/);
 });
 
+test.serial('the restart knows the own reasons of a store, and an error without a reason is a fault', async (t) => {
+  const ownName: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "staleSidecar('ErrCompacted'"];
+  const mapped: Edit = ['adapter.js', 'declare: {', "declare: { reasons: { ErrCompacted: 'log-range' },"];
+  t.deepEqual(failuresOf(await judge(example, [ownName, mapped], [`${AFTER_THE_CUTOVER}/restarts`])), []);
+
+  const unnamed: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "new Error('no reason'"];
+  t.like((await judge(example, [unnamed], [`${AFTER_THE_CUTOVER}/restarts`])).failures[0], { kind: 'fault' });
+});
+
+test.serial('a store that omits a lease ceiling of 0 cannot hide that an install has lost it', async (t) => {
+  const omitsZero = wrappedIn(`return { state() {
+    const state = store.state();
+    return { ...state, lease_ms: state.lease_ms === 0n ? undefined : state.lease_ms };
+  } };`);
+  t.deepEqual(failuresOf(await judge(example, [omitsZero], [`${LEASE_RACE}/*`])), []);
+  const loses: Edit = ['base/snapshots.js', 'fsm.lease = snapshot.ceiling;', ''];
+  const { failures } = await judge(example, [omitsZero, loses], ['race/compaction-x-lease-install/*']);
+  t.deepEqual(failures.map(({ problems }) => problems).sort(), [['changed-by-restart'], ['wrong-state']]);
+});
+
 /** It reports another cutover index once it has applied two more entries. */
 const MOVES_ITS_CUTOVER = wrappedIn(`return { state() {
   const state = store.state();

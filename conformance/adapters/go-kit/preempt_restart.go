@@ -17,8 +17,7 @@ func (t *trial) restart() (*PreemptRestart, error) {
 	}
 	n, _, err := s.start(old.id, old.opened, old.past)
 	if n == nil {
-		restart.Refused = s.named(err)
-		return restart, nil
+		return s.refusedRestart(restart, err)
 	}
 	defer n.store.Close()
 	if err == nil {
@@ -32,9 +31,17 @@ func (t *trial) restart() (*PreemptRestart, error) {
 	case errors.As(err, &halted):
 		restart.Halted = &PreemptHalted{Reasons: halted.reasons, Index: U64(halted.index)}
 	case err != nil:
-		restart.Refused = s.named(err)
+		return s.refusedRestart(restart, err)
 	default:
 		restart.After = Some(stateForRestart(n, n.store.State()))
+	}
+	return restart, nil
+}
+
+// refusedRestart makes an error without a reason a fault, as it is in an ordinary open.
+func (s *server) refusedRestart(restart *PreemptRestart, err error) (*PreemptRestart, error) {
+	if restart.Refused = s.reasons(err); len(restart.Refused) == 0 {
+		return nil, err
 	}
 	return restart, nil
 }

@@ -1,5 +1,5 @@
 /** A compaction or an install may leave the memory right and the disk wrong. So a restart can follow a schedule. */
-import { Halted, isPanic, Refused, type Members } from './serve.ts';
+import { Halted, Refused, type Members } from './serve.ts';
 
 type Send = (op: string, args: Members) => Promise<Members>;
 
@@ -21,8 +21,8 @@ export async function restart(send: Send, openArgs: Members): Promise<object> {
     await send('apply', {});
   } catch (error) {
     if (error instanceof Halted) return { before, halted: { reasons: error.reasons, index: error.index } };
-    if (isPanic(error)) throw error;
-    return { before, refused: error instanceof Refused ? error.reasons : [String(error)] };
+    if (error instanceof Refused) return { before, refused: error.reasons };
+    throw error;
   }
   return { before, after: forRestart(await send('state', {})) };
 }
