@@ -234,9 +234,11 @@ const plain = (text: string): string => text.toLowerCase().match(/\d+(?:\.\d+)+|
 /** "compared" finds "compares" too. */
 const stem = (word: string): string => word.length > 4 ? word.replace(/(ied|ies|ed|ing|es|e|s|y)$/, '') : word;
 /** First how many of the words are there; then the whole name counts most, then its beginning, then a word of it, then what it says. */
-function weight([, name, says]: Entry, words: readonly string[]): number {
+function weight([kind, name, says]: Entry, words: readonly string[]): number {
   const [title, text] = [` ${plain(name)} `, ` ${plain(says)} `];
-  if (title === ` ${words.join(' ')} `) return Infinity;
+  // The title of a finding begins with its id, which is its name.
+  const whole = kind === 'finding' ? ` ${plain(name.replace(/:.*/, ''))} ` : title;
+  if ([title, whole].includes(` ${words.join(' ')} `)) return Infinity;
   const weights = words.map((word): number => title.startsWith(` ${word} `) ? 12 : title.includes(` ${word} `) ? 9 : title.includes(` ${stem(word)}`) ? 6 : title.includes(word) ? 3 : text.includes(` ${stem(word)}`) ? 2 : 0);
   const there = weights.filter((one) => one > 0).length;
   // Where three words are asked for, one that is there says little.
