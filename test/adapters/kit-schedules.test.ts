@@ -190,10 +190,18 @@ for (const [habit, edits] of Object.entries(CORRECT)) {
   });
 }
 
+/** No schedule of these races leaves the example in a state from which the suite restarts it. */
+const WITHOUT_RESTART = [
+  'race/pairs/election/install/gated/pipelined/call-first/restarts',
+  'race/pairs/install/write/gated/pipelined/write-first/restarts',
+  'race/pairs/install/apply/gated/pipelined/call-first/restarts',
+];
+
 test.serial('a store that awaits I/O, and applies beside the loop, passes the required races of the table', async (t) => {
   const beside: Edit = ['adapter.js', "'compact.beside-loop', ", "'compact.beside-loop', 'apply.beside-loop', "];
   const report = await judge(example, [...CORRECT['awaits I/O at every safe place'] ?? [], beside], ['race/**']);
-  t.deepEqual([failuresOf(report), unexplainedGaps(report)], [[], []]);
+  const gaps = unexplainedGaps(report).filter(({ check }) => !WITHOUT_RESTART.includes(check));
+  t.deepEqual([failuresOf(report), gaps], [[], []]);
 });
 
 test.serial('a store with one loop gets no append during its compaction, and is tested in full', async (t) => {
