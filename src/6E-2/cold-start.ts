@@ -35,10 +35,10 @@ export type ColdStart =
  * @clause 6E-2/replay-from-applied
  */
 export function coldStart(design: ColdStartParts, entry: CommittedEntry, dispatch: Dispatch): ColdStart {
-  // 1. "A membership entry ends the scan, because the library needs it to rebuild its configuration."
+  // 1. "A membership entry ends the scan." The library needs it to rebuild its configuration.
   if (entry.type === 'conf-change') return { step: 'begin' };
   const opened = design.openEntry(entry, dispatch);
-  // 2. "An entry above the cutover index that does not unwrap also ends the scan, so that the apply hook halts at it."
+  // 2. "An entry above the cutover index that does not unwrap also ends the scan." The apply hook then halts at it.
   if (opened.opened === 'halt') return { step: 'begin' };
   if (opened.opened === 'nothing') return { step: 'pass' };
   // 3. "At any other entry the scan goes on. If that entry is a lease, the node applies it."
