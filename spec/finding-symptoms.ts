@@ -23,8 +23,8 @@ export const APPEND_RULE = 'Atomically with the append, a leader refuses every p
 export const REPAIRS = {
   H2: APPEND_RULE,
   H3: 'A snapshot carries the cutover index, and the install adopts it',
-  H5: 'A leader appends no second cutover entry, whether the first is applied or not',
-  H8: 'Decide at the append whether an entry must be encrypted',
+  H5: APPEND_RULE,
+  H8: APPEND_RULE,
   H10: 'Skip the key entries that the node has applied before',
   H12: 'Release the gate when the call ends, and let the log keep it closed',
   H13a: 'Before each compaction, record that the keys are complete up to its index',

@@ -19,7 +19,7 @@ export function snapshotAgreesOnCutover(design: CutoverChecks, facts: StartUp): 
 }
 
 /**
- * 13. "Step 1 also holds for the snapshot from which the state was opened."
+ * 13. "Step 1 also holds for the snapshot from which the store was opened."
  *
  * @clause 6E-3/cutover-divergence
  */

@@ -67,7 +67,7 @@ export function logLostNoEntries({ log, machine, install, damage, paths }: Start
 }
 
 /**
- * 9a. "The sidecar is neither older than the state nor ahead of the log." Repair of H11 and H13e.
+ * 9a. "The sidecar is neither older than the store nor ahead of the log." Repair of H11 and H13e.
  *
  * @clause repair/sidecar-in-place
  */
