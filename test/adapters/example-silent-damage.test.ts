@@ -43,6 +43,8 @@ test.serial('a snapshot that exceeds maxLine fails no check', async (t) => {
   const report = await judge(example, [withMaxLine(200_000), padded], LARGE);
   t.deepEqual(failuresOf(report), []);
   t.regex(report.not_run?.[0]?.why ?? '', /accepts only 200000/);
+  const { stdout } = await runCommand(example, [withMaxLine(200_000), padded], LARGE);
+  t.regex(stdout.replace(/\s+/g, ' '), /Not tested:.* large writes/);
 });
 
 const failuresWith = async (edit: Edit, race: string): Promise<string> =>
@@ -75,13 +77,32 @@ test.serial('proposal excuses the refused restart of the published design, and n
   t.regex(await failuresWith(anyCompaction, LEASE_RACE), /restart \(log-range\)/);
 });
 
-test.serial('the restart knows the own reasons of a store, and an error without a reason is a fault', async (t) => {
+test.serial('the restart knows the own reasons of a store, and any other error fails only its check', async (t) => {
   const ownName: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "staleSidecar('ErrCompacted'"];
   const mapped: Edit = ['adapter.js', 'declare: {', "declare: { reasons: { ErrCompacted: 'log-range' },"];
   t.deepEqual(failuresOf(await judge(example, [ownName, mapped], [`${AFTER_THE_CUTOVER}/restarts`])), []);
 
   const unnamed: Edit = ['6E-3/guards.js', "staleSidecar('log-range'", "new Error('no reason'"];
-  t.like((await judge(example, [unnamed], [`${AFTER_THE_CUTOVER}/restarts`])).failures[0], { kind: 'fault' });
+  t.regex(await failuresWith(unnamed, AFTER_THE_CUTOVER), /^\S+\/restarts .*an error that has no reason[^\n]*$/);
+});
+
+test.serial('the restart finds a stale log file that the probes would have rewritten', async (t) => {
+  const savesAfterAWait = (log: string): Edit[] => [
+    ['base/snapshots.js', 'export function compact(', `import { stat } from 'node:fs/promises';
+      export async function compact(node) {
+        const result = compactAtOnce(node);
+        const stale = node.log.stored;
+        await stat('.');
+        node.disk.save('log', ${log});
+        return result;
+      }
+      function compactAtOnce(`],
+  ];
+  const race = 'race/pairs/compaction/write/plaintext/stepwise';
+  const correct = await judge(example, savesAfterAWait('node.log.stored'), [`${race}/*`]);
+  t.like(correct, { failures: [], summary: { passed: 2 } });
+  const { failures } = await judge(example, savesAfterAWait('stale'), [`${race}/*`]);
+  t.deepEqual(failures.map(({ check }) => check), [`${race}/restarts`]);
 });
 
 test.serial('a store that omits a lease ceiling of 0 cannot hide that an install has lost it', async (t) => {

@@ -1,6 +1,9 @@
 package cutcheck
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // A compaction or an install may leave the memory right and the disk wrong. So the suite can ask for a restart after a
 // schedule.
@@ -17,7 +20,7 @@ func (t *trial) restart() (*PreemptRestart, error) {
 	}
 	n, _, err := s.start(old.id, old.opened, old.past)
 	if n == nil {
-		return s.refusedRestart(restart, err)
+		return s.failedRestart(restart, err), nil
 	}
 	defer n.store.Close()
 	if err == nil {
@@ -31,19 +34,23 @@ func (t *trial) restart() (*PreemptRestart, error) {
 	case errors.As(err, &halted):
 		restart.Halted = &PreemptHalted{Reasons: halted.reasons, Index: U64(halted.index)}
 	case err != nil:
-		return s.refusedRestart(restart, err)
+		return s.failedRestart(restart, err), nil
 	default:
-		restart.After = Some(stateForRestart(n, n.store.State()))
+		state := n.store.State()
+		restart.After = Some(stateForRestart(n, state))
+		if t.lastState.Chain != nil && state.Chain == nil {
+			restart.After.Chain = nil // the kit's chain must not stand in for one that the store has lost
+		}
 	}
 	return restart, nil
 }
 
-// refusedRestart makes an error without a reason a fault, as it is in an ordinary open.
-func (s *server) refusedRestart(restart *PreemptRestart, err error) (*PreemptRestart, error) {
+// failedRestart puts even an error without a reason into the answer, so that it fails only the check of the restart.
+func (s *server) failedRestart(restart *PreemptRestart, err error) *PreemptRestart {
 	if restart.Refused = s.reasons(err); len(restart.Refused) == 0 {
-		return nil, err
+		restart.Refused, restart.Error = nil, fmt.Sprintf("%q", err)
 	}
-	return restart, nil
+	return restart
 }
 
 func stateForRestart(n *node, state StateReply) RestartState {

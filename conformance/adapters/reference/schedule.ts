@@ -107,7 +107,7 @@ export class Schedule {
     await this.#play(snapshot === undefined ? ['election', 'raft'] : ['raft']);
     const { callers } = this.#member;
     const racers = callers.length;
-    if (snapshot === undefined && this.#isAtRest) await this.#probe();
+    if (snapshot === undefined && this.#args.without_probes !== true && this.#isAtRest) await this.#probe();
     this.#probes = callers.slice(racers);
     const reply = this.#reply(this.#points.hasParked && rest.length > 0);
     this.#member.close();

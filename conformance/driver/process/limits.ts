@@ -19,6 +19,8 @@ export const limitsFor = (slow: number): Limits =>
 
 /** Ends the message on a request that no `maxLine` could admit. */
 export const BEYOND_PROTOCOL = 'which is more than the protocol allows';
+/** The same for a line that only this adapter cannot take. Its limit follows. */
+export const BEYOND_ADAPTER = 'and the adapter accepts only';
 /** What is kept of a process's stderr, and what it may write during one request. */
 export const STDERR_LIMIT = 1_048_576;
 /** So many characters of a store's message are kept. */

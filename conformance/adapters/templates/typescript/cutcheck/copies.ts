@@ -76,7 +76,7 @@ async function copyOf(handlers: Handlers, hello: Members, history: readonly Past
     return await handler(members, node) as Members;
   };
   copies += 1;
-  const opened = history.find(({ op }) => op === 'open')?.args;
+  const opened = history.findLast(({ op }) => op === 'open')?.args;
   const directory = `${String(opened?.['directory'])}.copy${copies}`;
   mkdirSync(directory);
   WaitPoints.prepare();

@@ -22,7 +22,7 @@ export async function restart(send: Send, openArgs: Members): Promise<object> {
   } catch (error) {
     if (error instanceof Halted) return { before, halted: { reasons: error.reasons, index: error.index } };
     if (error instanceof Refused) return { before, refused: error.reasons };
-    throw error;
+    return { before, error: String(error) };
   }
   return { before, after: forRestart(await send('state', {})) };
 }

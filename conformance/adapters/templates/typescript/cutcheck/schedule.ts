@@ -23,6 +23,7 @@ type ScheduleArgs = Pick<RaftArgs, keyof RaftArgs> & {
   readonly within_first?: boolean;
   readonly resumes?: boolean;
   readonly impatient?: boolean;
+  readonly without_probes?: boolean;
   readonly schedule?: { readonly point: string; readonly steps: number };
   readonly writes: readonly string[];
   readonly last_write: string;
@@ -68,7 +69,8 @@ export class Schedule {
       await this.#settle();
       await this.#awaitCancelledWrites();
       await this.#play([...resumes ? rest : [], ...released]);
-      if (await this.#finish() && !this.#staysFollower) await this.#probeLeader();
+      const hasProbes = !this.#staysFollower && this.#args.without_probes !== true;
+      if (await this.#finish() && hasProbes) await this.#probeLeader();
       return await this.#reply(more);
     } finally {
       this.#release();
