@@ -72,14 +72,14 @@ export const PRESUBMIT: TestFiles = {
 
 /** Only `.ci/run --full` and `npm run test:all` run these. */
 export const FULL_ONLY: TestFiles = {
-  'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass a whole run',
-  'released-kits-whole': 'on each released Go and TypeScript kit, no failure of a whole run is caused by the kit',
+  'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass the fixed selection',
+  'released-kits-whole': 'on each released Go and TypeScript kit, no failure is caused by the kit',
   'go-habits-whole': 'the required failures of a store with the habits of elastickv all follow from its flaw',
   'go-etcd-raft-whole': 'the Go store behind a Ready loop passes a whole run',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
-  'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass a whole run',
+  'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass the fixed selection',
   'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',
   'page-commands': 'the commands on the pages, as they stand there',
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',

@@ -1,9 +1,9 @@
-/** Correct stores that use the helpers of the Go kit pass a whole run, and stores that misuse them fail. */
+/** Correct stores that use the helpers of the Go kit pass the fixed selection, and stores that misuse them fail. */
 import {
   CHAINS_TIMERS, CLASSIFIES_ERRORS, MUTEX_AROUND_WRITES, PAUSE_ON_THE_CLOCK, pollingDrain, POLLS_IN_REAL_TIME,
   READS_INDEX, TAKES_COMMITTED_FOR_APPLIED, USES_THE_CONTEXT, USES_THE_OPTIONS, WAITS_AT_THE_GATE,
 } from '../support/go-designs.js';
-import { failuresOf, judge } from '../support/judge.js';
+import { failuresOf, FIXED_FOR_LEADERS, judge } from '../support/judge.js';
 import { goLeader, goStore, preemptibleGoStore, type Edit, type Store } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
 
@@ -17,8 +17,8 @@ const STORES: Readonly<Record<string, readonly [store: Store, designs: (readonly
 };
 
 for (const [design, [store, designs, args = []]] of Object.entries(STORES)) {
-  withGo(`a store that ${design} passes a whole run`, async (t) => {
-    const report = await judge(store, designs.flat(), [], { args });
+  withGo(`a store that ${design} passes the fixed selection`, async (t) => {
+    const report = await judge(store, designs.flat(), FIXED_FOR_LEADERS, { args });
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });

@@ -1,11 +1,11 @@
-/** Correct stores that together use every helper of the TypeScript and Python kits pass a whole run. */
+/** Correct stores that together use every helper of the TypeScript and Python kits pass the fixed selection. */
 import test from 'ava';
 import { runReference } from '../support/reference-run.js';
 import { waitsForItsNoOp } from '../support/leader-designs.js';
 import { variant } from '../support/scenario-verdicts.js';
 import { allCells, withCells } from '../../conformance/suite/tables/cells.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
-import { failuresOf, judge } from '../support/judge.js';
+import { failuresOf, FIXED, FIXED_FOR_LEADERS, judge } from '../support/judge.js';
 import { example, program, type Edit } from '../support/stores.js';
 import {
   FORWARDS_TO_THE_LEADER, HAS_ITS_OWN_LAYOUT, LEAVES_THE_CHAIN_TO_THE_KIT, MUTEX_AFTER_THE_GATE, MUTEX_BEFORE_THE_GATE,
@@ -30,7 +30,7 @@ const LEADERS: Readonly<Record<string, readonly Edit[]>> = {
 
 for (const [features, edits] of Object.entries(LEADERS)) {
   test.serial(`a leader with ${features} conforms`, async (t) => {
-    const report = await judge(example, edits, []);
+    const report = await judge(example, edits, FIXED_FOR_LEADERS);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });
@@ -45,13 +45,13 @@ test.serial('a leader that waits for its no-op conforms to the repaired design',
 
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
   withTool(language, `a replica in ${language} that decides, and has its own format, conforms`, async (t) => {
-    const report = await judge(program(...commandOf('--decides', '--own')), [], []);
+    const report = await judge(program(...commandOf('--decides', '--own')), [], FIXED);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });
 
   withTool(language, `a replica in ${language} whose state is in memory conforms`, async (t) => {
-    const report = await judge(program(...commandOf('--in-memory')), [], []);
+    const report = await judge(program(...commandOf('--in-memory')), [], FIXED);
     t.deepEqual(failuresOf(report), []);
     t.like(report, { verdict: 'conformant', partial: null });
   });

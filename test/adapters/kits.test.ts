@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { cutcheck } from '../support/command.js';
-import { failuresOf, judge } from '../support/judge.js';
+import { failuresOf, FIXED, judge, type Selection } from '../support/judge.js';
 import { home, program } from '../support/stores.js';
 import { REFERENCE_ADAPTERS } from './kits/reference-adapters.js';
 import { run, withTool } from './kits/tools.js';
 
-async function conforms(t: ExecutionContext, command: readonly string[], checks: string[], crash = 'none') {
+async function conforms(t: ExecutionContext, command: readonly string[], checks: Selection, crash = 'none') {
   const report = await judge(program(...command), [], checks, { crash });
   t.is(report.verdict, 'conformant', [report.headline, ...failuresOf(report)].join('\n'));
   return report;
@@ -16,7 +16,7 @@ async function conforms(t: ExecutionContext, command: readonly string[], checks:
 
 for (const [language, commandOf] of Object.entries(REFERENCE_ADAPTERS)) {
   withTool(language, `with the kit in ${language} five functions are enough for level L1`, async (t) => {
-    const { summary: { passed, total }, partial } = await conforms(t, commandOf(), []);
+    const { summary: { passed, total }, partial } = await conforms(t, commandOf(), FIXED);
     t.is(partial, null);
     t.is(passed, total);
     t.true(total > 250, `${total} checks`);

@@ -1,14 +1,11 @@
-/** A store is not blamed for what its released kit omits. `released-kits-whole` shows that for whole runs. */
+/** A store is not blamed for what its released kit omits. `released-kits-whole` shows that for larger runs. */
 import { cutcheck, json } from '../support/released-files.js';
-import { failuresOfKit, firstGoStoreOn, STORES_ON_KITS } from '../support/released-kits.js';
+import { failuresOfKit, firstGoStoreOn, KIT_FAULTS, STORES_ON_KITS } from '../support/released-kits.js';
 import { withProgram } from '../support/with-program.js';
-
-const INSTALLS = ['tables/pairs/elect/install*/*', 'tables/pairs/write-appended/install-over/*'];
-const COMPACTION = 'compaction/at-once/*';
 
 for (const store of STORES_ON_KITS) {
   withProgram(store.needs, `${store.title} is not blamed at an install or a compaction`, async (t) => {
-    const { report, ofKit } = await failuresOfKit(store, [...INSTALLS, COMPACTION, 'catch-up/*/*']);
+    const { report, ofKit } = await failuresOfKit(store, [...KIT_FAULTS, 'catch-up/*/*']);
     t.true(report.summary.passed > 0);
     t.deepEqual(ofKit, []);
   });
@@ -16,7 +13,7 @@ for (const store of STORES_ON_KITS) {
 
 withProgram('go', 'the run passes a store on the Go kit of 0ccedc5, and says to update the kit', async (t) => {
   const adapter = firstGoStoreOn('0ccedc5').build(false);
-  const selection = [...INSTALLS, COMPACTION].flatMap((pattern) => ['--run', pattern]);
+  const selection = KIT_FAULTS.flatMap((pattern) => ['--run', pattern]);
   const options = ['--profile', 'repaired', '--seed', '01', '--jobs', '1', '--slow', '10', '--out', 'older-kit'];
   const { code, stdout } = await cutcheck('run', ...selection, ...options, '--', ...adapter);
   t.is(code, 0);

@@ -4,7 +4,7 @@ import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { checksOf } from '../../conformance/suite/scenarios/lint.js';
 import { withCellsFor } from '../../conformance/suite/tables/cells.js';
 import { KEEPS_GATE_CLOSED, NO_DECIDES, REPLAYS_IN_OPEN } from './go-habits.js';
-import { judge } from './judge.js';
+import { judge, type Selection } from './judge.js';
 import { preemptibleGoStore } from './stores.js';
 
 const PROPOSAL = { profile: 'proposal' } as const;
@@ -24,9 +24,9 @@ export const FAILURES: Readonly<Record<string, readonly string[]>> = {
  * Exactly the pinned checks fail. In each of their scenarios, one of its own events cancels a call before the failure,
  * and the same store passes once it opens its gate.
  *
- * @param run the selection, which must include the pinned scenarios; empty for a whole run
+ * @param run the selection, which must include the pinned scenarios
  */
-export async function failsOnlyByItsFlaw(t: ExecutionContext, run: readonly string[]): Promise<void> {
+export async function failsOnlyByItsFlaw(t: ExecutionContext, run: Selection): Promise<void> {
   const report = await judge(preemptibleGoStore, [...HARMLESS_HABITS, ...KEEPS_GATE_CLOSED], run, PROPOSAL);
   const failures = report.failures.filter(({ required }) => required);
   const pinned = Object.entries(FAILURES).flatMap(([id, checks]) => checks.map((check) => `${id}/${check}`));

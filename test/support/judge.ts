@@ -7,6 +7,7 @@ import type { Report } from '../../conformance/driver/report-schema.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
 import { judgeStage6E } from '../../conformance/runner/run-suite.js';
 import { cutcheck, type CommandResult } from './command.js';
+import { runFixedSelection } from './fixed-selection.js';
 import { built, type Edit, type Store } from './stores.js';
 
 export interface JudgeOptions extends Omit<SuiteOptions, 'command' | 'adapter' | 'run' | 'profile' | 'signal'> {
@@ -17,23 +18,30 @@ export interface JudgeOptions extends Omit<SuiteOptions, 'command' | 'adapter' |
   readonly args?: readonly string[];
 }
 
-/**
- * Runs the Stage 6E suite. Only `out` makes it write report files. Relative paths start at the folder of the build.
- *
- * @param run patterns as for `--run`; none for a whole run
- */
+/** Patterns as for `--run`, none for a whole run, or the fixed selection and the scenarios of some patterns. */
+export type Selection = readonly string[] | { readonly fixedAnd: readonly string[] };
+
+/** The selection of `fixed-selection.ts`. Of the options, only `profile`, `env` and `args` apply to it. */
+export const FIXED: Selection = { fixedAnd: [] };
+
+/** Variants of a leader differ in how they admit and drain writes, so they play all scenarios on that. */
+export const FIXED_FOR_LEADERS: Selection = { fixedAnd: ['barrier/**', 'gate/**', 'intake/**'] };
+
+/** Runs the Stage 6E suite. Only `out` makes it write report files. Relative paths start at the build's folder. */
 export async function judge(
-  store: Store, edits: readonly Edit[], run: readonly string[], { env = {}, args = [], ...options }: JudgeOptions = {},
+  store: Store, edits: readonly Edit[], run: Selection, { env = {}, args = [], ...options }: JudgeOptions = {},
 ): Promise<Report> {
   const { folder, command } = built(store, edits);
   // Coverage slows an adapter down, and a copied store adds nothing to it.
   const variables = Object.entries({ NODE_V8_COVERAGE: '', ...env }).map(([name, value]) => `${name}=${value}`);
+  const adapter = ['env', ...variables, ...command, ...args];
   const directory = process.cwd();
   process.chdir(folder);
   try {
+    if ('fixedAnd' in run) return await runFixedSelection(adapter, options.profile ?? store.profile, run.fixedAnd);
     return await judgeStage6E({
       profile: store.profile, seed: '01', slow: 10, jobs: 1, ...options,
-      command: ['env', ...variables, ...command, ...args], run, signal: new AbortController().signal,
+      command: adapter, run, signal: new AbortController().signal,
     }, { cache: true });
   } finally {
     process.chdir(directory);
