@@ -19,6 +19,8 @@ const NEW_IN_0_12 = [
 const NEW_IN_0_13 = [
   /\/restarts$/, /lease-install/, /^tables\/last-entry\/(large-write|own-large-write|truncation)/,
   /^intake\/appended-proposals/, /^invariants\/(required-cutover-write-once|i15-|i20-)/,
+  // No earlier kit could fail a write.
+  /\/disk-fail/, /^disk\/writes-that-fail/, /^incidents\/next-snapshot-after-a-broken-off-one/,
 ];
 
 /** The version that added a check or a case which 0.9.0 did not play. */

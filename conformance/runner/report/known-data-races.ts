@@ -3,7 +3,7 @@ import { DEATHS_CHECK, type Failure } from '../../driver/events.js';
 import { listedCase, raceKey } from '../../driver/known-failures.js';
 import type { KnownList } from './guarded.js';
 import type { TalliedCase, TalliedCheck } from './tally.js';
-import { isOlder } from './versions.js';
+import { isOlder } from '../../shared/versions.js';
 
 type DataRace = NonNullable<Failure['data_race']>;
 

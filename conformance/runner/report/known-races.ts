@@ -6,7 +6,7 @@
  */
 import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from '../../driver/events.js';
 import { isRaceCell } from '../../suite/tables/race-scenarios.js';
-import { isOlder } from './versions.js';
+import { isOlder } from '../../shared/versions.js';
 
 /** A line of the list, with the check that it names. */
 export interface ListedRace { readonly check: PlannedCheck; readonly line: KnownFailure }
