@@ -37,7 +37,7 @@ export function readSidecarAndSnapshot(start: Start): void {
 }
 
 /**
- * 3b. "The log has the identity that is stored beside the sidecar." Repair of H11.
+ * 3b. "The log has the identity stored beside the sidecar." Repair of H11.
  * The result: `keep` it, `finish` a creation that a crash interrupted, or `adopt` a log that has none.
  *
  * @clause repair/log-identity
