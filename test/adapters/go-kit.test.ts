@@ -9,7 +9,7 @@ import { type ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { type Report } from '../../conformance/driver/report-schema.js';
 import { editFile } from '../support/example-project.js';
-import { FIXED_FOR_LEADERS, judge } from '../support/judge.js';
+import { judge } from '../support/judge.js';
 import { goLeader, home, program } from '../support/stores.js';
 import { withGo, withGoModules } from '../support/with-go.js';
 
@@ -50,13 +50,13 @@ withGo('a store leads under the kit, and conforms at level L2', async (t) => {
   t.is(done(t, folder, 'gofmt', '-l', '.'), '');
   done(t, folder, 'go', 'vet', './...');
   done(t, folder, 'go', 'test', '-count=1', '.');
-  const report = await judge(goLeader, [], FIXED_FOR_LEADERS);
+  const folders = ['barrier', 'leader', 'append', 'dispatch', 'halt', 'race'].map((name) => `${name}/**`);
+  const report = await judge(goLeader, [], { fixedAnd: [...folders, 'gate/**', 'intake/**', 'holes/**'] });
   t.is(report.verdict, 'conformant', failures(report));
   t.is(report.partial, null);
   const { passed, total } = report.summary;
   t.true(passed === total && total > 500, `${passed} of ${total} checks`);
   // The same with a layout of its own, which the kit translates both ways.
-  const folders = ['barrier', 'leader', 'append', 'dispatch', 'halt', 'race'].map((name) => `${name}/**`);
   const own = await judge(goLeader, [], [...folders, 'preempt/write-x-rotation/*'], { args: ['own'] });
   t.is(own.verdict, 'conformant', failures(own));
   // And with the death of its process.
