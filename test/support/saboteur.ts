@@ -178,6 +178,8 @@ function damagedRace({ op, args }: Request, injection: Injection, ok: RaceReply)
     return { ...ok, acknowledged, stalled: last.map((data) => ({ call: 'write', data, end })) };
   }
   if (injection === 'deadlock') return { ...ok, deadlocked: true };
+  // Without probes, only a call of the race itself can expire.
+  if (args['without_probes'] === true) return { ...ok, timed_out: true, stalled: [{ call: 'write', end: 'expired' }] };
   const entries = ok.entries.slice(0, acknowledged.length < ok.acknowledged.length ? -1 : undefined);
   return { ...ok, acknowledged, entries, cutover_indexes: [], timed_out: true, gate_closed: false, halted: undefined };
 }
