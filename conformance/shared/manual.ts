@@ -5,10 +5,10 @@ import { packageRoot } from '../../spec/common/package-root.js';
 /** The absolute path of a page of the package, such as `docs/adapter-guide.md`. */
 export const pagePath = (page: string): string => join(packageRoot(), page);
 
-/** The names of pages that earlier releases had, each with the place in the book that has its text now. */
+/** Other names of pages, mostly from earlier releases, each with the place in the book that has its text. */
 export const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['go', 'docs/adapter-guide.html'],
-  ['kits', 'docs/races.html'],
+  ['races', 'docs/kits.html'],
   ['own-formats', 'docs/adapter-guide.html#your-own-entry-format'],
   ['operations', 'docs/protocol.html#l1-a-replica'],
   ['replica', 'docs/protocol.html#l1-a-replica'],

@@ -43,7 +43,7 @@ function directoryFor(page: string): string {
   writeFileSync(join(folder, 'my-node'), `#!/bin/sh\nexec '${process.execPath}' '${reference}'\n`, { mode: 0o755 });
   // The page of an example is read in the folder of that example.
   if (/^conformance\/(adapters|rehearse\/examples)\//.test(page)) cpSync(join(root, dirname(page)), folder, { recursive: true });
-  if (page === 'README.md' || page === 'docs/races.md') linkPackages(folder);
+  if (page === 'README.md' || page === 'docs/kits.md') linkPackages(folder);
   if (page === 'docs/protocol.md') cloneBeside(folder);
   return folder;
 }
