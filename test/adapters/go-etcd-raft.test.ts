@@ -74,6 +74,12 @@ withEtcdRaft('with the rule in the function of Hold, the example passes wrongly,
   t.is((await judgeEdited(t, [NO_RULE_IN_THE_LOOP, EARLY_RULE, inHold], SELECTION)).verdict, 'conformant');
 });
 
+withEtcdRaft('a loop that ignores a dropped proposal fails', async (t) => {
+  const ignoresDrop: Edit = ['loop.go', 'return e, l.raft.Propose(data)', '_ = l.raft.Propose(data); return e, nil'];
+  const { failures } = await judgeEdited(t, [ignoresDrop], ['barrier/dropped*/*']);
+  t.true(failures.some(({ check, required }) => required && check.startsWith('barrier/dropped')));
+});
+
 /** A buffered proposal channel, and a caller that leaves with this error while its proposal may be in it. */
 const buffered = (error: string): Edit[] => [
   ['loop.go', 'events: make(chan func() error)', 'events: make(chan func() error, 16)'],

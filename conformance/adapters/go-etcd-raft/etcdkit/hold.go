@@ -44,7 +44,8 @@ func (n *Node) Hold(ctx context.Context, submit func() error) (uint64, error) {
 	}
 	err := t.run(submit)
 	<-answered
-	if err == nil {
+	// RawNode.Propose has told the loop of a drop. Reporting it here would hide a loop that ignores it.
+	if err == nil && !errors.Is(refusal, cutcheck.ErrProposalDropped) {
 		err = refusal
 	}
 	return index, err
