@@ -24,8 +24,10 @@ export type Selection = readonly string[] | { readonly fixedAnd: readonly string
 /** The selection of `fixed-selection.ts`. Of the options, only `profile`, `env` and `args` apply to it. */
 export const FIXED: Selection = { fixedAnd: [] };
 
-/** Variants of a leader differ in how they admit and drain writes, so they play all scenarios on that. */
-export const FIXED_FOR_LEADERS: Selection = { fixedAnd: ['barrier/**', 'gate/**', 'intake/**'] };
+/** Variants of a leader differ in how they admit and drain writes, begin a term and replay, so they play all of that. */
+export const FIXED_FOR_LEADERS: Selection = {
+  fixedAnd: ['barrier/**', 'gate/**', 'intake/**', 'append/**', 'leader/**', 'holes/h2*/*', 'replay/**', 'halt/**'],
+};
 
 /** Runs the Stage 6E suite. Only `out` makes it write report files. Relative paths start at the build's folder. */
 export async function judge(
