@@ -155,7 +155,7 @@ withNamespace('what the distributed mode would hide is run again', async (t, fol
     module: join(folder, 'model/Counters.tla'), config: join(folder, 'cfg', name), include: [join(folder, 'lib')], hosts, shell: ['false'],
   });
   const small = await run('small.cfg');
-  t.like(small, { verdict: 'violated', violated: { kind: 'invariant', name: 'Small' } });
+  t.like(small, { verdict: 'violated', problem: null, violated: { kind: 'invariant', name: 'Small' } });
   t.is(small.trace?.states.length, 3);
   t.like(await run('none.cfg', ['elsewhere']), { verdict: 'broken', problem: 'no worker is left (elsewhere: it printed nothing)' });
 });

@@ -30,7 +30,7 @@ function check(folder: string, next: string, ...args: string[]) {
     'bin/ssh': SSH, 'remote/kept': '',
   });
   chmodSync(join(folder, 'bin/ssh'), 0o755);
-  const env = { ...process.env, PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH'] ?? ''}` };
+  const env = { ...process.env, JAVA_HOME: '', PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH'] ?? ''}` };
   const command = [process.execPath, COMMAND, 'check', 'Count.tla', '--json', ...args];
   return spawn('unshare', [...ALONE, ...command], { cwd: folder, env });
 }
@@ -75,6 +75,33 @@ withNamespace('a worker that cannot join is given up with the reason, and killed
   t.regex(reasonOn('unknown'), /the server cannot reach it .*Unknown host: unknown/);
   t.regex(reasonOn('no-way-back'), /it cannot reach the server at localhost:/);
   t.deepEqual(workersIn(folder), []);
+});
+
+/** Replaces TLC's server by the file `server-output`, and runs everything else on the real Java. */
+const JAVA = `#!/bin/sh
+case "$*" in *".TLCServer "*) exec cat "$(dirname "$0")/server-output";; esac
+PATH=\${PATH#*:}
+exec java "$@"
+`;
+
+withNamespace('a search is repeated locally if a late worker has crashed the server', async (t, folder) => {
+  const message = (code: number, kind: number, body: string) =>
+    `@!@!@STARTMSG ${code}:${kind} @!@!@\n${body}\n@!@!@ENDMSG ${code} @!@!@\n`;
+  const resultAfter = (output: string, config: string) => {
+    write(folder, { 'bin/java': JAVA, 'bin/server-output': output });
+    chmodSync(join(folder, 'bin/java'), 0o755);
+    return resultOf(folder, '--distributed', 'localhost', '--config', config);
+  };
+  const crash = message(1000, 1, ': Cannot read the array length because "this.states" is null');
+  const trace = message(2121, 1, 'The behavior up to this point is:')
+    + message(2217, 4, '1: <Initial predicate>\nx = 2');
+  t.like(await resultAfter(trace + crash, 'small.cfg'), { verdict: 'violated', violated: { name: 'Small' } });
+  const holds = await resultAfter(crash, 'Count.cfg');
+  t.like(holds, { verdict: 'holds', distinct: 3 });
+  t.regex(holds.warnings.join(), /repeated locally/);
+  const disagreement = await resultAfter(trace + crash, 'Count.cfg');
+  t.regex(disagreement.problem ?? '', /the ordinary run found none/);
+  t.like(await resultAfter(message(1000, 1, 'disk full'), 'Count.cfg'), { verdict: 'broken', problem: 'disk full' });
 });
 
 for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
