@@ -172,3 +172,28 @@ test('a run in which most key rotations fail has not tested them', async (t) => 
   };
   t.deepEqual([await missed(1), await missed(3), await missed(5)], [[], ['3 of 5 times: "rotate" has failed: busy'], ['5 of 5 times: "rotate" has failed: busy']]);
 });
+
+test('a repeated error ends the wait for a restarted node, unless the machine is overloaded', async (t) => {
+  const restart = (lostShare: number, exit: string | null = null) => {
+    const member = { id: 'n1', round: 0, running: null };
+    const cluster = {
+      file: { restart: 'new' },
+      members: [member],
+      member: () => member,
+      printed: Object.assign(new Printed(), { repeated: () => 'i/o timeout' }),
+      named: (text: string) => text,
+      exited: () => exit,
+      lostOfLast: (ms: number) => ms * lostShare,
+      healthy: () => Promise.resolve(null),
+      stop: () => after(1),
+      ready: (_: unknown, { broken }: { broken: () => string | null }) => {
+        const why = broken();
+        return Promise.resolve(why === null ? null : { why, broken: true });
+      },
+    } as unknown as Cluster;
+    return new Restarts({ cluster, happened: () => {} }).all();
+  };
+  t.is(await restart(0.4), 'n1 repeats the same error for half a minute: i/o timeout');
+  t.is(await restart(0.6), null);
+  t.is(await restart(0.6, 'n1 has ended with 1'), 'n1 has ended with 1');
+});

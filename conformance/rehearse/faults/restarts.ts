@@ -101,6 +101,10 @@ export class Restarts {
     const from = performance.now();
     await Promise.all(members.map((member) => cluster.stop(member)));
     const broken = (): string | null => {
+      // On an overloaded machine a correct node repeats timeouts too, so it gets its full time limit.
+      const waitedMs = performance.now() - from;
+      const overloaded = (cluster.lostOfLast?.(waitedMs) ?? 0) * 2 > waitedMs;
+      if (overloaded) return cluster.exited();
       for (const id of ids) {
         const error = cluster.printed.repeated(id, Math.max(from, quietSince()));
         if (error !== null) return `${id} repeats the same error for half a minute: ${cluster.named(error)}`;
