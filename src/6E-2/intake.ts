@@ -2,20 +2,82 @@
  * The intake: a leader first accepts a proposal, later appends it, and resolves it when its entry is applied. The
  * intake keeps a *ticket* for it all that time. The drain of the barrier counts these tickets.
  *
- * A proposal gets its form when it is accepted. If a cutover comes before its append, it is plaintext above the cutover
- * index, and every replica halts (finding H8). If it is resolved by the wrong entry, its client gets the answer to
- * somebody else's write (H22).
+ * A proposal gets its form when it is accepted. If a cutover overtakes it, it is plaintext above the cutover index: the
+ * append rule refuses it, and without that rule every replica halts (finding H8). If it is resolved by the wrong entry,
+ * its client gets the answer to somebody else's write (H22).
  *
- * Implements 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md). The leader (node/leader.ts) checks the
- * gate before it accepts, and the append rule when it appends.
+ * Implements 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md), and quotes the steps of the first.
  */
 import type { EntryFate } from '../6E-1/admin-node.js';
 import { callExpired } from '../6E-1/admin-steps.js';
-import { Refusal, unlessRefused } from '../base/errors.js';
+import { isCutoverPayload } from '../6E-1/cutover-entry.js';
+import { Refusal, refusalIn, unlessRefused } from '../base/errors.js';
 import type { Formats } from '../base/formats.js';
+import { classifyPayload } from '../base/fsm-dispatch.js';
 import type { KeyId, ProposalId, RaftIndex } from '../base/ids.js';
+import { checkLeads, checkReady } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
-import type { SourceTag } from './caller-classes.js';
+import type { CallerClass, SourceTag } from './caller-classes.js';
+import type { SealedPayload } from './wrap-on-propose.js';
+
+/**
+ * Accepts a proposal. It is synchronous, so the barrier cannot close the gate between the check and the count.
+ *
+ * @clause 6E-2/intake 6E-2/caller-classes
+ * @param data the plaintext payload; null for the registration of this process
+ * @throws Refusal of the role, the gate or the wrap: nothing is counted
+ */
+export function acceptProposal(
+  design: AcceptRules, leader: AcceptingLeader, caller: CallerClass, data: Uint8Array | null, callbacks: Callbacks,
+): Ticket {
+  const { appendPoint, gate, sealing, intake } = leader;
+
+  // 1. "Check the role. Only a leader accepts proposals."
+  // A follower would encode by its own wrap switch. The reference is ready at once; a variant waits for its no-op.
+  checkLeads(appendPoint.leads);
+  checkReady(design.mayTakeInTerm(caller, appendPoint.ownTermApplied), 'repair/append-rule');
+
+  // 2. "Check the gate, and count the proposal."
+  // The source tag, `user` or `encryption_admin`, decides whom the barrier blocks. The count follows in the last line.
+  const tag = design.sourceTag(caller);
+  gate.pass(tag);
+
+  // 3. "Wrap the payload if and only if the wrap switch is on."
+  // This holds for both tags, because replicas unwrap by the index alone.
+  const plain = data ?? sealing.registration();
+  design.checkPayload(plain, sealing.on);
+  const { payload, key } = sealing.seal(plain, design.formAtAcceptance(sealing.on));
+
+  // The ticket counts the proposal as in flight. It comes last, so a refusal has no count to undo.
+  const proposal = appendPoint.nextProposal();
+  return intake.accept(`${leader.prefix}t${proposal}`, {
+    tag, proposal, key, data: design.formats.encodeProposal({ id: proposal, payload }),
+    cutoverEntry: key === null && isCutoverPayload(payload), keyEntry: isKeyEntry(plain) ? plain : null, ...callbacks,
+  });
+}
+
+/**
+ * Gives an accepted proposal its index. The caller then makes the entry durable.
+ *
+ * @clause 6E-2/intake
+ * @throws Refusal: it is certain that nothing was appended
+ */
+export function appendProposal(appendPoint: AcceptingLeader['appendPoint'], intake: Intake, ticket: Ticket): LogEntry {
+  try {
+    // 4. "Append the proposal as one entry at the end of the log, in the leader's term, or refuse it."
+    // The bytes are those of step 3. If their encoding has become wrong since then, the append rule refuses them.
+    ticket.atAppend?.();
+    const entry = appendPoint.place(ticket.data, ticket);
+    intake.admitted(ticket, entry);
+    return entry;
+  } catch (error) {
+    intake.refused(ticket, refusalIn(error));
+    throw error;
+  }
+}
+
+const isKeyEntry = (plain: Uint8Array): boolean =>
+  ['bootstrap', 'rotation', 'registration'].includes(classifyPayload(plain));
 
 /**
  * All open tickets and the last of the ended ones, in the order of their acceptance.
@@ -69,6 +131,7 @@ export class Intake {
 
   /** How many user proposals are in flight. Step 2 of the barrier waits until there is none. */
   get inFlight(): number {
+    // A proposal counts from its acceptance on, or the drain would miss those that are not appended yet.
     const countsAccepted = this.#design.countedFrom() === 'acceptance';
     // As published, a proposal counts until it is applied. In the repaired design its append is enough.
     const countsAppended = this.#design.countedUntil() === 'apply';
@@ -270,7 +333,32 @@ export interface Standing {
   readonly proposal: ProposalId | null;
 }
 
-/** What the intake needs of the design. */
+export type Callbacks = Pick<Accepted, 'atAppend' | 'ended'>;
+
+/** The parts of a leader that the steps use. The names of its tickets begin with `prefix`. */
+export interface AcceptingLeader {
+  readonly prefix: string;
+  readonly intake: Intake;
+  readonly gate: { pass(tag: SourceTag): void };
+  readonly sealing: {
+    readonly on: boolean; registration(): Uint8Array; seal(plain: Uint8Array, form: 'plain' | 'sealed'): SealedPayload;
+  };
+  readonly appendPoint: {
+    readonly leads: boolean; readonly ownTermApplied: boolean;
+    nextProposal(): ProposalId; place(data: Uint8Array, form: Accepted): LogEntry;
+  };
+}
+
+/** What steps 1 to 3 need of the design. */
+export interface AcceptRules {
+  readonly formats: Pick<Formats, 'encodeProposal'>;
+  readonly mayTakeInTerm: (caller: CallerClass, ownTermApplied: boolean) => boolean;
+  readonly sourceTag: (caller: CallerClass) => SourceTag;
+  readonly checkPayload: (payload: Uint8Array, wraps: boolean) => void;
+  readonly formAtAcceptance: typeof formAtAcceptance;
+}
+
+/** What the tickets need of the design. */
 export interface IntakeParts {
   readonly formats: Pick<Formats, 'decodeProposal'>;
   readonly countedFrom: () => 'acceptance' | 'append';
@@ -281,33 +369,11 @@ export interface IntakeParts {
 }
 
 /**
- * A user proposal counts as in flight from its acceptance on. If it counted from its append on, the drain would not
- * wait for accepted proposals that are not appended yet.
- *
- * @clause 6E-2/barrier-2-drain 6E-2/intake
- */
-export const countedFrom = (): 'acceptance' => 'acceptance';
-
-/**
- * A user proposal counts as in flight until it is appended. Then its entry is below the cutover entry.
- *
- * @clause 6E-2/barrier-2-drain repair/gate
- */
-export const countedUntil = (): 'append' => 'append';
-
-/**
  * When a proposal is accepted, the wrap switch decides its form. The form never changes afterwards.
  *
  * @clause 6E-2/wrap-switch 6E-2/intake
  */
 export const formAtAcceptance = (wrap: boolean): 'plain' | 'sealed' => wrap ? 'sealed' : 'plain';
-
-/**
- * A proposal does not outlive its term: if it was accepted in one term, no later one appends it.
- *
- * @clause 6E-2/intake repair/append-rule
- */
-export const outlivesTerm = (): boolean => false;
 
 /**
  * An applied entry belongs to a proposal if both have the same index and the same term. The proposal id does not

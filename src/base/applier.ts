@@ -107,6 +107,14 @@ export const raiseAppliedIndex = (before: RaftIndex, index: RaftIndex): RaftInde
 export const appliedBefore = (design: ReplayRule, index: RaftIndex, mark: RaftIndex): boolean => index !== 0n && design.doneBefore(index, mark);
 
 /**
+ * Two indexes tell which entries were applied before: the sidecar's applied index for the content of the sidecar, and
+ * the store's row index for the registry. Applying such an entry again only rebuilds what is in memory.
+ *
+ * @clause repair/replay repair/replay-total
+ */
+export const doneBefore = (index: RaftIndex, mark: RaftIndex): boolean => index <= mark;
+
+/**
  * The parts that bootstrap and rotations need.
  *
  * @clause base/apply-bootstrap base/apply-rotation base/apply-storage-cutover

@@ -11,11 +11,11 @@ import { checkLeads, checkTerm } from '../base/leader-role.js';
 import type { LogEntry } from '../base/log-entry.js';
 import { withDefaults, type Complete } from '../base/optional-rules.js';
 import type { AppendedForm } from '../repair/append-rule.js';
-import { checkAppendAs } from '../repair/append-variants.js';
 import { checkKeyEntry, tryAsLeader, type KeysInFlight } from '../repair/refuse-before-append.js';
 import type { Design } from './design.js';
 import { ReplicaLogEnd, type LogEnd } from './log-end.js';
 import type { Replica } from './replica.js';
+import { checkAppendAs } from './variants.js';
 
 /**
  * The role of one replica, and its way into the log.

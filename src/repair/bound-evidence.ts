@@ -33,13 +33,6 @@ export const isCapable = (report: AdminMessage<'CapabilityReport'>, { raftKey, t
 export const evidenceHolds = (asked: Configuration, now: Configuration | null): boolean => now !== null && now.index === asked.index && !now.pending;
 
 /**
- * The leader registers itself, with its own epoch, and not the proposer that a request names.
- *
- * @clause repair/derived-identity
- */
-export const proposerFrom = (): 'server' => 'server';
-
-/**
  * Checks that every member could register after the cutover. Its registry row must be free of other nodes, and no other member may need the same row.
  *
  * @clause repair/derived-identity

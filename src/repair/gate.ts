@@ -39,41 +39,23 @@ export function passGate(design: StopRules, facts: GateFacts, tag: SourceTag): v
 export function gateStops(design: StopRules, { hold: block, pending }: GateFacts, tag: SourceTag): boolean {
   // A block stops users, as published too.
   if (block !== null && design.holdStops(tag)) return true;
+  // An unapplied cutover entry stops every proposal (repair of H2, H6 and H7). As published, it stops none.
   return pending !== null && design.pendingStops(tag);
 }
 
 /**
- * An unapplied cutover entry stops every proposal (repair of H2, H6 and H7). As published, it stops none.
- *
- * @clause repair/gate repair/append-rule
- */
-export const pendingStops = (_tag: SourceTag): boolean => true;
-
-/**
  * The block after an event of a call; null if it is released.
- *
- * @clause repair/gate
- */
-export function holdAfter(design: ReleaseRules, block: Hold | null, call: string, event: HoldEvent): Hold | null {
-  if (block === null) return null;
-  const isReleased = design.holdReleased(event) && design.mayRelease(block.call === call);
-  return isReleased ? null : block;
-}
-
-/**
- * Every event releases the block, even the append, after which the entry keeps the gate closed (repair of H6 and H12).
- * As published, the block outlasts the append, and ends when the call returns.
  *
  * @clause repair/gate 6E-2/barrier-6-open
  */
-export const holdReleased = (_event: HoldEvent): boolean => true;
-
-/**
- * A call releases only its own block. As published, an earlier call that returns also releases that of a later one.
- *
- * @clause repair/gate
- */
-export const mayRelease = (own: boolean): boolean => own;
+export function holdAfter(design: ReleaseRules, block: Hold | null, call: string, event: HoldEvent): Hold | null {
+  if (block === null) return null;
+  // Every event releases the block, even the append, after which the entry keeps the gate closed (repair of H6 and
+  // H12). As published, the block outlasts the append, and ends when the call returns.
+  // A call releases only its own block. As published, an earlier call that returns also releases that of a later one.
+  const isReleased = design.holdReleased(event) && design.mayRelease(block.call === call);
+  return isReleased ? null : block;
+}
 
 /** The block of a call, and its age. */
 export interface Hold {

@@ -80,10 +80,3 @@ export function restoreWatermark(sidecar: SidecarAtPath, base: RaftIndex): void 
   if (state === null || state.raftAppliedIndex === 0n) return;
   if (state.raftAppliedIndex < base) sidecar.write(sidecarBeforeCut(state, base));
 }
-
-/**
- * The guard `6E-3/sidecar-behind-log` unwraps an entry above the cutover index before it reads the first byte of the payload.
- *
- * @clause repair/open-then-classify
- */
-export const opensBeforeClassifying = (): boolean => true;

@@ -12,13 +12,6 @@ import type { RaftIndex } from '../base/ids.js';
 import type { KeyStore } from '../base/key-store.js';
 import type { LogEntry } from '../base/log-entry.js';
 
-/**
- * Is a start refused if the log has an applied plaintext proposal above the recorded cutover index?
- *
- * @clause repair/no-early-index
- */
-export const refusesEarlyIndex = (): boolean => true;
-
 /** What the check needs of the design. */
 export interface EarlyIndexParts {
   readonly formats: Pick<Formats, 'decodeProposal' | 'raftUnwrap'>;

@@ -5,8 +5,9 @@
  * (spec/repair/refuse-before-append.md). A sidecar can be ahead of the state, or come from another log. If it decided
  * whether an entry is rejected, a replay could accept an entry that was rejected before, and replicas could disagree.
  */
+import type { JudgedKey } from '../6E-1/apply-cutover-entry.js';
 import { appliedBefore, type ApplierParts, type ReplayRule } from '../base/applier.js';
-import type { RaftIndex } from '../base/ids.js';
+import type { KeyId, RaftIndex } from '../base/ids.js';
 import { KeyStore } from '../base/key-store.js';
 import type { ReplicatedKeys } from '../base/replicated-keys.js';
 import type { SidecarState } from '../base/sidecar.js';
@@ -60,3 +61,12 @@ function sidecarBefore(index: RaftIndex, state: SidecarState, replicated: Replic
     raftEnvelopeCutover: state.raftEnvelopeCutover < index ? state.raftEnvelopeCutover : 0n as RaftIndex,
   };
 }
+
+/**
+ * The active raft key that follows from the entries of the log. If the state machine does not keep it,
+ * the active raft key of the sidecar.
+ *
+ * @clause repair/replicated-verdict
+ */
+export const judgedKey = (inSidecar: KeyId, replicated: KeyId | null): JudgedKey =>
+  ({ key: replicated ?? inSidecar, replicated: replicated !== null });

@@ -41,7 +41,9 @@ export class Intake extends List {
     super.halted();
   }
 }
+export { formAtAcceptance as formBySwitch, isOwnEntry as standsWhereAppended } from '../../../src/6E-2/intake.js';
 export {
-  countedFrom as countedFromAcceptance, countedUntil as countedUntilAppended, formAtAcceptance as formBySwitch, outlivesTerm as diesWithTerm,
-  isOwnEntry as standsWhereAppended,
-} from '../../../src/6E-2/intake.js';
+  countedFrom, countedFrom as countedFromAcceptance,
+  countedUntil, countedUntil as countedUntilAppended,
+  outlivesTerm, outlivesTerm as diesWithTerm,
+} from '../constant-rules.js';

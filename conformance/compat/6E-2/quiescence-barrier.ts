@@ -8,8 +8,10 @@ export * from './barrier-step.js';
 export * from '../../../src/6E-2/cutover-call.js';
 export * from '../../../src/6E-2/quiescence-barrier.js';
 export { keyOfTheCall, setsSwitch } from '../../adapters/reference/designs/as-proposed.js';
-export { holdStops as holdStopsUsers, cutoverKey as keyAtAppend } from '../../../src/6E-2/quiescence-barrier.js';
-export { switchAtStep5, switchAtStep5 as confirmsSwitch } from '../../../src/6E-2/wrap-on-propose.js';
+export { holdStops as holdStopsUsers } from '../../../src/6E-2/quiescence-barrier.js';
+export {
+  cutoverForm, cutoverKey, cutoverKey as keyAtAppend, switchAtStep5, switchAtStep5 as confirmsSwitch,
+} from '../constant-rules.js';
 
 export const over = (call: BarrierCall, answer: Answer): BarrierCall =>
   ({ ...call, phase: 'idle', answer: call.answer ?? answer });

@@ -5,4 +5,5 @@ import { afterParts } from '../after-parts.js';
 export * from '../../../src/repair/bound-evidence.js';
 export const everyMemberCanWrap = afterParts(now.checkMembers);
 export const writerOfARequest = afterParts(now.checkNewWriter);
-export { isCapable as attests, evidenceHolds as sameConfiguration, proposerFrom as derivedByServer } from '../../../src/repair/bound-evidence.js';
+export { isCapable as attests, evidenceHolds as sameConfiguration } from '../../../src/repair/bound-evidence.js';
+export { proposerFrom, proposerFrom as derivedByServer } from '../constant-rules.js';

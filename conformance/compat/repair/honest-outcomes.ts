@@ -1,3 +1,3 @@
 /** `cutcheck/repair/honest-outcomes` as released. */
-export * from '../../../src/repair/honest-outcomes.js';
-export { fateOfCall as fateByAppend, codeOfUnknown as unknownIsUnknown } from '../../../src/repair/honest-outcomes.js';
+export { fateOfCall, fateOfCall as fateByAppend } from '../../../src/6E-2/cutover-call.js';
+export { codeOfUnknown, codeOfUnknown as unknownIsUnknown } from '../constant-rules.js';

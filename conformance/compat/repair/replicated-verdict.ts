@@ -1,3 +1,2 @@
 /** `cutcheck/repair/replicated-verdict` as released. */
-export * from '../../../src/repair/replicated-verdict.js';
-export { judgedKey as keyOfLog } from '../../../src/repair/replicated-verdict.js';
+export { judgedKey, judgedKey as keyOfLog } from '../../../src/repair/replicated-view.js';

@@ -2,7 +2,7 @@
 import { edited, type Edit } from './edit.js';
 
 /** Takes a proposal. */
-const taking = (instead: string): Edit => ['node/leader', 'return { ticket: this.#ticketOf(this.#accept(caller, data, atAppend)).name };', instead];
+const taking = (instead: string): Edit => ['node/leader', 'return { ticket: this.#accept(caller, data, { atAppend }).name };', instead];
 /** Refuses to append one that has ended. */
 const ended = (instead: string): Edit => ['node/leader', 'refuseEnded(ticket);', instead];
 /** Says of a ticket how it stands. */
@@ -13,16 +13,16 @@ const term = (instead: string): Edit => ['node/leader', 'this.#point.checkTerm(t
 
 export const intakeMutants = edited({ format: 'scenarios' }, [
   ['accepting-appends', '6E-2/intake', 'appends a proposal when it accepts it',
-    taking("const { name } = this.#ticketOf(this.#accept(caller, data, atAppend)); if (caller === 'client-write') (this.early ??= new Map()).set(name, await this.admit(name)); return { ticket: name };"),
+    taking("const { name } = this.#accept(caller, data, { atAppend }); if (caller === 'client-write') (this.early ??= new Map()).set(name, await this.admit(name)); return { ticket: name };"),
     ['node/leader', 'const ticket = this.ticket(name);', 'if (this.early?.has(name)) return this.early.get(name); const ticket = this.ticket(name);']],
   ['appends-again', '6E-2/intake', 'appends a proposal that was already appended or cancelled', ended("if (ticket.state === 'refused' || ticket.state === 'lost') refuseEnded(ticket);")],
   ['wraps-again-by-itself', '6E-2/intake', 'wraps an accepted plaintext proposal, and appends it',
-    ['node/leader', 'const entry = this.#place(ticket);', `let entry;
+    ['node/leader', 'const entry = appendProposal(this.#point, this.#intake, ticket);', `let entry;
     try {
-      entry = this.#place(ticket);
+      entry = appendProposal(this.#point, this.#intake, ticket);
     } catch (error) {
       if (error.reason !== 'form-not-due') throw error;
-      entry = this.#place(this.#ticketOf(this.#accept('client-write', this.#design.formats.decodeProposal(ticket.data).payload)));
+      entry = appendProposal(this.#point, this.#intake, this.#accept('client-write', this.#design.formats.decodeProposal(ticket.data).payload, {}));
     }`]],
   ['revives-lost-proposals', '6E-2/proposal-resolved-once', 'appends proposals in a later term that were lost with an earlier one',
     ended("if (ticket.state !== 'lost') refuseEnded(ticket);"), ['6E-2/intake', 'data: NO_DATA', "data: state === 'lost' ? ticket.data : NO_DATA"]],
@@ -53,14 +53,14 @@ export const intakeMutants = edited({ format: 'scenarios' }, [
     ['node/replica', 'refuseHalted(this.#halted);\n    const { applied }', 'const { applied }'],
     ['node/leader', "this.#calls.endAll('halted', refusal);\n    this.#point.follow(null);", "this.#calls.endAll('halted', refusal);"]],
   ['follower-takes-proposals', 'base/leader-role', 'accepts proposals and transfers as a follower',
-    ['node/leader', 'checkLeads(this.#point.leads);\n    checkReady(', 'checkReady('], ['node/leader', 'checkLeads(this.#point.leads);\n    checkTransfer(', 'checkTransfer(']],
+    ['6E-2/intake', 'checkLeads(appendPoint.leads);', ''], ['node/leader', 'checkLeads(this.#point.leads);\n    checkTransfer(', 'checkTransfer(']],
   ['says-that-it-leads', 'base/leader-role', 'reports itself as leader when it is a follower', ['node/leader', "this.#point.leads ? 'leader' : 'follower'", "'leader'"]],
   ['leads-in-the-next-term-alone', 'base/leader-role', 'accepts only the term directly above its last one', ['base/leader-role', 'term <= known', 'term <= known || term > seen + 2n']],
   ['leads-after-following-alone', 'base/leader-role', 'refuses to lead in a later term if it is already leader', term('this.#point.leads ? 0n : term')],
   ['leads-no-empty-log', 'base/leader-role', 'refuses to lead with an empty log', term('this.#replica.last === 0n ? 0n : term')],
   ['leads-in-an-old-term', 'base/leader-role', 'leads in a term that is not above all terms that it knows', ['base/leader-role', 'term <= known', 'false']],
   ['counts-what-it-refused', '6E-2/intake', 'counts a refused proposal as in flight',
-    taking('try { return { ticket: this.#ticketOf(this.#accept(caller, data, atAppend)).name }; } catch (error) { this.refusals = (this.refusals ?? 0) + 1; throw error; }'),
+    taking('try { return { ticket: this.#accept(caller, data, { atAppend }).name }; } catch (error) { this.refusals = (this.refusals ?? 0) + 1; throw error; }'),
     inFlight('this.#intake.inFlight + (this.refusals ?? 0)')],
   ['counts-nothing', '6E-2/barrier-2-drain', 'always reports that nothing is in flight', inFlight('0')],
   ['counts-for-ever', '6E-2/barrier-2-drain', 'counts every proposal as in flight that it ever accepted', inFlight('this.#intake.tickets().length')],

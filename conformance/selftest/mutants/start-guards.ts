@@ -75,7 +75,7 @@ export const startGuardMutants = [
     ['start-raises-above-storage-row-alone', 'repair/fresh-epoch-at-start', 'raises the epoch of the Raft key by one, even if its registry row is higher',
       ['repair/fresh-epoch-at-start', 'row !== null', "purpose === 'storage' && row !== null"]],
     ['bootstrap-forgets-epochs', 'repair/fresh-epoch-at-start', 'applies a bootstrap again in full, and sets the epochs back',
-      ['repair/replay', 'index <= mark', 'false'], ['repair/fresh-epoch-at-start', 'before ?? (0 as LocalEpoch)', '0']],
+      ['base/applier', 'index <= mark', 'false'], ['repair/fresh-epoch-at-start', 'before ?? (0 as LocalEpoch)', '0']],
     ['members-apart-without-keys', '6E-3/node-id-collision', 'compares the ids of the members although there is no key yet',
       ['6E-3/node-id-collision', 'if (storageKeyOf(facts) !== null) design.checkMemberIds(facts.members)',
         'design.checkMemberIds(facts.members)']],

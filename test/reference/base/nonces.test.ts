@@ -11,7 +11,7 @@ import { Replica, type ReplicaPorts } from '../../../src/node/replica.js';
 import { proposalRules } from '../../../conformance/adapters/reference/designs/proposal.js';
 import { repairedRules, type Rules } from '../../../src/node/rules.js';
 import { systemRandom } from '../../../src/ports/random.js';
-import { usedAtFirst } from '../../../src/repair/copies-apart.js';
+import { usedAtFirst } from '../../../src/repair/fresh-epoch.js';
 import { applied, bootstrap, cutover, kek, logOf, machine, operations, refused, request } from '../../support/replica-logs.js';
 
 const LAST = writeCount(2n ** 64n - 1n);

@@ -7,7 +7,6 @@ import { adminMessage } from '../../../src/6E-1/admin-messages.js';
 import type { AdminNode } from '../../../src/6E-1/admin-node.js';
 import { checkCall, enableRaftEnvelope, leaderChecks, type CallFacts } from '../../../src/6E-1/enable-raft-envelope.js';
 import { dispatchBoundary, openEntry, type EntryFormats } from '../../../src/6E-2/apply-hook.js';
-import { mustUnwrap, onUndecodable, onUnwrapFailure, openEntryAs } from '../../../src/6E-2/apply-variants.js';
 import { NO_SIDECAR } from '../../../src/base/apply-bootstrap.js';
 import { refusalIn, refuse } from '../../../src/base/errors.js';
 import { specFormats } from '../../../src/base/formats.js';
@@ -17,7 +16,9 @@ import { designOf, type Design } from '../../../src/node/design.js';
 import { repairedRules } from '../../../src/node/rules.js';
 import { nodeAead } from '../../../src/ports/aead-node.js';
 import { checkAppend } from '../../../src/repair/append-rule.js';
-import { checkAppendAs, formIsDue, mayAppendBehind, mayAppendCutover } from '../../../src/repair/append-variants.js';
+import {
+  checkAppendAs, formIsDue, mayAppendBehind, mayAppendCutover, mustUnwrap, onUndecodable, onUnwrapFailure, openEntryAs,
+} from '../../../src/node/variants.js';
 
 /** What checks 1 to 9 answer if they do not pass. */
 const ANSWERS = [

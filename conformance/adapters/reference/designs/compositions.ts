@@ -8,7 +8,6 @@ import type { Composition } from '../../../../spec/rules.js';
 import type { BusyGate } from '../../../../src/6E-1/enable-raft-envelope.js';
 import type { SourceTag } from '../../../../src/6E-2/caller-classes.js';
 import type { HoldEvent } from '../../../../src/6E-2/cutover-call.js';
-import { switchAtStep5 } from '../../../../src/6E-2/wrap-on-propose.js';
 import { setsSwitch } from './as-proposed.js';
 import { always, never, ownTermApplied } from './departures.js';
 import { repairedRules, type Rules } from '../../../../src/node/rules.js';
@@ -18,7 +17,7 @@ import { proposalRules, upstreamRules } from './proposal.js';
 const recordsAlone: Rules = {
   ...proposalRules,
   mustUnwrap: never,
-  switchAtStart: never, switchAtStep5,
+  switchAtStart: never, switchAtStep5: repairedRules.switchAtStep5,
   holdStops: never, drained: always,
 };
 

@@ -9,7 +9,7 @@ import { CALLER_CLASSES, type CallerClass, type SourceTag } from '../../../../sr
 import type { CallEnd, HoldEvent } from '../../../../src/6E-2/cutover-call.js';
 import type { RaftIndex } from '../../../../src/base/ids.js';
 import type { SidecarState } from '../../../../src/base/sidecar.js';
-import type { GroupCutover } from '../../../../src/repair/groups.js';
+import type { GroupCutover } from '../../../../src/node/rules.js';
 import { cutoverRecorded, type Brought } from '../../../../src/repair/snapshot-adoption.js';
 
 /** For a decision that could forbid something: it forbids nothing. */
