@@ -52,7 +52,7 @@ export function acceptProposal(
   const proposal = appendPoint.nextProposal();
   return intake.accept(`${leader.prefix}t${proposal}`, {
     tag, proposal, key, data: design.formats.encodeProposal({ id: proposal, payload }),
-    cutoverEntry: key === null && isCutoverPayload(payload), keyEntry: isKeyEntry(plain) ? plain : null, ...callbacks,
+    cutoverEntry: isCutoverPayload(plain), keyEntry: isKeyEntry(plain) ? plain : null, ...callbacks,
   });
 }
 

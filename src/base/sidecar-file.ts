@@ -102,3 +102,21 @@ export function rememberedSidecar(file: SidecarAtPath): SidecarAtPath {
     },
   };
 }
+
+/**
+ * The sidecar as it was before any write that has failed. If only the fsync of the directory fails, the file shows a
+ * state that a power loss can undo. A node that goes on must not rely on that state, and its retry must write again.
+ *
+ * @clause base/sidecar-durable-write
+ */
+export function durableSidecar(file: SidecarAtPath): SidecarAtPath {
+  let beforeFailure: { readonly state: SidecarState | null } | null = null;
+  return {
+    read: () => beforeFailure === null ? file.read() : beforeFailure.state,
+    write(state) {
+      beforeFailure ??= { state: file.read() };
+      file.write(state);
+      beforeFailure = null;
+    },
+  };
+}

@@ -111,7 +111,7 @@ export class AppendPoint {
       checkKeyEntry(this.#design, cutoverEntry ? null : this.keysInFlight, () => tryAsLeader(this.#design, this.#replica.applier, keyEntry, this.#end.next));
     }
     const entry = this.#end.place(data, this.#leads.term);
-    if (cutoverEntry) this.#placedCutover = entry.index;
+    if (cutoverEntry && form.key === null) this.#placedCutover = entry.index;
     if (keyEntry !== null) this.#keyEntries.push(entry.index);
     return entry;
   }

@@ -31,7 +31,8 @@ export function takeKeys(
     .map(([id, epoch]) => [id, checkEpoch(epoch, 'writer_registry_for_caller')]));
   // 2. The KEK must unwrap all keys, and none may differ from a loaded key with the same id. Otherwise the member takes none.
   const opened = [...wrappedDeksById].map(([id, wrapped]) => ({ id: keyId(id), dek: kek.unwrap(wrapped), wrapped }));
-  for (const { id, dek } of opened) keys.set(id, dek);
+  // For a loaded key, `set` only compares.
+  for (const { id, dek } of opened) if (keys.ids().includes(id)) keys.set(id, dek);
   // 3. Write the keys that the sidecar lacks. Each gets the last epoch that the leader's registry has of this node, so that the node does
   // not use it again.
   const before = sidecar.read() ?? NO_SIDECAR;
@@ -40,6 +41,8 @@ export function takeKeys(
     localEpoch: epochs.get(id) ?? localEpoch(0),
   }]);
   if (lacking.length > 0) sidecar.write({ ...before, keys: new Map([...before.keys ?? [], ...lacking]) });
+  // An install trusts the loaded keys, so a key is loaded only once it is durable.
+  for (const { id, dek } of opened) keys.set(id, dek);
 }
 
 /**
