@@ -15,8 +15,11 @@ export const SILENT_DAMAGE: readonly Edit[] = [
   before('base_snapshot.go', '\tnext := n.state\n\treply.Through', `chain, lease := n.state.Chain, n.lease
     if mistake("stale chain") { n.unlocked(func() {}); n.state.Chain = chain }
     if mistake("stale lease") { n.unlocked(func() {}); n.lease = lease }`),
-  before('base_snapshot.go', '\treturn n.saveState(s.State)',
-    'if mistake("lease in memory") { s.State.Snapshot.Lease = 0 }'),
+  before('base_snapshot.go', '\tif err := n.saveState(s.State)',
+    `if mistake("lease in memory") {
+      defer func(lease int64) { n.lease = lease }(s.State.Snapshot.Lease)
+      s.State.Snapshot.Lease = 0
+    }`),
 
   before('6e2_apply_hook.go', '\t\tgive(payload)\n\t\tif', 'if mistake("journal") { n.journal(payload) }'),
   ['base_node.go', 'Close() error { return nil }', 'Close() error { n.dropJournal(); return nil }'],

@@ -61,12 +61,12 @@ func (n *node) applyEncryptionEntry(next *state, payload []byte) (result, halt e
 		}
 		return n.applyEncryptionEntry(next, payload)
 	}
-	n.keys = a.keys
 	if a.dirty {
 		if err := n.saveSidecar(a.sidecar); err != nil {
 			return nil, because(errApplyRefused, err)
 		}
 	}
+	n.keys = a.keys
 	if refusal != nil {
 		partial := n.state
 		partial.Registry = a.state.Registry
