@@ -12,6 +12,7 @@
  *
  * The line of facts has, between middle dots: MUST or SHOULD; the level at which the clause can be exercised
  * (`L0` to `L3`, or `no level`); its sources; and, where they apply, `` choice `a` | `b` ``, `` free `a` | `b` `` and `` alias `old/id` ``.
+ * A clause has one `free` for each independent permission.
  *
  * Sources have semicolons between them, and the main one is first. A source outside of this repository is a link in brackets, and the
  * page gives its address in a line of its own: `[elastickv raft_envelope.go]: https://…`. The others are those of `SOURCE_HERE`.
@@ -97,12 +98,12 @@ function parseFacts(page: string, line: number, facts: string, addresses: Readon
     return labels.map((label) => addresses.get(label) ?? noAddress(page, line, label));
   });
   let choices: string[] = [];
-  let free: string[] = [];
+  const free: string[] = [];
   let aliases: string[] = [];
   for (const fact of rest) {
     const codes = [...fact.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
     if (fact.startsWith('choice ')) choices = codes;
-    else if (fact.startsWith('free ')) free = codes;
+    else if (fact.startsWith('free ')) free.push(...codes);
     else if (fact.startsWith('alias ')) aliases = codes;
     else throw new SpecPageError(page, line, `"${fact}" is no fact of a clause`);
   }

@@ -153,7 +153,7 @@ function page(found: Explained): string[] {
   return [
     ...head,
     ...(found.choices.length === 0 ? [] : ['', `An implementation declares its choice: ${found.choices.join(' or ')}.`]),
-    ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(' or ')}.`]),
+    ...(found.free.length === 0 ? [] : ['', `An implementation may differ here without saying so: ${found.free.join(', ')}.`]),
     ...(found.aliases.length === 0 ? [] : ['', `Earlier ids: ${found.aliases.join(', ')}`]),
     ...list(`Implemented in ${packageRoot()}`, found.symbols.map(({ name, file, line }) => `${name} (${file}:${line})`), 'no source here'),
     ...list('In the example, which is the design as published, and unsafe', found.example.map(({ symbol, file }) => `${symbol} (${file})`), 'no code of its own'),
