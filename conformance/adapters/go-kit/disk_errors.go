@@ -8,8 +8,9 @@ import (
 
 // diskErrors answers disk.fail and disk.heal. A store meets the errors in Start.Writing, from any goroutine.
 type diskErrors struct {
-	mu   sync.Mutex
-	left map[string]map[string]int64 // by node and role, the number of writes that still succeed
+	mu     sync.Mutex
+	left   map[string]map[string]int64 // by node and role, the number of writes that still succeed
+	failed map[string]int64            // by node, the number of writes that have failed
 }
 
 // fail lets the writes of a role fail, from the one with this number on.
@@ -18,6 +19,7 @@ func (d *diskErrors) fail(node, role string, from int64) {
 	defer d.mu.Unlock()
 	if d.left == nil {
 		d.left = map[string]map[string]int64{}
+		d.failed = map[string]int64{}
 	}
 	if d.left[node] == nil {
 		d.left[node] = map[string]int64{}
@@ -25,16 +27,23 @@ func (d *diskErrors) fail(node, role string, from int64) {
 	d.left[node][role] = from - 1
 }
 
-func (d *diskErrors) heal(node string) {
+// heal reports how many writes have failed. After a crash, this process has not seen disk.fail, and does not know.
+func (d *diskErrors) heal(node string) map[string]int64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	reply := map[string]int64{}
+	if d.left[node] != nil {
+		reply["failed"] = d.failed[node]
+	}
 	delete(d.left, node)
+	delete(d.failed, node)
+	return reply
 }
 
 func (d *diskErrors) healAll() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.left = nil
+	d.left, d.failed = nil, nil
 }
 
 // writing counts a write, or returns the error of a full disk.
@@ -46,6 +55,7 @@ func (d *diskErrors) writing(node, role string) error {
 		return nil
 	}
 	if left == 0 {
+		d.failed[node]++
 		return fmt.Errorf("cutcheck fails the writes of the %s: %w", role, syscall.ENOSPC)
 	}
 	d.left[node][role]--

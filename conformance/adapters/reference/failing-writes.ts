@@ -14,6 +14,7 @@ type Stored = Exclude<Written, 'sidecar'>;
 export class FailingWrites {
   /** By what is written, how many more writes are done. */
   readonly #left = new Map<Written, number>();
+  #failed = 0;
   /** What each write of a store waits for. A race sets it: a virtual disk would answer at once. */
   latency: ((store: Stored) => Promise<void>) | null = null;
 
@@ -21,15 +22,22 @@ export class FailingWrites {
     this.#left.set(what, from - 1);
   }
 
-  heal(): void {
+  /** @returns the answer to `disk.heal`, which has no count if this process never got `disk.fail` */
+  heal(): Record<never, never> {
+    const answer = this.#left.size === 0 ? {} : { failed: this.#failed };
     this.#left.clear();
+    this.#failed = 0;
+    return answer;
   }
 
   /** @throws Error with the code of a full disk */
   write(what: Written): void {
     const left = this.#left.get(what);
     if (left === undefined) return;
-    if (left === 0) throw Object.assign(new Error('ENOSPC: the disk was told to be full'), { code: 'ENOSPC' });
+    if (left === 0) {
+      this.#failed += 1;
+      throw Object.assign(new Error('ENOSPC: the disk was told to be full'), { code: 'ENOSPC' });
+    }
     this.#left.set(what, left - 1);
   }
 }

@@ -176,10 +176,7 @@ export class Nodes {
       this.#node(id).machine.writes.fail(what, from);
       return {};
     },
-    'disk.heal': (_, id) => {
-      this.#node(id).machine.writes.heal();
-      return {};
-    },
+    'disk.heal': (_, id) => this.#node(id).machine.writes.heal(),
     'disk.list': (_, id) => ({ paths: [...this.#node(id).machine.virtual.list(virtualDirectory(id))] }),
     'disk.read': ({ path }, id) => {
       const data = this.#node(id).machine.virtual.read(virtualPath(id, path));

@@ -6,7 +6,7 @@ import { LeaderAnswers } from '../../protocol/coherence.js';
 import type { AppliedMessage, OperationName, StateMessage } from '../../protocol/operations.js';
 import { printable } from '../../../spec/common/text.js';
 import type { ExpandedScenario } from '../../suite/scenarios/expand.js';
-import { LogBook } from '../../suite/scenarios/log-book.js';
+import { LogBook, type Snapshot } from '../../suite/scenarios/log-book.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { nodeOf } from '../../suite/scenarios/payloads.js';
 import { messageOf, type Standing } from '../../suite/scenarios/standing.js';
@@ -36,12 +36,16 @@ export class Cluster {
   readonly running = new Map<string, Running>();
   /** How often each node was started: what lives in its memory belongs to one start. */
   readonly starts = new Map<string, number>();
+  /** The nodes that are between `disk.fail` and `disk.heal`. */
+  readonly failingDisks = new Set<string>();
   readonly expanded: ExpandedScenario;
   readonly #options: ClusterOptions;
   /** What nodes were told last that keep their members. */
   readonly #kept = new Map<string, { readonly members: readonly string[]; readonly groups: number }>();
   /** The refusals with which nodes did not come up: the last that they said of themselves. */
   readonly #notUp = new Map<string, Outcome>();
+  /** By node, the snapshot of an install that has failed on its disk. The next start may finish that install. */
+  readonly #interrupted = new Map<string, Snapshot>();
 
   constructor(nodes: Nodes, expanded: ExpandedScenario, options: ClusterOptions = {}) {
     this.nodes = nodes;
@@ -95,9 +99,39 @@ export class Cluster {
     if ('outcome' in told && 'ok' in told.outcome) {
       const { results: replayed = [] } = told.outcome['ok'] as { readonly results?: readonly AppliedMessage[] };
       this.running.set(node, { commit: 0n, halted: false, answers: new LeaderAnswers(), replayed });
+      const stop = await this.#noteFinishedInstall(node);
+      this.#interrupted.delete(node);
+      if (stop !== null) return { stop };
       this.logged(node);
     }
     return told;
+  }
+
+  /** Sends a snapshot. On a failing disk, an install can take effect although its answer is not `ok`. */
+  async install(node: string, snapshot: Snapshot, data: string): Promise<Told> {
+    const before = this.failingDisks.has(node) ? await this.nodes.state(node) : null;
+    if (before !== null && 'kind' in before) return { stop: before };
+    const told = await this.answered(node, 'snapshot.install', { ...snapshot.message, data });
+    if (!('outcome' in told)) return told;
+    if ('ok' in told.outcome) this.#interrupted.delete(node);
+    else if (before !== null && !before.halted && BigInt(before.applied) < BigInt(snapshot.message.index)) {
+      this.#interrupted.set(node, snapshot);
+    }
+    const stop = await this.#noteFinishedInstall(node);
+    return stop === null ? told : { stop };
+  }
+
+  /** Records an interrupted install once the node reports the index of its snapshot. */
+  async #noteFinishedInstall(node: string): Promise<Stop | null> {
+    const snapshot = this.#interrupted.get(node);
+    if (snapshot === undefined) return null;
+    const state = await this.nodes.state(node);
+    if ('kind' in state) return state;
+    if (state.applied !== snapshot.message.index) return null;
+    this.#interrupted.delete(node);
+    this.book.installed(node, snapshot);
+    this.logged(node);
+    return null;
   }
 
   /** How it is started; a node that keeps its members is told them only when they change. */

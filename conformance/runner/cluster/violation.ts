@@ -1,4 +1,5 @@
 /** A violated invariant. */
+import type { StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
 
 /** Where an invariant is broken, and how. */
@@ -8,8 +9,13 @@ export interface Broken {
   readonly op: string;
   readonly expected: string;
   readonly got: string;
-  /** `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended. */
-  readonly about?: 'chain' | 'ended-term';
+  /**
+   * `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended.
+   * `halt`: a halt at an entry that was applied before.
+   */
+  readonly about?: 'chain' | 'ended-term' | 'halt';
+  /** Of a registry that differs: the earlier state at the same index. */
+  readonly comparedWith?: StateMessage;
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
   readonly since?: string | undefined;
 }

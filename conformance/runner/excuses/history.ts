@@ -11,6 +11,7 @@ import { opOf, type Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
 import type { Violations } from '../invariants/index.js';
 import { resultsOf } from '../invariants/watched.js';
+import { followsFailedWrite } from './failed-write.js';
 import { firstIllegalStep } from './raft-safety.js';
 
 export type HistoryViolation = Broken & { readonly invariant: Invariant };
@@ -45,6 +46,8 @@ const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, sett
 
   // The steps were drawn for the logs of the reference. On other logs, they may not be a run of Raft.
   'illegal-step': ({ step }, { illegalStep }) => step >= illegalStep,
+
+  'failed-write': (violation, { store }) => followsFailedWrite(violation.invariant, violation, store.played),
 };
 
 /** Divides the violations of the store into those that count, and those that have an excuse. */
@@ -56,7 +59,8 @@ export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
   const illegalStep = store.violations.length === 0 ? Infinity : firstIllegalStep(store.played);
   for (const [invariant, place] of store.violations) {
     const violation = { invariant, ...place };
-    const ofReference = reference.violations.flatMap(([name, one]) => name === invariant ? one : []);
+    const ofReference = reference.violations.flatMap(([name, one]) =>
+      name === invariant && !followsFailedWrite(name, one, reference.played) ? one : []);
     const setting = { reference, store, ofReference, illegalStep };
     const excuse = historyExcuse.options.find((name) => EXCUSES[name](violation, setting));
     if (excuse === undefined) counted.push(violation);

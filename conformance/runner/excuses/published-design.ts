@@ -4,6 +4,7 @@ import type { PreemptRestart } from '../../protocol/preempt-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { opOf, type Played } from '../cluster/played.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
+import { followsFailedWrite } from './failed-write.js';
 
 /** Under `proposal`, a proposal may outlive its term, and its caller may still wait then (finding H8). */
 export const violationsUnderProfile = (followed: readonly Followed[], played: Played): Violations =>
@@ -36,9 +37,13 @@ export function findingOfRefusedRestart(
   return refused.includes('cutover-divergence') && hasSkippedCutover ? 'H13c' : null;
 }
 
-/** The first violation of each invariant. That includes one that the scenario suspends: the caller decides. */
+/** The first violation of each invariant that no failed write excuses. */
+export const firstUnexcused = (violations: Violations, played: Played): BrokenInvariants =>
+  firstOfEach(violations.filter(([invariant, where]) => !followsFailedWrite(invariant, where, played)));
+
+/** The same for a scenario. That includes an invariant that it suspends: the caller decides. */
 export const brokenInvariants = (followed: readonly Followed[], played: Played): BrokenInvariants =>
-  firstOfEach(violationsUnderProfile(followed, played));
+  firstUnexcused(violationsUnderProfile(followed, played), played);
 
 /** The same for a play whose violations may be known already, or joined from several plays. */
 export const brokenIn = ({ followed }: { readonly followed: readonly Followed[] }, played: Played): BrokenInvariants =>

@@ -22,6 +22,8 @@ import { isGuarded, type KnownList } from '../report/guarded.js';
 import type { Stop } from '../cluster/nodes.js';
 import { opOf, type Played } from '../cluster/played.js';
 import type { Selection } from '../plan/selection.js';
+import { firstOfEach, violationsIn } from '../invariants/index.js';
+import { followsFailedWrite } from './failed-write.js';
 import { brokenIn } from './published-design.js';
 
 export interface Scope {
@@ -66,6 +68,7 @@ export class VerdictRule {
     const play = { ...ready, played };
     const verdicts = selected.filter((verdict) => !this.#isLateRefusal(verdict, play));
     const excused = [...this.#checksLeftOut(play), ...this.#invariantsLeftOut(play, verdicts)];
+    excused.push(...this.#afterFailedWrites(play));
     for (const stop of [played.stopped ?? [], played.failedReset ?? []].flat()) {
       // The tally counts the deaths, since a process can also die between two scenarios.
       if (isDeath(stop.kind) || this.#isReported(stop, verdicts)) continue;
@@ -125,6 +128,18 @@ export class VerdictRule {
       if (verdicts.some(({ check }) => check === id)) return [];
       const excuse = this.#excuseOf(id) ?? this.#excuseOfEnding(play) ?? 'milestone';
       return [{ case: play.scenario.id, what: 'invariant', check: id, excuse, kind: 'answer', got: printable(got) }];
+    });
+  }
+
+  /** `brokenIn` leaves these out. */
+  #afterFailedWrites({ scenario, followed, played }: Play): Excused[] {
+    if (!played.moments.some(({ op }) => op === 'disk.fail')) return [];
+    const violations = violationsIn(followed, played).filter(([name, one]) => followsFailedWrite(name, one, played));
+    return [...firstOfEach(violations)].flatMap(([name, { got, step: number, node, op }]): Excused[] => {
+      const check = this.#scope.invariants.find(({ invariant }) => invariant === name)?.id;
+      const place = { case: scenario.id, step: { number, node, op } };
+      if (check === undefined) return [];
+      return [{ ...place, what: 'invariant', check, excuse: 'failed-write', kind: 'answer', got: printable(got) }];
     });
   }
 

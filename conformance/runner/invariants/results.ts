@@ -21,7 +21,7 @@ export class ResultWatch implements Watcher {
   /** The places up to which a log was applied, by any node. */
   readonly #handled = new Set<string>();
   /** By such a place, what was said of the state machine there. */
-  readonly #seen = new Map<string, string>();
+  readonly #seen = new Map<string, StateMessage>();
   readonly #replicas = new Map<string, Replica>();
   /** By node and id, the tickets of its present start, with their entries once they are appended. */
   readonly #tickets = new Map<string, { readonly name: string; entry: Standing | null }>();
@@ -38,7 +38,7 @@ export class ResultWatch implements Watcher {
     const { node, op, outcome, log } = moment;
     if (op === 'apply' && 'halted' in outcome && log !== null) {
       const at = BigInt((outcome['halted'] as { readonly index?: string }).index ?? '0');
-      if (this.#handled.has(this.#places.place(log, at))) found('I10', `index ${at}, which was applied before, to be applied again`, outcomeText(outcome));
+      if (this.#handled.has(this.#places.place(log, at))) found('I10', `index ${at}, which was applied before, to be applied again`, outcomeText(outcome), 'halt');
     }
     if (log !== null) for (const { index } of resultsOf(moment)) this.#handled.add(this.#places.place(log, BigInt(index)));
     this.#gap(seen);
@@ -79,19 +79,22 @@ export class ResultWatch implements Watcher {
       if (expected !== null && expected !== state.chain) found('I13', `the hash of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain), 'chain');
       // What a snapshot brought was not replayed: such a node is compared with itself.
       const by = watched.installed === 0n ? place : `${place} by ${node}`;
-      this.#same(`hash of the payloads up to ${applied}`, by, state.chain, found, 'chain');
+      this.#same(`hash of the payloads up to ${applied}`, by, state, 'chain', found);
       // Rows may be durable before the applied index is: they are compared where nothing is left to be applied again.
-      if (state.registry !== undefined && applied >= highest) this.#same(`registry at ${applied}`, by, JSON.stringify(state.registry), found);
+      if (state.registry !== undefined && applied >= highest) this.#same(`registry at ${applied}`, by, state, 'registry', found);
     }
     this.#alike(node, state, watched, place, found);
   }
 
   /** Two looks at the same place of the same log have to show the same. */
-  #same(what: string, place: string, value: string, found: Found, about?: 'chain'): void {
+  #same(what: string, place: string, state: StateMessage, field: 'chain' | 'registry', found: Found): void {
     const key = `${what} of ${place}`;
-    const before = this.#seen.get(key);
-    if (before === undefined) this.#seen.set(key, value);
-    else if (before !== value) found('I10', `the ${what} as it was before: ${short(before)}`, short(value), about);
+    const before = this.#seen.get(key) ?? state;
+    this.#seen.set(key, before);
+    const textOf = (one: StateMessage): string => field === 'chain' ? one.chain ?? '' : JSON.stringify(one.registry);
+    if (textOf(before) === textOf(state)) return;
+    const about = field === 'chain' ? field : before;
+    found('I10', `the ${what} as it was before: ${short(textOf(before))}`, short(textOf(state)), about);
   }
 
   /** I3: two replicas that have applied the same entries dispatch the next one alike, and have come to the same. */

@@ -5,13 +5,14 @@
  */
 import { z } from 'zod';
 import { checks } from './expectations.js';
+import { onlyIf } from './leader-steps.js';
 import { node } from './payloads.js';
 
 /** The suite starts these nodes for the audit, so a scenario with such a step cannot use them. */
 export const AUDIT_NODES = { twin: 'n7', peer: 'n8', secondPeer: 'n9' } as const;
 
 export const auditStepShapes = {
-  'compare': z.strictObject({ on: node, op: z.literal('compare'), checks })
+  'compare': z.strictObject({ on: node, op: z.literal('compare'), if: onlyIf, checks })
     .describe('A fresh node applies the log of this one up to the same index. Their states and snapshots are '
       + 'compared. Answers ok `{differences}`.'),
   'relay': z.strictObject({ on: node, op: z.literal('relay'), checks })
