@@ -40,6 +40,10 @@ export class Node {
     this.fsm = new StateMachine(this.disk, this.encryption, applyCutoverEntry.bind(null, this));
     this.engine = new Engine(place.raft);
 
+    const { installed } = this.fsm.state;
+    if (installed?.index === this.fsm.applied && installed.index > this.log.compactedThrough) {
+      this.log.compact(installed.index, installed.term);
+    }
     if (this.fsm.applied < this.log.compactedThrough || this.fsm.applied > this.log.last) {
       throw new StoreError('log-unreadable', 'log and state do not fit; restore both together');
     }

@@ -1,5 +1,5 @@
 /** Snapshots and compaction. Since Stage 8a, a snapshot's header carries the cutover index. */
-import type { Members } from '#kit/serve';
+import { Halted, type Members } from '#kit/serve';
 import { concat } from 'cutcheck/base/bytes';
 import { raftIndex } from 'cutcheck/base/ids';
 import { PeekableSource } from 'cutcheck/base/peekable-source';
@@ -49,11 +49,18 @@ export function installSnapshot({ disk, fsm, log, encryption }: Node, args: Memb
 
   const current = { ceiling: fsm.state.ceiling, cutover: fsm.snapshotHeader.cutover };
   const snapshot = headers.restoreSnapshotHeader(DEFAULTS, current, header);
-  if (header.cutover !== 0n) {
-    disk.sidecar.write({ ...encryption.sidecar, raftEnvelopeCutover: header.cutover });
+  const term = BigInt(String(args['term']));
+  try {
+    if (header.cutover !== 0n) {
+      disk.sidecar.write({ ...encryption.sidecar, raftEnvelopeCutover: header.cutover });
+    }
+    // The log keeps its entries until the state that replaces them is durable.
+    fsm.save({ ...state, ceiling: snapshot.ceiling, snapshot, installed: { index, term } });
+    log.compact(index, term);
+  } catch (cause) {
+    // Log and state may not fit until the next start.
+    throw new Halted(['store-failure'], fsm.applied + 1n, [], { cause });
   }
-  log.compact(index, BigInt(String(args['term'])));
-  fsm.save({ ...state, ceiling: snapshot.ceiling, snapshot });
   fsm.lease = snapshot.ceiling;
   return { applied: index };
 }

@@ -87,7 +87,7 @@ export interface Adapter<Of extends Store = Store> {
   readonly declare?: Members;
   /** Only if the entries of your log have another layout than those of cutcheck. */
   readonly format?: OwnFormat;
-  /** Operations of capabilities that you declare, such as `compact`, and those of a leader. */
+  /** Operations of your capabilities, such as `compact`, and of a leader. One that throws `Halted` halts the node. */
   readonly operations?: Readonly<Record<string, (store: Of, args: Members) => object | Promise<object>>>;
 }
 
@@ -287,7 +287,13 @@ export class Replica<Of extends Store> {
       const { applied } = await this.store.state();
       if (index > applied) this.#past.installing(index, term);
     }
-    const reply = await refusing(this.#reasons, () => operation(this.store));
+    let reply: object;
+    try {
+      reply = await refusing(this.#reasons, () => operation(this.store));
+    } catch (error) {
+      if (error instanceof Refused && error.cause instanceof Halted) this.#halted ??= error.reasons;
+      throw error;
+    }
     if (name === 'snapshot.take') this.#past.taken(...positionOf(reply));
     if (name === 'snapshot.install') {
       // What a snapshot stands for is committed.
