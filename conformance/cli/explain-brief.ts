@@ -43,9 +43,9 @@ function reasonOf(id: ClauseId): string | undefined {
 function ruleLines(id: ClauseId, symbols: readonly SourceSymbol[], command: string | null): string[] {
   const { text, page } = clauses[id];
   const reason = reasonOf(id);
-  // The module with the name of the page has the rule itself. The others mostly use it.
-  const own = symbols.filter(({ file }) => file === mainModuleOf(`spec/${page}`));
-  const shown = (own.length > 0 ? own : symbols).slice(0, MOST_SYMBOLS);
+  // The main declaration, and then those in the module of the page. The others mostly use the rule.
+  const own = mainModuleOf(`spec/${page}`);
+  const shown = symbols.filter(({ file }, at) => at === 0 || file === own).slice(0, MOST_SYMBOLS);
   return [
     ...paragraph(text), '', ...reason === undefined ? [] : [...paragraph(reason), ''],
     `Spec:      ${pagePath(`spec/${page}`)}`,

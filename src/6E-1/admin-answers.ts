@@ -2,6 +2,8 @@
  * What an admin call needs next, and the answer to its caller: a response or a refusal, with the gRPC code and the outcome.
  *
  * Implements 6E-1/admin-codes and 6E-1/admin-checks (spec/6E-1/admin-service.md).
+ *
+ * Sources: Not in the design document. From elastickv encryption_admin.go.
  */
 import type { Reason } from '../../spec/reasons.js';
 import type { AdminResponse, AdminRpc } from './admin-messages.js';

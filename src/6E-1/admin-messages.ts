@@ -6,6 +6,8 @@
  * unary. Names are those of the proto file in lowerCamelCase. Fields from 100 on belong to this project. If a program does not
  * know them, it leaves them out, and they read as 0, false or empty.
  *
+ * Sources: Design document §3.1.
+ *
  * @clause 6E-1/enable-answer
  */
 
@@ -16,7 +18,7 @@ type FieldType = Scalar | `map<uint32, ${'bytes' | 'uint32'}>` | `repeated ${'Wr
 /**
  * Every message by name: its fields, each with number and type.
  *
- * @clause 6E-1/admin-messages
+ * @main 6E-1/admin-messages
  */
 export const ADMIN_MESSAGES = {
   Empty: {},

@@ -1,7 +1,9 @@
 /**
  * The calls that only read: the report on a sidecar, and the keys for a member that lacks one.
  *
- * Implements 6E-1/sidecar-reports (spec/6E-1/admin-service.md). GetCapability is in capability-fan-out.ts.
+ * Implements 6E-1/sidecar-reports (spec/6E-1/admin-service.md). GetCapability is in capability-report.ts.
+ *
+ * Sources: Not in the design document. From parent design §5.5, parent design §6.1, Stages 5A, 5B, 7.
  */
 import { refuse } from '../base/errors.js';
 import type { FullNodeId, KeyId } from '../base/ids.js';
@@ -60,7 +62,8 @@ export function sidecarState(node: AdminNode): AdminResponse<'GetSidecarState'> 
  * ResyncSidecar: if a member gets a snapshot and lacks a key, it gets the key here. The leader first applies all entries that were
  * committed when the call arrived, unless it is sending that member a snapshot.
  *
- * @clause 6E-1/sidecar-reports repair/keys-first
+ * @main 6E-1/sidecar-reports
+ * @clause repair/keys-first
  * @throws Refusal `proposer-absent`, `not-bootstrapped`, `node-id16-taken`; of the sidecar; `call-expired`
  */
 export async function* resyncSidecar(node: AdminNode, { callerFullNodeId }: AdminRequest<'ResyncSidecar'>): Steps<AdminResponse<'ResyncSidecar'>> {

@@ -3,6 +3,8 @@
  *
  * Implements 6E-1/admin-requests and the part of 6E-1/epoch-in-range that is about requests (spec/6E-1/admin-service.md,
  * spec/6E-1/enable-raft-envelope.md).
+ *
+ * Sources: Design document §3.3.
  */
 import type { ClauseId } from '../../spec/clauses.js';
 import { refuse } from '../base/errors.js';
@@ -26,7 +28,7 @@ function checkNode(id: bigint, field: string): FullNodeId {
 /**
  * Checks the epoch of a request or of a member. It has 32 bits in a message, and 16 bits where it is stored.
  *
- * @clause 6E-1/epoch-in-range
+ * @main 6E-1/epoch-in-range
  * @throws Refusal `local-epoch-out-of-range`
  */
 export function checkEpoch(epoch: number, field: string, clause: ClauseId = '6E-1/epoch-in-range'): LocalEpoch {
@@ -92,24 +94,25 @@ export function checkRegistration({ dekId, writers }: AdminRequest<'RegisterEncr
 /**
  * A bootstrap, and its writers.
  *
- * @clause 6E-1/admin-requests 6E-1/epoch-in-range
+ * @main 6E-1/admin-requests
+ * @clause 6E-1/epoch-in-range
  * @throws Refusal `key-id-reserved`, `key-ids-equal`, `wrapped-key-size`, `writers-count`, `proposer-absent`, `local-epoch-out-of-range`,
  *   `writer-twice`, `node-id-collision`
  */
 export function checkBootstrap(request: AdminRequest<'BootstrapEncryption'>): readonly Proposer[] {
   const { storageDekId, raftDekId, wrappedStorageDek, wrappedRaftDek, writerBatch } = request;
-  // 1. to 3. The ids of the keys.
+  // 1. and 2. The ids of the keys.
   checkKeyId(storageDekId, 'storage_dek_id');
   checkKeyId(raftDekId, 'raft_dek_id');
   if (storageDekId === raftDekId) refuse('key-ids-equal', { clause: CLAUSE, field: 'raft_dek_id', expected: 'another than storage_dek_id', got: `${raftDekId}` });
-  // 4. and 5. The keys.
+  // 3. The keys.
   checkWrapped(wrappedStorageDek, 'wrapped_storage_dek');
   checkWrapped(wrappedRaftDek, 'wrapped_raft_dek');
-  // 6. and 7. The number of writers.
+  // 4. The number of writers.
   if (writerBatch.length === 0 || writerBatch.length > MOST_WRITERS) {
     refuse('writers-count', { clause: CLAUSE, field: 'writer_batch', expected: `1 to ${MOST_WRITERS}`, got: `${writerBatch.length}` });
   }
-  // 8. to 11. Each writer, also compared with the earlier ones.
+  // 5. Each writer, also compared with the earlier ones.
   return checkWriters(writerBatch);
 }
 

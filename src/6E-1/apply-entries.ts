@@ -4,6 +4,8 @@
  * Implements base/first-byte-dispatch and base/encryption-entry-failure-halts as far as they speak of the applier
  * (spec/base/fsm-dispatch.md, spec/base/apply-entries.md). It also leads the cutover entry to its applier:
  *
+ * Sources: Design document §3.1.
+ *
  * @clause 6E-1/cutover-recorded
  */
 import type { Applied, ApplierParts, ReplayRule } from '../base/applier.js';

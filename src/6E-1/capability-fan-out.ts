@@ -6,6 +6,8 @@
  *
  * Implements 6E-1/capability-check, and the part of 6E-1/epoch-in-range that is about members
  * (spec/6E-1/enable-raft-envelope.md). The member's side is in capability-report.ts.
+ *
+ * Sources: Design document §2.1, §3.3. Repairs §2.1.
  */
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { findRow } from '../base/apply-registration.js';
@@ -21,7 +23,8 @@ import { capabilityOf, keepYes, type KeptYes } from './capability-report.js';
 /**
  * Asks every member, voters and learners, also this node, and checks the answers in the order of the configuration.
  *
- * @clause 6E-1/capability-check 6E-1/epoch-in-range
+ * @main 6E-1/capability-check
+ * @clause 6E-1/epoch-in-range
  * @param ask begins to ask the members
  * @throws Refusal `members-unknown`, `member-unreachable`, `member-not-capable`, `local-epoch-out-of-range`;
  *   `call-expired`

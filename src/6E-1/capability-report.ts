@@ -4,6 +4,8 @@
  * A member that says "yes" and cannot decrypt halts at the cutover, or loses writes (findings N5 and H15).
  *
  * Implements the report of 6E-1/capability-check (spec/6E-1/enable-raft-envelope.md), and repair/kept-yes.
+ *
+ * Sources: Design document §2.1. Repairs §2.1.
  */
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
 import { adminMessage, type AdminMessage } from './admin-messages.js';
@@ -32,7 +34,7 @@ export function capabilityOf(node: AdminNode): AdminMessage<'CapabilityReport'> 
  * Before a node answers "yes", it writes a sidecar if it has none. With one, a later start without the KEK is refused
  * (6E-3/flag-and-sidecar), so the "yes" stays true. As published, it writes none.
  *
- * @clause repair/kept-yes
+ * @main repair/kept-yes
  * @throws Refusal of the sidecar: then the node does not answer
  */
 export function keepYes(design: KeptYes, { kekOpened, sidecar }: AdminNode): void {

@@ -2,6 +2,8 @@
  * The cutover entry: how a leader writes one, and how it recognises one in its log, also if another leader wrote it.
  *
  * Implements the form of the entry in 6E-1/cutover-recorded (spec/6E-1/apply-cutover-entry.md). apply-cutover-entry.ts applies it.
+ *
+ * Sources: Design document §3.1. Repairs §2.2.
  */
 import { concat } from '../base/bytes.js';
 import { unlessRefused } from '../base/errors.js';

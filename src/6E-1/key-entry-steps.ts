@@ -6,6 +6,8 @@
  * it. An entry that does not fit would halt every replica (finding H9).
  *
  * Implements a part of 6E-1/admin-checks (spec/6E-1/admin-service.md).
+ *
+ * Sources: Not in the design document. Repairs §2.1. From elastickv encryption_admin.go.
  */
 import { Refusal } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -17,7 +19,8 @@ import { until, type Steps } from './admin-steps.js';
  * Appends an entry that changes keys. It waits until the leader has applied the first entry of its term and all earlier entries of this
  * kind. If the leader must register before it can wrap the entry, it registers first.
  *
- * @clause 6E-1/admin-entries repair/refuse-before-append repair/registers-itself
+ * @main repair/registers-itself
+ * @clause 6E-1/admin-entries repair/refuse-before-append
  * @param registration the payload that registers this run of the leader. Without it, a leader that is not registered refuses the call
  * @param atAppend as in `AdminNode.propose`
  * @throws Refusal as `bring`; `call-expired`
@@ -45,6 +48,7 @@ export const itsTurn = (node: AdminNode): Steps<void> =>
  * Proposes one entry and waits for its outcome. Returns the index at which it was applied, or null if the outcome is unknown. If the caller
  * leaves, the proposal is cancelled only if it is not appended yet.
  *
+ * @main 6E-1/admin-entries
  * @clause 6E-1/admin-checks repair/honest-outcomes
  * @throws Refusal: the entry has no effect, and never will
  */

@@ -2,6 +2,8 @@
  * Caller classes: who proposes, each with a source tag. The gate decides by this tag.
  *
  * Implements 6E-2/caller-classes (spec/6E-2/intake.md).
+ *
+ * Sources: Design document §2.2.
  */
 
 /** The source tag of a proposal. While a call blocks the gate, it refuses `user` and accepts `encryption_admin`. */

@@ -2,6 +2,8 @@
  * Cold start: where replay begins after a restart, and what the replica does with an entry at or below the applied index.
  *
  * Implements 6E-2/replay-from-applied (spec/6E-2/cold-start.md).
+ *
+ * Sources: Not in the design document. From elastickv engine.go, elastickv fsm.go.
  */
 import { isVolatilePayload } from '../base/fsm-dispatch.js';
 import type { RaftIndex } from '../base/ids.js';

@@ -7,6 +7,8 @@
  * its client gets the answer to somebody else's write (H22).
  *
  * Implements 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md), and quotes the steps of the first.
+ *
+ * Sources: Design document §2.1, §2.2. Also §3.2. Repairs §2.1.
  */
 import type { EntryFate } from '../6E-1/admin-node.js';
 import { callExpired } from '../6E-1/admin-steps.js';
@@ -23,7 +25,7 @@ import type { SealedPayload } from './wrap-on-propose.js';
 /**
  * Accepts a proposal. It is synchronous, so the barrier cannot close the gate between the check and the count.
  *
- * @clause 6E-2/intake 6E-2/caller-classes
+ * @main 6E-2/intake 6E-2/caller-classes
  * @param data the plaintext payload; null for the registration of this process
  * @throws Refusal of the role, the gate or the wrap: nothing is counted
  */
@@ -116,7 +118,11 @@ export class Intake {
     this.#withId.set(ticket.proposal, appended);
   }
 
-  /** Resolve: ends the ticket of an applied entry with the result of that entry. At most one proposal gets it. */
+  /**
+   * Resolve: ends the ticket of an applied entry with the result of that entry. At most one proposal gets it.
+   *
+   * @main 6E-2/proposal-resolved-once
+   */
   applied(entry: LogEntry, refusal: Refusal | null): void {
     if (this.#at.size === 0) return;
     const applied: Standing = { index: entry.index, term: entry.term, proposal: this.#proposalOf(entry) };
@@ -164,6 +170,8 @@ export class Intake {
   /**
    * Adds to the waiting time of accepted proposals. If one has waited too long for its append, it ends as if its caller
    * had left.
+   *
+   * @main repair/bounded-wait
    */
   tick(ms: bigint): void {
     if (this.#open.size === this.#withId.size) return;

@@ -2,6 +2,8 @@
  * Membership entry: the raft core encodes its data. A replica only checks that the data parses.
  *
  * Implements 6E-2/membership-entry-plain (spec/6E-2/apply-hook.md).
+ *
+ * Sources: Design document §2.4.
  */
 import { refuse } from '../base/errors.js';
 

@@ -5,6 +5,8 @@
  * and notes under which keys it has registered its epoch.
  *
  * Implements the state behind spec/6E-2/wrap-on-propose.md. Its steps are in wrap-on-propose.ts.
+ *
+ * Sources: Design document §2.1. From parent design §4.1, Stage 7.
  */
 import { refuse } from '../base/errors.js';
 import type { Formats } from '../base/formats.js';

@@ -2,6 +2,8 @@
  * Cutover divergence: if the newest snapshot and the sidecar have different cutover indices, the node does not start.
  *
  * Implements 6E-3/cutover-divergence (spec/6E-3/start-up-guards.md): steps 1 and 13 of the order of the guards.
+ *
+ * Sources: Design document §3.3.
  */
 import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -53,7 +55,7 @@ export function cutoverOfSnapshot(stream: Uint8Array | null): RaftIndex {
 /**
  * Step 1: compares the header of the newest snapshot with the sidecar.
  *
- * @clause 6E-3/cutover-divergence
+ * @main 6E-3/cutover-divergence
  * @param stream its first bytes; null: there is no snapshot
  * @param recorded the cutover index of the sidecar; 0 if there is none. Called only if the header has a cutover index
  * @throws Refusal `cutover-divergence`; as the header is refused

@@ -2,6 +2,8 @@
  * Flag and sidecar: a node with a sidecar starts only with encryption switched on, and a node with encryption needs a KEK.
  *
  * Implements 6E-3/flag-and-sidecar (spec/6E-3/start-up-guards.md): step 3 of the order of the guards.
+ *
+ * Sources: Not in the design document. From parent design §9.1, Stage 6C-1.
  */
 import { refuse } from '../base/errors.js';
 import type { StartUp } from './guard-facts.js';
@@ -33,7 +35,7 @@ export interface EncryptionFlag {
 /**
  * Refuses a flag that does not fit sidecar or KEK. This check does not read the sidecar, so its reason also comes first if the sidecar is damaged.
  *
- * @clause 6E-3/flag-and-sidecar
+ * @main 6E-3/flag-and-sidecar
  * @throws Refusal `sidecar-without-flag`, `flag-without-kek`
  */
 export function checkEncryptionFlag({ encryption, sidecarThere, kekConfigured }: EncryptionFlag): void {

@@ -2,6 +2,8 @@
  * What the start-up guards see of a node.
  *
  * A guard gets facts and no files, so the suite can run it on a node that exists only in a test vector.
+ *
+ * Sources: Not in the design document. From elastickv main.go.
  */
 import type { RegistryRows } from '../base/applier.js';
 import type { FullNodeId, KeyId, LocalEpoch, RaftIndex } from '../base/ids.js';

@@ -2,6 +2,8 @@
  * KEK mismatch: if the KEK does not open the wrapped keys of the sidecar, the node does not start.
  *
  * Implements 6E-3/kek-mismatch (spec/6E-3/start-up-guards.md): step 4 of the order of the guards.
+ *
+ * Sources: Not in the design document. From parent design §9.1, Stage 6C-1.
  */
 import { NEWEST_COPY } from '../../spec/reasons.js';
 import { refusalIn, refuse, unlessRefused } from '../base/errors.js';
@@ -33,7 +35,7 @@ export function kekOpensEveryKey(design: { checkWrappedKeys: typeof checkWrapped
 /**
  * Tries every wrapped key, by ascending id. This check skips an entry without one. Loading the keys refuses it later.
  *
- * @clause 6E-3/kek-mismatch
+ * @main 6E-3/kek-mismatch
  * @throws Refusal `kek-mismatch`
  */
 export function checkWrappedKeys(kek: Kek, { keys }: Pick<SidecarState, 'keys'>): void {

@@ -2,6 +2,8 @@
  * Node id collision: no two members of a configuration share the 16 bits that keep their nonces apart.
  *
  * Implements 6E-3/node-id-collision (spec/6E-3/start-up-guards.md): step 7 of the order of the guards.
+ *
+ * Sources: Not in the design document. From parent design §4.1, parent design §9.1, Stage 6C-3.
  */
 import { refuse } from '../base/errors.js';
 import { deriveNodeId, narrowNodeId, type FullNodeId, type NodeId16 } from '../base/ids.js';
@@ -27,7 +29,7 @@ export const memberIds = (members: readonly string[]): readonly FullNodeId[] =>
 /**
  * Refuses two different ids with the same low 16 bits. The same id twice is one member.
  *
- * @clause 6E-3/node-id-collision
+ * @main 6E-3/node-id-collision
  * @throws Refusal `node-id-collision`
  */
 export function checkMemberIds(ids: readonly FullNodeId[]): void {

@@ -2,6 +2,8 @@
  * One group: a sidecar that records a cutover belongs to exactly one raft group, since an index means something in one log only.
  *
  * Implements step 9 of 6E-3/start-up-order (spec/6E-3/start-up-guards.md). The call refuses the same: 6E-1/single-group.
+ *
+ * Sources: Not in the design document. From elastickv main.go.
  */
 import { checkCutoverKey } from '../6E-2/start-up.js';
 import { refuse } from '../base/errors.js';

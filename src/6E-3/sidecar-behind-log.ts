@@ -5,6 +5,9 @@
  * *gap* between its own applied index and that of the state, and the node cannot read newer values (finding H13b).
  *
  * Implements 6E-3/sidecar-behind-log (spec/6E-3/start-up-guards.md): step 12 of node/start-replica.ts.
+ *
+ * Sources: Not in the design document. Repairs parent design §5.5. From parent design §5.5, parent design §9.1,
+ *   Stages 6C-2b to 6C-2d.
  */
 import type { CommittedEntry, Dispatch, OpenedEntry } from '../6E-2/apply-hook.js';
 import { refuse } from '../base/errors.js';
@@ -19,7 +22,7 @@ const clause = '6E-3/sidecar-behind-log';
 /**
  * Refuses a sidecar that has missed a key change. A sidecar that is ahead of the state passes.
  *
- * @clause 6E-3/sidecar-behind-log
+ * @main 6E-3/sidecar-behind-log
  * @throws Refusal `sidecar-behind-log`; as the scan refuses
  */
 export async function checkSidecarLag({ seen, applied, scan }: SidecarLag): Promise<void> {
@@ -82,7 +85,8 @@ export async function scanGap(
 /**
  * Does an entry change keys? The first byte of its plaintext payload tells.
  *
- * @clause 6E-3/sidecar-behind-log repair/open-then-classify
+ * @main repair/open-then-classify
+ * @clause 6E-3/sidecar-behind-log
  */
 export function changesKeys(design: GapParts, entry: LogEntry, { boundary, keys }: GapKeys): boolean {
   if (entry.type !== 'normal') return false;

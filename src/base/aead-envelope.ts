@@ -67,7 +67,8 @@ const byteAt = (bytes: Uint8Array, at: number): number => bytes[at] ?? 0;
 /**
  * An envelope from its fields. The nonce is taken as 12 bytes without a look.
  *
- * @clause base/envelope-encode-checks base/envelope-layout
+ * @main base/envelope-layout
+ * @clause base/envelope-encode-checks
  * @throws Refusal `envelope-version-unknown`, `envelope-too-short`
  */
 export function encodeEnvelope({ version, flag, keyId, nonce, body }: Envelope): Uint8Array {
@@ -82,7 +83,8 @@ export function encodeEnvelope({ version, flag, keyId, nonce, body }: Envelope):
 /**
  * Splits an envelope; nonce and body are views into it, for a caller that uses them up at once. The tag is not verified.
  *
- * @clause base/envelope-decode-checks base/envelope-layout
+ * @main base/envelope-decode-checks
+ * @clause base/envelope-layout
  * @throws Refusal `envelope-too-short`, `envelope-version-unknown`
  */
 export function viewEnvelope(envelope: Uint8Array): Envelope {

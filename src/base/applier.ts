@@ -84,7 +84,7 @@ export interface ReplayRule {
 /**
  * The view that a node keeps of a sidecar: at its start, and after every write.
  *
- * @clause base/storage-view
+ * @main base/storage-view
  * @param sidecar null where there is none
  */
 export const storageView = (sidecar: Pick<SidecarState, 'active' | 'storageEnvelopeActive'> | null): StorageView => ({

@@ -38,7 +38,8 @@ const CLAUSE = 'base/apply-bootstrap';
 /**
  * Applies a bootstrap.
  *
- * @clause base/apply-bootstrap repair/replay repair/fresh-epoch-at-start
+ * @main base/apply-bootstrap
+ * @clause repair/replay repair/fresh-epoch-at-start
  * @throws Refusal of any step: then the replica halts, and the effects of the earlier steps stay
  */
 export function applyBootstrap(design: BootstrapParts, parts: ApplierParts, entry: Bootstrap, index: RaftIndex): Applied {

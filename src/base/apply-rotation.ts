@@ -17,7 +17,7 @@ const CLAUSE = 'base/apply-rotation';
 /**
  * Applies a rotation.
  *
- * @clause base/apply-rotation repair/replay
+ * @main base/apply-rotation repair/replay repair/replay-total
  * @throws Refusal of any step: then the replica halts, and the effects of the earlier steps stay
  */
 export function applyRotation(design: ReplayRule, parts: ApplierParts, entry: Rotation, index: RaftIndex): Applied {

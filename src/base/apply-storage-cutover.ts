@@ -16,7 +16,8 @@ const CLAUSE = 'base/apply-storage-cutover';
 /**
  * Applies a storage cutover.
  *
- * @clause base/apply-storage-cutover repair/replay
+ * @main base/apply-storage-cutover
+ * @clause repair/replay
  * @throws Refusal of any step: then the replica halts, and the effects of the earlier steps stay
  */
 export function applyStorageCutover(design: ReplayRule, parts: ApplierParts, entry: Rotation, index: RaftIndex): Applied {

@@ -82,7 +82,7 @@ export function putU32(into: Uint8Array, at: number, value: number): void {
   into[at + 3] = value;
 }
 
-/** @clause base/big-endian */
+/** @main base/big-endian */
 export function u64be(value: bigint): Uint8Array {
   const bytes = new Uint8Array(8);
   view(bytes).setBigUint64(0, value);

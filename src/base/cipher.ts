@@ -14,7 +14,7 @@ const NOTHING = new Uint8Array(0);
 /**
  * The key for one use, after the checks that seal and open share.
  *
- * @clause base/cipher-check-order
+ * @main base/cipher-check-order
  * @throws Refusal `key-id-reserved`, `nonce-length`, `key-not-loaded`
  */
 export function cipherKey(keys: KeyStore, keyId: KeyId, nonce: Uint8Array): AeadKey {

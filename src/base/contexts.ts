@@ -32,7 +32,7 @@ export const encodeReadContext = (requestId: ProposalId): Uint8Array => concat(U
 /**
  * The request id of a read context.
  *
- * @clause base/read-context
+ * @main base/read-context
  * @throws Refusal `length`, `version-byte`
  */
 export function decodeReadContext(context: Uint8Array): ProposalId {
@@ -47,7 +47,8 @@ export function decodeReadContext(context: Uint8Array): ProposalId {
 /**
  * A membership-change context: 21 bytes and the two texts in UTF-8.
  *
- * @clause base/conf-change-context base/conf-change-text-limit
+ * @main base/conf-change-context
+ * @clause base/conf-change-text-limit
  * @throws Refusal `text-too-long`
  */
 export function encodeConfChangeContext(change: ConfChangeContext): Uint8Array {

@@ -21,7 +21,7 @@ export interface RefusalDetail {
 /**
  * A refusal of the spec.
  *
- * @clause base/typed-refusal
+ * @main base/typed-refusal
  */
 export class Refusal extends Error {
   override readonly name = 'Refusal';

@@ -19,7 +19,7 @@ const LINE = new TextEncoder().encode('a file to sync\n');
  * Writes, syncs, renames and removes a file in the directory of the sidecar. The sidecar need not exist. Files of earlier
  * probes stay.
  *
- * @clause base/filesystem-probe
+ * @main base/filesystem-probe
  * @throws Refusal `unsupported-filesystem` when file or directory do not sync; `write-failed`
  */
 export function probeFilesystem(files: Files, sidecarPath: string, random: RandomBytes): void {

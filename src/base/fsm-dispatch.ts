@@ -41,7 +41,8 @@ export type Dispatched<Answer> =
 /**
  * What a payload is, by its first byte alone.
  *
- * @clause base/first-byte-dispatch base/reserved-opcodes-halt
+ * @main base/first-byte-dispatch
+ * @clause base/reserved-opcodes-halt
  */
 export function classifyPayload(payload: Uint8Array): PayloadClass {
   switch (payload[0]) {
@@ -66,7 +67,8 @@ export const isVolatilePayload = (payload: Uint8Array): boolean => classifyPaylo
 /**
  * Hands a payload to its handler.
  *
- * @clause base/first-byte-dispatch base/reserved-opcodes-halt base/encryption-entry-failure-halts
+ * @main base/reserved-opcodes-halt base/encryption-entry-failure-halts
+ * @clause base/first-byte-dispatch
  */
 export function dispatchPayload<Answer>(handlers: PayloadHandlers<Answer>, payload: Uint8Array, index: RaftIndex): Dispatched<Answer> {
   const body = payload.subarray(1);

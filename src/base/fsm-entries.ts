@@ -91,7 +91,8 @@ export const registrationPayload = (row: WriterRow): Uint8Array =>
 /**
  * The row in a registration.
  *
- * @clause base/registration-checks base/registration-layout
+ * @main base/registration-layout
+ * @clause base/registration-checks
  * @throws Refusal `wire-malformed`, `wire-version`
  */
 export function decodeRegistration(body: Uint8Array): WriterRow {
@@ -108,7 +109,7 @@ export function decodeRegistration(body: Uint8Array): WriterRow {
 /**
  * The body of a bootstrap, with any number of rows.
  *
- * @clause base/bootstrap-layout
+ * @main base/bootstrap-layout
  */
 export function encodeBootstrap(entry: Bootstrap): Uint8Array {
   const rows = new Uint8Array(entry.rows.length * ROW_LENGTH);
@@ -152,7 +153,7 @@ export function decodeBootstrap(body: Uint8Array): Bootstrap {
 /**
  * The body of a rotation. Checks nothing: a sub-tag or purpose that no decoder takes is written as well.
  *
- * @clause base/rotation-layout
+ * @main base/rotation-layout
  */
 export const encodeRotation = (entry: Rotation): Uint8Array => concat(
   Uint8Array.of(VERSION, entry.subTag), u32be(entry.dekId), Uint8Array.of(entry.purpose),
@@ -162,7 +163,8 @@ export const encodeRotation = (entry: Rotation): Uint8Array => concat(
 /**
  * Splits a rotation. The wrapped key is a view into the body. Sub-tag, purpose and wrapped length are not tied to each other here.
  *
- * @clause base/rotation-checks base/rotation-sub-tags base/rotation-layout
+ * @main base/rotation-sub-tags
+ * @clause base/rotation-checks base/rotation-layout
  * @throws Refusal `wire-malformed`, `wire-version`, `wire-subtag`
  */
 export function decodeRotation(body: Uint8Array): Rotation {

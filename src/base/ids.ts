@@ -66,7 +66,7 @@ const FNV_PRIME = 0x0000_0100_0000_01b3n;
 /**
  * The full node id of a raft id: FNV-1a, 64 bits, over its UTF-8 bytes.
  *
- * @clause base/node-id
+ * @main base/node-id
  * @example
  * ```ts
  * import assert from 'node:assert/strict';
@@ -89,6 +89,6 @@ export function deriveNodeId(raftId: string): FullNodeId {
  * The 16 bits of a node id in nonces and registry keys. Two nodes may share them: that is refused at
  * start and when a member is added.
  *
- * @clause base/node-id16
+ * @main base/node-id16
  */
 export const narrowNodeId = (id: FullNodeId): NodeId16 => Number(id & 0xffffn) as NodeId16;

@@ -23,7 +23,7 @@ export function readKekFile(aead: Aead, files: Pick<Files, 'openToRead'>, path: 
 /**
  * The bytes of a KEK file. Their length is not checked yet.
  *
- * @clause base/kek-file-checks
+ * @main base/kek-file-checks
  * @throws Refusal `open-failed`, `not-a-regular-file`, `kek-file-permissions`
  */
 export function readKekBytes(files: Pick<Files, 'openToRead'>, path: string): Uint8Array {

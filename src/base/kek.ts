@@ -42,6 +42,7 @@ export class Kek {
   /**
    * A data key under the KEK: nonce ‖ ciphertext ‖ tag. The nonce is drawn anew for every wrap.
    *
+   * @main base/kek-wrap-layout base/kek-wrap-fresh-nonce
    * @throws Refusal `dek-length`
    */
   wrap(dek: Uint8Array, random: RandomBytes): Uint8Array {

@@ -20,7 +20,7 @@ export const encodeLease = (ceiling: bigint): Uint8Array => u64be(BigInt.asUintN
 /**
  * The ceiling that a lease asks for; may be 0 or negative.
  *
- * @clause base/lease-entry
+ * @main base/lease-entry
  * @throws Refusal `lease-length`
  */
 export function decodeLease(body: Uint8Array): bigint {

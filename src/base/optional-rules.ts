@@ -6,7 +6,7 @@
 const never = (): boolean => false;
 const noCheck = (): void => {};
 
-/** The optional rules of a design, each switched off. @clause repair/log-decides */
+/** The optional rules of a design, each switched off. */
 export const OPTIONAL_RULES_OFF = {
   confirmsSidecar: never,
   keepsKeyChecks: never,
@@ -33,8 +33,6 @@ const completed = new WeakMap<object, object>();
 
 /**
  * The design with each missing rule switched off. It follows later changes of the design.
- *
- * @clause repair/log-decides
  */
 export function withDefaults<Rules extends object>(design: Rules): Complete<Rules> {
   const given: Partial<Record<OptionalRule, unknown>> = design;

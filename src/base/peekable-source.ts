@@ -12,7 +12,8 @@ import { refuse } from './errors.js';
  * A source whose next bytes can be read without taking them. It never reads more from the source than its caller wants, so
  * a failure after these bytes does no harm.
  *
- * @clause base/snapshot-peek base/snapshot-source-failure
+ * @main base/snapshot-source-failure
+ * @clause base/snapshot-peek
  */
 export class PeekableSource implements ByteSource {
   readonly #source: ByteSource;

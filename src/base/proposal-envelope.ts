@@ -20,7 +20,7 @@ export interface Proposal {
 /**
  * Entry data for a proposal. Never refuses.
  *
- * @clause base/proposal-layout
+ * @main base/proposal-layout
  * @example
  * ```ts
  * import assert from 'node:assert/strict';
@@ -35,7 +35,7 @@ export const encodeProposal = ({ id, payload }: Proposal): Uint8Array => concat(
 /**
  * Splits entry data. The payload is a view into it.
  *
- * @clause base/proposal-decode
+ * @main base/proposal-decode
  * @throws Refusal `too-short`, `version-byte`
  */
 export function decodeProposal(data: Uint8Array): Proposal {

@@ -36,7 +36,8 @@ export function raftAad(version: number, keyId: KeyId): Uint8Array {
 /**
  * Seals a payload. The nonce must never have been used under this key.
  *
- * @clause base/raft-wrap base/raft-wrap-checks
+ * @main base/raft-wrap
+ * @clause base/raft-wrap-checks
  * @throws Refusal `nonce-length`, `key-id-reserved`, `key-not-loaded`
  * @example
  * ```ts
@@ -65,7 +66,8 @@ export function raftWrap(keys: KeyStore, keyId: KeyId, nonce: Uint8Array, payloa
 /**
  * Opens an envelope and gives back the payload.
  *
- * @clause base/raft-unwrap base/raft-unwrap-checks base/raft-unwrap-authenticates base/raft-flag-ignored
+ * @main base/raft-unwrap
+ * @clause base/raft-unwrap-checks base/raft-unwrap-authenticates base/raft-flag-ignored
  * @throws Refusal `envelope-too-short`, `envelope-version-unknown`, `key-id-reserved`, `key-not-loaded`, `authentication-failed`
  */
 export function raftUnwrap(keys: KeyStore, envelope: Uint8Array): Uint8Array {

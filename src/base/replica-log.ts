@@ -114,6 +114,7 @@ export class ReplicaLog {
   /**
    * Appends entries. They are durable when this returns the index of the last entry.
    *
+   * @main base/log-append
    * @param fixed the index up to which entries are committed or applied. Entries up to the base always are
    * @param beside rows of the raft core, which become durable in the same batch
    * @throws Refusal `log-gap`, `log-committed`: then nothing has changed; `store-failure`: then it is unknown what the store has written

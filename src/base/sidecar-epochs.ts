@@ -27,7 +27,7 @@ export function epochAbove(epoch: LocalEpoch, name: string, clause: ClauseId): L
 /**
  * Raises the epoch of one key by 1, and returns it. The sidecar with the new epoch is durable before that.
  *
- * @clause base/sidecar-bump-epoch
+ * @main base/sidecar-bump-epoch
  * @throws Refusal `path-empty`, `key-id-reserved`, `key-not-in-sidecar`, `local-epoch-exhausted`; as reading and writing the file refuse
  */
 export function bumpSidecarEpoch(files: Files, path: string, id: KeyId): LocalEpoch {

@@ -66,7 +66,8 @@ export function sidecarThere(files: Pick<Files, 'openToRead'>, path: string): bo
 /**
  * The sidecar at a path, read anew each time. One that is not there reads as null; to write it is to make it.
  *
- * @clause base/sidecar-file-state base/sidecar-durable-write
+ * @main base/sidecar-file-state
+ * @clause base/sidecar-durable-write
  */
 export function sidecarAtPath(files: Files, path: string): SidecarAtPath {
   /** Parsing costs more than reading, so unchanged bytes are not parsed again. */

@@ -28,7 +28,8 @@ const strict = (field: string, expected: string, got: string): never => refuse('
 /**
  * The state that a sidecar file says, its members of the right types and forms, and nothing else checked.
  *
- * @clause base/sidecar-json base/sidecar-types base/sidecar-u64 base/sidecar-base64 base/sidecar-defaults
+ * @main base/sidecar-json
+ * @clause base/sidecar-types base/sidecar-u64 base/sidecar-base64 base/sidecar-defaults
  * @throws Refusal `json-syntax`, `json-depth`, `json-strict`, `json-type`, `json-number`, `base64`
  */
 export function parseSidecarJson(file: Uint8Array): SidecarState {

@@ -115,7 +115,8 @@ function removingOnFailure(files: Files, temporary: string, step: () => void): v
 /**
  * Writes a sidecar; it is durable on return. The directory has to be there.
  *
- * @clause base/sidecar-durable-write base/sidecar-write-checks
+ * @main base/sidecar-durable-write
+ * @clause base/sidecar-write-checks
  * @throws Refusal of the state, before anything is touched; `write-failed`, `unsupported-filesystem`
  */
 export function writeSidecarFile(files: Files, path: string, state: SidecarState): void {

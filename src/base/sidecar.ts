@@ -26,7 +26,7 @@ const shown = (text: string): string => JSON.stringify(text.length > 24 ? `${tex
 /**
  * Refuses a version that is not read.
  *
- * @clause base/sidecar-versions
+ * @main base/sidecar-versions
  * @throws Refusal `sidecar-version`
  */
 export function checkSidecarVersion(version: number): void {
@@ -38,7 +38,7 @@ export function checkSidecarVersion(version: number): void {
 /**
  * The key id that a name in `keys` stands for. Leading zeros are allowed.
  *
- * @clause base/sidecar-key-ids
+ * @main base/sidecar-key-ids
  * @throws Refusal `sidecar-key-id-format`, `sidecar-key-id-reserved`
  */
 export function sidecarKeyId(name: string): KeyId {
@@ -54,7 +54,7 @@ export function sidecarKeyId(name: string): KeyId {
 /**
  * Refuses a purpose that is none.
  *
- * @clause base/sidecar-purposes
+ * @main base/sidecar-purposes
  * @throws Refusal `sidecar-purpose`
  */
 export function checkSidecarPurpose(purpose: string): void {
@@ -103,7 +103,8 @@ export function checkSidecarActive({ active, keys }: Pick<SidecarState, 'active'
 /**
  * The state that the bytes of a sidecar file hold.
  *
- * @clause base/sidecar-check-order base/sidecar-versions
+ * @main base/sidecar-check-order
+ * @clause base/sidecar-versions
  * @throws Refusal of the text, `sidecar-version`, of an entry, of an active id: the first of these that applies
  */
 export function readSidecar(

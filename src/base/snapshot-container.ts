@@ -40,7 +40,7 @@ export const isSnapshotToken = (data: Uint8Array): boolean => data.length === TO
 /**
  * Index and checksum of a token.
  *
- * @clause base/snapshot-token
+ * @main base/snapshot-token
  * @throws Refusal `snapshot-token`
  */
 export function decodeSnapshotToken(data: Uint8Array): SnapshotToken {
@@ -73,7 +73,7 @@ export const sealPayloadFile = (payload: Uint8Array): Uint8Array => concat(paylo
 /**
  * The payload of a file, as a view into it. The caller does step 1: it finds the file in its directory.
  *
- * @clause base/snapshot-payload-file
+ * @main base/snapshot-payload-file
  * @param token the checksum that the token names; null if there is no token
  * @throws Refusal `snapshot-file-too-small`, `snapshot-file-crc`, `snapshot-token-crc`
  */

@@ -30,8 +30,8 @@ const NO_HEADER: SnapshotHeader = { ceiling: 0n as Millis, cutover: 0n as RaftIn
 /**
  * Reads the header off a stream and leaves the stream at the first byte of the store.
  *
- * @clause base/snapshot-header-layout base/snapshot-peek base/snapshot-header-length base/snapshot-header-magic
- *   base/snapshot-header-cut base/snapshot-source-failure
+ * @main base/snapshot-header-layout base/snapshot-peek
+ * @clause base/snapshot-header-length base/snapshot-header-magic base/snapshot-header-cut base/snapshot-source-failure
  * @throws Refusal `snapshot-header-length`, `snapshot-header-magic`, `stream-ended`, `stream-truncated`, `source-failure`
  */
 export function readSnapshotHeader(stream: PeekableSource): SnapshotHeader {
@@ -95,7 +95,7 @@ export type RememberedCutover = RaftIndex;
 /**
  * The header of a snapshot that is taken now, and what the writer remembers after it.
  *
- * @clause base/snapshot-header-writer
+ * @main base/snapshot-header-writer
  * @param current the cutover index at this moment; 0 if there is none
  */
 export function writeSnapshotHeader(
@@ -112,7 +112,7 @@ export function writeSnapshotHeader(
  * The state after a header was restored. The ceiling can only rise. The restored cutover is replaced, also by 0. If the
  * stream after the header turns out to be unusable, both changes stay. A refused header changes nothing.
  *
- * @clause base/snapshot-restore
+ * @main base/snapshot-restore
  */
 export const restoreSnapshotHeader = (before: SnapshotHeader, header: SnapshotHeader): SnapshotHeader =>
   ({ ceiling: raiseCeiling(before.ceiling, header.ceiling), cutover: header.cutover });

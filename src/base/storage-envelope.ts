@@ -64,7 +64,8 @@ export const encodeValue = ({ body, ...header }: StoredValue): Uint8Array => con
 /**
  * Splits a stored value; the body is a view into it.
  *
- * @clause base/value-header-checks base/value-header
+ * @main base/value-header
+ * @clause base/value-header-checks
  * @throws Refusal `value-too-short`, `value-header-reserved`
  */
 export function decodeValue(stored: Uint8Array): StoredValue {
@@ -88,7 +89,7 @@ export function decodeValue(stored: Uint8Array): StoredValue {
 /**
  * The key in the store. The complement makes later versions of a user key sort first.
  *
- * @clause base/store-key
+ * @main base/store-key
  * @example hex(storeKey(new TextEncoder().encode('k1'), millis(100n))) // 6b31 ffffffffffffff9b
  */
 export const storeKey = (userKey: Uint8Array, commitTs: Millis): Uint8Array => concat(userKey, u64be(BigInt.asUintN(64, ~commitTs)));
@@ -140,7 +141,7 @@ export function clearValue({ value, expireAt }: PlainValue): Uint8Array {
 /**
  * The value that a deletion stores. It is the same with and without keys.
  *
- * @clause base/storage-clear
+ * @main base/storage-clear
  */
 export const deletion = (): Uint8Array =>
   encodeValue({ tombstone: true, state: VALUE_STATE.clear, expireAt: NEVER, body: NOTHING });
@@ -148,7 +149,7 @@ export const deletion = (): Uint8Array =>
 /**
  * The test of length before a plaintext value is written.
  *
- * @clause base/value-size-limit
+ * @main base/value-size-limit
  * @throws Refusal `value-too-large`
  */
 export function checkValueSize(length: number): void {

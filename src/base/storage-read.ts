@@ -32,7 +32,8 @@ const NOT_FOUND: ReadResult = { found: false };
 /**
  * Reads one version. The value of a clear one is a view into the stored bytes.
  *
- * @clause base/read-clear base/read-sealed base/open-before-visibility base/read-visibility
+ * @main base/read-visibility
+ * @clause base/read-clear base/read-sealed base/open-before-visibility
  * @param keys null for a store without a cipher
  * @throws Refusal as the steps do
  */
@@ -62,7 +63,8 @@ export const isVisible = ({ tombstone, expireAt }: StoredValue, at: Millis): boo
 /**
  * The plaintext of a sealed value.
  *
- * @clause base/read-sealed base/read-without-cipher
+ * @main base/read-sealed
+ * @clause base/read-without-cipher
  * @throws Refusal `cipher-absent`, `envelope-too-short`, `envelope-version-unknown`, `key-id-reserved`, `key-not-loaded`, `stored-value-integrity`
  */
 export function openValue(keys: KeyStore | null, key: Uint8Array, stored: Uint8Array, body: Uint8Array): Uint8Array {

@@ -25,7 +25,8 @@ const RECENT = 8;
 /**
  * The document in a file.
  *
- * @clause base/sidecar-json-syntax base/sidecar-json
+ * @main base/sidecar-json-syntax
+ * @clause base/sidecar-json
  * @throws Refusal `json-syntax`, `json-depth`, `json-strict`
  */
 export function parseStrictJson(file: Uint8Array): JsonDocument {

@@ -31,7 +31,7 @@ const CLEAR: WriteDecision = { sealed: false };
 /**
  * Decides; the first that fits does.
  *
- * @clause base/write-decision
+ * @main base/write-decision
  * @throws Refusal `writer-not-registered`
  */
 export function decideWrite({ hasCipher, activeKey, cutoverGate, registrationGate, path }: WriteCircumstances): WriteDecision {

@@ -38,7 +38,7 @@ export const registryPrefix = (dekId: KeyId): Uint8Array => concat(PREFIX, u32be
 /**
  * The 27 bytes of a row key.
  *
- * @clause base/registry-key
+ * @main base/registry-key
  */
 export const encodeRegistryKey = ({ dekId, nodeId16 }: RegistryKey): Uint8Array =>
   concat(registryPrefix(dekId), u16be(nodeId16));
@@ -66,7 +66,7 @@ export function decodeRegistryKey(key: Uint8Array): RegistryKey {
 /**
  * The 12 bytes of a row value.
  *
- * @clause base/registry-value
+ * @main base/registry-value
  */
 export const encodeRegistryValue = ({ fullNodeId, firstSeen, lastSeen }: RegistryValue): Uint8Array =>
   concat(u64be(fullNodeId), u16be(firstSeen), u16be(lastSeen));
@@ -94,7 +94,7 @@ export type Registration =
  * Decides what a registration does to the row with its data key and node_id16. The ids are not checked for their range, and
  * the data key may be unknown.
  *
- * @clause base/registration-cases
+ * @main base/registration-cases
  * @param row the existing row; null if there is none
  * @throws Refusal `apply-refused`, on which the replica halts
  */

@@ -100,6 +100,8 @@ export class MemberLoop implements LogWatcher, CoreLoop {
   /**
    * One turn does all that there is to do now. A write needs at least two turns: the first one places, sends and stores its entry, and a later one applies it, when a
    * majority has stored it. So steps 5 to 7 are about writes of earlier turns.
+   *
+   * @main 6E-2/liveness
    */
   async #turn({ replica, leader }: OpenNode): Promise<void> {
     const { core } = this;

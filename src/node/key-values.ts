@@ -83,6 +83,7 @@ export class KeyValues implements Requests {
     this.#view = storageView(parts.sidecar.read());
   }
 
+  /** @main repair/nothing-readable */
   take(payload: Uint8Array): readonly StoreChange[] {
     const { key: userKey, value } = decodePut(payload);
     const key = storeKey(userKey, ALWAYS);

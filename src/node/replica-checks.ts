@@ -20,7 +20,7 @@ export function movedCommit(before: RaftIndex, to: RaftIndex, last: RaftIndex): 
 /**
  * A replica that halted applies nothing more until it is opened again; to one that runs nothing has happened.
  *
- * @clause base/halted-replica
+ * @main base/halted-replica
  * @throws Refusal `replica-halted`
  */
 export function refuseHalted(halted: { readonly index: RaftIndex } | null): null {

@@ -6,6 +6,8 @@
  * write that it cannot unwrap (findings H11 and H13e). The steps marked "Repair" do nothing as published.
  *
  * Implements a part of base/start (spec/base/replica.md), and quotes the table of spec/6E-3/start-up-guards.md.
+ *
+ * Sources: Not in the design document. Repairs §3.1, §3.3, §4.
  */
 import { cutoverOf } from '../6E-3/guard-facts.js';
 import { refuse } from '../base/errors.js';
@@ -52,7 +54,8 @@ export function sidecarBelongsToLog(start: Start): void {
 /**
  * 3c. "The log has lost no entries: it reaches the applied index, and begins where the newest snapshot ends."
  *
- * @clause base/start base/older-state
+ * @main base/older-state
+ * @clause base/start
  */
 export function logLostNoEntries({ log, machine, install, damage, paths }: Start): void {
   const { first, last } = install ?? log;
@@ -83,7 +86,8 @@ export function sidecarIsWithinLog({ design, onDisk, machine, identity, install,
 /**
  * 10a. "Load the keys, and choose the epochs to raise."
  *
- * @clause base/start repair/key-present
+ * @main repair/key-present
+ * @clause base/start
  */
 export function loadKeys(start: Start): void {
   const { design, facts, sidecar } = start;

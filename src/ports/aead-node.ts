@@ -18,7 +18,7 @@ const keyObject = (key: AeadKey): KeyObject => key as unknown as KeyObject;
 /**
  * AES-256-GCM of the platform.
  *
- * @clause base/aead-algorithm
+ * @main base/aead-algorithm
  */
 export const nodeAead: Aead = {
   name: 'node',

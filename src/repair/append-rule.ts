@@ -7,6 +7,8 @@
  * rule reads the log, and the new leader has the log.
  *
  * Implements spec/repair/append-rule.md, and quotes its steps. The rule stores nothing and waits for nothing.
+ *
+ * Sources: Not in the design document. Repairs §2.2.
  */
 import { refuse } from '../base/errors.js';
 import type { KeyId, RaftIndex } from '../base/ids.js';
@@ -18,7 +20,7 @@ import type { KeyId, RaftIndex } from '../base/ids.js';
  * Raft's no-op does not come this way: a new leader must append it, or the cutover entry could never commit. Nor does a
  * membership entry. No replica unwraps either of them.
  *
- * @clause repair/append-rule repair/no-halt repair/append-behind-none repair/one-cutover-entry repair/seal-matches-index
+ * @main repair/append-rule repair/seal-matches-index repair/no-halt repair/one-cutover-entry repair/append-behind-none
  * @throws Refusal `cutover-in-progress`, `cutover-already-active`, `form-not-due`: it is certain that nothing was appended
  */
 export function checkAppend(facts: AppendFacts, { cutoverEntry, key }: AppendedForm): void {

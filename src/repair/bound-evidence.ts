@@ -2,6 +2,8 @@
  * Evidence and identity: what the "yes" of a member must contain, for how long it counts, and which node an entry registers.
  *
  * Implements repair/bound-evidence and repair/derived-identity (spec/repair/bound-evidence.md).
+ *
+ * Sources: Not in the design document. Repairs §2.1.
  */
 import type { AdminMessage } from '../6E-1/admin-messages.js';
 import type { AdminNode, Configuration } from '../6E-1/admin-node.js';

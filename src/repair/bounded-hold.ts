@@ -2,6 +2,8 @@
  * Bounded hold: the block of a call on the gate expires well within the lease window. The proposals that the call must drain expire sooner.
  *
  * Implements repair/bounded-hold and repair/bounded-wait (spec/repair/gate.md). In 6E-2/caller-classes.ts, a lease counts as user traffic.
+ *
+ * Sources: Not in the design document.
  */
 
 /**

@@ -3,6 +3,8 @@
  * entry, this replica halts alone.
  *
  * Implements repair/foreign-keys (spec/repair/log-decides.md).
+ *
+ * Sources: Not in the design document.
  */
 import { REPLACE_MEMBER, THEN_REPLACE } from '../../spec/reasons.js';
 import type { ApplierParts } from '../base/applier.js';
@@ -20,7 +22,7 @@ const FOREIGN_KEK = 'Start this node with the KEK of its cluster. If it has that
 /**
  * The loaded keys that the log has named: the active ones, and those with a registry row.
  *
- * @clause repair/foreign-keys
+ * @main repair/foreign-keys
  */
 export function keysOfLog(
   { keys, registeredKeyIds }: Pick<ApplierParts, 'keys' | 'registeredKeyIds'>, { active }: ReplicatedKeys,

@@ -7,6 +7,8 @@
  *
  * Implements repair/fresh-epoch-at-start (spec/repair/fresh-epoch.md) and base/start-raises-epochs
  * (spec/base/replica.md). A start chooses in its step 10a, and raises in 10g. Steps here are those of the repair.
+ *
+ * Sources: Not in the design document. From elastickv main_encryption_write_wiring.go.
  */
 import type { EpochMoment, RowFault } from '../6E-3/local-epoch.js';
 import type { RegistryRows } from '../base/applier.js';
@@ -21,7 +23,8 @@ import { raiseEpochAbove, type EpochMeeting } from './fresh-epoch.js';
 /**
  * Raises the epochs of the chosen keys, one after the other, and notes each as soon as it is durable.
  *
- * @clause base/start-raises-epochs repair/fresh-epoch-at-start
+ * @main repair/fresh-epoch-at-start
+ * @clause base/start-raises-epochs
  * @param purposes the result of `epochsRaisedAtStart`
  * @param epochs those of this run
  * @throws Refusal as `bumpSidecarEpoch`: those that were raised before stay

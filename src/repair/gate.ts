@@ -9,6 +9,8 @@
  *
  * Implements repair/gate (spec/repair/gate.md). In names, a block is a `Hold`. Its rule for a second call, `mayBegin`,
  * is check 4 of 6E-1/enable-raft-envelope.ts.
+ *
+ * Sources: Design document §2.2. Repairs §2.2.
  */
 import type { SourceTag } from '../6E-2/caller-classes.js';
 import type { HoldEvent } from '../6E-2/cutover-call.js';
@@ -34,7 +36,8 @@ export function passGate(design: StopRules, facts: GateFacts, tag: SourceTag): v
 /**
  * Is the gate closed for proposals with this source tag?
  *
- * @clause repair/gate 6E-2/barrier-1-block 6E-2/admin-exempt
+ * @main 6E-2/admin-exempt repair/gate
+ * @clause 6E-2/barrier-1-block
  */
 export function gateStops(design: StopRules, { hold: block, pending }: GateFacts, tag: SourceTag): boolean {
   // A block stops users, as published too.

@@ -19,6 +19,8 @@
  *   Otherwise the member must be replaced, or restored from a backup.
  *
  * Implements "Key check values" of spec/repair/log-decides.md. They are one row: for each key, its id and its value.
+ *
+ * Sources: Not in the design document. Repairs §4.
  */
 import { concat, equal, join, u32be, view } from '../base/bytes.js';
 import { CHECK_VALUE_LENGTH, checkValue } from '../base/check-value.js';

@@ -4,6 +4,8 @@
  *
  * Implements repair/keys-first, repair/watermark and repair/open-then-classify (spec/repair/keys-first.md). A number in a comment is that
  * of the step in the first. repair/snapshot-adoption says which keys a snapshot needs.
+ *
+ * Sources: Not in the design document. Repairs parent design §5.5.
  */
 import { ADMIN_PURPOSE, type AdminResponse } from '../6E-1/admin-messages.js';
 import { checkEpoch } from '../6E-1/admin-requests.js';
@@ -19,7 +21,8 @@ import { decodeRegistryKey } from '../base/writer-registry.js';
  * Takes over the keys from the leader's answer to ResyncSidecar, and nothing else. Only its log or a snapshot tells a member which key is
  * active and where the cutover is.
  *
- * @clause repair/keys-first repair/resync-keeps-all
+ * @main repair/resync-keeps-all
+ * @clause repair/keys-first
  * @throws Refusal `kek-not-configured`, `unwrap-length`, `kek-unwrap-failed`, `key-id-rebound`,
  *   `local-epoch-out-of-range`: then nothing is written; as writing the sidecar refuses
  */
@@ -49,7 +52,7 @@ export function takeKeys(
  * Refuses a snapshot whose registry names a key that is not loaded. Every rotation registers its proposer, so this
  * finds the inactive keys that stored values may need.
  *
- * @clause repair/registry-names-keys
+ * @main repair/registry-names-keys
  * @throws Refusal `snapshot-key-missing`
  */
 export function checkRegistryKeys(snapshot: SnapshotBody, loaded: readonly KeyId[]): void {

@@ -3,6 +3,8 @@
  *
  * Implements repair/log-decides (spec/repair/log-decides.md). A number in a comment is that of the step. The same rule
  * for keys is in foreign-keys.ts, and for damaged entries in stray-envelope.ts.
+ *
+ * Sources: Not in the design document. Repairs §4.
  */
 import type { Applied, ApplierParts, SidecarAtPath } from '../base/applier.js';
 import { refuse, unlessRefused } from '../base/errors.js';
@@ -34,7 +36,7 @@ export interface LogEvidence extends AppliedLog {
 /**
  * 1. to 3. Refuses the start of a node whose sidecar contradicts its log.
  *
- * @clause repair/log-decides
+ * @main repair/log-decides
  * @returns true if the sidecar is ahead, so that the replica must take steps 4 and 5
  * @throws Refusal `cutover-divergence`
  */

@@ -3,6 +3,8 @@
  *
  * Implements how repair/log-identity writes and creates them (spec/repair/log-identity.md). log-identity.ts decides which combinations may
  * start. No message repeats the content of the file, because it may be anything.
+ *
+ * Sources: Not in the design document. Repairs §4.
  */
 import { dirname } from 'node:path';
 import { equal, hex } from '../base/bytes.js';

@@ -2,6 +2,8 @@
  * Members keep starting: a leader refuses an admin call after which a healthy member would refuse to start.
  *
  * Implements repair/members-keep-starting (spec/repair/bound-evidence.md). A number in a comment is that of the step.
+ *
+ * Sources: Not in the design document. Repairs §3.3.
  */
 import type { AdminNode, Member } from '../6E-1/admin-node.js';
 import { NO_SIDECAR } from '../base/apply-bootstrap.js';
@@ -18,7 +20,7 @@ const FIRST_RESERVED_EPOCH = 0xffff - 1000;
 /**
  * 1. A joining node must not share its 16-bit id with another member, or with the owner of a row of an inactive key.
  *
- * @clause repair/members-keep-starting
+ * @main repair/members-keep-starting
  * @throws Refusal `node-id16-taken`
  */
 export function checkJoiningId(node: AdminNode, joining: Member): void {

@@ -4,6 +4,8 @@
  *
  * Implements step 2 of repair/no-early-index (spec/repair/no-early-index.md), the check at the start. Step 1, the check of the call, is in
  * 6E-1/enable-raft-envelope.ts.
+ *
+ * Sources: Not in the design document. Repairs §3.1.
  */
 import { ENVELOPE_OVERHEAD, ENVELOPE_VERSION } from '../base/aead-envelope.js';
 import { refuse, unlessRefused } from '../base/errors.js';
@@ -21,7 +23,7 @@ export interface EarlyIndexParts {
 /**
  * Checks the applied entries above the recorded cutover index. Only a release with 6E-1 alone can have applied a plaintext one there.
  *
- * @clause repair/no-early-index
+ * @main repair/no-early-index
  * @throws Refusal `early-cutover-index`
  */
 export async function checkEarlyIndex(

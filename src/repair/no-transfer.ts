@@ -2,6 +2,8 @@
  * No transfer: a leader keeps its leadership while its log has an unapplied cutover entry.
  *
  * Implements repair/no-transfer (spec/repair/gate.md).
+ *
+ * Sources: Not in the design document.
  */
 import { refuse } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
@@ -16,7 +18,7 @@ export const mayTransfer = (pending: RaftIndex | null): boolean => pending === n
 /**
  * Refuses a transfer.
  *
- * @clause repair/no-transfer
+ * @main repair/no-transfer
  * @throws Refusal `cutover-in-progress`
  */
 export function checkTransfer(design: { readonly mayTransfer: (pending: RaftIndex | null) => boolean }, pending: RaftIndex | null): void {

@@ -4,6 +4,8 @@
  * later.
  *
  * Implements repair/refuse-before-append (spec/repair/refuse-before-append.md). A number in a comment is that of the step.
+ *
+ * Sources: Not in the design document.
  */
 import type { Applied, ApplierParts, SidecarAtPath } from '../base/applier.js';
 import { entryHandlers, type ApplierRules } from '../6E-1/apply-entries.js';
@@ -57,7 +59,8 @@ export interface KeyEntryRules {
 /**
  * Refuses an entry that changes keys, in one step with its append.
  *
- * @clause repair/refuse-before-append repair/no-halt
+ * @main repair/refuse-before-append
+ * @clause repair/no-halt
  * @param inFlight null for a cutover entry, which need not wait: after a rotation it has no effect, and its caller learns that
  * @throws Refusal `leader-not-ready`, `key-change-pending`, or the one on which the replicas would halt: then nothing is appended
  */

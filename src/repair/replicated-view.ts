@@ -4,6 +4,8 @@
  * Implements the verdict on a key entry in repair/replay (spec/repair/replay.md) and repair/replicated-verdict
  * (spec/repair/refuse-before-append.md). A sidecar can be ahead of the state, or come from another log. If it decided
  * whether an entry is rejected, a replay could accept an entry that was rejected before, and replicas could disagree.
+ *
+ * Sources: Not in the design document.
  */
 import type { JudgedKey } from '../6E-1/apply-cutover-entry.js';
 import { appliedBefore, type ApplierParts, type ReplayRule } from '../base/applier.js';
@@ -22,7 +24,8 @@ export interface ViewRules extends ReplayRule {
 /**
  * The parts on which the entry at `index` is tried, to decide whether it is rejected. The trial changes only a copy.
  *
- * @clause repair/replay repair/replicated-verdict
+ * @main repair/replicated-verdict
+ * @clause repair/replay
  */
 export function replicatedView(design: Complete<ViewRules>, parts: ApplierParts, index: RaftIndex): ApplierParts {
   const { sidecar, keys } = parts;

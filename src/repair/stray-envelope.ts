@@ -2,6 +2,8 @@
  * Stray envelopes: a replica halts at an encrypted write that it would skip, or pass on without unwrapping it.
  *
  * Implements repair/damaged-header-halts and repair/stray-envelope-halts (spec/repair/log-decides.md).
+ *
+ * Sources: Not in the design document. Repairs §2.4.
  */
 import { REPLACE_MEMBER } from '../../spec/reasons.js';
 import type { CommittedEntry, OpenedEntry } from '../6E-2/apply-hook.js';
@@ -18,7 +20,7 @@ const looksLikeEnvelope = (bytes: Uint8Array): boolean =>
 /**
  * Why a replica halts at an entry that it has not applied before; null if it goes on.
  *
- * @clause repair/damaged-header-halts repair/stray-envelope-halts
+ * @main repair/damaged-header-halts repair/stray-envelope-halts
  */
 export function strayEnvelope(entry: CommittedEntry, opened: OpenedEntry, isAboveCutover: boolean): Refusal | null {
   const isSkipped = entry.type === 'normal' && opened.opened === 'nothing';

@@ -39,6 +39,14 @@ export function piecesOf(text: string): Piece[] {
   return pieces;
 }
 
+/** `@main` marks the one declaration that performs a clause, and `@clause` those that take part in it. */
+const CLAUSE_TAGS = ['main', 'clause'];
+
+/** The ids after those tags of a declaration. */
+export const clausesOf = (node: Node, names = CLAUSE_TAGS): string[] => ts.getJSDocTags(node)
+  .filter((tag) => names.includes(tag.tagName.text))
+  .flatMap((tag) => ts.getTextOfJSDocComment(tag.comment)?.match(/\S+/g) ?? []);
+
 const commentOf = (node: Node): JSDoc | undefined => ts.getJSDocCommentsAndTags(node).filter(ts.isJSDoc).at(-1);
 
 function declaration(source: SourceFile, node: Node, lines: Lines): Piece {
@@ -46,8 +54,8 @@ function declaration(source: SourceFile, node: Node, lines: Lines): Piece {
   const tags = [...comment?.tags ?? []];
   return {
     is: 'declaration', ...lines, says: ts.getTextOfJSDocComment(comment?.comment)?.replace(/\s+/g, ' ').trim() ?? '',
-    clauses: tags.filter((tag) => tag.tagName.text === 'clause').flatMap((tag) => (ts.getTextOfJSDocComment(tag.comment) ?? '').split(/\s+/).filter((id) => id !== '')),
-    tags: tags.filter((tag) => tag.tagName.text !== 'clause').map((tag) => tag.getText(source).replace(/\s*\n\s*\*?\s*/g, ' ').trim()),
+    clauses: clausesOf(node),
+    tags: tags.filter((tag) => !CLAUSE_TAGS.includes(tag.tagName.text)).map((tag) => tag.getText(source).replace(/\s*\n\s*\*?\s*/g, ' ').trim()),
   };
 }
 

@@ -4,11 +4,26 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Composition } from '../../../spec/rules.js';
+import type { NamedDeclaration, Statement } from 'typescript';
+import { rules as ruleTable, type Composition } from '../../../spec/rules.js';
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
 import type { Decisions, Source } from './content.js';
+import { clausesOf } from '../code/pieces.js';
 import { ts } from '../code/typescript.js';
 import { referenceFiles } from '../../../spec/common/reference-files.js';
+
+/** What a statement declares. For the table of rules, these are the functions that are written in it. */
+function declaredBy(statement: Statement): readonly NamedDeclaration[] {
+  if (ts.isFunctionDeclaration(statement)) return [statement];
+  if (!ts.isVariableStatement(statement)) return [];
+  const { declarations: all } = statement.declarationList;
+  const table = all.find(({ name }) => name.getText() === 'repairedRules')?.initializer;
+  if (table === undefined || !ts.isObjectLiteralExpression(table)) return all;
+  return table.properties.filter((one) => ts.isPropertyAssignment(one) && ts.isArrowFunction(one.initializer));
+}
+
+const clausesOfDecision = (name: string): string[] =>
+  [...new Set(Object.values(ruleTable).filter(({ seam }) => seam === name).map(({ clause }) => clause))];
 
 /** The functions of the reference and of its designs, by name. */
 function declarations(root: string): ReadonlyMap<string, Source> {
@@ -17,16 +32,16 @@ function declarations(root: string): ReadonlyMap<string, Source> {
     const text = readFileSync(join(root, file), 'utf8');
     const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
     for (const statement of source.statements) {
-      const declared = ts.isFunctionDeclaration(statement) ? [statement] : ts.isVariableStatement(statement) ? statement.declarationList.declarations : [];
-      for (const node of declared) {
+      for (const node of declaredBy(statement)) {
         const symbol = node.name?.getText(source);
         if (symbol === undefined || found.has(symbol)) continue;
-        const from = statement.getStart(source);
+        const shown = ts.isPropertyAssignment(node) ? node : statement;
         const [comment] = ts.getJSDocCommentsAndTags(node).filter(ts.isJSDoc);
+        const tagged = clausesOf(node);
         found.set(symbol, {
-          file, line: source.getLineAndCharacterOfPosition(from).line + 1, text: text.slice(from, statement.end),
+          file, line: source.getLineAndCharacterOfPosition(shown.getStart()).line + 1, text: shown.getText(),
           about: (ts.getTextOfJSDocComment(comment?.comment) ?? '').replace(/\s+/g, ' '),
-          clauses: ts.getJSDocTags(node).filter((tag) => tag.tagName.text === 'clause').flatMap((tag) => (ts.getTextOfJSDocComment(tag.comment) ?? '').split(/\s+/).filter(Boolean)),
+          clauses: tagged.length > 0 ? tagged : clausesOfDecision(symbol),
         });
       }
     }

@@ -1,0 +1,38 @@
+/** Each clause declares the code that performs it, with `@main`. */
+import test from 'ava';
+import { symbolsOf } from '../../conformance/cli/source-symbols.js';
+import { clauseTags } from '../../docs/book/code/traceability.js';
+import { decisionsOf } from '../../docs/book/player/decisions.js';
+import { clauses, type ClauseId } from '../../spec/clauses.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { repairedRules } from '../../src/node/rules.js';
+
+const tags = clauseTags(packageRoot());
+const ids = (Object.keys(clauses) as ClauseId[]).filter((id) => !id.startsWith('safety/'));
+const codeOf = (id: ClauseId) => tags.filter((tag) => tag.clauses.includes(id));
+const mainOf = (id: ClauseId) => tags.filter((tag) => tag.main.includes(id));
+
+test('a clause has exactly one @main in src/, unless it is of base and has only one declaration', (t) => {
+  const needsMain = (id: ClauseId): boolean => !id.startsWith('base/') || codeOf(id).length !== 1;
+  t.deepEqual(ids.filter((id) => needsMain(id) && mainOf(id).length !== 1), []);
+});
+
+test('no @main is on a rule of one expression: it belongs on the caller', (t) => {
+  const isExpression = (rule: unknown): boolean => /^[^)]*\) (=> [^{]|(=> )?\{\s*(\/\/.*\s*)*return )/.test(String(rule));
+  const switches = Object.entries(repairedRules).filter(([, rule]) => isExpression(rule)).map(([name]) => name);
+  t.true(switches.includes('dispatchBoundary'));
+  t.deepEqual(tags.filter(({ symbol, main }) => main.length > 0 && switches.includes(symbol)), []);
+});
+
+test('explain finds the declarations that the book finds, and has the main one first', (t) => {
+  for (const id of ids) {
+    const ordered = [...new Set([...mainOf(id), ...codeOf(id)])];
+    t.deepEqual(symbolsOf(id), ordered.map(({ symbol, file, line }) => ({ name: symbol, file, line })), id);
+  }
+});
+
+test('the player has the source of every repaired rule, also of those in the table', (t) => {
+  const { made, sources } = decisionsOf(packageRoot());
+  t.deepEqual(Object.values(made.repaired).filter((name) => !Object.hasOwn(sources, name)), []);
+  t.like(sources['switchAfterApply'], { file: 'src/node/rules.ts', clauses: ['repair/switch-by-apply'] });
+});
