@@ -69,7 +69,9 @@ export class Administering {
       }
       case 'sidecar.resync': {
         const response = this.#calls.get(step.from)?.response;
-        return response ? ask('sidecar.resync', { response }) : { stop: neverCame('answer of', step.from) };
+        if (!response) return { stop: neverCame('answer of', step.from) };
+        const instead = this.#written(step.says ?? {}, on);
+        return 'stop' in instead ? instead : ask('sidecar.resync', { response: { ...response, ...instead.message } });
       }
     }
   }

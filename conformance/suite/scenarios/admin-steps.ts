@@ -36,7 +36,10 @@ export const adminStepShapes = {
   'members.add': z.strictObject({
     on: replica, op: z.literal('members.add'), member: joining, learner: z.literal(true).optional(), call: name.describe('The name of the call, for later steps.'), ...around,
   }),
-  'sidecar.resync': z.strictObject({ on: replica, op: z.literal('sidecar.resync'), from: call.describe('An answered `ResyncSidecar`.'), ...around }),
+  'sidecar.resync': z.strictObject({
+    on: replica, op: z.literal('sidecar.resync'), from: call.describe('An answered `ResyncSidecar`.'),
+    says: message.optional().describe('Replaces single fields of the reply, for a resync that must fail.'), ...around,
+  }),
 } as const;
 export type AdminOp = keyof typeof adminStepShapes;
 
