@@ -107,7 +107,9 @@ const text = z.string().optional();
 /** The six outcomes. */
 export const outcomes = {
   ok: z.record(z.string(), z.unknown()).describe('The operation succeeded. The fields depend on the operation.'),
-  refused: z.object({ reasons: reasonsOfNo, detail: text, by_kit: byKit }).describe('The node refused the operation, and changed nothing. Many checks expect this outcome.'),
+  refused: z.object({ reasons: reasonsOfNo, detail: text, by_kit: byKit })
+    .describe('The node refused the operation. Many checks expect this outcome. '
+      + 'Nothing has changed, unless the spec says otherwise, as it does for a failed write.'),
   halted: z.object({
     reasons: reasonsOfNo, index: u64.optional(), results: z.array(applied).optional().describe('In a reply to `apply`, the results of the entries before the halt.'), detail: text,
     trace: text,

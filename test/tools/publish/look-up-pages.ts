@@ -72,10 +72,13 @@ export function formatsPage(): string {
   ].join('\n');
 }
 
-const REASONS = `A *reason* is the published name of why a node refuses or halts. The list is closed: an answer with any other name fails. A kit
+const REASONS = `A *reason* is the published name of why a node refuses or halts. The list is closed: any other name from a store fails. A kit
 [maps your errors to reasons](adapter-guide.md#5-halt-on-a-bad-entry). Without a kit, map them in \`reasons\` of [\`hello\`](protocol.md#hello).
 
 \`cutcheck explain REASON\` adds the clause that demands it, the remedy for an operator, and elastickv's name for the error. It also accepts that name.
+
+The protocol has one more name, [\`behind-earlier-proposal\`](protocol.md#what-a-leader-must-and-may-do). It comes from an adapter that cannot take a step yet,
+and never from a store.
 `;
 
 /** `docs/reasons.md` in Markdown. */
