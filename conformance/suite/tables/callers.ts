@@ -8,18 +8,27 @@ export function checkSettled(cell: Script): void {
   const gate = { users: 'open', admins: 'open' };
   cell.do('state', { save: 'settled' }).check({
     check: 'settled', clause: hasBarrier ? '6E-2/barrier-6-open' : '6E-2/proposal-resolved-once',
-    says: 'The gate is open, nothing is in flight, and every proposal has an answer that fits the log.',
+    says: 'The gate is open, nothing is in flight, and every proposal whose index is applied has a true answer.',
     expect: { ok: { gate, in_flight: 0, ...answers.length > 0 && { tickets: { $has: answers } } } },
-    never: [{ ok: { tickets: { $has: [{ state: { $oneOf: ['accepted', 'admitted'] } }] } } }],
+    never: [{ ok: { tickets: { $has: [overdueTicket(cell)] } } }],
   });
 }
 
-/** The invariant I13 verifies each `done`. */
+/** A caller may wait until its index is applied, and a truncated log may not have grown that far again. */
+function overdueTicket({ callers, steps }: Script): Pattern {
+  const noOp = steps.flatMap((step) => 'op' in step && step.op === 'role' ? step.entry ?? [] : []).at(-1);
+  const isTruncated = callers.some(({ entry }) => entry === 'truncated');
+  if (!isTruncated || noOp === undefined) return { state: { $oneOf: ['accepted', 'admitted'] } };
+  const isApplied = { $oneOf: [{ $absent: true }, { $not: { $above: { $index: noOp } } }] };
+  return { $oneOf: [{ state: 'accepted' }, { state: 'admitted', index: isApplied }] };
+}
+
+/** The invariant I13 verifies each `done`, and I20 each `lost`. */
 export function trueTicket({ name, mayFail, entry }: Caller): Pattern {
   const ticket = { $saved: `${name}.ticket` };
   if (!mayFail) return { ticket, state: 'done' };
   if (entry === 'committed') return { ticket, state: { $oneOf: ['done', 'unknown'] } };
-  if (entry === 'truncated') return { ticket, state: { $oneOf: ['lost', 'unknown'] } };
+  if (entry === 'truncated') return { ticket, state: { $oneOf: ['lost', 'unknown', 'admitted'] } };
   const notAppended = { ticket, state: { $oneOf: ['refused', 'cancelled', 'lost'] }, index: { $absent: true } };
   return { $oneOf: [{ ticket, state: 'done' }, notAppended] };
 }
