@@ -1,12 +1,10 @@
 /** The cells of a row of the design map: the modules, models and checks of some clauses. */
-import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { modelsOf } from '../../../conformance/models/clause-models.js';
 import { models, type Model } from '../../../conformance/models/models.js';
 import { shortModelsOf } from '../../../conformance/models/short-models.js';
 import type { Suite } from '../../../conformance/suite/scenarios/library.js';
-import { clauses, type ClauseId } from '../../../spec/clauses.js';
-import { mainModuleOf } from '../../../spec/common/reference-files.js';
+import type { ClauseId } from '../../../spec/clauses.js';
 import { count } from '../../../spec/common/text.js';
 import { definitionOf } from '../code/tla-definitions.js';
 import type { ClauseTag } from '../code/traceability.js';
@@ -19,11 +17,11 @@ export interface Cells {
 }
 
 /** The clauses, with the main module and the first model of each. */
-export const cellsOfManual = (root: string, tags: readonly ClauseTag[]): Cells => ({
+export const cellsOfManual = (tags: readonly ClauseTag[]): Cells => ({
   heads: ['clause', 'module', 'model'],
   of: (ids) => [
     ids.map(slugLink).join(', ') || 'none',
-    mainModules(root, ids, tags).map((file) => link(basename(file), file)).join(', '),
+    mainModules(ids, tags).map((file) => link(basename(file), file)).join(', '),
     unique(ids.flatMap(firstModel)).map((module) => link(basename(module, '.tla'), module)).join(', '),
   ],
 });
@@ -32,8 +30,8 @@ export const cellsOfManual = (root: string, tags: readonly ClauseTag[]): Cells =
 export const cellsOfBook = (root: string, tags: readonly ClauseTag[], suite: Suite): Cells => ({
   heads: ['clause', 'module', 'model', 'checks'],
   of: (ids) => {
-    const [ofClauses = '', ofModules = '', ofModels = ''] = cellsOfManual(root, tags).of(ids);
-    const main = mainModules(root, ids, tags);
+    const [ofClauses = '', ofModules = '', ofModels = ''] = cellsOfManual(tags).of(ids);
+    const main = mainModules(ids, tags);
     const others = unique(ids.flatMap((id) => taggedWith(id, tags))).filter((file) => !main.includes(file)).sort();
     return [
       ofClauses,
@@ -52,23 +50,11 @@ const fold = (title: string, items: readonly string[], between = ', '): string =
   items.length === 0 ? '' : `<details><summary>${title}</summary>${items.join(between)}</details>`;
 
 const taggedWith = (id: ClauseId, tags: readonly ClauseTag[]): string[] =>
-  unique(tags.filter((tag) => tag.file.startsWith('src/') && tag.clauses.includes(id)).map(({ file }) => file));
+  unique(tags.filter((tag) => tag.clauses.includes(id)).map(({ file }) => file));
 
-/** For each clause, the tagged modules that belong to it most closely: by their name, their header or their page. */
-function mainModules(root: string, ids: readonly ClauseId[], tags: readonly ClauseTag[]): string[] {
-  const headerOf = (file: string): string => readFileSync(join(root, file), 'utf8').split('*/', 1).join('');
-  return unique(ids.flatMap((id) => {
-    const tagged = taggedWith(id, tags);
-    const choices = [
-      tagged.filter((file) => basename(file, '.ts') === slugOf(id)),
-      tagged.filter((file) => headerOf(file).includes(`Implements ${id}`)),
-      tagged.filter((file) => file === mainModuleOf(`spec/${clauses[id].page}`)),
-      tagged.filter((file) => headerOf(file).includes(id)),
-      tagged.slice(0, 1),
-    ];
-    return choices.find((files) => files.length > 0) ?? [];
-  }));
-}
+/** The module of each clause's main declaration, or of its only one. */
+const mainModules = (ids: readonly ClauseId[], tags: readonly ClauseTag[]): string[] =>
+  unique(ids.flatMap((id) => tags.find(({ main }) => main.includes(id))?.file ?? taggedWith(id, tags)));
 
 /** A short model if there is one. Empty if the clause is not modelled. */
 const firstModel = (id: ClauseId): string[] =>
