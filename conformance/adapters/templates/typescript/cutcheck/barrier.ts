@@ -122,6 +122,8 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
     const next = this.invocation.proposal === null ? this.#pause?.phase : 'drained';
     if (next === undefined) return { waits: WAITS_FOR[this.#phase] ?? 'store' };
     this.#phase = next;
+    // The entry then waits for Raft, so the suite can act between its proposal and its append.
+    if (next === 'drained') await this.#runToNextStep();
     return {};
   }
 
