@@ -5,8 +5,8 @@
  * A role whose pattern finds nothing where a file is due is a fault of the set-up, told in words: an edit that changed
  * nothing would leave a check that passes and says nothing.
  */
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix, relative, sep } from 'node:path';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
 import picomatch from 'picomatch';
 import type { FileRole } from '../../protocol/operations.js';
 import { count, printable } from '../../../spec/common/text.js';
@@ -27,7 +27,7 @@ interface NodeFiles {
   hide(path: string): Promise<string>;
 }
 
-class Trouble extends Error {
+export class Trouble extends Error {
   readonly stop: Stop;
   constructor(stop: Stop) {
     super(stop.got);
@@ -186,10 +186,31 @@ function changed(bytes: Buffer, edit: Change, what: string): Buffer {
 /** @throws an error of the disk, or Trouble */
 export const filesOf = (nodes: Nodes, node: string): NodeFiles => nodes.disk === 'dir' ? realFiles(nodes.directoryOf(node)) : virtualFiles(nodes, node);
 
+/**
+ * The paths of all files below a directory. A running node may remove a folder meanwhile.
+ *
+ * @param below the subdirectory to list, with a final `/`
+ */
+function listFiles(root: string, below = ''): string[] {
+  const entries = unlessVanished(() => readdirSync(join(root, below), { withFileTypes: true })) ?? [];
+  return entries.flatMap((entry) => {
+    if (entry.isDirectory()) return listFiles(root, `${below}${entry.name}/`);
+    return entry.isFile() ? [below + entry.name] : [];
+  });
+}
+
+export function unlessVanished<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    throw error;
+  }
+}
+
 function realFiles(directory: string): NodeFiles {
   return {
-    list: () => Promise.resolve(!existsSync(directory) ? [] : readdirSync(directory, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile()).map((entry) => relative(directory, join(entry.parentPath, entry.name)).split(sep).join('/'))),
+    list: () => Promise.resolve(listFiles(directory)),
     read: (path) => Promise.resolve(readFileSync(join(directory, path))),
     write: (path, bytes, mode = 0o600) => {
       const target = join(directory, path);

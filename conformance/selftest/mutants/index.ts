@@ -34,6 +34,7 @@ import { milestoneMutants } from './milestones.js';
 import type { EditedMutant } from './edit.js';
 import type { Mutant } from './mutant.js';
 import { proposalEnvelopeMutants } from './proposal-envelope.js';
+import { earlyCheckMutants } from './early-checks.js';
 import { raceMutants } from './races.js';
 import { silentDamageMutants } from './silent-damage.js';
 import { raftDispatchMutants } from './raft-dispatch.js';
@@ -110,6 +111,7 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...catchUpMutants,
   ...logDecidesMutants,
   ...raceMutants,
+  ...earlyCheckMutants,
   ...silentDamageMutants,
   ...auditMutants,
   ...staleValueMutants,
