@@ -56,7 +56,7 @@ func (s *server) failedRestart(restart *PreemptRestart, err error) *PreemptResta
 func stateForRestart(n *node, state StateReply) RestartState {
 	kept := RestartState{
 		Applied: state.Applied, Chain: n.chain(state), LeaseMs: state.LeaseMs, Cutover: state.Cutover,
-		LogFirst: Some(OrZero(state.Log).First),
+		LogFirst: Some(OrZero(state.Log).First), State: &state,
 	}
 	if sidecar := OrZero(state.Sidecar).Value; sidecar != nil {
 		kept.SidecarIndex = Some(sidecar.Index)

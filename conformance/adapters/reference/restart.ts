@@ -21,5 +21,5 @@ export async function restart(send: (op: string, args: object) => unknown, openA
 
 function forRestart(state: StateMessage): PreemptRestart['before'] {
   const { applied, chain, lease_ms: lease, cutover, sidecar, log } = state;
-  return { applied, chain, lease_ms: lease, cutover, sidecar_index: sidecar?.index, log_first: log?.first };
+  return { state, applied, chain, lease_ms: lease, cutover, sidecar_index: sidecar?.index, log_first: log?.first };
 }

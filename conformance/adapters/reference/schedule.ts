@@ -103,11 +103,12 @@ export class Schedule {
     await this.#points.settle();
     this.#noteLostCancellation();
     await this.#play([...resumes ? rest : [], ...released]);
-    // The liveness rules are those of a leader.
-    await this.#play(snapshot === undefined ? ['election', 'raft'] : ['raft']);
+    // The liveness rules are those of a leader. Without probes, the no-op of an election must not rewrite a file.
+    const hasProbes = snapshot === undefined && this.#args.without_probes !== true;
+    await this.#play(hasProbes ? ['election', 'raft'] : ['raft']);
     const { callers } = this.#member;
     const racers = callers.length;
-    if (snapshot === undefined && this.#args.without_probes !== true && this.#isAtRest) await this.#probe();
+    if (hasProbes && this.#isAtRest) await this.#probe();
     this.#probes = callers.slice(racers);
     const reply = this.#reply(this.#points.hasParked && rest.length > 0);
     this.#member.close();
@@ -184,6 +185,7 @@ export class Schedule {
   #reply(more: boolean): PreemptReply {
     const member = this.#member;
     const { gate, inFlight } = this.#node.leader.state();
+    const leads = member.core.status.role === 'leader';
     const { results: _, ...observations } = member.observations();
     const { last } = this.#node.replica;
     const hasLostEntry = this.#hasCompacted && last < member.core.durable;
@@ -201,7 +203,7 @@ export class Schedule {
       cutover_indexes: member.cutoverIndexes.map(String), chain: hex(this.#node.replica.chain),
       lease_ms: `${this.#node.replica.state().leaseMs}`,
       lost_cancellation: this.#lostCancellation, lost_entry: hasLostEntry ? `${last + 1n}` : undefined,
-      gate_closed: !gate.users, in_flight: inFlight, random: false, deadlocked: false,
+      gate_closed: leads && !gate.users, in_flight: leads ? inFlight : 0, random: false, deadlocked: false,
     };
   }
 

@@ -11,6 +11,10 @@ const ADMIN = ['applied_index', 'storage_envelope_cutover_index', 'raft_envelope
 const below = (path: string): Places => ADMIN.map((name) => `${path}.${name}`);
 const CALL: Places = ['entry.index', 'answer.index'];
 const NEXT = below('next.response');
+const STATE: Places = [
+  'applied', 'cutover', 'sidecar.index', 'sidecar.cutover', 'sidecar.storage_cutover',
+  'log.first', 'log.last', 'log.commit', 'tickets.*.index',
+];
 
 const SENT: { readonly [Name in OperationName]?: Places } = {
   'append': ['entries.*.index'], 'commit': ['to'], 'apply': ['to'], 'snapshot.install': ['index', 'data'],
@@ -19,13 +23,14 @@ const SENT: { readonly [Name in OperationName]?: Places } = {
 };
 const RECEIVED: { readonly [Name in OperationName]?: Places } = {
   'open': ['results.*.index'], 'append': ['last'], 'apply': ['applied', 'results.*.index'], 'compact': ['through'],
-  'state': ['applied', 'cutover', 'sidecar.index', 'sidecar.cutover', 'sidecar.storage_cutover', 'log.first', 'log.last', 'log.commit', 'tickets.*.index'],
+  'state': STATE,
   'snapshot.header': ['header'], 'snapshot.take': ['index', 'data'], 'snapshot.install': ['applied'],
   'role': ['entry.index'], 'admit': ['index'], 'cutover.begin': CALL, 'cutover.step': CALL, 'cutover.poll': CALL, 'cutover.expire': CALL,
   'cutover.drop': CALL, 'race': ['entries.*.index', 'results.*.index', 'halted.index'],
   'preempt': [
     'entries.*.index', 'cutover_indexes.*', 'halted.index', 'lost_entry', 'restart.halted.index',
     'restart.*.applied', 'restart.*.cutover', 'restart.*.sidecar_index', 'restart.*.log_first',
+    ...STATE.map((place) => `restart.*.state.${place}`),
   ],
   'admin': NEXT, 'capability': NEXT, 'admin.poll': NEXT, 'admin.expire': NEXT, 'members.add': NEXT,
 };

@@ -27,7 +27,10 @@ export async function restart(send: Send, openArgs: Members): Promise<object> {
   return { before, after: forRestart(await send('state', {})) };
 }
 
-const forRestart = ({ applied, chain, lease_ms: lease, cutover, sidecar, log }: Members): object => ({
-  applied, chain, lease_ms: lease, cutover,
-  sidecar_index: (sidecar as Members | null | undefined)?.['index'], log_first: (log as Members)['first'],
-});
+function forRestart(state: Members): object {
+  const { applied, chain, lease_ms: lease, cutover, sidecar, log } = state;
+  return {
+    state, applied, chain, lease_ms: lease, cutover,
+    sidecar_index: (sidecar as Members | null | undefined)?.['index'], log_first: (log as Members)['first'],
+  };
+}

@@ -69,8 +69,7 @@ export class Schedule {
       await this.#settle();
       await this.#awaitCancelledWrites();
       await this.#play([...resumes ? rest : [], ...released]);
-      const hasProbes = !this.#staysFollower && this.#args.without_probes !== true;
-      if (await this.#finish() && hasProbes) await this.#probeLeader();
+      if (await this.#finish() && !this.#omitsProbes) await this.#probeLeader();
       return await this.#reply(more);
     } finally {
       this.#release();
@@ -78,8 +77,9 @@ export class Schedule {
     }
   }
 
-  get #staysFollower(): boolean {
-    return this.#args.snapshot !== undefined;
+  /** Without them there is no election either, whose no-op could rewrite a damaged file. */
+  get #omitsProbes(): boolean {
+    return this.#args.snapshot !== undefined || this.#args.without_probes === true;
   }
 
   /** Needs a store in which nothing is parked. Leaves out the events that cannot happen. */
@@ -169,10 +169,15 @@ export class Schedule {
     return false;
   }
 
-  /** A node that has stepped down leads again first, since the liveness rules are those of a leader. */
+  /** A node that has stepped down leads again for the probes, since the liveness rules are those of a leader. */
   async #finish(): Promise<boolean> {
     if (!await this.#awaitRaft()) return false;
-    if (!this.#staysFollower) await this.#take(this.#next('election'));
+    if (!this.#omitsProbes) await this.#take(this.#next('election'));
+    else if (!this.#node.core.leads) {
+      // These calls may be waiting for an election.
+      for (const call of this.#racers.running) call.cancel();
+      await this.#settle();
+    }
     return this.#replicate();
   }
 
@@ -210,13 +215,15 @@ export class Schedule {
     const racers = this.#racers;
     if (!hasEnded) racers.throwUnnamedError();
     const state = this.#isDeadlocked ? undefined : await core.store.state();
+    // A follower may keep its gate and its count until it leads again.
+    const ofLeader = core.leads ? state : undefined;
     const halted = error instanceof Halted ? { reasons: error.reasons, index: error.index } : undefined;
     return {
       points: this.#points.passed, parked: this.#points.hasParked, steps: this.#steps, more, random: false,
       entries, halted, ...racers.observations, refused: racers.refused,
       cutover_indexes: racers.cutovers.filter(hasSucceeded).map(({ value }) => value?.index),
       timed_out: !hasEnded && racers.hasTimedOut, deadlocked: this.#isDeadlocked,
-      gate_closed: state?.gate?.users === 'closed', in_flight: state?.in_flight ?? 0,
+      gate_closed: ofLeader?.gate?.users === 'closed', in_flight: ofLeader?.in_flight ?? 0,
       lost_cancellation: this.#lostCancellation, lost_entry: lostEntry, cutover_error: this.#cutoverError,
       chain: state && (await replica.state() as Members)['chain'], chain_by_kit: state && state.chain === undefined,
       lease_ms: state?.lease_ms,
