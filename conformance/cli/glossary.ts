@@ -1,4 +1,4 @@
-/** The terms that `cutcheck explain` knows: the rows of docs/glossary.md, and the names in ids and options. */
+/** The terms that `cutcheck explain` knows: those of the spec and the glossary, and the names in ids and options. */
 import { readFileSync } from 'node:fs';
 import { pagePath } from '../shared/manual.js';
 
@@ -28,14 +28,17 @@ function namesIn([term, meaning]: Row): string[] {
 const ROW = /^\| (.+?) \| (.+) \|\r?$(?!\n\|-)/gm;
 
 function rows(): Row[] {
-  const page = readFileSync(glossaryPath(), 'utf8');
-  return [...[...page.matchAll(ROW)].map(([, term = '', meaning = '']): Row => [term, meaning]), ...RELEASED_NAMES];
+  const sections = readFileSync(pagePath('spec/README.md'), 'utf8').split(/^## /m);
+  const ofSpec = sections.filter((section) => section.startsWith('Terms')).flatMap(rowsIn);
+  return [...ofSpec, ...rowsIn(readFileSync(glossaryPath(), 'utf8')), ...RELEASED_NAMES];
 }
+
+const rowsIn = (text: string): Row[] => [...text.matchAll(ROW)].map(([, term = '', meaning = '']) => [term, meaning]);
 
 /** Ids, options and protocol fields keep the names with which they were released. These are the usual terms. */
 const RELEASED_NAMES: readonly Row[] = [
   ['seal, sealed', 'wrap, wrapped'],
-  ['proposal', 'as a profile or composition, the published design. Elsewhere, a Raft proposal'],
+  ['proposal', 'as a profile or composition, the published design'],
   ['upstream', 'our imitation of elastickv: the design with the changes that it makes'],
   ['repaired', "the design with this project's fixes"],
   ['design, variant', 'a composition: a set of rules, for the reference or a model'],

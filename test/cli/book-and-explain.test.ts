@@ -61,14 +61,19 @@ test('explain knows milestones and models, help is grouped, and the pages that t
   }
 });
 
-test('explain answers for every term of the glossary, with the words of that page', async (t) => {
-  const rows = readFileSync(join(packageRoot(), 'docs/glossary.md'), 'utf8').split('\n\n')
+test('explain answers for every term of the spec and the glossary, which define each only once', async (t) => {
+  const read = (page: string): string => readFileSync(join(packageRoot(), page), 'utf8');
+  const ofSpec = /^## Terms$.+?^## /ms.exec(read('spec/README.md'))?.[0] ?? '';
+  const rows = [ofSpec, read('docs/glossary.md')].flatMap((text) => text.split('\n\n'))
     .filter((block) => block.startsWith('|')).flatMap((table) => table.trim().split('\n').slice(2));
   t.true(rows.length > 20);
+  const defined = new Set<string>();
   for (const row of rows) {
     const [, terms = '', meaning = ''] = row.split(/ ?\| ?/);
     for (const term of plain(terms).split(', ')) {
       t.true(termLines(term).join(' ').includes(plain(meaning)), term);
+      t.false(defined.has(term), `${term} is defined twice`);
+      defined.add(term);
     }
   }
   const names = [['wrap', 'switch'], ['Wrap-Switch'], ['epochs'], ['sidecar', '--json'], ['sidekar'], ['term']];
