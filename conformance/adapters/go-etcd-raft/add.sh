@@ -10,7 +10,7 @@ fail() {
 }
 
 [ -f cutcheck/serve.go ] || fail "expected the Go kit in ./cutcheck: run this in the folder of your adapter"
-grep -qs ProposeWith cutcheck/raft.go || fail "expected the Stage 6E kit of 0.13.0 or later in ./cutcheck: update it"
+[ -f cutcheck/batch.go ] || fail "expected the Stage 6E kit of 0.14.0 or later in ./cutcheck: update it"
 [ ! -e etcdkit ] || [ -f etcdkit/hold.go ] || fail "./etcdkit exists, and is no copy of this package: move it away"
 kit=$(go list ./cutcheck)
 version=$(go list -m -f '{{.Version}}' go.etcd.io/raft/v3 2>/dev/null) || version=none

@@ -26,6 +26,10 @@ func (r *Replay) Again(index uint64, again func(Give) error) error {
 	return r.entry(index, true, again)
 }
 
+// AppliedBeforeHalt returns the last index that the node applied, if an apply has halted it since its previous start,
+// and otherwise 0. A store that saves its commit index only after a Batch must replay up to here.
+func (r *Replay) AppliedBeforeHalt() uint64 { return r.node.past.appliedBeforeHalt() }
+
 func (r *Replay) entry(index uint64, isAgain bool, run func(Give) error) (cause error) {
 	r.last, r.node.next = index, index
 	result, err := r.server.applyNext(r.node, isAgain, func(give Give) error {

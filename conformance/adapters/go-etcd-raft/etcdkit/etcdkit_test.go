@@ -20,7 +20,8 @@ func TestHasTheMethodsOfTheLibrary(t *testing.T) {
 }
 
 func TestApplyReportsWhatTheStateMachineDid(t *testing.T) {
-	for _, h := range []habits{{}, {takesOne: true}} {
+	asksEarly := func(s *store, _ raft.Ready) { s.raft.HasReady() }
+	for _, h := range []habits{{}, {takesOne: true}, {noBatches: true}, {noHasReady: true}, {beforeAdvance: asksEarly}} {
 		s := newFollower(t, h)
 		s.append(1, "normal", "", "a", "invalid")
 		s.apply(3, `{"index":"1","outcome":"skip"}`, `{"index":"2","outcome":"apply"}`, `"refused":["request-invalid"]`)
@@ -29,15 +30,17 @@ func TestApplyReportsWhatTheStateMachineDid(t *testing.T) {
 }
 
 func TestTheEndOfTheLoopIsAHalt(t *testing.T) {
-	s := newFollower(t, habits{})
-	s.append(1, "normal", "a", "halt")
-	s.apply(2, `"halted"`, `"index":"2"`, "raft-unwrap-failed")
+	for _, h := range []habits{{}, {noBatches: true}} {
+		s := newFollower(t, h)
+		s.append(1, "normal", "a", "halt", "c")
+		s.apply(3, `"halted"`, `"index":"2"`, "raft-unwrap-failed")
 
-	// The saved commit index is before that entry, so the node starts, and the suite may replace the entry.
-	s.expect(s.savedHardState().commit, uint64(1))
-	s.restart(`"ok"`)
-	s.append(2, "normal", "b")
-	s.apply(2, `"applied":"2"`)
+		// The replay ends just before that entry, so the node starts, and the suite may replace the entry.
+		s.restart(`"results":[{"index":"1","outcome":"apply"}]`)
+		s.expect(s.savedHardState().commit, uint64(1))
+		s.append(2, "normal", "b")
+		s.apply(2, `"applied":"2"`)
+	}
 }
 
 func TestALeaderThatHaltsAnswersItsProposals(t *testing.T) {
@@ -171,7 +174,7 @@ func TestAnUnsupportedCallStopsTheLoop(t *testing.T) {
 		"a proposal through Step":      func(s *store) { _ = s.raft.Step(proposalMessage(1)) },
 		"batched proposals":            func(s *store) { _ = s.raft.Step(proposalMessage(2)) },
 		"an apply outside the loop":    func(s *store) { s.Give([]byte("a")) },
-		"support HasReady before":      func(s *store) { s.raft.Ready() },
+		"Begin(1) out of order":        func(s *store) { s.Begin(1) },
 		"support Ready before":         func(s *store) { _, _ = s.raft.Ready(), s.raft.Ready() },
 	} {
 		t.Run(text, func(t *testing.T) {

@@ -17,8 +17,11 @@ type turn struct {
 	isUsed   bool          // Node.mu guards this
 }
 
-// Hold pauses an accepted proposal until the suite admits it, and then calls submit. It returns the entry's index,
-// or 0 if nothing was appended. ctx must derive from the one that the kit gave to Propose or Cutover.
+// Hold pauses an accepted proposal until the suite admits it, and then calls submit. ctx must derive from the one that
+// the kit gave to Propose or Cutover.
+//
+// Discard the first result, which is the entry's index or 0. RawNode.Propose returns no index, so a store that uses
+// this one passes checks with knowledge that it lacks in production.
 //
 // submit sends the proposal to the loop, and returns the loop's refusal if there is one. It may wait until the entry is
 // applied. It must decide nothing: the suite takes everything from its call to RawNode.Propose for one step, so a rule
@@ -70,7 +73,7 @@ func (n *Node) propose(ctx context.Context, t *turn) (uint64, error) {
 
 // admit begins a turn. It returns what the loop has proposed, or why it has not.
 func (n *Node) admit(t *turn) ([]byte, error) {
-	n.locked(func() { n.turn = t })
+	n.locked(func() { n.turn, n.now.transferee = t, raft.None })
 	close(t.admitted)
 	var err error
 	select {
@@ -125,8 +128,11 @@ func (n *Node) endTurn(t *turn, verdict error) {
 	}
 }
 
-// Propose is the append: when it returns nil, the next Ready has the entry.
+// Propose is the append: when it returns nil, the next Ready has the entry. A transfer drops it.
 func (r *RawNode) Propose(data []byte) error {
+	if r.n.status().transferee != raft.None {
+		return raft.ErrProposalDropped
+	}
 	var t *turn
 	r.n.locked(func() {
 		if open := r.n.turn; open != nil && !open.isUsed {

@@ -21,21 +21,30 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Loop describes the store's loop, which has not started yet. All fields are required.
+// Loop describes the store's loop, which has not started yet. All fields but Batches are required.
 type Loop struct {
 	Library *raft.RawNode   // as the store has made it, so the library has checked the recovered storage
 	Storage raft.Storage    // the one in the library's raft.Config
 	Wake    func()          // makes the loop call HasReady, even if it is busy now; it must not block
 	Ended   <-chan struct{} // closed when the loop has ended, which is a halt
 	Err     func() error    // why it has ended
+
+	// Batches puts all entries of an apply or a replay into one Ready. The loop must then call Node.Begin before each.
+	// It also selects three more habits of the library: a step-down can raise the term, BasicStatus shows the commit
+	// index before the apply, and a single voter answers ReadIndex before its no-op is committed.
+	Batches bool
 }
 
 // Node has Append, Apply, Again, Lead and Follow of a cutcheck.Leader. Embed it in your adapter's store.
 type Node struct {
 	start    cutcheck.Start
 	loop     Loop
-	replay   map[uint64]*delivery // what the library would deliver at this start
-	advanced chan struct{}        // gets a signal at each Advance
+	replay   deliveries    // what the library would deliver at this start
+	advanced chan struct{} // gets a signal at each Advance
+
+	// Only Apply uses these.
+	batch      deliveries // the committed entries that it has delivered last
+	saveCommit *step      // the Ready after them
 
 	// Only the loop uses these.
 	saved        hardState // as the last Ready had it
@@ -49,7 +58,8 @@ type Node struct {
 	queued      []*step
 	idle        chan struct{} // closed when HasReady next returns false
 	turn        *turn         // of the proposal that is on its way into the loop
-	applying    *delivery     // the committed entry of the last Ready
+	unapplied   deliveries    // those of the last Ready that the loop is not past
+	applying    *delivery     // the one that it has begun
 	hasReplayed bool
 }
 
@@ -59,6 +69,7 @@ type status struct {
 	hardState
 	soft                   raft.SoftState
 	id, delivered, applied uint64
+	transferee             uint64
 }
 
 // New returns both sides. Give the RawNode to the loop in place of the library's, start the loop, and call Replay.
@@ -73,7 +84,16 @@ func New(start cutcheck.Start, loop Loop) (*Node, *RawNode, error) {
 	s := loop.Library.BasicStatus()
 	n := &Node{start: start, loop: loop, advanced: make(chan struct{}, 1), saved: hardStateOf(s), members: members}
 	n.now = status{hardState: n.saved, id: s.ID, delivered: s.Applied, applied: s.Applied}
-	if err := n.queueReplay(s.Applied+1, n.saved.commit); err != nil {
+	if loop.Batches {
+		// A halt within a batch has kept the commit index of its applied entries from the loop.
+		last, _ := loop.Storage.LastIndex() // check has read it
+		n.now.commit = max(n.now.commit, min(start.Replay.AppliedBeforeHalt(), last))
+	} else {
+		start.NotTested("batches of committed entries, a commit backlog, a step-down to a higher term, "+
+			"early reads of a single voter (set Loop.Batches)",
+			"set Batches in etcdkit.Loop, and call Node.Begin before each committed entry, outside your locks")
+	}
+	if err := n.queueReplay(s.Applied+1, n.now.commit); err != nil {
 		return nil, nil, err
 	}
 	return n, &RawNode{n}, nil
@@ -82,7 +102,7 @@ func New(start cutcheck.Start, loop Loop) (*Node, *RawNode, error) {
 func (l Loop) check() error {
 	fields := reflect.ValueOf(l)
 	for i := range fields.NumField() {
-		if fields.Field(i).IsNil() {
+		if field := fields.Field(i); field.Kind() != reflect.Bool && field.IsNil() {
 			return fmt.Errorf("etcdkit: expected Loop.%s, got nil", fields.Type().Field(i).Name)
 		}
 	}
@@ -131,7 +151,7 @@ func (n *Node) Append(entries []cutcheck.LogEntry) error {
 	if t != nil {
 		n.endTurn(t, nil)
 	}
-	return n.await(s)
+	return n.await(s.done)
 }
 
 func (s *status) raiseTerm(term uint64) {
@@ -144,7 +164,15 @@ func (s *status) raiseTerm(term uint64) {
 func (n *Node) Lead(term, first uint64) {}
 
 // Follow delivers the role of a follower that knows no leader. A loop that has ended needs none.
-func (n *Node) Follow() { _ = n.run(newStep(func(*raft.Ready) { n.stepDown() })) }
+func (n *Node) Follow() {
+	term := n.start.Raft.Term()
+	_ = n.run(newStep(func(*raft.Ready) {
+		n.stepDown()
+		if n.loop.Batches {
+			n.now.raiseTerm(term)
+		}
+	}))
+}
 
 func (n *Node) stepDown() { n.now.soft, n.reads = raft.SoftState{}, nil }
 

@@ -2,8 +2,11 @@ package etcdkit
 
 import (
 	"context"
+	"errors"
+	"math"
 	"slices"
 
+	cutcheck "cutcheck/adapters/go-kit"
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
@@ -13,19 +16,12 @@ import (
 // Like the library's, it is not safe for concurrent use. It sends no messages.
 type RawNode struct{ n *Node }
 
-// HasReady also ends the earlier steps. Advance would be too early, since a loop may publish its role after that.
+// HasReady also ends the earlier steps, unless the last Ready still lacks its Advance.
 func (r *RawNode) HasReady() bool {
 	n := r.n
-	r.requireAdvance("HasReady")
-	n.locked(func() { n.applying = nil })
-	n.begun = slices.DeleteFunc(n.begun, func(s *step) bool {
-		isDone := s.isDone == nil || s.isDone()
-		if isDone {
-			close(s.done)
-		}
-		return isDone
-	})
-	r.answerReads()
+	if !n.needsAdvance {
+		r.endSteps()
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.queued) == 0 && n.idle != nil {
@@ -35,20 +31,34 @@ func (r *RawNode) HasReady() bool {
 	return len(n.queued) > 0
 }
 
-func (r *RawNode) requireAdvance(method string) {
-	if r.n.needsAdvance {
-		panic(unsupported(method+" before the Advance of the last Ready",
-			"save, apply and advance each Ready in the loop, and end the loop at a halt"))
-	}
+// endSteps runs when the loop asks for more. Advance would be too early, since a loop may publish its role after that.
+func (r *RawNode) endSteps() {
+	n := r.n
+	n.locked(func() {
+		n.finishBefore(math.MaxUint64)
+		n.now.transferee = raft.None
+	})
+	n.begun = slices.DeleteFunc(n.begun, func(s *step) bool {
+		isDone := s.isDone == nil || s.isDone()
+		if isDone {
+			close(s.done)
+		}
+		return isDone
+	})
+	r.answerReads()
 }
 
-// answerReads waits, like the library, until the leader has committed its no-op.
+// answerReads waits, like the library, until the leader has committed its no-op. A single voter does not wait.
 func (r *RawNode) answerReads() {
 	n, reads := r.n, r.n.reads
 	if len(reads) == 0 {
 		return
 	}
-	if index, err := n.start.Raft.ReadIndex(context.Background()); err == nil {
+	index, err := n.start.Raft.ReadIndex(context.Background())
+	if n.loop.Batches && errors.Is(err, cutcheck.ErrLeaderNotReady) && len(r.voters()) == 1 {
+		index, err = hardStateOf(r.BasicStatus()).commit, nil
+	}
+	if err == nil {
 		n.reads = nil
 		n.enqueue(newStep(func(rd *raft.Ready) {
 			for _, request := range reads {
@@ -61,7 +71,11 @@ func (r *RawNode) answerReads() {
 // Ready has a SoftState or a HardState only if that has changed.
 func (r *RawNode) Ready() (rd raft.Ready) {
 	n := r.n
-	r.requireAdvance("Ready")
+	if n.needsAdvance {
+		panic(unsupported("Ready before the Advance of the last Ready",
+			"save, apply and advance each Ready in the loop, and end the loop at a halt"))
+	}
+	r.endSteps() // a loop need not call HasReady
 	n.needsAdvance = true
 	var s *step
 	n.locked(func() {
@@ -109,12 +123,31 @@ func (r *RawNode) ReadIndex(request []byte) {
 	}
 }
 
-// BasicStatus describes the last Ready.
+// BasicStatus describes the last Ready. With Loop.Batches, its commit index may be ahead of that.
 func (r *RawNode) BasicStatus() raft.BasicStatus {
 	s := r.n.status()
 	s.commit = max(s.commit, s.delivered)
-	return raft.BasicStatus{ID: s.id, HardState: s.hardState.encode(), SoftState: s.soft, Applied: s.applied}
+	if r.n.loop.Batches {
+		s.commit = max(s.commit, r.n.start.Raft.CommitIndex())
+	}
+	return raft.BasicStatus{
+		ID: s.id, HardState: s.hardState.encode(), SoftState: s.soft, Applied: s.applied, LeadTransferee: s.transferee,
+	}
 }
+
+// TransferLeader sets LeadTransferee if this node leads, and the target is another voter. The suite holds the
+// elections, so the transfer times out at the next HasReady.
+func (r *RawNode) TransferLeader(to uint64) {
+	n := r.n
+	_, isVoter := r.voters()[to]
+	n.locked(func() {
+		if isVoter && to != n.now.id && n.now.soft.RaftState == raft.StateLeader {
+			n.now.transferee = to
+		}
+	})
+}
+
+func (r *RawNode) voters() map[uint64]struct{} { return r.n.loop.Library.Status().Config.Voters.IDs() }
 
 // Status has the members, and no progress of followers.
 func (r *RawNode) Status() raft.Status {
@@ -154,6 +187,5 @@ func (*RawNode) Tick()                                      {}
 func (*RawNode) TickQuiesced()                              {}
 func (*RawNode) Campaign() error                            { return nil }
 func (*RawNode) ForgetLeader() error                        { return nil }
-func (*RawNode) TransferLeader(uint64)                      {}
 func (*RawNode) ReportUnreachable(uint64)                   {}
 func (*RawNode) ReportSnapshot(uint64, raft.SnapshotStatus) {}

@@ -21,24 +21,24 @@ func (n *Node) enqueue(steps ...*step) { n.locked(func() { n.queued = append(n.q
 // run returns when the loop has dealt with the steps, or has ended.
 func (n *Node) run(steps ...*step) error {
 	n.enqueue(steps...)
-	return n.await(steps[len(steps)-1])
+	return n.await(steps[len(steps)-1].done)
 }
 
 // await wakes the loop, and again after each Advance, since a loop may take only one Ready each time.
-func (n *Node) await(s *step) error {
+func (n *Node) await(done <-chan struct{}) error {
 	var hasReplayed bool
 	n.locked(func() { hasReplayed = n.hasReplayed })
 	if !hasReplayed {
 		return errors.New("etcdkit: expected Open to call Replay after it has started the loop")
 	}
 	n.loop.Wake()
-	for !isClosed(s.done) {
+	for !isClosed(done) {
 		select {
-		case <-s.done:
+		case <-done:
 		case <-n.advanced:
 			n.loop.Wake()
 		case <-n.loop.Ended:
-			if !isClosed(s.done) {
+			if !isClosed(done) {
 				return n.failure()
 			}
 		}

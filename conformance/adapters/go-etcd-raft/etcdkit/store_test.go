@@ -28,10 +28,13 @@ type files struct {
 
 // habits are ways in which a store differs from the plain one.
 type habits struct {
-	configure    func(*raft.Config)
-	takesOne     bool // the loop takes one Ready for each wake-up
-	skipsReplay  bool
-	leavesAtOnce bool // a caller leaves as soon as its proposal is in the buffered channel
+	configure     func(*raft.Config)
+	takesOne      bool // the loop takes one Ready for each wake-up
+	skipsReplay   bool
+	noBatches     bool // it sets no Loop.Batches, and calls no Begin
+	noHasReady    bool // the loop calls Ready at each wake-up
+	beforeAdvance func(*store, raft.Ready)
+	leavesAtOnce  bool // a caller leaves as soon as its proposal is in the buffered channel
 }
 
 // store is a small loop with its adapter.
@@ -69,6 +72,7 @@ func openStore(start cutcheck.Start, disk *files, h habits) (*store, error) {
 	}
 	s.Node, s.raft, err = New(start, Loop{
 		Library: library, Storage: disk.storage, Wake: s.wake, Ended: s.ended, Err: func() error { return s.failure },
+		Batches: !h.noBatches,
 	})
 	if err != nil {
 		return nil, err
@@ -97,9 +101,9 @@ func (s *store) runLoop() {
 			event()
 		case <-s.wakeUp:
 		}
-		for s.failure == nil && s.raft.HasReady() {
+		for s.failure == nil && (s.noHasReady || s.raft.HasReady()) {
 			s.failure = s.handle(s.raft.Ready())
-			if s.takesOne {
+			if s.takesOne || s.noHasReady {
 				break
 			}
 		}
@@ -133,6 +137,11 @@ func (s *store) handle(rd raft.Ready) error {
 	}
 	_ = s.storage.Append(rd.Entries)
 	for _, e := range rd.CommittedEntries {
+		if !s.noBatches {
+			s.mu.Unlock()
+			s.Begin(indexOf(e))
+			s.mu.Lock()
+		}
 		switch change := changeOf(e); {
 		case change != nil:
 			s.raft.ApplyConfChange(change)
@@ -145,6 +154,9 @@ func (s *store) handle(rd raft.Ready) error {
 			s.Refused(errInvalid)
 		}
 		s.applied = max(s.applied, indexOf(e))
+	}
+	if s.beforeAdvance != nil {
+		s.beforeAdvance(s, rd)
 	}
 	s.raft.Advance(rd)
 	return nil

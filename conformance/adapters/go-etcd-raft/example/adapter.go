@@ -34,11 +34,12 @@ func openLooped(start cutcheck.Start) (cutcheck.Store, error) {
 	}
 	kit, standIn, err := etcdkit.New(start, etcdkit.Loop{
 		Library: library, Storage: l.storage, Wake: l.wake, Ended: l.ended, Err: func() error { return l.failure },
+		Batches: true,
 	})
 	if err != nil {
 		return nil, err
 	}
-	l.raft, l.give, l.refused = standIn, kit.Give, kit.Refused
+	l.raft, l.begin, l.give, l.refused = standIn, kit.Begin, kit.Give, kit.Refused
 	n.raft = held{kit, l}
 	flushed := n.state.Applied
 	go l.run()

@@ -26,6 +26,7 @@ type loop struct {
 	raft    rawNode
 	rule    func(entry) error     // the append rule
 	send    func(*raftpb.Message) // the transport; it must not block
+	begin   func(index uint64)    // comes before each committed entry
 	give    cutcheck.Give         // sees what the state machine gets
 	refused func(error)           // and what it refuses
 
@@ -46,7 +47,8 @@ func newLoop(n *node, voters []uint64) (*loop, *raft.RawNode, error) {
 		ID: n.id, Storage: s, ElectionTick: 10, HeartbeatTick: 1, MaxInflightMsgs: 64, MaxSizePerMsg: 1 << 20,
 	})
 	l := &loop{
-		node: n, storage: s, raft: library, rule: n.MayAppend, give: func([]byte) {}, refused: func(error) {},
+		node: n, storage: s, raft: library, rule: n.MayAppend,
+		begin: func(uint64) {}, give: func([]byte) {}, refused: func(error) {},
 		events: make(chan func() error), wakeUp: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	n.raft = l
@@ -160,6 +162,7 @@ func (l *loop) handle(rd raft.Ready) error {
 		l.send(m)
 	}
 	for _, e := range rd.CommittedEntries {
+		l.begin(e.GetIndex()) // it blocks under the suite, so the loop holds no lock here
 		apply := l.node.Apply
 		if e.GetIndex() <= l.storage.view().applied {
 			apply = l.node.Again
