@@ -48,12 +48,15 @@ export type MilestoneRow = z.infer<typeof milestoneRow>;
 export const causeHarm = z.enum([
   'halt', 'refused-start', 'lost-write', 'missing-fsync', 'wrong-answer', 'plaintext', 'repeated-nonce',
 ]);
-export type CauseHarm = z.infer<typeof causeHarm>;
+/** Harm that no client has met yet. Released schemas allow no further value of `harm`, so it has its own field. */
+export const latentHarm = z.enum(['wrong-log', 'wrong-cutover-index']);
+export type CauseHarm = z.infer<typeof causeHarm | typeof latentHarm>;
 
 const cause = z.object({
   clause: z.string().describe('`protocol` if no clause is to blame.'),
   name: z.string().optional().describe('If no clause is to blame: what happened, such as an exception or a hang.'),
-  harm: causeHarm.optional().describe('The worst that the store suffered from it. Absent: no harm was seen.'),
+  harm: causeHarm.optional().describe('The worst that the store suffered from it. Absent: none of these was seen.'),
+  latent_harm: latentHarm.optional().describe('In place of `harm`: a wrong state that can lead to one.'),
   exception: exception.optional(),
   schedule: z.string().optional().describe('The forced schedule in which the adapter threw, exited or hung, in words.'),
   message: z.string().optional().describe('The `detail` with which the store refused or halted.'),

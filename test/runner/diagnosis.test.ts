@@ -9,6 +9,7 @@ import { causesOf } from '../../conformance/runner/report/causes.js';
 import { newsOf } from '../../conformance/runner/report/baseline.js';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { runReference } from '../support/reference-run.js';
+import { filtered, type Fault } from '../support/reply-filter.js';
 
 /** A process runs one edited mutant at a time, so tests that call this are serial. */
 const runMutant = (id: string, ...run: string[]) => runReference(['--mutant', id], { run });
@@ -97,4 +98,26 @@ test.serial('the page opens the player at the failing step, and keeps the text o
   t.true(html.includes(`data-case="leader/after-the-cutover" data-step="${cause.symptom.step?.number}"`));
   t.regex(html, /<ol><li>Set-up: n1, n2 and n3 run/);
   t.false(html.includes('<script>'));
+});
+
+const runFiltered = (fault: Fault, ...run: string[]) => runReference([], { run, start: filtered(fault), jobs: 1 });
+
+test.serial('a late halt is reported as the missed one, and an early halt as needless', async (t) => {
+  const causeOfHaltAt = async (index: string) => {
+    const halted = { index, reasons: ['authentication-failed', 'raft-unwrap-failed'], results: [] };
+    const halts: Fault = ({ op }) => op === 'apply' ? { halted } : undefined;
+    return (await runFiltered(halts, 'halt/again-after-restart/halts-before-it')).report.causes?.[0];
+  };
+  t.regex((await causeOfHaltAt('5'))?.expected ?? '', /^n1 halts at entry 4, /);
+  t.regex((await causeOfHaltAt('3'))?.expected ?? '', /^n1 applies entry 3, /);
+});
+
+test.serial("a node's own entry that does not decrypt is not called plaintext", async (t) => {
+  const wrongTag: Fault = ({ op }, ok, earlier) => {
+    const isOwn = earlier.findLast((one) => one.op === 'propose')?.args?.['source'] === 'registration';
+    if (op === 'admit' && isOwn) ok['data'] = String(ok['data']).replace(/^(.{18}01.*).{8}$/, '$1deadbeef');
+  };
+  const { report } = await runFiltered(wrongTag, 'keys/rotated-again-after-a-restart/**');
+  t.true(report.failures.some(({ got }) => got.includes('an envelope that does not decrypt')));
+  t.false(report.causes?.some(({ harm, got }) => harm === 'plaintext' || got.includes('plaintext')));
 });

@@ -42,6 +42,23 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   ]);
 });
 
+test('a wrong log or cutover index is a harm, and hides no worse one', (t) => {
+  const wrong = (member: string, got = 'b') => failed('b/state/x', 'repair/replay', { ...late('state'), member, got });
+  const harmOf = (...checks: TalliedCheck[]) => causes(...deviations, ...checks)[0]?.harm;
+  t.is(harmOf(wrong('log.last')), 'wrong-log');
+  t.is(harmOf(wrong('sidecar.cutover')), 'wrong-cutover-index');
+  t.is(harmOf(wrong('cutover', 'the state omits "cutover"')), undefined);
+  const loss = failed('b/state/y', 'repair/replay', { step: { number: 41, node: 'n1', op: 'state' }, member: 'chain' });
+  t.is(harmOf(wrong('cutover'), loss), 'lost-write');
+});
+
+test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
+  const titlesIn = async (pattern: string) => (await runReference(['--composition', 'upstream'], { run: [pattern] }))
+    .report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
+  t.deepEqual(await titlesIn('barrier/caller-goes-behind-the-append/goes-on-without-its-caller'), ['H12']);
+  t.deepEqual(await titlesIn('gate/ends-with-the-term/plain-when-it-leads-again'), [undefined]);
+});
+
 test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {
   const got = 'open returned refused (log-range)';
   const stopped = ['base/start', 'repair/replay'].map((clause, at) =>

@@ -4,7 +4,7 @@
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
-import type { Step } from '../../suite/scenarios/schema.js';
+import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 import type { Symptom } from '../../driver/events.js';
 import type { Moment } from '../cluster/played.js';
 import { CALLERS } from './narration.js';
@@ -22,6 +22,24 @@ export function isGateLeftClosed(symptom: Symptom, followed: readonly Followed[]
   const last = own.at(-1);
   if (last?.step !== step.number || !showsClosedGate(symptom, own, stepOf(last))) return false;
   return !hasRunningCall(own, stepOf) && !hasUnappliedCutover(own);
+}
+
+/**
+ * True if the node's last cutover entry since its start is from a call that was then cancelled, before its answer.
+ *
+ * @param moments those of one node
+ */
+export function isCancelledAfterAppend({ steps }: Scenario, moments: readonly Moment[]): boolean {
+  const append = moments.findLastIndex(({ op, made }) => op === 'open' || made?.form === 'cutover');
+  const call = moments[append]?.made?.by;
+  if (call === undefined) return false;
+  const ofCall = moments.slice(append).filter((moment) => {
+    const step = steps[moment.step - 1];
+    return step !== undefined && 'call' in step && step.call === call;
+  });
+  const isCancellation = ({ op }: Moment): boolean => op.endsWith('.expire');
+  const end = ofCall.find((moment) => isCancellation(moment) || endsCall(moment));
+  return end !== undefined && isCancellation(end);
 }
 
 const lastState = (moments: readonly Moment[]) => moments.flatMap(({ states }) => states).at(-1);

@@ -7,6 +7,7 @@ import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operatio
 import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryName } from '../../suite/scenarios/entry-names.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
+import { checksOf } from '../../suite/scenarios/lint.js';
 import { namesMadeBy } from '../../suite/scenarios/made-names.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import { groupOf } from '../../suite/scenarios/payloads.js';
@@ -59,6 +60,28 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
   };
 }
 
+/** The replica halted only after the entry at which a check of the step demands a halt. Null otherwise. */
+export function missedHalt(halt: Moment, step: Step | undefined): StepFault | null {
+  const { node, log } = halt;
+  const index = haltIndex(halt);
+  if (step === undefined || index === null) return null;
+  for (const { clause, expect, any_of: anyOf = [] } of checksOf(step)) {
+    const places = (expect === undefined ? anyOf : [expect]).map((one) => 'halted' in one ? one.halted.at : undefined);
+    const due = log?.find((entry) => places.length > 0 && places.every((at) => namesEntry(at, entry)));
+    if (due === undefined || due.index >= index) continue;
+    return {
+      clause, signature: `missed halt ${clause}`,
+      expected: `${node} halts at ${entryName(due.index, log)}`,
+      got: `${node} goes past entry ${due.index}, and halts only at entry ${index}`,
+    };
+  }
+  return null;
+}
+
+/** @param at where a check expects a halt: an index, or a reference to an entry */
+export const namesEntry = (at: unknown, { index, entry }: Standing): boolean =>
+  at === `${index}` || JSON.stringify(at ?? null).includes(`"${entry}"`);
+
 /** The halt alone does not show whether an encryption entry was valid. */
 function dueAction(entry: Standing | undefined, failedToUnwrap: boolean): string {
   if (entry?.type === 'normal' && entry.form !== 'empty' && entry.plain === null) return 'skips';
@@ -90,6 +113,7 @@ export function wrongAppend(halt: Moment, moments: readonly Moment[]): { moment:
 /** What a leader must do in place of appending this entry. @param isApplied it has applied the cutover entry */
 function ruleAfter(cutover: bigint, { form }: Standing, isApplied: boolean): string {
   if (form === 'cutover') return `appends no second cutover entry after the one at ${cutover}`;
+  if (form === 'other') return `wraps every proposal after the cutover entry at ${cutover}, so that it decrypts`;
   return isApplied ? `wraps every proposal after the cutover entry at ${cutover}`
     : `appends no plaintext after the cutover entry at ${cutover}, even before it has applied that entry`;
 }

@@ -10,6 +10,7 @@ import { newCauses, type Cause } from './causes.js';
 import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { excusedIn } from './excused.js';
 import { findingFields } from './findings.js';
+import { harmFields } from './harms.js';
 import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
 import { headline, isUnsearched } from './headline.js';
@@ -140,7 +141,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     ...(shown.exception !== undefined && exceptionFields(shown.exception)),
     ...failedSchedule(shown, tallied),
     ...(shown.dataRace !== undefined && { name: 'data race' }),
-    ...(cause.harm !== undefined && { harm: cause.harm }),
+    ...harmFields(cause.harm),
     ...(symptom?.message !== undefined && { message: symptom.message }),
     ...(symptom?.group !== undefined && { group: symptom.group }),
     checks: checks.map((each) => each.check.id),

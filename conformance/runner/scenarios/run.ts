@@ -2,6 +2,7 @@
 import { printable } from '../../../spec/common/text.js';
 import type { EventOf, RunEvent } from '../../driver/events.js';
 import { ONCE_MORE } from '../../driver/transcripts.js';
+import { openReply } from '../../protocol/operations.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
 import type { Played } from '../cluster/played.js';
@@ -9,6 +10,7 @@ import { brokenIn } from '../excuses/published-design.js';
 import type { Account, ScenarioVerdict, VerdictRule } from '../excuses/scenario.js';
 import { checksAnsweredByKit } from '../plan/kit-checks.js';
 import type { ScenarioBatch } from '../plan/plan.js';
+import type { Gap } from '../report/gaps.js';
 import { totalSchedules } from '../report/schedules.js';
 import { playAgainWhereNeeded, type FurtherPlays } from './further-plays.js';
 import { flawIn } from './harm.js';
@@ -101,6 +103,7 @@ function scenarioEvent(
   const { stopped } = played;
   const notRun = checksNotRun(ready, played);
   const byKit = checksAnsweredByKit(ready.batch.checks, played.moments);
+  const notTested = notTestedIn(played);
   const flaw = flawIn(ready.scenario, played, brokenIn(ready, played));
   return {
     type: 'scenario', scenario: ready.scenario.id, ...how,
@@ -108,8 +111,17 @@ function scenarioEvent(
     ...(notRun.length > 0 && { not_run: notRun }),
     ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
+    ...(notTested.length > 0 && { not_tested: notTested }),
     ...(byKit.length > 0 && { by_kit: byKit }),
     ...totalSchedules([...played.moments, stopped ?? {}]),
     ...(stopped?.schedule !== undefined && { last_schedule: stopped.schedule }),
   };
+}
+
+/** What the adapter has named in its answers to `open`, each item once. */
+function notTestedIn({ moments }: Played): Gap[] {
+  const named = moments.filter(({ op }) => op === 'open')
+    .flatMap(({ outcome }) => openReply.safeParse(outcome['ok']).data?.not_tested ?? []);
+  const remedies = new Map(named.map(({ what, remedy }) => [printable(what, 400), printable(remedy, 400)]));
+  return [...remedies].map(([what, remedy]) => ({ what, remedy }));
 }

@@ -29,6 +29,9 @@ export function entryKind(entry: Entry): string {
   if (entry.type === 'conf-change') return 'a membership change';
   if (entry.plain === null) return 'an undecodable entry';
   if (entry.form === 'cutover') return isMalformed(entry) ? 'a malformed cutover entry' : 'the cutover entry';
+  if (entry.form === 'other' && entry.by !== null && entry.plain === entry.standing) {
+    return 'an envelope that does not decrypt';
+  }
   const content = contentOf(entry) + detailOf(entry);
   if (entry.form === 'other') return `a garbled ${content}`;
   const article = isMalformed(entry) ? 'a malformed' : 'a';

@@ -46,13 +46,18 @@ export interface Maker {
   readonly proposed: string | null;
 }
 
+/** In hex: the version of a raft envelope, and at least its other 33 bytes of header and tag. */
+const ENVELOPE = /^01.{66}/;
+
 /** An entry that a node made, as it says that it stands in its log. */
 export function made(message: LogEntryMessage, { name, by, proposed }: Maker, expanded: ExpandedScenario): Standing {
   const read = readData(bytesOf(message.data), keysWithId(expanded), proposed === null ? undefined : bytesOf(proposed));
   const plain = proposed ?? read.plain?.toString('hex') ?? null;
+  // With no proposed payload to compare, ciphertext under a wrong key would be read as plaintext.
+  const form = proposed === null && read.form === 'plain' && ENVELOPE.test(plain ?? '') ? 'other' : read.form;
   return {
     entry: name, index: BigInt(message.index), term: BigInt(message.term), type: message.type, data: message.data, plain, standing: read.standing?.toString('hex') ?? null,
-    sealed: read.form === 'sealed', opens: read.form === 'sealed', encryptionEntry: plain !== null && isEncryptionEntry(bytesOf(plain)), form: read.form, seal: read.seal, by,
+    sealed: read.form === 'sealed', opens: read.form === 'sealed', encryptionEntry: plain !== null && isEncryptionEntry(bytesOf(plain)), form, seal: read.seal, by,
   };
 }
 
