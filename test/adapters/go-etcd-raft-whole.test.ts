@@ -17,3 +17,9 @@ withEtcdRaft('the example conforms under the profile repaired, races included', 
   t.true((report.schedules?.played ?? 0) > 1000);
   t.true(report.milestones?.every(({ passed, failed }) => passed > 20 && failed === 0));
 });
+
+withEtcdRaft('etcdkit has no data race, on either version of raft', (t) => {
+  const commands = blocksOf(`${ETCD_RAFT}/README.md`).at(-1)?.text ?? '';
+  const printed = shell(t, join(copyExample(home), ETCD_RAFT), commands.replaceAll('go test', 'go test -race'));
+  t.is(printed.match(/^ok /gm)?.length, 2);
+});

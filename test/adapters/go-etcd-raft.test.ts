@@ -1,11 +1,12 @@
 /** The stand-in for etcd's `RawNode`, its example, and the guide's section on both. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { LOOP_BUGS } from '../support/go-etcd-raft-bugs.js';
 import { copyExample, ETCD_RAFT, shell, withEtcdRaft } from '../support/go-etcd-raft.js';
-import { failuresOf, judge, type JudgeOptions } from '../support/judge.js';
+import { failuresOf, judge, runCommand, type JudgeOptions } from '../support/judge.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { home, program, type Edit } from '../support/stores.js';
 import { terminal } from '../support/terminal.js';
@@ -38,7 +39,9 @@ withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes g
   const clone = copyExample(home);
   const printed = shell(t, clone, `sh ${ETCD_RAFT}/example.sh`);
   const passed = [...printed.matchAll(/^--- PASS: (\w+)/gm)].map(([, name]) => name);
-  t.deepEqual(passed, ['TestH2', 'TestUnstableCutoverEntry', 'TestForwardedProposal']);
+  t.deepEqual(passed, [
+    'TestH2', 'TestUnstableCutoverEntry', 'TestForwardedProposal', 'TestLaggingFollower', 'TestHaltInABatch',
+  ]);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');
   const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', 'halt/again-after-restart/*', ...RACES]);
   t.deepEqual(failuresOf(report), []);
@@ -95,6 +98,36 @@ withEtcdRaft('with a buffered channel, a caller that leaves must hear that the o
   t.regex(failuresOf(await judged('ctx.Err()')).join(), /was refused, but entry \d+ holds it/);
 });
 
+withEtcdRaft('the suite finds three bugs in the handling of a Ready, and a plain test finds the fourth', async (t) => {
+  const clone = copyExample(home, LOOP_BUGS);
+  shell(t, clone, `sh ${ETCD_RAFT}/example.sh -run Lagging`);
+  const selection = ['halt/again-after-restart/*', 'dispatch/around-the-cutover/*'];
+  const judged = (BUG: string) => judgeExample(clone, selection, { env: { BUG } });
+  t.is((await judged('')).verdict, 'conformant');
+  t.is((await judged('stale-cutover')).verdict, 'nonconformant');
+  t.like((await judged('late-halt')).causes, [{ got: 'n1 goes past entry 4, and halts only at entry 5' }]);
+  t.regex(failuresOf(await judged('in-place')).join(), /the loop has changed entry \d+ in raft.Storage/);
+  t.regex(shell(t, join(clone, ETCD_RAFT), '! BUG=apply-first go test -count 1 -run Lagging ./example'), /^panic: /m);
+});
+
+withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which names what it misses', async (t) => {
+  const folder = mkdtempSync(join(home, 'released-'));
+  shell(t, folder, `tar -xzf '${root}/test/released/etcdkit-ef697f3.tar.gz' --strip-components 1`);
+  const selection = ['append/**', 'halt/again-after-restart/*', 'gate/transfer/*', 'compaction/at-once/*', ...RACES];
+  const run = async (): Promise<string> => {
+    shell(t, folder, 'sh go-etcd-raft/example.sh -run none');
+    const { code, stdout } = await runCommand(program(join(folder, 'go-etcd-raft/adapter')), [], selection);
+    t.is(code, 0, stdout);
+    return stdout.replace(/\s+/g, ' ');
+  };
+  await run();
+  for (const kit of ['go-kit', 'go-etcd-raft/etcdkit']) {
+    rmSync(join(folder, kit), { recursive: true });
+    cpSync(join(root, 'conformance/adapters', kit), join(folder, kit), { recursive: true });
+  }
+  t.regex(await run(), /Not tested: .*batches of committed entries.*\(set Loop\.Batches\)/);
+});
+
 const GUIDE = blocksOf('docs/adapter-guide.md')
   .filter(({ before }) => before.match(/^## .*/gm)?.at(-1) === '## Keep your loop on etcd\'s raft');
 const guideBlocks = (kind: string): string =>
@@ -113,7 +146,9 @@ withEtcdRaft('the guide\'s commands and code connect a loop in a new project', (
   const imports = 'import ("context"; "example.com/adapter/cutcheck"; "example.com/adapter/etcdkit")';
   writeFileSync(join(project, 'store.go'), `package main\n${imports}\n${guideBlocks('go')}`);
   const run = 'go build -o adapter . && cutcheck run --slow 10 --run "disk/log/*" -- ./adapter';
-  t.regex(shell(t, project, run, env), /^conformant/m);
+  const printed = shell(t, project, run, env);
+  t.regex(printed, /^conformant/m);
+  t.notRegex(printed, /Loop\.Batches/);
 });
 
 withEtcdRaft('add.sh follows the version of raft, and refuses where the copy would not work', (t) => {
@@ -132,7 +167,6 @@ withEtcdRaft('add.sh follows the version of raft, and refuses where the copy wou
 
   rmSync(join(project, 'etcdkit/hold.go'));
   t.regex(refusal(project), /is no copy of this package/);
-  const kit = join(project, 'cutcheck/raft.go');
-  writeFileSync(kit, readFileSync(kit, 'utf8').replaceAll('ProposeWith', 'absent'));
-  t.regex(refusal(project), /kit of 0\.13\.0 or later/);
+  rmSync(join(project, 'cutcheck/batch.go'));
+  t.regex(refusal(project), /kit of 0\.14\.0 or later/);
 });

@@ -28,6 +28,7 @@ type DB struct {
 		Advance(raft.Ready)
 	}
 	Hold      func(context.Context, func() error) (uint64, error)
+	OnEntry   func(uint64)
 	OnPayload func([]byte)
 	OnRefusal func(error)
 	Ended     chan struct{}
@@ -70,6 +71,7 @@ func (db *DB) handle(rd raft.Ready) {
 	}
 	_ = db.Storage.Append(rd.Entries)
 	for _, e := range rd.CommittedEntries {
+		db.OnEntry(e.GetIndex())
 		if e.GetIndex() <= db.Applied() {
 			continue
 		}

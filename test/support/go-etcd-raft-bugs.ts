@@ -1,0 +1,39 @@
+/** Four bugs in the example's handling of a `Ready`. The variable BUG switches one on. */
+import type { Edit } from './go-store-build.js';
+
+const before = (file: string, text: string, code: string): Edit => [file, text, `${code}\n${text}`];
+const after = (file: string, text: string, code: string): Edit => [file, text, `${text}\n${code}`];
+
+const EACH_ENTRY = 'for _, e := range rd.CommittedEntries {';
+const ADVANCE = 'l.raft.Advance(rd)';
+
+export const LOOP_BUGS: readonly Edit[] = [
+  ['bug.go', null, 'package main\nimport "os"\nvar bug = os.Getenv("BUG")'],
+
+  // It reads the cutover index once for each Ready.
+  after('../../go-store/base_node.go', 'type node struct {', 'batchCutover uint64'),
+  before('loop.go', EACH_ENTRY, 'l.node.mu.Lock(); l.node.batchCutover = l.node.sidecar.Cutover; l.node.mu.Unlock()'),
+  after('../../go-store/6e2_apply_hook.go', 'payload, ok, err := n.plaintext(e)',
+    'if bug == "stale-cutover" && n.batchCutover == 0 { _, payload, ok = decodeProposal(e); err = nil }'),
+
+  // It halts only after the batch.
+  before('loop.go', EACH_ENTRY, 'var halt error'),
+  before('loop.go', 'if l.storage.view().halted {', `if bug == "late-halt" && l.storage.view().halted {
+    l.node.mu.Lock(); halt, l.node.halted = err, false; l.node.mu.Unlock()
+    continue
+  }`),
+  before('loop.go', ADVANCE, 'if halt != nil { return halt }'),
+
+  // It decrypts in place.
+  ['loop.go', 'apply(e.GetIndex(), l.give)', `apply(e.GetIndex(), func(payload []byte) {
+    if bug == "in-place" && len(e.Data) == proposalHeaderSize+envelopeOverhead+len(payload) {
+      copy(e.Data[proposalHeaderSize+envelopeBodyAt:], payload)
+    }
+    l.give(payload)
+  })`],
+
+  // It applies before it saves.
+  ['loop.go', 'if err := l.storage.save(rd);', `if bug == "apply-first" && len(rd.CommittedEntries) > 0 {
+    defer l.storage.save(rd)
+  } else if err := l.storage.save(rd);`],
+];
