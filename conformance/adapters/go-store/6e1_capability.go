@@ -103,7 +103,10 @@ func (n *node) checkAnswers(c configuration, answers []*report) (reports []repor
 }
 
 func (n *node) checkReport(member uint64, r *report) error {
-	if r == nil || uint64(cutcheck.OrZero(r.FullNodeID)) != member {
+	if r == nil {
+		return errMemberUnreachable
+	}
+	if id := uint64(cutcheck.OrZero(r.FullNodeID)); id != 0 && id != member {
 		return errMemberUnreachable
 	}
 	epoch := cutcheck.OrZero(r.LocalEpoch)
