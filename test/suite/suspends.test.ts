@@ -15,9 +15,11 @@ const suite = loadSuite();
 
 /** The reference recovers here, but repair/log-decides also lets a store refuse its start. */
 const FOR_OTHER_STORES = [
-  'damage/index-hides-a-snapshot I2', 'damage/index-too-high I2',
-  // A store breaks this one only if an older kit computes its chain.
-  'milestones/early-index-that-the-store-confirms I10',
+  'damage/index-hides-a-raft-key I2', 'damage/index-hides-a-snapshot I2', 'damage/index-hides-a-storage-key I2',
+  'damage/index-hides-the-bootstrap I2', 'damage/index-hides-the-key-of-a-snapshot I2',
+  'damage/index-hides-the-storage-cutover I2', 'damage/index-too-high I2',
+  // A store breaks these only if an older kit computes its chain.
+  'milestones/early-index-that-the-store-confirms I10', 'milestones/plaintext-like-an-envelope I10',
 ];
 
 /** The invariants that are broken, each with its scenario. */

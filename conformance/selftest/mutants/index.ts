@@ -28,6 +28,7 @@ import { intakeMutants } from './intake.js';
 import { keyEntryMutants } from './key-entries.js';
 import { kekWrapMutants } from './kek-wrap.js';
 import { keyMutants } from './keys.js';
+import { leaderCaseMutants } from './leader-cases.js';
 import { leaderFormMutants } from './leader-form.js';
 import { leadershipMutants } from './leadership.js';
 import { milestoneMutants } from './milestones.js';
@@ -40,6 +41,7 @@ import { silentDamageMutants } from './silent-damage.js';
 import { raftDispatchMutants } from './raft-dispatch.js';
 import { raftEnvelopeMutants } from './raft-envelope.js';
 import { replayMutants } from './replay.js';
+import { replicaCaseMutants } from './replica-cases.js';
 import { replicaMutants } from './replica.js';
 import { ruleMutants } from './rules.js';
 import { sidecarMutants } from './sidecar.js';
@@ -110,6 +112,8 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...groupMutants,
   ...catchUpMutants,
   ...logDecidesMutants,
+  ...leaderCaseMutants,
+  ...replicaCaseMutants,
   ...raceMutants,
   ...earlyCheckMutants,
   ...silentDamageMutants,
