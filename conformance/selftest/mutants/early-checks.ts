@@ -7,9 +7,9 @@ export const earlyCheckMutants = edited({ format: 'scenarios' }, [
     ['6E-2/quiescence-barrier', 'call.terms.atAppend();', 'if (call.outdated) throw call.outdated;'],
     ['6E-2/quiescence-barrier', "yield call.reaches('drained');",
       "try { call.terms.atAppend(); } catch (error) { call.outdated = error; } yield call.reaches('drained');"]],
-  ['registration-outlives-rotation', '6E-2/writer-registered', 'counts its registration under the previous key id',
+  ['registration-outlives-restart', '6E-2/writer-registered', 'needs a registration only in its first epoch',
     ['6E-2/wrap-on-propose', '!wrapper.isRegistered(key)',
-      '!wrapper.isRegistered(key) && !wrapper.isRegistered(key - 1)']],
+      '!wrapper.isRegistered(key) && wrapper.row.localEpoch === 0']],
   ['large-envelope-cut', 'repair/no-halt', 'proposes only the first 64 KiB of an envelope',
     ['6E-2/wrap-on-propose', 'wrapper.seal(key, payload)', 'wrapper.seal(key, payload).subarray(0, 65_536)']],
 ]);
