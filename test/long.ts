@@ -153,6 +153,7 @@ export const FULL_ONLY: TestFiles = {
   'design-arguments': 'the commands of the design map show the damage',
   'compositions': 'what the milestones do apart, and the whole without each rule',
   'damaged-store': 'a store with damaged files is refused, or made whole from its log',
+  'kit-windows': 'both kits show bugs that lie between two steps, or that a later step would heal',
   'kit-schedules': 'schedules with pending I/O catch mistakes in TypeScript stores, and accuse no correct one',
   'go-overlay': 'overlay.go keeps the meaning of the code, and breaks no build',
   'go-kit-vectors': 'the Go kit runs every group of vectors',
