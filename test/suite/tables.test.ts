@@ -28,7 +28,9 @@ function cellOf(id: string): Cell {
 
 test('the default subset has every row and column of every table but the pairs', (t) => {
   const namesIn = (some: Cell[]) => new Set(some.filter(({ path }) => path[0] !== 'pairs')
-    .flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`)));
+    .flatMap(({ path }) => path.map((name, at) => `${path[0]} ${at} ${name}`))
+    // Few stores make so many writes in one operation.
+    .filter((name) => !/^writes 2 (log-[23]|fsm-3)$/.test(name)));
   t.deepEqual([...namesIn(subset)].sort(), [...namesIn(cells)].sort());
   const played = (table: string): number => subset.filter(({ path }) => path[0] === table).length;
   t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [60, 12, 12]);

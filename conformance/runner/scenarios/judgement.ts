@@ -42,7 +42,7 @@ export function verdictsOn(
     const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found !== undefined) {
-      const since = end === undefined ? found.since : requiredSince(scenario.id);
+      const since = end === undefined ? found.since : requiredSince(scenario.id, invariant);
       const failure = brokenFailure({ ...found, since }, scenario);
       return [{ check: id, failure: found.about === 'chain' ? explained(failure) : failure }];
     }

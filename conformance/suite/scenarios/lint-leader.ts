@@ -33,7 +33,7 @@ function stepShape(step: WrittenStep): string[] {
   }
   if (!('op' in step)) return found;
   // A check of one profile may forbid a refusal that the other profile allows.
-  const strict = 'if' in step && step.if !== undefined && step.if === subjectOf(step) ? (step.checks ?? []).filter((check) => check.if === undefined)
+  const strict = 'if' in step && step.if !== undefined && step.if === subjectOf(step) && 'checks' in step ? (step.checks ?? []).filter((check) => check.if === undefined)
     .find(({ profile, expect, any_of: anyOf = [] }) => profile === undefined && ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
   if (strict !== undefined) found.push(`if: expected checks that also accept the refusal for which "${'if' in step ? step.if ?? '' : ''}" does not exist, got "${strict.check}"`);
   if (step.op === 'role' && step.is === 'leader' && step.entry === undefined) found.push('entry: expected a name for the empty entry of the new leader, got none');

@@ -8,13 +8,11 @@ const flaws = z.record(z.string(), z.strictObject({
   step: z.int().min(1).optional().describe('The first step that the profile proposal does not require.'),
   what: z.string().optional(),
   checks: z.array(z.string()).optional().describe('The checks that fail before that step, and excuse nothing else.'),
+  invariants: z.array(z.string()).optional().describe('The same for invariants.'),
 }));
 
 /** By the id of a cell or a written scenario, where the reference fails it in the composition `proposal`. */
 export type Flaws = z.infer<typeof flaws>;
-
-/** A retired key harms no later step. So I21 is recorded under `checks`, and ends no other requirement. */
-export const KEY_CHECK = 'invariants/required-wrap-switch';
 
 export const flawsFile = (): string => join(packageRoot(), 'conformance/suite/tables/flaws.json');
 

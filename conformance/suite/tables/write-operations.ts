@@ -180,7 +180,7 @@ const askForReport = (cell: Script): Script =>
 /** A store may have written its sidecar earlier. The second report shows one that exists only in memory. */
 const REPORT: Kind = {
   clause: 'repair/kept-yes', files: ['sidecar'], prescribed: ['sidecar-1'],
-  prepare: (cell) => cell.start([]).commit(),
+  prepare: (cell) => cell.start([]).commit().unspecified(),
   attempt: (cell) => askForReport(cell).amend({ save: 'first' }),
   checkFailure: (cell, check) => {
     const no = [
@@ -255,7 +255,9 @@ const resyncOf = (...missed: Payload[]): Kind => ({
 
 export const OPERATIONS: Readonly<Record<string, Operation>> = {
   'bootstrap': { title: 'applies the bootstrap', ...keyChange(bootstrap()), byDefault: ['sidecar-1'] },
-  'raft-rotation': { title: 'applies a Raft key rotation', ...keyChange(rotation('raft')), byDefault: ['fsm-1'] },
+  'raft-rotation': {
+    title: 'applies a Raft key rotation', ...keyChange(rotation('raft')), byDefault: ['sidecar-1', 'fsm-1'],
+  },
   'storage-rotation': {
     title: 'applies a storage key rotation', ...keyChange(rotation('storage')), byDefault: ['sidecar-1'],
   },
@@ -267,7 +269,11 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
     title: 'applies a cutover entry with a stale key', ...applyOf(cutover('raft', { key: 'raft-2' })),
     prepare: (cell) => withKeys(cell)
       .receive({ [cell.name('sent')]: { plain: cutover('raft', { key: 'raft-2' }) } }).commit(),
-    files: ['sidecar', 'fsm'], writes: 1, byDefault: ['sidecar-1'],
+    writes: 1, byDefault: ['sidecar-1'],
+  },
+  'stale-storage-cutover': {
+    title: 'applies a storage cutover with a stale key', ...applyOf(cutover('storage', { key: 'storage-2' })),
+    writes: 1, byDefault: ['sidecar-1'],
   },
   'registration': { title: 'applies a registration', ...applyOf(registration('raft')), byDefault: ['fsm-1'] },
   'write': { title: 'applies a write', ...applyOf(write('applied')), byDefault: ['fsm-1/restarts'] },

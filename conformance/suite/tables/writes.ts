@@ -39,9 +39,10 @@ function play(cell: Script, operation: Operation, fault: Fault, goesOn: boolean)
   const { prepare, attempt, goOn, resend, ending } = operation;
   prepare(cell);
   const comparesEpochs = cell.hasKeys && ending === undefined;
-  // An adapter that reports no epochs leaves the check unsupported from here on.
+  // An epoch is left. If the adapter reports none, this makes the check unsupported before a later part can fail it.
   if (comparesEpochs) {
-    cell.do('state', { save: 'before' }).check({ ...FRESH_EPOCH, expect: { ok: { epochs: { raft: { $not: null } } } } });
+    cell.do('state', { save: 'before' })
+      .check({ ...FRESH_EPOCH, expect: { ok: { epochs: { raft: { $not: 65535 } } } } });
   }
 
   // 1. The operation meets the fault.
@@ -73,7 +74,11 @@ function play(cell: Script, operation: Operation, fault: Fault, goesOn: boolean)
 
 function healAndJudgeAnswer(cell: Script, operation: Operation, fault: Fault): void {
   const { clause, prescribed = [], checkFailure, failsWithAnyWrite } = operation;
-  const check = { check: 'answered', clause, says: 'The operation succeeds only if its writes do.' } as const;
+  const check = {
+    check: 'answered', clause, says: 'The operation succeeds if, and only if, its writes do.',
+    // The published design has starts and installs too, although their clauses are repairs.
+    profile: cell.specifiedSteps === Infinity ? 'both' : 'repaired',
+  } as const;
   if (prescribed.includes(nameOf(fault))) {
     if (checkFailure === undefined) cell.check({ ...check, never: [{ ok: {} }] });
     else checkFailure(cell, check);

@@ -1,0 +1,92 @@
+/** The excuse `failed-write`, tempted with faults that no failed write explains, and what a count of writes changes. */
+import test from 'ava';
+import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
+import { runReference, suite } from '../support/reference-run.js';
+import { both, failedIn, filtered, type Fault, type Request } from '../support/reply-filter.js';
+
+async function play(scenario: string, fault: Fault = () => {}, ...flags: string[]) {
+  const run = [`${scenario}/**`];
+  return (await runReference(flags, { ...suiteOfRun(suite, { run }), start: filtered(fault), run })).report;
+}
+
+const cell = (name: string): string => `tables/writes/${name}/goes-on`;
+
+/** The operations since the last one with this name; none if there was no such operation. */
+function since(name: string, earlier: readonly Request[]): string[] {
+  const ops = earlier.map(({ op }) => op);
+  return ops.includes(name) ? ops.slice(ops.lastIndexOf(name) + 1) : [];
+}
+
+const haltsAfter = (name: string, reason = 'store-failure'): Fault => ({ op, node }, _, earlier) =>
+  op === 'apply' && node === 'n1' && since(name, earlier).length > 0
+    ? { halted: { index: '3', reasons: [reason], results: [] } } : undefined;
+
+const withoutCount: Fault = ({ op }) => op === 'disk.heal' ? { ok: {} } : undefined;
+
+test.serial('a halt at a failed write, and the row that it leaves, pass with a named excuse', async (t) => {
+  for (const scenario of [cell('cutover/sidecar-1'), 'catch-up/snapshot-after-a-failed-write']) {
+    const { failures, excused = [] } = await play(scenario, withoutCount);
+    t.deepEqual(failures, []);
+    t.deepEqual(excused.map(({ check, excuse }) => `${check} ${excuse}`),
+      ['invariants/i2-no-halt failed-write', 'invariants/i10-replay-total failed-write']);
+  }
+});
+
+const afterRestart = (fault: Fault): Fault => (request, ok, earlier) =>
+  since('disk.heal', earlier).includes('open') ? fault(request, ok, earlier) : undefined;
+
+const UNRELATED_HALTS: Readonly<Record<string, readonly [cell: string, fault: Fault]>> = {
+  'although no write has failed': ['write/sidecar-1', haltsAfter('disk.fail')],
+  'at an entry that does not unwrap': ['write/fsm-1', haltsAfter('disk.fail', 'raft-unwrap-failed')],
+  'after an operation that has succeeded': ['write/sidecar-1', both(withoutCount, haltsAfter('disk.heal'))],
+  'after the restart': ['write/fsm-1', afterRestart(haltsAfter('open'))],
+  'after the node has worked again': ['resync/sidecar-1', ({ op, node }, ok, earlier) => {
+    const later = since('disk.heal', earlier);
+    const hasGoneOn = later.includes('sidecar.resync') && !later.includes('open');
+    if (op === 'state' && node === 'n1' && hasGoneOn) ok['halted'] = ['store-failure'];
+  }],
+};
+
+for (const [when, [name, fault]] of Object.entries(UNRELATED_HALTS)) {
+  test.serial(`a failing disk excuses no halt ${when}`, async (t) => {
+    t.true(failedIn(await play(cell(name), fault)).includes('i2-no-halt'));
+  });
+}
+
+test.serial('a halted node may have gained a registry row, but not lost one', async (t) => {
+  const losesRows: Fault = ({ op }, ok) => {
+    if (op === 'state' && ok['halted']) ok['registry'] = [];
+  };
+  t.deepEqual(failedIn(await play(cell('cutover/sidecar-1'), losesRows)), ['i10-replay-total']);
+});
+
+test.serial('a node that ignores failed writes of its store fails, with or without their count', async (t) => {
+  for (const fault of [undefined, withoutCount]) {
+    const report = await play('disk/writes-that-fail', fault, '--mutant', 'failed-batch-passed-over');
+    t.true(failedIn(report).includes('store-that-failed'));
+  }
+});
+
+test.serial('a prescribed write is judged although the adapter reports no failure', async (t) => {
+  const countsNone: Fault = ({ op }) => op === 'disk.heal' ? { ok: { failed: 0 } } : undefined;
+  const report = await play(cell('cutover/sidecar-1'), countsNone, '--mutant', 'failed-sidecar-passed-over');
+  t.true(failedIn(report).includes('answered'));
+});
+
+test('in our scenarios, a failed write justifies no suspension but that of I2', (t) => {
+  const failing = suiteOfRun(suite, { run: ['tables/writes/**'] }).library.scenarios.map(({ scenario }) => scenario)
+    .filter(({ steps }) => steps.some((step) => 'fails' in step || ('op' in step && step.op === 'disk.fail')));
+  t.not(failing.length, 0);
+  t.deepEqual(failing.filter(({ suspends }) => suspends.some((name) => name !== 'I2')).map(({ id }) => id), []);
+});
+
+test.serial('proposal requires I16 where the published design keeps it', async (t) => {
+  const losesRows: Fault = ({ op }, ok, earlier) => {
+    if (op === 'state' && since('snapshot.install', earlier).length === 1) ok['registry'] = [];
+  };
+  for (const run of [['snapshot/at-the-cutover/**'], [`${cell('install/log-3')}/*`]]) {
+    const options = { ...suiteOfRun(suite, { run }), start: filtered(losesRows), run, profile: 'proposal' } as const;
+    const { report } = await runReference(['--composition', 'proposal'], options);
+    t.true(failedIn(report).includes('required-install-equals-apply'), run[0]);
+  }
+});
