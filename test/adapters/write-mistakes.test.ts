@@ -12,6 +12,7 @@ import { failuresOf, FIXED, judge } from '../support/judge.js';
 import { exampleOf, goStoreOf } from '../support/released-kits.js';
 import { built, goStore, program, type Edit, type Store } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
+import { withProgram } from '../support/with-program.js';
 
 const defaultCells = (prefix = ''): string[] => allCells().filter(({ isDefault }) => isDefault)
   .map((cell) => `${idOf(cell)}/*`).filter((pattern) => pattern.startsWith(`tables/writes/${prefix}`));
@@ -131,8 +132,9 @@ withGo('a store with its state machine in memory passes the fixed selection', as
 
 withGo('it passes the failing writes of the state machine, even if its kit does not count them', async (t) => {
   const withoutCount: Edit = ['../go-kit/disk_errors.go', 'reply["failed"] = d.failed[node]', ''];
+  const cells = ['write/', 'start'].flatMap((prefix) => defaultCells(prefix));
   for (const edits of [STATE_IN_MEMORY, [...STATE_IN_MEMORY, withoutCount]]) {
-    t.deepEqual(failuresOf(await judge(goStore, edits, ['disk/writes-that-fail/*', ...defaultCells('write/')])), []);
+    t.deepEqual(failuresOf(await judge(goStore, edits, ['disk/writes-that-fail/*', ...cells])), []);
   }
 });
 
@@ -146,7 +148,7 @@ const KNOWN_FAULTS = [
 ];
 
 for (const { store, fails } of KNOWN_FAULTS) {
-  (store.needs === 'go' ? withGo : test.serial)(`${store.title} fails only for its known faults`, async (t) => {
+  withProgram(store.needs, `${store.title} fails only for its known faults`, async (t) => {
     const run = [...defaultCells(), 'disk/writes-that-fail/*'];
     const report = await judge(program(...store.build(false)), [], run, { profile: store.profile });
     t.deepEqual(failedChecks(report), fails);

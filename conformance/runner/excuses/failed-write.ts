@@ -5,7 +5,7 @@
  * again or has restarted.
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
-import type { StateMessage } from '../../protocol/operations.js';
+import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
 import { failedWritesIn } from '../cluster/failed-writes.js';
 import { reasonsOf } from '../cluster/nodes.js';
@@ -39,17 +39,26 @@ export function followsFailedWrite(invariant: Invariant, violation: Broken, { mo
 /** The first operation that has failed on the node's disk since the node last started or did any work. */
 function failureBefore(moment: Moment, moments: readonly Moment[]): Moment | undefined {
   const own = moments.slice(0, moments.indexOf(moment) + 1).filter(({ node }) => node === moment.node);
-  const since = own.findLastIndex((one) => one.op === 'open' || didWork(one));
-  return own.slice(Math.max(since, 0)).find((one) => hasFailed(one) && isOnFailingDisk(one, moments));
+  const replayed = own.flatMap(replayOf);
+  const since = own.findLastIndex((one) => one.op === 'open' || didWork(one, replayed));
+  return own.slice(Math.max(since, 0)).find((one) => mayHaveFailed(one) && isOnFailingDisk(one, moments));
 }
 
 /** A kit may answer `state` and `commit` without knowing that its store has halted, so those prove nothing. */
 const WORK: readonly string[] = ['append', 'admit', 'compact', 'snapshot.install', 'sidecar.resync'];
 
-const didWork = (moment: Moment): boolean =>
-  resultsOf(moment).length > 0 || ('ok' in moment.outcome && WORK.includes(moment.op));
+function didWork(moment: Moment, replayed: readonly AppliedMessage[]): boolean {
+  if ('ok' in moment.outcome) return WORK.includes(moment.op) || resultsOf(moment).length > 0;
+  return resultsOf(moment).some((result) => !replayed.includes(result));
+}
 
-function hasFailed({ op, outcome, states }: Moment): boolean {
+/** What a start has applied again. The next `apply` repeats these results. */
+const replayOf = ({ op, outcome }: Moment): readonly AppliedMessage[] =>
+  op === 'open' ? (outcome['ok'] as { readonly results?: readonly AppliedMessage[] } | undefined)?.results ?? [] : [];
+
+function mayHaveFailed({ op, outcome, states }: Moment): boolean {
+  // If a start halts in its replay, only the next `apply` says so.
+  if (op === 'open') return true;
   if (!('ok' in outcome) || states.some(({ halted }) => halted)) return true;
   const { next } = outcome['ok'] as { readonly next?: AdminNextMessage };
   return op === 'admin' && next?.is === 'answer' && next.response === undefined;

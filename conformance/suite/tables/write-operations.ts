@@ -102,17 +102,19 @@ const startAfter = (prepare: Action, whileDown: Action = (cell) => cell): Kind =
   clause: 'repair/fresh-epoch-at-start', prescribed: ['sidecar-1'], writes: 3, mayBeDown: 'done',
   prepare,
   attempt: (cell) => whileDown(cell.do('close', MAY_REFUSE)).do('open', ATTEMPT),
-  goOn: applyIfDone,
+  // A store that replays its log while it starts may have halted there.
+  goOn: (cell) => tryApply(cell.do('commit', { to: 'last', if: 'done', ...MAY_REFUSE })).amend({ if: 'done' }),
 });
 
+/** A state machine in memory has no file to remove, so the cell restores the copy from before the first start. */
 function removeLog(cell: Script): Script {
-  for (const file of ['log', 'fsm', 'identity'] as const) edit(cell, file, { remove: true });
-  return cell;
+  for (const file of ['log', 'identity'] as const) edit(cell, file, { remove: true });
+  return edit(cell, 'fsm', { restore: 'no-state' });
 }
 
 /** repair/log-identity: the start lowers the sidecar's index to the end of the new log. */
 const ADOPTION: Kind = {
-  ...startAfter((cell) => withKeys(cell).unspecified(), removeLog),
+  ...startAfter((cell) => withKeys(edit(cell, 'fsm', { keep: 'no-state' })).unspecified(), removeLog),
   goOn: (cell) => cell,
   ending: (cell) => cell.do('state').check({
     check: 'restarted', clause: 'repair/log-identity', expect: { ok: { sidecar: { index: '0' } } },
