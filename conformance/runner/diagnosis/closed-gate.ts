@@ -3,10 +3,11 @@
  * state or a broken invariant, under many clauses, and is still one bug. Pure.
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
-import type { Followed } from '../../suite/scenarios/follow.js';
+import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 import type { Symptom } from '../../driver/events.js';
 import type { Moment } from '../cluster/played.js';
+import { GATE_LEFT_CLOSED } from '../report/symptoms.js';
 import { CALLERS } from './narration.js';
 
 /** After these, no earlier call of the node is running. */
@@ -17,30 +18,41 @@ export function isGateLeftClosed(symptom: Symptom, followed: readonly Followed[]
   const { step } = symptom;
   if (step === undefined) return false;
   const own = moments.filter((moment) => moment.node === step.node && moment.step <= step.number);
-  const stepOf = (moment: Moment): Step | undefined =>
-    followed.find((one) => one.number === moment.step && one.step.on === moment.node)?.step;
+  const stepOf = stepsIn(followed);
   const last = own.at(-1);
   if (last?.step !== step.number || !showsClosedGate(symptom, own, stepOf(last))) return false;
   return !hasRunningCall(own, stepOf) && !hasUnappliedCutover(own);
 }
 
 /**
- * True if the node's last cutover entry since its start is from a call that was then cancelled, before its answer.
+ * The sign of H12: the gate stays closed after a cutover call was cancelled after its append. The symptom is that
+ * gate, or the call that has ended without opening it.
  *
- * @param moments those of one node
+ * @param moments those of the symptom's node, up to the symptom
  */
-export function isCancelledAfterAppend({ steps }: Scenario, moments: readonly Moment[]): boolean {
+export function isClosedByCancellation(symptom: Symptom, scenario: Scenario, moments: readonly Moment[]): boolean {
+  const stepOf = stepsIn(follow(scenario));
+  const hasEndedEarly = symptom.step?.op === 'cutover.step' && lastState(moments)?.gate?.users === 'closed'
+    && !hasRunningCall(moments, stepOf) && !hasUnappliedCutover(moments);
+  return (symptom.signature === GATE_LEFT_CLOSED || hasEndedEarly) && isCancelledAfterAppend(moments, stepOf);
+}
+
+/** True if the last cutover entry since the node's start is from a call that was then cancelled, before its answer. */
+function isCancelledAfterAppend(moments: readonly Moment[], stepOf: (moment: Moment) => Step | undefined): boolean {
   const append = moments.findLastIndex(({ op, made }) => op === 'open' || made?.form === 'cutover');
   const call = moments[append]?.made?.by;
   if (call === undefined) return false;
   const ofCall = moments.slice(append).filter((moment) => {
-    const step = steps[moment.step - 1];
+    const step = stepOf(moment);
     return step !== undefined && 'call' in step && step.call === call;
   });
   const isCancellation = ({ op }: Moment): boolean => op.endsWith('.expire');
   const end = ofCall.find((moment) => isCancellation(moment) || endsCall(moment));
   return end !== undefined && isCancellation(end);
 }
+
+const stepsIn = (followed: readonly Followed[]) => (moment: Moment): Step | undefined =>
+  followed.find((one) => one.number === moment.step && one.step.on === moment.node)?.step;
 
 const lastState = (moments: readonly Moment[]) => moments.flatMap(({ states }) => states).at(-1);
 

@@ -6,8 +6,7 @@ import type { Symptom } from '../../driver/events.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { cutoverIn } from '../../suite/scenarios/standing.js';
 import type { Moment } from '../cluster/played.js';
-import { GATE_LEFT_CLOSED } from '../report/symptoms.js';
-import { isCancelledAfterAppend } from './closed-gate.js';
+import { isClosedByCancellation } from './closed-gate.js';
 
 /** In these scenarios, the finding can also show as a refusal of the last start, before their check is reached. */
 const REFUSED_LAST_STARTS: ReadonlyMap<string, string> = new Map([['holes/n1', 'N1'], ['holes/h10', 'H10']]);
@@ -22,7 +21,7 @@ export function findingOfSymptom(
   const own = moments.filter(({ node, step }) => node === symptom.step?.node && step <= symptom.step.number);
   const last = own.at(-1);
   if (last === undefined) return undefined;
-  if (symptom.signature === GATE_LEFT_CLOSED && isCancelledAfterAppend(scenario, own)) return 'H12';
+  if (isClosedByCancellation(symptom, scenario, own)) return 'H12';
   const install = own.findLast(({ op, outcome }) => op === 'snapshot.install' && 'ok' in outcome);
   const reasons = reasonsAt(last);
 
