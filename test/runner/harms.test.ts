@@ -7,6 +7,7 @@ import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
 import { flawSentence, harmSentence, matchedFinding } from '../../conformance/runner/report/findings.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
+import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runReference, suite } from '../support/reference-run.js';
 
 function failed(id: string, clause: string, failure: Partial<Failure>, more: Partial<PlannedCheck> = {}): TalliedCheck {
@@ -53,10 +54,14 @@ test('a wrong log or cutover index is a harm, and hides no worse one', (t) => {
 });
 
 test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
-  const titlesIn = async (pattern: string) => (await runReference(['--composition', 'upstream'], { run: [pattern] }))
-    .report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
-  t.deepEqual(await titlesIn('barrier/caller-goes-behind-the-append/goes-on-without-its-caller'), ['H12']);
-  t.deepEqual(await titlesIn('gate/ends-with-the-term/plain-when-it-leads-again'), [undefined]);
+  const signsIn = async (profile: 'proposal' | 'repaired', ...run: string[]) => {
+    const { library } = suiteOfRun(suite, { run });
+    const { report } = await runReference(['--composition', 'upstream'], { run, profile, library });
+    return report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
+  };
+  t.deepEqual(await signsIn('repaired', 'tables/waits/call-proposed/cancel/*'), ['H12']);
+  t.deepEqual(await signsIn('proposal', 'barrier/caller-goes-behind-the-append/*'), ['H12']);
+  t.deepEqual(await signsIn('proposal', 'gate/ends-with-the-term/*'), [undefined]);
 });
 
 test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {

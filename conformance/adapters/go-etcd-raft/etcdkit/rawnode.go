@@ -34,6 +34,7 @@ func (r *RawNode) HasReady() bool {
 // endSteps runs when the loop asks for more. Advance would be too early, since a loop may publish its role after that.
 func (r *RawNode) endSteps() {
 	n := r.n
+	r.answerReads() // first, so that an answer is queued before the kit's next step
 	n.locked(func() {
 		n.finishBefore(math.MaxUint64)
 		n.now.transferee = raft.None
@@ -45,7 +46,6 @@ func (r *RawNode) endSteps() {
 		}
 		return isDone
 	})
-	r.answerReads()
 }
 
 // answerReads waits, like the library, until the leader has committed its no-op. A single voter does not wait.
