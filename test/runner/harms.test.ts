@@ -9,6 +9,7 @@ import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runReference, suite } from '../support/reference-run.js';
+import { changing, filtered, type Fault } from '../support/reply-filter.js';
 
 function failed(id: string, clause: string, failure: Partial<Failure>, more: Partial<PlannedCheck> = {}): TalliedCheck {
   const scenario = id.slice(0, id.lastIndexOf('/'));
@@ -54,14 +55,20 @@ test('a wrong log or cutover index is a harm, and hides no worse one', (t) => {
 });
 
 test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
-  const signsIn = async (profile: 'proposal' | 'repaired', ...run: string[]) => {
-    const { library } = suiteOfRun(suite, { run });
-    const { report } = await runReference(['--composition', 'upstream'], { run, profile, library });
+  const signsIn = async (profile: 'proposal' | 'repaired', pattern: string, fault: Fault = () => undefined) => {
+    const run = [pattern];
+    const options = { run, profile, library: suiteOfRun(suite, { run }).library, start: filtered(fault), jobs: 1 };
+    const { report } = await runReference(['--composition', 'upstream'], options);
     return report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
   };
   t.deepEqual(await signsIn('repaired', 'tables/waits/call-proposed/cancel/*'), ['H12']);
-  t.deepEqual(await signsIn('proposal', 'barrier/caller-goes-behind-the-append/*'), ['H12']);
   t.deepEqual(await signsIn('proposal', 'gate/ends-with-the-term/*'), [undefined]);
+
+  // Here the cancelled call ends early, and its gate is open.
+  const endsEarly = 'barrier/caller-goes-behind-the-append/*';
+  const closedGate = changing('n1', 'state', (state) => { state['gate'] = { users: 'closed', admins: 'open' }; });
+  t.deepEqual(await signsIn('proposal', endsEarly), [undefined]);
+  t.deepEqual(await signsIn('proposal', endsEarly, closedGate), ['H12']);
 });
 
 test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {
