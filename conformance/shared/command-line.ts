@@ -82,7 +82,9 @@ export class CommandLine extends Command {
 const choiceOf = (choices: readonly string[]) => (given: string): string => {
   const choice = nameIn(choices, given);
   if (choice !== undefined) return choice;
-  const hint = `nearest: ${nearest(given, choices, 1).join()}`;
+  // The docs call `proposal` the published design. By its letters, that word is nearest to the opposite, `repaired`.
+  const meant = given.toLowerCase() === 'published' ? 'proposal' : given;
+  const hint = `nearest: ${nearest(meant, choices, 1).join()}`;
   throw new InvalidArgumentError(`Allowed choices are ${choices.join(', ')}; ${hint}`);
 };
 

@@ -17,6 +17,7 @@ test.serial('an unknown name or a misplaced option gets the nearest valid spelli
     'verify x': 'nearest: trace verify',
     'run --profil proposal': 'nearest: --profile',
     'run --profile=propsal': 'nearest: proposal',
+    'run --profile published': 'nearest: proposal',
     'run --design upstrem': 'nearest: upstream',
     'run --milestone 6e2': 'nearest: 6E-2',
     'run --drop drain': 'it belongs to "cutcheck model"',
