@@ -34,8 +34,8 @@ export interface Evidence {
   readonly reasons: readonly Reason[];
 }
 
-/** What the models ask of epochs and nonces (repair/fresh-epoch, repair/fresh-epoch-at-start), for which no number stands. */
-export type EpochProperty = 'nonce-once' | 'fresh-epoch';
+/** What the models ask of keys, epochs and nonces, for which no number stands. */
+export type EpochProperty = 'nonce-once' | 'fresh-epoch' | 'key-follows-log';
 
 /** A property of the models that something comes true again and again, and not that a state is sound. */
 export type Liveness = 'gate-opens' | 'caller-answered';

@@ -181,7 +181,7 @@ export const leaderRules = {
     wrong: 'updates only the cutover in its sidecar when it installs a snapshot',
     clause: 'repair/snapshot-adoption', holes: ['H3'], seam: 'sidecarAfterInstall', base: 'repaired', level: 'L2', property: null,
     check: { id: 'snapshot/behind-the-storage-cutover/in-its-sidecar', outcome: 'ok', reasons: [] },
-    models: 'repair/watermark masks it: compacting the log after a snapshot also raises the index of the sidecar',
+    models: keys('key-follows-log', FOLLOWS),
   },
 
   // The gate

@@ -5,6 +5,10 @@
 (*                                                                         *)
 (* The other nodes are there only by what they do to this one: they commit *)
 (* its entries, or elect another leader whose log it has to take over.     *)
+(*                                                                         *)
+(* This module defines only that environment.  The leader's actions are in *)
+(* Replica.tla: Take and Admit for a proposal, Begin to OpenStep for the   *)
+(* six steps, Apply and Restart.  Their decisions are in Rules.tla.        *)
 (***************************************************************************)
 EXTENDS Invariants
 

@@ -7,6 +7,10 @@
 (* that has an effect, sealed above it.  Among its entries are those that  *)
 (* a replica has to pass over, refuse or stop at, and one may have been    *)
 (* damaged on this replica's disk.                                         *)
+(*                                                                         *)
+(* This module delivers entries and snapshots.  The actions Apply, Restart *)
+(* and CrashInApply are in Replica.tla, and so is Started, which has the   *)
+(* start-up guards.  The decision to decrypt is MustUnwrap in Rules.tla.   *)
 (***************************************************************************)
 EXTENDS Invariants
 

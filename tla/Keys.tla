@@ -11,13 +11,13 @@
 (* sidecar that is not.                                                    *)
 (*                                                                         *)
 (* A nonce is (epoch, counter), under one of the raft keys: 1 is that of   *)
-(* the bootstrap, and each rotation brings the next one.                   *)
+(* the bootstrap.  A rotation brings the next one, or returns to key 1.    *)
 (*                                                                         *)
 (* An entry is [f |-> its form, k |-> a key and e |-> an epoch: those that *)
 (* it registers, or under which the node has sealed it, c |-> the counter  *)
 (* of the nonce by which it has; 0: it has not]:                           *)
 (*   "bootstrap"     key 1 becomes active, and the node is registered      *)
-(*   "rotation"      the next key becomes active; another node proposed it *)
+(*   "rotation"      key k becomes active; another node proposed it        *)
 (*   "cutover"       the cutover entry of another node                     *)
 (*   "empty"         the empty entry with which a term of the node begins  *)
 (*   "registration"  the node registers the epoch of its load              *)
@@ -27,15 +27,15 @@ EXTENDS Rules, Integers, Sequences
 
 CONSTANTS
     Node,
-    Form,          \* the forms of the entries that others append
-    MaxRotation,   \* so many rotations
+    Form,          \* the forms of the entries that others append; "rotation-back" allows one rotation to key 1
+    MaxRotation,   \* so many rotations to a new key
     MaxLog,        \* so many entries
     MaxTerm,       \* so often the node leads
     MaxDeath,      \* so often it dies
     Lost,          \* what may be lost with the process: "store", the "disk", in whose place one comes as it was before the first entry, or
                    \* "image", where that one may also be of any moment since
     RowEpoch,      \* the epoch that the bootstrap names for the node, under its raft key and its storage key
-    Snapshots      \* TRUE: the node may catch up by a snapshot
+    Snapshots      \* TRUE: the node may fetch keys, and catch up by a snapshot
 
 VARIABLES
     node,          \* node[n]: what the node keeps on its disk and in its memory
@@ -59,6 +59,10 @@ Fresh ==
       \* The load: its epoch, that of the load before that had a key, the nonces that it has counted, the keys under which it is registered, and
       \* whether its epoch was compared with all rows
       epoch |-> 0, before |-> Never, counted |-> 0, registered |-> {}, compared |-> FALSE,
+      \* The key that was active when the previous process ended
+      keyBefore |-> 0,
+      \* A running install: the last step that is done, or 0 if none runs, and whether step 5 has activated a key
+      step |-> 0, activated |-> FALSE,
       leads |-> FALSE, wraps |-> FALSE, status |-> "runs" ]
 
 ---------------------------------------------------------------------------
@@ -69,7 +73,13 @@ Last(forms, to) == IF \E i \in 1..to : log[i].f \in forms THEN Highest({i \in 1.
 
 LeaveSidecar == {"bootstrap", "rotation", "cutover"}
 EncryptionEntries == LeaveSidecar \union {"registration"}
-ActiveAt(to) == Highest({0} \union {log[i].k : i \in {j \in 1..to : log[j].f \in {"bootstrap", "rotation"}}})
+ActiveAt(to) == IF to = 0 THEN 0 ELSE log[Last({"bootstrap", "rotation"}, to)].k
+KeysOfLog == {log[i].k : i \in 1..Len(log)} \ {0}
+
+\* This node's row for a key, on a leader that has applied the whole log.
+LeadersRow(k) ==
+    LET own == {i \in 1..Len(log) : log[i].f \in {"bootstrap", "registration"} /\ log[i].k = k}
+    IN Highest({Never} \union {log[i].e : i \in own})
 
 \* The key that opens an entry; 0: it is plain.  Others seal what stands above the cutover.
 SealedUnder(i) ==
@@ -79,6 +89,9 @@ SealedUnder(i) ==
 
 ---------------------------------------------------------------------------
 \* The node
+
+\* During an install, a node does nothing else, but it may crash.
+Ready(r) == r.status = "runs" /\ r.step = 0
 
 OwnTermApplied(r) == r.applied >= Last({"empty"}, Len(log))
 
@@ -125,7 +138,7 @@ Apply(n) ==
     LET r == node[n]
         i == r.applied + 1
         halted == [r EXCEPT !.status = "halted", !.leads = FALSE]
-    IN /\ r.status = "runs"
+    IN /\ Ready(r)
        /\ i <= Len(log)
        /\ node' = [node EXCEPT ![n] =
             \* It does not open.
@@ -137,6 +150,79 @@ Apply(n) ==
             ELSE AppliedTo(SidecarAfter(r, i), i)]
        /\ UNCHANGED <<image, log, deaths>>
 
+---------------------------------------------------------------------------
+\* The node installs a snapshot of the whole log.  The numbers are the steps of repair/snapshot-adoption.
+
+AdoptsKeys == SnapNeedsKeys /\ SnapBringsSidecar
+
+\* 1 and 2: the leader is correct, so only an old snapshot would be refused.  A design that does not adopt the
+\* snapshot's keys sends none to a node before its bootstrap.
+GetsSnapshot(r) == Snapshots /\ Ready(r) /\ ~r.leads /\ r.applied < Len(log) /\ (r.active = 0 => AdoptsKeys)
+
+\* 3: the node refuses the snapshot if it lacks a key that the log has ever made active.
+LacksKey(r) == SnapNeedsKeys /\ \E k \in KeysOfLog : r.held[k] = Never
+
+\* It then adds the missing keys to its sidecar, each with the epoch of its row, and activates none: repair/keys-first.
+FetchKeys(n) ==
+    /\ GetsSnapshot(node[n]) /\ LacksKey(node[n])
+    /\ node' = [node EXCEPT
+          ![n].held = [k \in Key |-> IF k \in KeysOfLog /\ @[k] = Never THEN Later(LeadersRow(k), 0) ELSE @[k]],
+          ![n].storage = IF @ = Never THEN RowEpoch ELSE @]
+    /\ UNCHANGED <<image, log, deaths>>
+
+\* The least epoch of a key that step 5 activates: the sidecar's epoch of the key that was active.
+InheritedEpoch(r) == IF r.active = 0 THEN 0 ELSE r.held[r.active]
+
+\* The override `InheritedEpoch <- ProcessEpoch` gives step 5 of version 0.13.0.  It repeats an epoch, because a start
+\* that finishes an install has no epoch yet.
+ProcessEpoch(r) == r.epoch
+
+\* 5: the sidecar gets what the entries would have written, and an index that covers the snapshot: repair/watermark.
+WithSidecar(r) ==
+    LET keyIndex == Last(LeaveSidecar, Len(log))
+        key == ActiveAt(Len(log))
+        adopts == AdoptsKeys /\ r.index < keyIndex
+        activates == adopts /\ key # r.active
+    IN [r EXCEPT !.step = 5, !.activated = activates,
+                 !.recorded = CutoverAfterInstall(@, Last({"cutover"}, Len(log))),
+                 !.index = IndexBeforeCut(IF adopts THEN keyIndex ELSE @, Len(log)),
+                 !.active = IF activates THEN key ELSE @,
+                 !.held[key] = IF activates THEN Later(@ + 1, InheritedEpoch(r)) ELSE @,
+                 \* The storage key is never rotated, so it is activated only with the node's first raft key.
+                 !.storage = IF activates /\ r.active = 0 THEN @ + 1 ELSE @]
+
+\* 6: the log is discarded.
+WithoutLog(r) == [r EXCEPT !.step = 6, !.base = Len(log)]
+
+\* 7: one batch replaces the store, and removes the copy of step 4.
+WithStore(r) ==
+    [r EXCEPT !.step = 7, !.applied = Len(log), !.stored = Len(log), !.mark = Last(EncryptionEntries, Len(log)),
+              !.row = [k \in Key |-> LeadersRow(k)]]
+
+\* 8: the process sets its wrap switch, and takes the epoch of a key that step 5 has activated.
+WithMemory(r) ==
+    LET done == [r EXCEPT !.step = 0, !.activated = FALSE, !.wraps = SwitchAfterInstall(@, r.recorded)]
+    IN IF r.activated /\ r.held[r.active] # r.epoch
+       THEN [done EXCEPT !.epoch = r.held[r.active], !.counted = 0, !.registered = {}, !.compared = FALSE]
+       ELSE done
+
+After(n, step) == node[n].status = "runs" /\ node[n].step = step
+Becomes(n, r) == node' = [node EXCEPT ![n] = r] /\ UNCHANGED <<image, log, deaths>>
+
+Install4Copy(n) == GetsSnapshot(node[n]) /\ ~LacksKey(node[n]) /\ Becomes(n, [node[n] EXCEPT !.step = 4])
+Install5Sidecar(n) == After(n, 4) /\ Becomes(n, WithSidecar(node[n]))
+Install6Log(n) == After(n, 5) /\ Becomes(n, WithoutLog(node[n]))
+Install7Store(n) == After(n, 6) /\ Becomes(n, WithStore(node[n]))
+Install8Memory(n) == After(n, 7) /\ \E r \in {WithMemory(node[n])} : Becomes(n, ToldKey(r))
+
+Install(n) == Install4Copy(n) \/ Install5Sidecar(n) \/ Install6Log(n) \/ Install7Store(n) \/ Install8Memory(n)
+
+\* A start that finds the copy continues with step 5.  The crash has taken the epoch that was in memory.
+InstallFinished(r) == IF r.step \in 4..6 THEN WithStore(WithoutLog(WithSidecar([r EXCEPT !.epoch = 0]))) ELSE r
+
+---------------------------------------------------------------------------
+\* The node starts, and leads
+
 \* The epoch that a start takes: above the one in the sidecar, and above a row of its own that is not below: repair/fresh-epoch-at-start, 3.
 RaisedAbove(epoch, row) == IF row # Never /\ RaisesEpoch(row, epoch + 1, FALSE) THEN row + 1 ELSE epoch + 1
 
@@ -144,7 +230,8 @@ RaisedAbove(epoch, row) == IF row # Never /\ RaisesEpoch(row, epoch + 1, FALSE) 
 StorageRow(r) == IF r.row[1] = Never THEN Never ELSE RowEpoch
 
 \* What a start makes of what is on the disk: base/start, 6E-3/start-up-order.
-Started(r) ==
+\* `old` is the node at its crash, and `r` is the same node with an interrupted install finished.
+StartedFrom(old, r) ==
     LET raises == r.active # 0 /\ RaftEpochRaisedAtStart(r.recorded)
         epoch == IF raises THEN RaisedAbove(r.held[r.active], r.row[r.active]) ELSE 0
         storage == IF r.active # 0 /\ StartRaisesEpochs THEN RaisedAbove(r.storage, StorageRow(r)) ELSE r.storage
@@ -154,27 +241,36 @@ Started(r) ==
                        \/ r.recorded # None /\ epoch <= r.row[r.active]
         \* The guard of the lag cannot read what the sidecar has not seen.  Where it can, it finds no change of keys.
         blind == r.index # 0 /\ r.index < r.base
-    IN IF rollback \/ blind \/ (SidecarInPlace /\ r.index < Last(LeaveSidecar, r.mark)) THEN [r EXCEPT !.status = "refused", !.leads = FALSE]
+    IN IF rollback \/ blind \/ (SidecarInPlace /\ old.index < Last(LeaveSidecar, old.mark))
+       THEN [old EXCEPT !.status = "refused", !.leads = FALSE]
        ELSE [r EXCEPT !.applied = r.stored, !.held = IF raises THEN [@ EXCEPT ![r.active] = epoch] ELSE @, !.storage = storage,
-                      !.before = IF r.active = 0 THEN Never ELSE r.epoch, !.epoch = epoch, !.counted = 0, !.registered = {}, !.compared = FALSE,
-                      !.leads = FALSE, !.wraps = SwitchAtStart(r.recorded)]
+                      !.before = IF old.active = 0 THEN Never ELSE old.epoch, !.keyBefore = old.active,
+                      !.epoch = epoch, !.counted = 0, !.registered = {}, !.compared = FALSE,
+                      !.step = 0, !.activated = FALSE, !.leads = FALSE, !.wraps = SwitchAtStart(r.recorded)]
 
+Started(r) == StartedFrom(r, r)
+
+\* No image is put back after the last death, so states need not differ in it.
+CountDeath ==
+    /\ deaths' = deaths + 1
+    /\ image' = IF deaths' = MaxDeath THEN [n \in Node |-> Fresh] ELSE image
+    /\ UNCHANGED log
+
+\* The process crashes, possibly between two steps of an install.
 Restart(n) ==
     /\ node[n].status = "runs"
     /\ deaths < MaxDeath
-    /\ node' = [node EXCEPT ![n] = Started(@)]
-    /\ deaths' = deaths + 1
-    /\ UNCHANGED <<image, log>>
+    /\ \E r \in {InstallFinished(node[n])} : node' = [node EXCEPT ![n] = StartedFrom(@, r)]
+    /\ CountDeath
 
 \* The store is gone, and is built anew from the log beside the sidecar that was there.
 LoseStore(n) ==
     /\ "store" \in Lost
-    /\ node[n].status = "runs"
+    /\ Ready(node[n])
     /\ node[n].base = 0 /\ node[n].applied > 0
     /\ deaths < MaxDeath
     /\ node' = [node EXCEPT ![n] = Started([@ EXCEPT !.stored = 0, !.mark = 0, !.row = Fresh.row])]
-    /\ deaths' = deaths + 1
-    /\ UNCHANGED <<image, log>>
+    /\ CountDeath
 
 \* A row of its own that the comparison has not seen, and that names a later epoch, raises this one once more: repair/fresh-epoch, 5.
 RaisedLater(r) ==
@@ -186,7 +282,7 @@ RaisedLater(r) ==
 \* The leader registers its load under the active key: repair/fresh-epoch, 1 and 4.  It asks once.
 Register(n) ==
     LET r == node[n]
-    IN /\ r.status = "runs" /\ r.leads /\ r.active # 0
+    IN /\ Ready(r) /\ r.leads /\ r.active # 0
        /\ MayWrapInTerm(OwnTermApplied(r)) /\ MayAppendKeyEntry(OwnTermApplied(r))
        /\ MayAppendBehind(\E i \in (r.applied + 1)..Len(log) : log[i].f = "cutover")
        /\ Len(log) < MaxLog
@@ -204,7 +300,7 @@ MayWrite(r) == r.leads /\ r.wraps /\ MayWrapInTerm(OwnTermApplied(r)) /\ r.activ
 \* It takes a write: 6E-2/writer-registered.
 Write(n) ==
     LET r == node[n]
-    IN /\ r.status = "runs" /\ MayWrite(r)
+    IN /\ Ready(r) /\ MayWrite(r)
        /\ r.applied = Len(log) /\ Len(log) < MaxLog
        /\ log' = Append(log, [f |-> "write", k |-> r.active, e |-> r.epoch, c |-> r.counted + 1])
        /\ node' = [node EXCEPT ![n].counted = @ + 1]
@@ -215,7 +311,7 @@ Write(n) ==
 
 \* The node leads.  It has all of the log, and begins its term behind it.
 Elect(n) ==
-    /\ node[n].status = "runs" /\ ~node[n].leads
+    /\ Ready(node[n]) /\ ~node[n].leads
     /\ Len(log) < MaxLog
     /\ Len(SelectSeq(log, LAMBDA e : e.f = "empty")) < MaxTerm
     /\ log' = Append(log, [f |-> "empty", k |-> 0, e |-> 0, c |-> 0])
@@ -223,23 +319,28 @@ Elect(n) ==
     /\ UNCHANGED <<image, deaths>>
 
 Bootstrap == [f |-> "bootstrap", k |-> 1, e |-> RowEpoch, c |-> 0]
+RotationTo(k) == [f |-> "rotation", k |-> k, e |-> 0, c |-> 0]
 
 \* Another node leads, and appends, each form once, and a rotation for each key.  The same bootstrap may come again, where it finds what the first one
 \* has left (repair/refuse-before-append).
 Deliver(form) ==
     /\ Len(log) < MaxLog
-    /\ \A n \in Node : node[n].status = "runs"
+    /\ \A n \in Node : Ready(node[n])
     /\ CASE form = "bootstrap" -> Len(log) = 1
-         [] form = "rotation" -> ActiveAt(Len(log)) <= MaxRotation
+         [] form = "rotation" -> Highest(KeysOfLog) <= MaxRotation
+         [] form = "rotation-back" -> KeysOfLog # {1} /\ \A i \in 1..Len(log) : log[i] # RotationTo(1)
          [] OTHER -> ~Stands(form, Len(log))
-    /\ log' = Append(log, IF form = "bootstrap" THEN Bootstrap ELSE [f |-> form, k |-> IF form = "rotation" THEN ActiveAt(Len(log)) + 1 ELSE 0, e |-> 0, c |-> 0])
+    /\ log' = Append(log, CASE form = "bootstrap" -> Bootstrap
+                            [] form = "rotation" -> RotationTo(Highest(KeysOfLog) + 1)
+                            [] form = "rotation-back" -> RotationTo(1)
+                            [] OTHER -> [f |-> form, k |-> 0, e |-> 0, c |-> 0])
     /\ node' = [n \in Node |-> [node[n] EXCEPT !.leads = FALSE]]
     /\ UNCHANGED <<image, deaths>>
 
 \* An image is taken of the disk, when the node has come to the end of the log.
 TakeImage(n) ==
-    /\ "image" \in Lost
-    /\ node[n].status = "runs" /\ node[n].active # 0 /\ node[n].applied = Len(log)
+    /\ "image" \in Lost /\ deaths < MaxDeath
+    /\ Ready(node[n]) /\ node[n].active # 0 /\ node[n].applied = Len(log)
     /\ image[n] = Fresh
     /\ image' = [image EXCEPT ![n] = Started(node[n])]
     /\ UNCHANGED <<node, log, deaths>>
@@ -247,31 +348,10 @@ TakeImage(n) ==
 \* It is put in the place of the disk, and the node starts from it.
 PutBack(n) ==
     /\ Lost \intersect {"disk", "image"} # {}
-    /\ node[n].status = "runs"
+    /\ Ready(node[n])
     /\ deaths < MaxDeath
     /\ node' = [node EXCEPT ![n] = image[n]]
-    /\ deaths' = deaths + 1
-    /\ UNCHANGED <<image, log>>
-
-\* A sound node that has applied all of the log sends a snapshot: repair/snapshot-adoption.  It cuts the log off, and the index of the sidecar comes
-\* with the cut: repair/watermark.
-Install(n) ==
-    LET r == node[n]
-        to == Len(log)
-        own == {i \in 1..to : log[i].f \in {"bootstrap", "registration"}}
-        adopts == SnapNeedsKeys /\ SnapBringsSidecar /\ r.index < Last(LeaveSidecar, to)
-        recorded == CutoverAfterInstall(r.recorded, Last({"cutover"}, to))
-        taken == [r EXCEPT !.applied = to, !.stored = to, !.base = to, !.leads = FALSE,
-                           !.mark = Last(EncryptionEntries, to),
-                           !.row = [k \in Key |-> Highest({Never} \union {log[i].e : i \in {j \in own : log[j].k = k}})],
-                           !.recorded = recorded, !.wraps = SwitchAfterInstall(@, recorded),
-                           !.index = IndexBeforeCut(IF adopts THEN Last(LeaveSidecar, to) ELSE @, to), !.active = IF adopts THEN ActiveAt(to) ELSE @]
-    IN /\ Snapshots
-       /\ r.status = "runs" /\ ~r.leads /\ r.active # 0
-       /\ r.applied < to
-       /\ SnapNeedsKeys => r.held[ActiveAt(to)] # Never
-       /\ node' = [node EXCEPT ![n] = ToldKey(taken)]
-       /\ UNCHANGED <<image, log, deaths>>
+    /\ CountDeath
 
 Init ==
     /\ node = [n \in Node |-> Fresh]
@@ -289,6 +369,7 @@ Next ==
     \/ \E form \in Form : Deliver(form)
     \/ \E n \in Node : TakeImage(n)
     \/ \E n \in Node : PutBack(n)
+    \/ \E n \in Node : FetchKeys(n)
     \/ \E n \in Node : Install(n)
 
 Spec == Init /\ [][Next]_vars
@@ -304,6 +385,12 @@ NonceOnce == \A i \in 1..Len(log), j \in 1..Len(log) : i < j /\ log[i].c # 0 /\ 
 
 \* A load that has a key has an epoch that the load before it did not have.
 FreshEpoch == \A n \in Node : node[n].epoch > node[n].before
+
+\* What FreshEpoch prevents: a process has the very key and epoch with which the previous one ended.
+EpochNotReused == \A n \in Node : <<node[n].active, node[n].epoch>> # <<node[n].keyBefore, node[n].before>>
+
+\* The sidecar's active key is the log's, whether entries or a snapshot have brought it.
+KeyFollowsLog == \A n \in Node : node[n].active = ActiveAt(node[n].index)
 
 I2_NoHalt == \A n \in Node : node[n].status = "runs"
 
@@ -321,6 +408,9 @@ I10_ReplayTotal == \A n \in Node : node[n].status = "halted" => node[n].applied 
 \* A leader comes to write behind the cutover after its process has died; and two loads of one node have sealed.
 NeverWritesAgain == \A n \in Node : deaths > 0 => ~MayWrite(node[n])
 NeverTwoLoadsSeal == \A i \in 1..Len(log), j \in 1..Len(log) : log[i].c # 0 /\ log[j].c # 0 => log[i].e = log[j].e
+
+\* An install replaces the active key by another one.
+NeverInstallsAnotherKey == [][\A n \in Node : Install(n) => node[n].active \in {0, node'[n].active}]_vars
 
 ---------------------------------------------------------------------------
 \* Whoever leads behind the cutover comes to write, while it leads and there is room: repair/ok-means-writable

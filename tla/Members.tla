@@ -8,6 +8,9 @@
 (* KEK.  The first keys are in the log already.  So every member has a     *)
 (* sidecar.  A node that joins gets one with these keys, or before: when   *)
 (* it says that it supports the cutover (repair/kept-yes).                 *)
+(*                                                                         *)
+(* The cutover RPC is two actions: Ask checks the members' support, and    *)
+(* CutOver appends the cutover entry.                                      *)
 (***************************************************************************)
 EXTENDS Rules, Sequences
 

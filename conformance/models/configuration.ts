@@ -31,6 +31,8 @@ export interface Configuration {
   readonly specification?: string;
   /** Other values of constants. */
   readonly constants?: Readonly<Record<string, boolean | number | string>>;
+  /** Definitions of the module, each with the one that replaces it. */
+  readonly overrides?: Readonly<Record<string, string>>;
   /** A module of the user that extends the module of the model. */
   readonly module?: string;
   /** For the state graph: every state by itself, and nothing behind one in which something was lost. */
@@ -57,7 +59,7 @@ export function switchLines(design: Composition, dropped: readonly ModelledRule[
 /** The lines of a `.cfg`, apart from the switches. */
 function partsOf(configuration: Configuration): { specification: string; bounds: string[]; checks: string[] } {
   const { model: name, bounds, asks, withLiveness, constants = {}, graph = false } = configuration;
-  const { specification = 'Spec', alsoChecks = [] } = configuration;
+  const { specification = 'Spec', alsoChecks = [], overrides = {} } = configuration;
   const model = models[name];
   const bound = boundConstants(model, bounds).map(([constant, value]): [string, typeof value] => [constant, constants[constant] ?? value]);
   const lines = bound.flatMap(([constant, value]) => {
@@ -65,6 +67,7 @@ function partsOf(configuration: Configuration): { specification: string; bounds:
     const nodes = Array.from({ length: value.nodes }, (_, at) => `n${at + 1}`);
     return [...nodes.map((node) => `  ${node} = ${node}`), `  ${constant} = {${nodes.join(', ')}}`];
   });
+  lines.push(...Object.entries(overrides).map(([definition, other]) => `  ${definition} <- ${other}`));
   const lively = 'liveness' in asks || withLiveness !== undefined || alsoChecks.some(isLiveness)
     || ('reaches' in asks && asks.fair === true);
   const checks = [

@@ -229,7 +229,7 @@ const keysAndGroups: readonly Planned[] = [
   { ...whole('keys', 'repaired', { ...LEADS_TWICE, deaths: 0 }), name: 'keys/below-its-row-without-epoch-above-row', extent: 'full', constants: { RowEpoch: 1 }, dropped: ['epoch-above-row'], asks: { liveness: 'leader-writes' },
     expects: { breaks: 'leader-writes' }, says: 'the same without epoch-above-row: after the cutover, a leader with an epoch below its registry row never writes' },
   { ...whole('keys', 'repaired', LEADS_TWICE), name: 'keys/repaired-leader-writes', asks: { liveness: 'leader-writes' } },
-  { ...whole('keys', 'repaired', { deaths: 2, entries: 6, terms: 2 }), name: 'keys/exhaustive', extent: 'full' },
+  { ...whole('keys', 'repaired', { deaths: 2, entries: 6, terms: 2, forms: ['rotation', 'cutover'] }), name: 'keys/exhaustive', extent: 'full' },
   { ...whole('keys', 'proposal', { ...FOLLOWS, snapshots: false, lost: [] }), name: 'keys/proposal-follows', extent: 'full', asks: { invariants: ['I10'] } },
   { ...whole('keys', 'proposal', { ...LEADS_TWICE, deaths: 2 }), asks: { invariants: ['nonce-once'] }, expects: { breaks: 'nonce-once' } },
   { ...whole('groups', 'repaired'), name: 'groups/one-index-for-all', constants: { PerGroup: false }, expects: { breaks: 'I13' }, says: 'one cutover index for two groups' },
@@ -237,6 +237,23 @@ const keysAndGroups: readonly Planned[] = [
   reaches('members', 'NeverJoinsAfterCutover', 'a node joins after the cutover'),
   { ...reaches('keys', 'NeverWritesAgain', 'after the cutover, a node writes again after a crash', LEADS_TWICE), extent: 'full' },
   { ...reaches('keys', 'NeverTwoLoadsSeal', 'two runs of a node have wrapped entries', LEADS_TWICE), extent: 'full' },
+];
+
+/** Two restarts take the epoch above that of a fetched key, and the third crash interrupts the install. */
+export const INTERRUPTED_INSTALL = { entries: 3, terms: 0, deaths: 3, forms: ['rotation', 'rotation-back'], lost: [] };
+const interruptedInstall: Planned = {
+  ...whole('keys', 'repaired', INTERRUPTED_INSTALL),
+  name: 'keys/repaired-interrupted-install', extent: 'full',
+  says: 'a start finishes an install that activates another key, and the log rotates back',
+};
+const installsOfKeys: readonly Planned[] = [
+  interruptedInstall,
+  {
+    ...interruptedInstall, name: 'keys/install-with-process-epoch', overrides: { InheritedEpoch: 'ProcessEpoch' },
+    asks: { invariants: ['epoch-not-reused'] }, expects: { breaks: 'epoch-not-reused' },
+    says: 'the same with step 5 of version 0.13.0, which takes the epoch from memory: an epoch is used twice',
+  },
+  { ...reaches('keys', 'NeverInstallsAnotherKey', 'an install replaces the active key', {}, true), extent: 'full' },
 ];
 
 /** Dropped from the whole, most rules are masked by the append rule. Those of keys, epochs and members decide nothing there. */
@@ -271,4 +288,5 @@ export const configurations: readonly Planned[] = [
   })),
   ...asWritten, ...lively, cutsOver, ...harder, ...situations, ...installs, ...keysAndGroups, ...wholeMinusEach,
   ...refinementsOfProof, ...refinementsOfBarrier, twoProposals, ...witnesses, ...reelection, ...refinementsOfRepaired,
+  ...installsOfKeys,
 ];

@@ -14,12 +14,13 @@ export const INVARIANTS = {
   I1: 'I1_SealMatchesIndex', I2: 'I2_NoHalt', I3: 'I3_SameMode', I4: 'I4_OneCutoverEntry', I5: 'I5_AppendBehindNone', I6: 'I6_CutoverWriteOnce',
   I7: 'I7_SnapshotCarriesCutover', I8: 'I8_AppliedMeansSealing', I9: 'I9_KeyPresent', I10: 'I10_ReplayTotal', I11: 'I11_OkMeansWritable', I12: 'I12_NoMeansNever', I13: 'I13_NoSealedBytes',
   // Of repair/fresh-epoch and repair/fresh-epoch-at-start, which no number stands for.
-  'nonce-once': 'NonceOnce', 'fresh-epoch': 'FreshEpoch',
+  'nonce-once': 'NonceOnce', 'fresh-epoch': 'FreshEpoch', 'epoch-not-reused': 'EpochNotReused',
   // Of Raft itself, on which the model of the cutover builds.
   'type-ok': 'TypeOK', 'election-safety': 'ElectionSafety', 'log-matching': 'LogMatching', 'leader-completeness': 'LeaderCompleteness', 'committed-stays': 'CommittedStays',
   // Progress properties that one state decides.
   'payloads-applied': 'PayloadsApplied', 'writes-resume': 'WritesResume', 'leader-serves': 'LeaderServes',
   'accepted-writes-appended': 'AcceptedWritesAppended', 'answers-are-true': 'AnswersAreTrue',
+  'key-follows-log': 'KeyFollowsLog',
 } as const;
 export type InvariantId = keyof typeof INVARIANTS;
 
@@ -132,9 +133,9 @@ export const models: Readonly<Record<ModelName, Model>> = {
   },
   keys: {
     name: 'keys', module: join(MODULES, 'Keys.tla'), question: 'The keys, epochs and nonces of one node: can a nonce repeat, can a key be missing, and can the node always start again and write?',
-    bounds: { entries: 5, terms: 1, deaths: 1, rotations: 1, snapshots: true, forms: ['rotation', 'cutover'], lost: ['store', 'image'] },
-    outcomes: ['I2', 'I9', 'I10', 'nonce-once'], restated: ['fresh-epoch'], liveness: ['leader-writes'], symmetric: false,
-    progress: [],
+    bounds: { entries: 5, terms: 1, deaths: 1, rotations: 1, snapshots: true, forms: ['rotation', 'rotation-back', 'cutover'], lost: ['store', 'image'] },
+    outcomes: ['I2', 'I9', 'I10', 'nonce-once'], restated: ['fresh-epoch', 'epoch-not-reused'], liveness: ['leader-writes'], symmetric: false,
+    progress: ['key-follows-log'],
     constants: { RowEpoch: 0 },
   },
   groups: {

@@ -7,6 +7,8 @@ import { models, TLA_NAMES, type ModelName, type PropertyId } from './models.js'
 const SENTENCES: Readonly<Record<Exclude<PropertyId, keyof typeof OF_SUITE>, string>> = {
   'nonce-once': 'a node never encrypts two entries with the same key and nonce',
   'fresh-epoch': 'every start of a node uses a higher epoch than the start before it',
+  'epoch-not-reused': 'a process never has the key and epoch with which the previous process of its node ended',
+  'key-follows-log': 'the active raft key in a sidecar is the one that the log has at the applied index of that sidecar',
   'type-ok': 'every variable has a value of its type',
   'election-safety': 'a term has at most one leader',
   'log-matching': 'two logs with the same term at an index are equal up to that index',

@@ -5,7 +5,10 @@ import { z } from 'zod';
 import { membersSentence, membersState } from './story-members.js';
 
 const keysState = z.object({
-  node: z.record(z.string(), z.object({ applied: z.number(), epoch: z.number(), status: z.string() })), image: z.unknown(),
+  node: z.record(z.string(), z.object({
+    applied: z.number(), epoch: z.number(), status: z.string(), active: z.number(), step: z.number(),
+  })),
+  image: z.unknown(),
   log: z.array(z.object({ f: z.string(), k: z.number(), e: z.number(), c: z.number() })),
 });
 type KeysState = z.infer<typeof keysState>;
@@ -27,18 +30,26 @@ function keysSentence(action: string, before: KeysState, after: KeysState): stri
   if (is === undefined || was === undefined) return action;
   const last = after.log.at(-1);
   const nonce = last !== undefined && last.c !== 0 ? `, wrapped under key ${last.k} with the nonce (${last.e}, ${last.c})` : '';
-  const starts = is.status === 'refused' ? 'its start is refused' : `it starts with epoch ${is.epoch}`;
+  const finishes = [4, 5, 6].includes(was.step) ? 'finishes the install, and ' : '';
+  const key = is.active === 0 ? '' : ` under key ${is.active}`;
+  const starts = is.status === 'refused' ? 'its start is refused' : `it ${finishes}starts with epoch ${is.epoch}${key}`;
   switch (action) {
     case 'Apply': {
       const entry = before.log[was.applied]?.f;
       const raised = is.epoch === was.epoch ? '' : `, and raises its epoch from ${was.epoch} to ${is.epoch}`;
-      return is.status === 'halted' ? `${name} halts before ${was.applied + 1}, ${formOf(entry)}.` : `${name} applies ${is.applied}, ${formOf(entry)}${raised}.`;
+      const rotated = is.active === was.active ? '' : `, and now has epoch ${is.epoch}${key}`;
+      return is.status === 'halted' ? `${name} halts before ${was.applied + 1}, ${formOf(entry)}.` : `${name} applies ${is.applied}, ${formOf(entry)}${raised}${rotated}.`;
     }
     case 'Restart': return `${name} crashes; ${starts}.`;
     case 'LoseStore': return `${name} crashes and loses its store, but not its sidecar; ${starts}.`;
     case 'PutBack': return `${name} crashes, and its disk is restored from an image; ${starts}.`;
     case 'TakeImage': return `An image of the disk of ${name} is taken.`;
-    case 'Install': return `${name} installs a snapshot with all entries up to ${is.applied}.`;
+    case 'FetchKeys': return `${name} refuses a snapshot, and fetches the keys that it lacks.`;
+    case 'Install4Copy': return `${name} stores a copy of a snapshot with all entries up to ${after.log.length}.`;
+    case 'Install5Sidecar': return `${name} writes its sidecar for the snapshot, with key ${is.active} active.`;
+    case 'Install6Log': return `${name} discards its log.`;
+    case 'Install7Store': return `${name} replaces its store by the snapshot.`;
+    case 'Install8Memory': return `${name} completes the install, with epoch ${is.epoch}${key}.`;
     case 'Elect': return `${name} is elected, and appends the no-op of its term at ${after.log.length}.`;
     case 'Register': return `${name} registers epoch ${last?.e ?? 0} at ${after.log.length}${nonce}.`;
     case 'Write': return `${name} appends a write at ${after.log.length}${nonce}.`;

@@ -4,6 +4,7 @@ import { FOLLOWS, LEADS_TWICE } from '../../../spec/rule-models.js';
 import { designs, type ModelledRule } from '../../../spec/rule-switches.js';
 import { rules, type Composition, type RuleId } from '../../../spec/rules.js';
 import type { Configuration } from '../../../conformance/models/configuration.js';
+import { INTERRUPTED_INSTALL } from '../../../conformance/models/configurations.js';
 import { stateGraph } from '../../../conformance/models/graph.js';
 import { joined } from '../../../conformance/models/states.js';
 import { models, type Bounds, type ModelName } from '../../../conformance/models/models.js';
@@ -17,12 +18,12 @@ import { walkKeys } from './keys-walk.js';
 import type { Caller, Status } from './states.js';
 import { walk } from './walk.js';
 
-/** No code has several groups, who belongs to a cluster is no matter of one replica, and a node of a walk dies in no installation: crash runs show that. */
+/** No code has several groups, who belongs to a cluster is no matter of one replica, and `keys` has the steps of an install. */
 type WalkedModel = Exclude<ModelName, 'groups' | 'members' | 'install'>;
 export type WalkedDesign = Omit<Configuration, 'asks' | 'graph' | 'model'> & { readonly model: WalkedModel };
 
 /** Graphs stay below 10 000 states, and small where there are many of them: there, no key is rotated during a call. */
-const WHOLE: Readonly<Record<WalkedModel, Partial<Bounds>>> = { dispatch: { entries: 2 }, barrier: { calls: 1, deaths: 0 }, cutover: { deaths: 1 }, keys: { entries: 4, lost: ['image'] } };
+const WHOLE: Readonly<Record<WalkedModel, Partial<Bounds>>> = { dispatch: { entries: 2 }, barrier: { calls: 1, deaths: 0 }, cutover: { deaths: 1 }, keys: { entries: 4, forms: ['rotation', 'cutover'], lost: ['image'] } };
 const LESSER: Readonly<Record<WalkedModel, Partial<Bounds>>> = { dispatch: { entries: 2 }, barrier: { calls: 1, deaths: 0, rotations: 0, callers: ['write'] }, cutover: { rotations: 0 }, keys: {} };
 
 const whole = (model: WalkedModel, design: Composition): WalkedDesign => ({ name: `${model}/${design}`, model, design, dropped: [], bounds: WHOLE[model] });
@@ -38,6 +39,8 @@ export const DESIGNS: readonly WalkedDesign[] = [
   { ...whole('cutover', 'upstream'), bounds: { deaths: 0 } },
   whole('keys', 'repaired'), { ...whole('keys', 'repaired'), name: 'keys/repaired-follows', bounds: { ...FOLLOWS, entries: 3 } },
   { ...whole('keys', 'repaired'), name: 'keys/repaired-below-its-row', bounds: LEADS_TWICE, constants: { RowEpoch: 1 } },
+  { ...whole('keys', 'repaired'), name: 'keys/repaired-interrupted-install', bounds: INTERRUPTED_INSTALL },
+  { ...whole('keys', 'repaired'), name: 'keys/repaired-rotates-back', bounds: { entries: 5, deaths: 0 } },
   // What a snapshot makes of a node that does not adopt its cutover (hole H3) is a matter of `dispatch`.
   ...(['base-a', 'base-b', 'proposal', 'upstream'] as const).map((design) => ({ ...whole('keys', design), bounds: LEADS_TWICE })),
   { ...whole('keys', 'proposal'), name: 'keys/proposal-follows', bounds: FOLLOWS_BRIEFLY }, { ...whole('keys', 'proposal'), name: 'keys/proposal-below-its-row', bounds: LEADS_TWICE, constants: { RowEpoch: 1 } },
@@ -51,6 +54,9 @@ export const DESIGNS: readonly WalkedDesign[] = [
     const bounds = {
       ...LESSER[model], ...bound as Partial<Bounds>, ...model === 'cutover' && { nodes: 2, snapshots: false }, ...id === 'hold-owned' && { calls: 2 },
       ...bound['terms'] === 0 && { entries: FOLLOWS_BRIEFLY.entries, deaths: FOLLOWS_BRIEFLY.deaths },
+      // Without this rule, the sidecar's epoch falls below that of the process. An install of the reference then takes
+      // the greater of the two, which neither the spec nor the model does.
+      ...id === 'bootstrap-keeps-epoch' && { snapshots: false },
     };
     return [{ name: `${model}/${rules[id].base}-without-${id}`, model, design: rules[id].base, dropped: [id, ...maskedBy] as ModelledRule[], bounds, ...constants !== undefined && { constants } }];
   }),
@@ -71,12 +77,13 @@ export async function walkDesign(design: WalkedDesign): Promise<Walked> {
   // The rules that the models lack would mask the flaw of a broken design. In the intact one they must change nothing.
   const isIntact = composition === 'repaired' && dropped.length === 0;
   const modelled = { ...compositions[composition], ...!isIntact && withoutUnmodelledRules };
-  if (model === 'keys') {
-    const { entries = 0, deaths = 0, snapshots = false, lost = [] } = bounds;
-    return await walkKeys(graph, { entries, deaths, snapshots, lost }, modelled, without);
-  }
   const { on, readings: { HoldEndsAtAppend, BusyBy } } = designs[composition];
   const has = (rule: ModelledRule): boolean => on.includes(rule) && !dropped.includes(rule);
+  if (model === 'keys') {
+    const { entries = 0, deaths = 0, snapshots = false, lost = [] } = bounds;
+    const adoptsKeys = has('snap-needs-keys') && has('snap-brings-sidecar');
+    return await walkKeys(graph, { entries, deaths, snapshots, lost, adoptsKeys }, modelled, without);
+  }
   const answers = models[model].constants['Answers'] === true;
   const view: View = {
     callers: (bounds.callers ?? []) as readonly Caller[], answers, waits: BusyBy === 'caller', cuts: model === 'dispatch',

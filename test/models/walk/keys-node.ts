@@ -12,6 +12,7 @@ import type { LogEntry } from '../../../src/base/log-entry.js';
 import { encodeNonce, NonceFactory } from '../../../src/base/nonce.js';
 import { raftUnwrap, raftWrap } from '../../../src/base/raft-envelope.js';
 import { decodeProposal, encodeProposal } from '../../../src/base/proposal-envelope.js';
+import { ADMIN_PURPOSE, type AdminResponse } from '../../../src/6E-1/admin-messages.js';
 import { ProposalWrapper } from '../../../src/6E-2/proposal-wrapper.js';
 import { designOf, type Design } from '../../../src/node/design.js';
 import { Leader } from '../../../src/node/leader.js';
@@ -23,13 +24,16 @@ import { nodeAead } from '../../../src/ports/aead-node.js';
 import { FaultyDisk } from '../../../src/ports/files-faulty.js';
 import { MemoryStores } from '../../../src/ports/store-memory.js';
 import type { Store } from '../../../src/ports/store.js';
-import { bootstrap, clock, cutover, dataKey, kek, n1, n2, NEXT, RAFT, random, registration, request, rotation, STORAGE } from '../../support/replica-logs.js';
+import { takeKeys } from '../../../src/repair/keys-first.js';
+import { bootstrap, clock, cutover, dataKey, kek, n1, n2, NEXT, RAFT, random, registration, request, rotation, STORAGE, wrapped } from '../../support/replica-logs.js';
 import type { Driven, Kind } from './cores.js';
 import { keysKey, type KeysEntry, type KeysLocal, type KeysNodeState } from './keys-states.js';
+import { SteppedInstall } from './stepped-install.js';
 
 /** Registering and writing are a proposal and its append; `append` and `lead` are what the environment does. */
 export type KeysStep =
-  | { readonly does: 'apply' | 'restart' | 'lose-store' | 'register' | 'write' | 'lead' }
+  | { readonly does: 'apply' | 'restart' | 'lose-store' | 'register' | 'write' | 'lead' | 'continue-install' }
+  | { readonly does: 'fetch'; readonly leader: KeysLocal }
   | { readonly does: 'append'; readonly entry: KeysEntry }
   | { readonly does: 'install'; readonly snapshot: Snapshot };
 
@@ -43,14 +47,15 @@ for (const id of KEYS) keys.set(id, dataKey(id));
 // ── Entries ─────────────────────────────────────────────────────────────────────────────────────────────────
 
 const idOf = (key: number): KeyId => key === 2 ? NEXT : RAFT;
+const activeAfter = (log: readonly KeysEntry[]): KeyId => idOf(log.findLast(({ f }) => f === 'rotation')?.k ?? 1);
 
 function payloadOf({ f, k, e }: KeysEntry, log: readonly KeysEntry[]): Uint8Array {
-  const [rowEpoch, rotated] = [log[0]?.e ?? e, log.some((entry) => entry.f === 'rotation')];
+  const rowEpoch = log[0]?.e ?? e;
   switch (f) {
     case 'bootstrap': return bootstrap(e);
     // Another node proposes these two, n1. This one is n2.
-    case 'rotation': return rotation(0x01, NEXT, 2);
-    case 'cutover': return cutover(rowEpoch, rotated ? NEXT : RAFT);
+    case 'rotation': return rotation(0x01, idOf(k), 2, rowEpoch);
+    case 'cutover': return cutover(rowEpoch, activeAfter(log));
     case 'registration': return registration(e, idOf(k));
     case 'write': return WRITE;
     case 'empty': return new Uint8Array();
@@ -68,7 +73,7 @@ function entryBehind(log: readonly KeysEntry[], entry: KeysEntry): LogEntry {
   const above = f !== 'empty' && log.some((one) => one.f === 'cutover');
   const seal = (id: KeyId, node: typeof n1, epoch: number, count: number): Uint8Array =>
     raftWrap(keys, id, encodeNonce({ nodeId16: narrowNodeId(node), localEpoch: localEpoch(epoch) }, writeCount(BigInt(count))), payload);
-  const inner = c !== 0 ? seal(idOf(k), n2, e, c) : above && !own ? seal(log.some((one) => one.f === 'rotation') ? NEXT : RAFT, n1, 1, at) : payload;
+  const inner = c !== 0 ? seal(idOf(k), n2, e, c) : above && !own ? seal(activeAfter(log), n1, 1, at) : payload;
   return { index: raftIndex(BigInt(at)), term, type: 'normal', data: f === 'empty' ? payload : encodeProposal({ id: proposalId(BigInt(at)), payload: inner }) };
 }
 
@@ -85,6 +90,19 @@ function written(entry: LogEntry): KeysEntry {
   }
   const nonce = Buffer.from(envelope.nonce);
   return { f: kind, k: KEYS.indexOf(envelope.keyId as typeof RAFT) + 1, e: nonce.readUInt16BE(2), c: Number(nonce.readBigUInt64BE(4)) };
+}
+
+/** The fields of a leader's reply that `takeKeys` reads. */
+function resyncReply({ node: { held, row }, log }: KeysLocal): AdminResponse<'ResyncSidecar'> {
+  const ids = [STORAGE, ...KEYS.filter((_id, at) => held[at] !== -1)];
+  const rows = [[STORAGE, log[0]?.e ?? 0], [RAFT, row[0]], [NEXT, row[1]]] as const;
+  const { PURPOSE_STORAGE, PURPOSE_RAFT } = ADMIN_PURPOSE;
+  const reply: Partial<AdminResponse<'ResyncSidecar'>> = {
+    wrappedDeksById: new Map(ids.map((id) => [id, wrapped(id)])),
+    purposesById: new Map(ids.map((id) => [id, id === STORAGE ? PURPOSE_STORAGE : PURPOSE_RAFT])),
+    writerRegistryForCaller: new Map(rows.filter(([, epoch]) => epoch !== -1)),
+  };
+  return reply as AdminResponse<'ResyncSidecar'>;
 }
 
 // ── The node ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -145,9 +163,13 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
   #leader!: Leader;
   #store!: Store;
   #log: readonly KeysEntry[] = [];
-  #base = 0;
+  #logStore!: Store;
+  #install!: SteppedInstall;
+  /** The active key when the last install began. */
+  #keyAtInstall = 0;
   /** The epoch of the load before, where that had a key. */
   #before = -1;
+  #keyBefore = 0;
   /** What it was when a start was refused. */
   #refused: KeysNodeState | null = null;
 
@@ -193,10 +215,11 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
       case 'lose-store': return this.#restart(() => this.#stores.remove(replicaPaths(DIRECTORY).fsm));
       case 'register': return this.#propose('registration', null);
       case 'write': return this.#propose('client-write', WRITE);
+      case 'fetch': return takeKeys(this.#replica.applier, resyncReply(step.leader));
       case 'install':
-        await this.#replica.installSnapshot(step.snapshot);
-        this.#base = Number(step.snapshot.index);
-        return;
+        this.#keyAtInstall = this.#replica.sealing.raftKey;
+        return this.#install.begin(step.snapshot);
+      case 'continue-install': return this.#install.next();
     }
   }
 
@@ -206,14 +229,16 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
   }
 
   async #open(): Promise<void> {
-    const { fsm } = replicaPaths(DIRECTORY);
+    const { fsm, log } = replicaPaths(DIRECTORY);
     const openStore = async (path: string): Promise<Store> => {
       const store = await this.#stores.open(path);
       if (path === fsm) this.#store = store;
+      if (path === log) this.#logStore = store;
       return store;
     };
     this.#replica = await Replica.open(this.#watch.design, { files: this.#disk, openStore, clock, random, sync: false }, { directory: DIRECTORY, raftId: 'n2', kek });
     this.#leader = await Leader.open(this.#watch.design, this.#replica);
+    this.#install = new SteppedInstall(this.#replica, this.#logStore);
   }
 
   async #restart(lose = (): void => {}): Promise<void> {
@@ -223,6 +248,7 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
     try {
       await this.#open();
       this.#before = node.active === 0 ? -1 : node.epoch;
+      this.#keyBefore = node.active;
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       this.#refused = { ...node, leads: false, status: 'refused' };
@@ -231,7 +257,10 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
 
   async state(): Promise<KeysLocal> {
     if (this.#refused !== null) return { node: this.#refused, log: this.#log };
-    const { applied, cutover: recorded, wrap, halted, sidecar, keys: held, epochs, registry } = this.#replica.state();
+    const { applied, cutover: inMemory, wrap, halted, sidecar, keys: held, epochs, registry } = this.#replica.state();
+    const { step } = this.#install;
+    // Until step 8, only the sidecar has the snapshot's cutover index.
+    const recorded = step === 0 ? inMemory : sidecar?.cutover ?? 0n;
     const perKey = (value: (id: KeyId) => number | undefined): [number, number] => [value(RAFT) ?? -1, value(NEXT) ?? -1];
     const stored = (name: string): number => {
       const found = this.#store.get(new TextEncoder().encode(name));
@@ -243,12 +272,13 @@ export class KeysNode implements Driven<KeysLocal, KeysStep> {
     const registered = registeredUnder(this.#replica);
     return {
       node: {
-        applied: Number(applied), stored: stored('applied'), base: this.#base, mark: stored('rows-mark'),
+        applied: Number(applied), stored: stored('applied'), base: Number(this.#replica.base), mark: stored('rows-mark'),
         row: perKey((id) => registry.find(({ dekId, fullNodeId }) => dekId === id && fullNodeId === n2)?.lastSeen),
         index: Number(sidecar?.index ?? 0n), active: active === undefined ? 0 : active === NEXT ? 2 : 1, held: perKey((id) => held.find((key) => key.id === id)?.epoch), recorded: Number(recorded),
         storage: held.find((key) => key.id === STORAGE)?.epoch ?? -1,
         epoch: epochs.raft, before: this.#before, counted: this.#watch.counted,
         registered: KEYS.flatMap((id, at) => registered.includes(id) ? [at + 1] : []), compared: this.#watch.compared,
+        keyBefore: this.#keyBefore, step, activated: step !== 0 && (active ?? 0) !== this.#keyAtInstall,
         leads: this.#leader.state().role === 'leader', wraps: wrap, status: halted === null ? 'runs' : 'halted',
       },
       log: this.#log,

@@ -9,6 +9,7 @@ export interface KeysNodeState {
   readonly stored: number; readonly base: number; readonly mark: number; readonly row: PerKey;
   readonly index: number; readonly active: number; readonly held: PerKey; readonly recorded: number; readonly storage: number;
   readonly epoch: number; readonly before: number; readonly counted: number; readonly registered: readonly number[]; readonly compared: boolean;
+  readonly keyBefore: number; readonly step: number; readonly activated: boolean;
   readonly leads: boolean; readonly wraps: boolean; readonly status: 'runs' | 'halted' | 'refused';
 }
 
@@ -25,7 +26,8 @@ export interface KeysGlobal {
 
 const ofNode = (node: KeysNodeState): string => {
   const { applied, stored, base, mark, row, index, active, held, recorded, storage, epoch, before, counted, registered, compared, leads, wraps, status } = node;
-  return JSON.stringify({ applied, stored, base, mark, row, index, active, held, recorded, storage, epoch, before, counted, registered: [...registered].sort(), compared, leads, wraps, status });
+  const { keyBefore, step, activated } = node;
+  return JSON.stringify({ keyBefore, step, activated, applied, stored, base, mark, row, index, active, held, recorded, storage, epoch, before, counted, registered: [...registered].sort(), compared, leads, wraps, status });
 };
 const ofLog = (log: readonly KeysEntry[]): string => log.map(({ f, k, e, c }) => `${f} ${k} ${e} ${c}`).join(', ');
 

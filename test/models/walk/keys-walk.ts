@@ -9,11 +9,23 @@ import { keysNodes, type KeysNode, type KeysStep } from './keys-node.js';
 import { keysGlobalKey, keysKey, type KeysGlobal, type KeysLocal, type KeysNodeState } from './keys-states.js';
 
 /** What bounds the search in the model, and is no business of a node. */
-export interface KeysBounds { readonly entries: number; readonly deaths: number; readonly snapshots: boolean; readonly lost: readonly string[] }
+export interface KeysBounds {
+  readonly entries: number; readonly deaths: number; readonly snapshots: boolean; readonly lost: readonly string[];
+  /** Only then does a node get a snapshot before its bootstrap. */
+  readonly adoptsKeys: boolean;
+}
 
-const ACTIONS: ReadonlySet<string> = new Set(['Apply', 'Restart', 'LoseStore', 'Register', 'Write', 'Install']);
+/** The action that follows each step of an install. */
+const AFTER_STEP = new Map([[4, 'Install5Sidecar'], [5, 'Install6Log'], [6, 'Install7Store'], [7, 'Install8Memory']]);
+const ACTIONS: ReadonlySet<string> =
+  new Set(['Apply', 'Restart', 'LoseStore', 'Register', 'Write', 'FetchKeys', 'Install4Copy', ...AFTER_STEP.values()]);
 
-export async function walkKeys(graph: StateGraph, { entries, deaths, snapshots, lost }: KeysBounds, rules: Rules, dropped: (base: Design) => Partial<Design>): Promise<Walked> {
+type Attempt = readonly [action: string, step: KeysStep, dies?: boolean];
+
+export async function walkKeys(
+  graph: StateGraph, bounds: KeysBounds, rules: Rules, dropped: (base: Design) => Partial<Design>,
+): Promise<Walked> {
+  const { entries, deaths, snapshots, lost, adoptsKeys } = bounds;
   const cores = new Cores<KeysLocal, KeysStep, KeysNode>(keysNodes(rules, dropped));
   const peers = new Cores<KeysLocal, KeysStep, KeysNode>(keysNodes(repairedRules, () => withoutUnmodelledRules));
   const [first, peer] = [await cores.first(false), await peers.first(false)];
@@ -25,18 +37,29 @@ export async function walkKeys(graph: StateGraph, { entries, deaths, snapshots, 
   };
   const appended = (log: KeysGlobal['log']): KeysStep[] => log.map((entry) => ({ does: 'append', entry }));
 
-  async function tries({ node, log }: KeysLocal, died: number): Promise<readonly (readonly [action: string, step: KeysStep, dies?: boolean])[]> {
+  /** The node begins to install the leader's snapshot. If it refuses, it fetches the leader's keys. */
+  async function offerSnapshot(own: KeysLocal): Promise<Attempt[]> {
+    const leader = await all(peers, peer, [...appended(own.log), ...own.log.map(() => ({ does: 'apply' }) as const)]);
+    const install = { does: 'install', snapshot: await peers.snapshot(leader) } as const;
+    const isRefused = (await cores.after(own, install))?.node.step === 0;
+    return [['Install4Copy', install], ...isRefused ? [['FetchKeys', { does: 'fetch', leader }] as const] : []];
+  }
+
+  async function tries({ node, log }: KeysLocal, died: number): Promise<readonly Attempt[]> {
     if (node.status !== 'runs') return [];
+    const restart: Attempt[] = died < deaths ? [['Restart', { does: 'restart' }, true]] : [];
+    const nextStep = AFTER_STEP.get(node.step);
+    if (nextStep !== undefined) return [[nextStep, { does: 'continue-install' }], ...restart];
     const room = log.length < entries;
     return [
       ...node.applied < log.length ? [['Apply', { does: 'apply' }] as const] : [],
-      ...died < deaths ? [['Restart', { does: 'restart' }, true] as const] : [],
+      ...restart,
       ...died < deaths && lost.includes('store') && node.base === 0 && node.applied > 0 ? [['LoseStore', { does: 'lose-store' }, true] as const] : [],
       ...room && node.leads && !node.registered.includes(node.active) && log.findLastIndex(({ f }) => f === 'registration') < node.applied ? [['Register', { does: 'register' }] as const] : [],
       // What is written plain changes nothing here.
       ...room && node.leads && node.wraps && node.applied === log.length ? [['Write', { does: 'write' }] as const] : [],
-      ...snapshots && !node.leads && node.active !== 0 && node.applied < log.length
-        ? [['Install', { does: 'install', snapshot: await peers.snapshot(await all(peers, peer, [...appended(log), ...log.map(() => ({ does: 'apply' }) as const)])) }] as const] : [],
+      ...snapshots && !node.leads && (node.active !== 0 || adoptsKeys) && node.applied < log.length
+        ? await offerSnapshot({ node, log }) : [],
     ];
   }
 
@@ -54,7 +77,8 @@ export async function walkKeys(graph: StateGraph, { entries, deaths, snapshots, 
       const found: { action: string; label: string; successor: KeysGlobal }[] = [];
       for (const [action, step, dies = false] of await tries(own, state.deaths)) {
         const after = await cores.after(own, step);
-        if (after !== null) found.push({ action, label: step.does, successor: { ...state, node: named(state, after.node), log: after.log, deaths: state.deaths + (dies ? 1 : 0) } });
+        const image = dies && state.deaths + 1 === deaths ? named(state, first.node) : state.image;
+        if (after !== null) found.push({ action, label: step.does, successor: { image, node: named(state, after.node), log: after.log, deaths: state.deaths + (dies ? 1 : 0) } });
       }
       return found;
     },
