@@ -2,11 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ClauseId } from '../../spec/clauses.js';
-import { rules, type RuleId } from '../../spec/rules.js';
 import { INVARIANTS as WATCHED } from '../suite/scenarios/schema.js';
 import { models, TLA_NAMES, type ModelName } from './models.js';
 import { propertiesOf } from './properties.js';
-import { evidenceOf, failingCommand } from './rule-evidence.js';
+import { evidenceOf, failingCommand, rulesOfClause } from './rule-evidence.js';
 
 export interface ClauseModel {
   readonly model: ModelName;
@@ -44,17 +43,18 @@ const DEFINITIONS: Readonly<Partial<Record<ClauseId, readonly [ModelName, ...str
   '6E-2/liveness': ['barrier', 'CallerAnswered', 'LeaderServes', 'GateOpens'],
   '6E-2/wrap-switch': ['barrier', 'FormAtAcceptance', 'Take'],
   '6E-2/start-up-sets-switch': ['dispatch', 'SwitchAtStart', 'Restart'],
-  '6E-3/cutover-divergence': ['dispatch', 'StartRefusedBeside', 'Started'],
+  '6E-3/cutover-divergence': ['dispatch', 'Started', 'StartRefusedBeside'],
   'repair/append-rule': ['cutover', 'Admit'],
   'repair/honest-outcomes': ['barrier', 'FateOfCall', 'AnswersAreTrue', 'CallSucceeds'],
   'repair/switch-by-apply': ['dispatch', 'SwitchAfterApply', 'AppliedTo'],
   'repair/snapshot-adoption': ['dispatch', 'Installed'],
+  'repair/keys-first': ['keys', 'FetchKeys', 'LacksKey'],
 };
 
 /** The model with the clause's actions comes first. Empty if no model covers the clause. */
 export function modelsOf(clause: ClauseId): ClauseModel[] {
   const [first, ...definitions] = DEFINITIONS[clause] ?? [];
-  const dropped = (Object.keys(rules) as RuleId[]).filter((id) => rules[id].clause === clause).flatMap((id) => {
+  const dropped = rulesOfClause(clause).flatMap((id) => {
     const evidence = evidenceOf(id);
     const command = failingCommand(id);
     return evidence === null || command === null ? [] : [{ ...evidence, command }];

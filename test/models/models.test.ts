@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { questionOf } from '../../conformance/cli/model-question.js';
-import { checkAll, covers, judgeRow } from '../../conformance/models/check.js';
+import { checkAll, covers, judgeRow, runConfiguration } from '../../conformance/models/check.js';
 import { configurations } from '../../conformance/models/configurations.js';
 import { ENVIRONMENT, FAIRNESS, withoutEnvironmentRule } from '../../conformance/models/environment.js';
 import { stateGraph } from '../../conformance/models/graph.js';
@@ -170,6 +170,16 @@ withTlc('without any part of the fairness that the README names, the cluster may
     t.is(await withoutEnvironmentRule(one), one.breaks, one.rule);
     t.true(page.includes(`\n- ${one.rule}.\n`), one.rule);
   }
+});
+
+withTlc('Keys installs a snapshot under another key, and repeats an epoch only with step 5 of 0.13.0', async (t) => {
+  const run = async (name: string) => runConfiguration(await questionOf(`keys/${name}`, { drop: [], bound: [] }));
+  const actions = ({ trace }: TlcResult) => trace?.states.map(({ action }) => action).join(' ') ?? '';
+  t.regex(actions(await run('reaches-installs-another-key')), /FetchKeys Install4Copy Install5Sidecar$/);
+  const flawed = await run('install-with-process-epoch');
+  t.is(flawed.violated?.name, 'EpochNotReused');
+  t.regex(actions(flawed), /Install4Copy Restart Deliver Apply$/);
+  t.like(await run('repaired-interrupted-install'), { verdict: 'holds' });
 });
 
 withTlc('the state graph of a model is read whole', async (t) => {

@@ -67,13 +67,32 @@ test('a search that holds without a rule says why', async (t) => {
 
 test('a rule that no model shows gets the reason, and a check of the suite', async (t) => {
   const others = MODELLED.filter((rule) => !shown.includes(rule));
-  t.is(others.length, 9);
+  t.is(others.length, 8);
   for (const rule of others) {
     const model = MODEL_NAMES.find((one) => rulesRead(one).includes(rule));
     const lines = whyItHolds(await ask(`${model} --drop ${rule}`), []).join('\n');
     t.true(lines.includes(`${rules[rule].models}`) && lines.includes(rules[rule].check.id), lines);
   }
   await t.throwsAsync(ask('barrier --drop bounded-hold'), { message: /no clock.*\n.*gate\/bounded-hold\// });
+});
+
+test('--drop refuses the name of a clause and lists its rules, unless a rule has that name', async (t) => {
+  const message = /\n {2}append-behind-none \(in .*cutover.*\n {2}one-cutover-entry .*\n {2}sealed-when-applied .*$/;
+  for (const name of ['append-rule', 'repair/append-rule']) await t.throwsAsync(ask(`cutover --drop ${name}`), { message });
+  await t.throwsAsync(ask('keys --drop copies-apart'), { message: /random-first-count \(no model can drop it\)/ });
+  await t.throwsAsync(ask('keys --drop big-endian'), { message: /base\/big-endian has no rule to drop/ });
+  await t.throwsAsync(ask('cutover --drop repair/append-behind-none'), { message: /\n {2}append-behind-none \(/ });
+  t.like(await ask('cutover --drop one-cutover-entry'), { dropped: ['one-cutover-entry'] });
+});
+
+test('assumptions.md lists exactly the rules that have no counterexample', (t) => {
+  const listed = (heading: string) => {
+    const section = read('assumptions.md').split('\n## ').find((text) => text.startsWith(heading)) ?? '';
+    return [...section.matchAll(/^\|.*\|(.*)\|$/gm)].flatMap(([, cell = '']) => cell.match(/(?<=`)[\w-]+(?=`)/g) ?? []);
+  };
+  const unmodelled = Object.keys(rules).filter((rule) => !MODELLED.some((one) => one === rule));
+  t.deepEqual(listed('Rules without a switch').sort(), unmodelled.sort());
+  t.deepEqual(listed('Switches without').sort(), MODELLED.filter((rule) => !shown.includes(rule)).sort());
 });
 
 test('explain accepts every rule, switch, property and design that model prints', (t) => {
