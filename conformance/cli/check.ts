@@ -13,6 +13,7 @@ import { toItf } from '../models/tlc/itf.js';
 import { OTHER_BUILD } from '../models/tlc/read.js';
 import type { TlcResult } from '../models/tlc/result.js';
 import { runTlc } from '../models/tlc/run.js';
+import { simulationResult } from '../models/tlc/simulation.js';
 import {
   annotation, checkedText, checkerLines, narrowingLines, traceDiagram, traceLines, verdictLine,
 } from '../models/tlc/told.js';
@@ -97,7 +98,7 @@ async function runner(flags: Flags): Promise<(module: string, config?: string) =
       ? runTlc({ ...run, signal, workers: workers === 'auto' ? workers : Number(workers ?? 1), ...simulation })
       : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1), onLostWorker: tell }));
     if (result.problem?.startsWith(OTHER_BUILD) === true) tell(!preRelease ? 'try --tlc 1.8, or name another build with --jar' : 'name another build with --jar');
-    return result;
+    return time === undefined ? result : simulationResult(result);
   };
 }
 
@@ -112,6 +113,7 @@ async function checkOne(module: string, flags: Flags): Promise<void> {
   else if (flags.mermaid === true && trace !== null) {
     printText(traceDiagram(trace));
     warningLines(result).forEach(tell);
+    if (!gaveResult(result)) tell(wordsOfResult(result));
   } else {
     const steps = trace === null ? [] : traceLines(trace);
     printLines([...steps, ...warningLines(result), verdictLine(module, result), ...checkedLines(result), ...checkerLines(result)]);

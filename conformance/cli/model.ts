@@ -24,6 +24,7 @@ import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
 import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
+import { simulationResult } from '../models/tlc/simulation.js';
 import { checkerLines } from '../models/tlc/told.js';
 import { BROKEN, checkedLines, counterexampleLines, tellAnswer, type AnswerFormat } from './model-answer.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
@@ -231,7 +232,8 @@ async function ask(name: string, options: Options): Promise<void> {
     ...options.seed === undefined ? [] : ['-seed', `${natural('--seed', options.seed)}`],
   ];
   const { distributed, coverage = false } = options;
-  if (coverage && (flags.some((flag) => flag === '-simulate') || distributed !== undefined)) {
+  const simulates = flags.some((flag) => flag === '-simulate');
+  if (coverage && (simulates || distributed !== undefined)) {
     throw new UsageError('--coverage: it needs a full search; leave out --simulate, --for and --distributed');
   }
   const result = await withSignals((signal) => withCounts((onProgress) => {
@@ -253,7 +255,7 @@ async function ask(name: string, options: Options): Promise<void> {
     tell(`the model ${question.model} does not state the property of the dropped rule; ${followUp.model} checks it`);
     return tellAnswer({ question: followUp, result: other }, [], options);
   }
-  tellAnswer({ question, result }, followUps, options);
+  tellAnswer({ question, result: simulates ? simulationResult(result) : result }, followUps, options);
 }
 
 async function withCounts<T>(run: (onProgress: (progress: Progress) => void) => Promise<T>): Promise<T> {

@@ -145,3 +145,30 @@ withTlc('a question to the models is searched where the rule can matter, and say
   // With two nodes, no leader could step down.
   t.regex(await run(t, folder, ['model', 'cutover', '--bound', 'stepdowns=true', '--config'], 0), /Node = \{n1, n2, n3\}/);
 });
+
+const COUNTDOWN = `---- MODULE Countdown ----
+EXTENDS Naturals
+VARIABLE left
+Step == left' = IF left = 0 THEN 0 ELSE left - 1
+Spec == left = 5 /\\ [][Step]_left /\\ WF_left(Step)
+Empties == <>[](left = 0)
+Positive == left > 0
+Grows == [][left' > left]_left
+====
+`;
+
+withTlc('a simulation gives no verdict on liveness, but does on invariants and action properties', async (t, folder) => {
+  const check = (asked: string, code: number, ...flags: string[]) => {
+    write(folder, { 'Countdown.tla': COUNTDOWN, 'Countdown.cfg': `SPECIFICATION Spec ${asked}` });
+    return run(t, folder, ['check', 'Countdown.tla', ...flags], code);
+  };
+  t.regex(await check('PROPERTY Empties', 0), /: holds/);
+  t.regex(await check('PROPERTY Empties', 6, '--for', '2m'), /left: 1 → 0\n[^]*: no result: .*check exhaustively/);
+  t.regex(await check('INVARIANT Positive', 1, '--for', '2m'), /breaks Positive/);
+  t.regex(await check('PROPERTY Grows', 1, '--for', '2m'), /breaks Grows/);
+
+  const idle = '---- MODULE Idle ----\nEXTENDS Keys\nEmpties == <>(log = <<>>)\n====\n';
+  write(folder, { 'Idle.tla': idle });
+  const model = 'model keys --module Idle.tla --property Empties --simulate 100 --seed 1'.split(' ');
+  t.regex(await run(t, folder, model, 6), /^ {2}1\. [^]*: no result: .*check exhaustively/);
+});
