@@ -64,7 +64,8 @@ function withoutRule(id: RuleId, evidence: ModelEvidence): Planned {
   return {
     name: `${model}/${base}-without-${id}`, model, design: base, dropped: [id, ...maskedBy.filter(isModelled)], bounds, asks,
     // Those of one replica are many, and the walk of their state graphs meets them in every test run.
-    extent: model === 'dispatch' ? 'full' : 'quick',
+    // A test limits the number of quick configurations, which leaves no room for snap-brings-sidecar.
+    extent: model === 'dispatch' || id === 'snap-brings-sidecar' ? 'full' : 'quick',
     expects: { breaks: property as InvariantId | LivenessId }, says: `${base} without ${[id, ...maskedBy].join(' and ')}`,
     ...constants !== undefined && { constants },
   };
