@@ -73,15 +73,15 @@ test('a rule that no model shows gets the reason, and a check of the suite', asy
     const lines = whyItHolds(await ask(`${model} --drop ${rule}`), []).join('\n');
     t.true(lines.includes(`${rules[rule].models}`) && lines.includes(rules[rule].check.id), lines);
   }
-  await t.throwsAsync(ask('barrier --drop bounded-hold'), { message: /no clock.*\n.*gate\/bounded-hold\// });
+  await t.throwsAsync(ask('barrier --drop bounded-hold'), { message: /no clock.*gate\/bounded-hold\// });
 });
 
 test('--drop refuses the name of a clause and lists its rules, unless a rule has that name', async (t) => {
-  const message = /\n {2}append-behind-none \(in .*cutover.*\n {2}one-cutover-entry .*\n {2}sealed-when-applied .*$/;
+  const message = /^.*: append-behind-none \(in .*cutover.*; one-cutover-entry .*; sealed-when-applied [^;]*$/;
   for (const name of ['append-rule', 'repair/append-rule']) await t.throwsAsync(ask(`cutover --drop ${name}`), { message });
   await t.throwsAsync(ask('keys --drop copies-apart'), { message: /random-first-count \(no model can drop it\)/ });
   await t.throwsAsync(ask('keys --drop big-endian'), { message: /base\/big-endian has no rule to drop/ });
-  await t.throwsAsync(ask('cutover --drop repair/append-behind-none'), { message: /\n {2}append-behind-none \(/ });
+  await t.throwsAsync(ask('cutover --drop repair/append-behind-none'), { message: /: append-behind-none \(/ });
   t.like(await ask('cutover --drop one-cutover-entry'), { dropped: ['one-cutover-entry'] });
 });
 
