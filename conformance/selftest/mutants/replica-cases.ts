@@ -26,7 +26,7 @@ export const replicaCaseMutants = edited({ format: 'scenarios' }, [
     ['repair/log-decides', "refuse('cutover-divergence'", "refuse('log-unreadable'"]],
   ['fetched-keys-contradict', 'repair/log-decides', 'refuses to start with keys that no entry has introduced',
     ['repair/log-decides', 'return isAhead(sidecar, log);',
-      "if (sidecar.keys?.size > 2n * log.keyIndex) contradiction('keys', 'fewer', 'more'); return isAhead(sidecar, log);"]],
+      "if (sidecar.keys?.size > 2n * log.keyIndex) contradiction('keys', '', ''); return isAhead(sidecar, log);"]],
   ['shortest-envelope-overlooked', 'repair/stray-envelope-halts', 'takes 34 bytes for too few for an envelope',
     ['repair/stray-envelope', '>= ENVELOPE_OVERHEAD', '> ENVELOPE_OVERHEAD']],
   ['batch-looks-like-an-envelope', 'repair/damaged-header-halts', 'tells an envelope by its first byte',
