@@ -4,8 +4,10 @@ import { findingOf } from '../../conformance/runner/explore/findings.js';
 import { Player } from '../../conformance/runner/explore/player.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { startsInProcess } from '../../conformance/driver/process/in-process.js';
-import { bootstrapOf } from '../../conformance/suite/scenarios/beginning.js';
-import type { Edit as FileEdit, NodeName, Payload, Step } from '../../conformance/suite/scenarios/schema.js';
+import type { Step } from '../../conformance/suite/scenarios/schema.js';
+import {
+  bootstrap, elect, entries, may, on, propose, restart, rotation, start, stepDown, sync,
+} from '../support/alternatives/histories.js';
 import { withGo } from '../support/go-store.js';
 import { built, goStore, type Edit } from '../support/stores.js';
 
@@ -18,24 +20,6 @@ const CHOICES: readonly Edit[] = [
   // repair/refuse-before-append: a leader need not refuse a repeated bootstrap that replicas accept.
   ['repair_append_rule.go', 'case payload[0] == opBootstrap &&', 'case false && payload[0] == opBootstrap &&'],
 ];
-
-const may: ('ok' | 'refused')[] = ['ok', 'refused'];
-const on = 'n1';
-const bootstrap = bootstrapOf([on]);
-const rotation: Payload = { rotation: { key: 'raft-2', purpose: 'raft', proposer: { node: on, epoch: 1 } } };
-const entries = { boot: { plain: bootstrap }, one: { plain: { text: 'one' } }, two: { plain: { text: 'two' } } };
-
-const sync = (node: NodeName = on): Step[] => [{ on: node, op: 'commit', to: 'last' }, { on: node, op: 'apply' }];
-const elect = (entry: string, node: NodeName = on): Step => ({ on: node, op: 'role', is: 'leader', entry });
-const stepDown: Step = { on, op: 'role', is: 'follower' };
-const propose = (source: 'rotation' | 'registration' | 'bootstrap', payload?: Payload): Step[] => [
-  { on, op: 'propose', source, ticket: `t-${source}`, ...payload && { payload } },
-  { on, op: 'admit', ticket: `t-${source}`, entry: source, may },
-  ...sync(),
-];
-const restart = (edit: FileEdit): Step[] =>
-  [{ on, op: 'close' }, { on, file: 'sidecar', edit }, { on, op: 'open', may }];
-const start: Step[] = [{ on, op: 'open' }, { on, op: 'append', entries: ['boot', 'one'] }, ...sync()];
 
 const HISTORIES: Readonly<Record<string, Step[]>> = {
   'its own rotation, and then a re-election': [

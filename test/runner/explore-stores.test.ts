@@ -15,46 +15,40 @@ import { startsInProcess, startsServed } from '../../conformance/driver/process/
 import { mutantCommand } from '../../conformance/selftest/listed-mutants.js';
 import { baseCommand, servedInProcess } from '../../conformance/driver/process/bundled.js';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
-import { type Design, designOf } from '../../src/node/design.js';
+import { designOf } from '../../src/node/design.js';
 import { aeadProvider } from '../../src/ports/aead-provider.js';
-import { waitsForItsNoOp } from '../support/leader-designs.js';
-import { beginsAtTwo, callsOutliveTerms, keepsMembers, replaysAtStart, writesPuts } from '../support/other-designs.js';
-import type { StateMessage } from '../../conformance/protocol/operations.js';
+import { VARIANTS } from '../support/alternatives/table.js';
+import { adapterWith } from '../support/alternatives/variant.js';
+import { beginsAtTwo, keepsMembers, writesPuts } from '../support/other-designs.js';
 
 const start = startsInProcess(servedInProcess);
 const aead = await aeadProvider('node');
-const reference = (replaced: Partial<Design> = {}): AdapterHandlers => referenceAdapter(aead, designOf(undefined, replaced), { virtual: true });
+const reference = (): AdapterHandlers => referenceAdapter(aead, designOf(), { virtual: true });
 const common = { profile: 'repaired', seed: '5e1f02', slow: 50 } as const;
 const playerOf = (adapter: () => AdapterHandlers): Player => new Player({ ...common, command: ['-', '-'], start: startsServed({ serveCommand: (_args, streams) => serve(adapter(), streams) }) });
 
 /** `CUTCHECK_SEEDS=1-2000 node dist/test/tools/test.js explore-stores` plays so many histories. */
 const [FROM = 17, TO = 24] = process.env['CUTCHECK_SEEDS']?.split('-').map(Number) ?? [];
 
-/** Each call needs a name of its own. */
-let refusals = 0;
+/** The alternatives that most histories meet. With `CUTCHECK_SEEDS`, all that `repaired` permits. */
+const FREQUENT = ['6E-1/follower-call refuse', '6E-1/admin-checks refused', '6E-2/barrier-2-drain applied',
+  'base/leader-role waits-for-its-no-op', 'base/start replays-at-start', '6E-2/liveness unanswered'];
+const FREE = VARIANTS
+  .filter(({ id, profile }) => 'CUTCHECK_SEEDS' in process.env ? profile === undefined : FREQUENT.includes(id));
 
-/** What a store does that the spec leaves open: the comparison sees it, and does not accuse the store. */
-const FREE: Readonly<Record<string, () => AdapterHandlers>> = {
-  'drains until all is applied': () => reference({ countedUntil: () => 'apply' }),
-  'refuses what another would forward': () => reference({ followerCall: () => 'refuse' }),
-  'refuses a second bootstrap': () => referenceAdapter(aead, designOf(), { virtual: true, around: (handlers) => ({ ...handlers, 'admin': async (args, node) => {
-    const { keys = [] } = args.rpc === 'BootstrapEncryption' ? await handlers.state?.({}, node) as StateMessage : {};
-    if (keys.some(({ purpose, active }) => purpose === 'raft' && active)) {
-      return { call: `refused-${refusals += 1}`, next: { is: 'answer', code: 'FAILED_PRECONDITION', outcome: 'not-appended', reasons: ['apply-refused'] } };
-    }
-    return await handlers.admin?.(args, node) ?? { call: 'none', next: { is: 'waits', for: 'turn' } };
-  } }) }),
-  'waits for its no-op': () => waitsForItsNoOp(reference()),
-  'makes one change at a time': () => elastickvAdapter(aead, compositions.repaired, { virtual: true }, ['applyCutoverEntry', 'startReplica', 'gateLeftClosed']),
-};
 const DESIGNS: Readonly<Record<string, () => AdapterHandlers>> = {
-  'begins at 2': () => beginsAtTwo(reference()), 'has calls that outlive terms': () => callsOutliveTerms(reference()), 'keeps its members': () => keepsMembers(reference()),
-  'replays at its start': () => replaysAtStart(reference()), 'writes requests of its own': () => writesPuts(reference()),
+  'begins at 2': () => beginsAtTwo(reference()), 'keeps its members': () => keepsMembers(reference()),
+  'makes one change at a time': () => elastickvAdapter(aead, compositions.repaired, { virtual: true }, ['applyCutoverEntry', 'startReplica', 'gateLeftClosed']),
+  'writes requests of its own': () => writesPuts(reference()),
 };
 
 test('no store of another design is accused, nor one that does what the spec leaves open', async (t) => {
   const drawing = new Player({ ...common, command: baseCommand('repaired'), start });
-  const players = Object.entries({ ...DESIGNS, ...FREE }).map(([name, adapter]) => [name, playerOf(adapter)] as const);
+  const players = Object.entries(DESIGNS).map(([name, adapter]) => [name, playerOf(adapter)] as const);
+  for (const variant of FREE) {
+    const startVariant = await adapterWith([variant], 'repaired');
+    players.push([variant.id, new Player({ ...common, command: ['-', '-'], start: startVariant })]);
+  }
   const able = new Able(await drawing.hello());
   const [differed, accused] = [new Set<string>(), [] as string[]];
   for (let seed = FROM; seed <= TO; seed += 1) {
@@ -68,7 +62,7 @@ test('no store of another design is accused, nor one that does what the spec lea
   }
   t.deepEqual(accused, []);
   // Otherwise there was nothing to be fair about.
-  for (const name of ['refuses what another would forward', 'refuses a second bootstrap', 'makes one change at a time']) t.true(differed.has(name), name);
+  for (const name of ['6E-1/follower-call refuse', '6E-1/admin-checks refused', 'makes one change at a time']) t.true(differed.has(name), name);
   await Promise.all([drawing, ...players.map(([, player]) => player)].map((player) => player.end()));
 });
 

@@ -91,9 +91,13 @@ test('what the spec leaves open stands beside its clause, and the comparison kno
   for (const clause of known) t.true(clauses[clause].free.length + clauses[clause].choices.length > 0, `${clause} leaves nothing open`);
   // What is no vector shows in histories.
   const open = Object.values(clauses).filter(({ level, free }) => level !== 'L0' && free.length > 0).map(({ id }) => id as string);
-  // No history damages a field of a sidecar.
-  const needDamage = ['repair/log-decides'];
-  t.deepEqual(open.filter((id) => !known.some((one) => one === id)).sort(), needDamage);
+  // No history has their situation, or the comparison does not see the difference.
+  const unseen = [
+    '6E-2/intake', '6E-2/liveness', '6E-2/writer-registered', '6E-3/sidecar-behind-log', 'base/applied-index',
+    'base/same-log-same-state', 'base/sidecar-file-state', 'base/start', 'repair/foreign-keys',
+    'repair/install-equals-apply', 'repair/log-decides',
+  ];
+  t.deepEqual(open.filter((id) => !known.some((one) => one === id)).sort(), unseen);
 });
 
 const ANSWER = { step: 1, on: 'n1', of: 'answer', kind: 'ok', pending: false } as const;

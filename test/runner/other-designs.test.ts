@@ -48,10 +48,6 @@ for (const [what, design, where, needs] of DESIGNS) {
   });
 }
 
-test('judged as the reference: a start that applies again what was applied before', async (t) => {
-  t.deepEqual(await failing(served(() => replaysAtStart(reference())), /^(start|replay|halt|entries)\/|^catch-up\/snapshot-/), []);
-});
-
 test('a process that ends with a declared status has refused the start, and any other has crashed', async (t) => {
   const command = [process.execPath, join(packageRoot(), 'dist/test/support/exiting-adapter.js')];
   t.deepEqual(await failing({ command }, /^disk\/stores-damaged$/), []);

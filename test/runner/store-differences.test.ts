@@ -5,7 +5,7 @@ import type { Profile } from '../../conformance/protocol/messages.js';
 import type { StateMessage } from '../../conformance/protocol/operations.js';
 import { lintScenario } from '../../conformance/suite/scenarios/lint.js';
 import { scenario as scenarioShape } from '../../conformance/suite/scenarios/schema.js';
-import { comparesIds, holdsALock, refusesBeforeTheTicket, waitsForItsNoOp } from '../support/leader-designs.js';
+import { comparesIds, holdsALock, waitsForItsNoOp } from '../support/leader-designs.js';
 import { differing, handled, type Design } from '../support/other-designs.js';
 import { variant, verdictsIn } from '../support/scenario-verdicts.js';
 
@@ -78,14 +78,13 @@ test.serial('under repaired, a barrier may block and drain admin proposals', asy
   }
 });
 
-const CHOICES: readonly (readonly [what: string, design: Design, profile: Profile, scenarios: readonly string[]])[] = [
-  ['refuse an admin call before it gives a ticket', refusesBeforeTheTicket, 'repaired', ['holes/h9']],
+const DESIGNS: readonly (readonly [what: string, design: Design, profile: Profile, scenarios: readonly string[]])[] = [
   ['compare the id in a report', comparesIds, 'repaired', ['admin/members-that-join', 'admin/member-that-collides']],
   ['run one admin call at a time', holdsALock, 'proposal',
     ['admin/members-that-join', 'admin/caller-goes', 'admin/writers-of-a-request', 'admin/what-a-yes-is-worth']],
 ];
 
-for (const [what, design, profile, scenarios] of CHOICES) {
+for (const [what, design, profile, scenarios] of DESIGNS) {
   test.serial(`a leader may ${what}`, async (t) => {
     for (const id of scenarios) {
       const { failed, notRun, stops } = await verdictsIn(id, variant(profile, {}, design));

@@ -29,24 +29,6 @@ export const waitsForItsNoOp: Design = (adapter) => {
   });
 };
 
-/** It answers `RegisterEncryptionWriter` without a ticket. Only for scenarios in which that call is refused. */
-export const refusesBeforeTheTicket: Design = (adapter) => differing(adapter, {
-  'state': async (args, node) => {
-    const state = await handled(adapter, 'state')(args, node) as StateMessage;
-    return { ...state, tickets: state.tickets?.filter((ticket) => ticket.state !== 'refused') };
-  },
-  'admin': async (args, node) => {
-    const answer = await handled(adapter, 'admin')(args, node);
-    if (args.rpc !== 'RegisterEncryptionWriter' || !('next' in answer) || answer.next.is !== 'ticket') return answer;
-    try {
-      await handled(adapter, 'admit')({ ticket: answer.next.ticket }, node);
-    } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-    }
-    return { ...answer, ...await handled(adapter, 'admin.poll')({ call: answer.call }, node) };
-  },
-});
-
 /** It ignores a capability report that does not have the id of the member that it has asked. */
 export const comparesIds: Design = (adapter) => differing(adapter, {
   'capability': (args, node) => {

@@ -38,6 +38,14 @@ export interface Difference {
   readonly bootstrap?: 'acceptable' | 'rejected';
   /** The raft epoch of the store's current run. If the store does not report it, that of the reference. */
   readonly epoch?: number;
+  /** The reasons with which the store refuses the request or the RPC. */
+  readonly refusal?: readonly string[];
+  /** The step is about a proposal that the reference never appends. */
+  readonly neverAppended?: boolean;
+  /** The step is about a call whose drain is over. */
+  readonly afterDrain?: boolean;
+  /** The reference has halted. */
+  readonly halted?: boolean;
   /** Under `repaired`, the reference's gate is closed for users. */
   readonly inRepairedBarrier?: boolean;
   /** Under `proposal`, the store answers as the repaired design does in this situation. */
@@ -76,6 +84,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   const openAtCutover = new Set<string>();
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
   const bootstraps = new Set<string>();
+  const drained = new Set<string>();
+  const appended = new Set(due.played.moments.map(({ made }) => made?.by));
   for (const { number, step } of due.followed) {
     // The store cannot be brought into this situation, so it was not asked for the rest.
     if (number === came.played.over) return;
@@ -118,6 +128,11 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       if (op === 'open' && copies.isOlder(on) && lacksWatermark(one.latest, there.latest)) {
         yield { ...place, of: 'state', path: ['watermark'], expected: true, got: false };
       }
+      // The ticket of an RPC has no name in the history, so the comparison of states misses it.
+      if (op === 'role' && awaitsApply(there) && !awaitsApply(one)) {
+        yield { ...place, of: 'state', path: ['tickets'], expected: 'unknown', got: 'admitted' };
+      }
+      if ('call' in step && okIn(one)['phase'] === 'drained') drained.add(step.call);
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
       const context = {
         ...isBootstrap && repeatedBootstrap(one.latest),
@@ -125,13 +140,18 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         inRepairedBarrier: due.hello.profile === 'repaired' && one.latest?.gate?.users === 'closed',
         hasRotationRow: past.hasRotationRow,
         delayed: there.moment.delay !== undefined,
+        refusal: refusalIn(there),
+        neverAppended: 'ticket' in step && !appended.has(step.ticket),
+        afterDrain: 'call' in step && drained.has(step.call),
+        halted: (one.latest?.halted ?? null) !== null,
       };
       if (context.delayed && there.moment.op !== op) {
         yield { ...place, ...context, of: 'answer', path: [], expected: op, got: there.moment.op };
       }
-      // For an admin call, the reference first registers again. The store may append the call's own entry at once.
-      if (past.hasRotationRow && appendsRegistration(one) && 'ok' in there.answer && !appendsRegistration(there)) {
-        yield { ...place, ...context, of: 'answer', path: ['registration'], expected: true, got: false };
+      // For an admin call, one may first register again, while the other appends the call's own entry at once.
+      const registers = appendsRegistration(one);
+      if (past.hasRotationRow && 'ok' in there.answer && registers !== appendsRegistration(there)) {
+        yield { ...place, ...context, of: 'answer', path: ['registration'], expected: registers, got: !registers };
       }
       const isRepaired = (found: Found): boolean => due.hello.profile === 'proposal' && isRepairedAnswer({
         op, field: found.path.join('.'), got: found.got, refusal: refusalIn(there), state: there.latest,
@@ -206,6 +226,9 @@ function lacksWatermark(due: StateMessage | undefined, came: StateMessage | unde
 
 /** NaN if the node does not report its epochs. */
 const raftEpochOf = ({ moment }: Heard): number => moment.states.at(-1)?.epochs?.raft ?? NaN;
+
+const awaitsApply = ({ moment }: Heard): boolean =>
+  moment.states.at(-1)?.tickets?.some(({ state }) => state === 'admitted') ?? false;
 
 const okIn = ({ answer }: Heard): Members => (answer['ok'] ?? {}) as Members;
 const findsIncapable = (one: Heard): boolean => isDeepStrictEqual(okIn(one)['reasons'], ['member-not-capable']);
