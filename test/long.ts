@@ -77,6 +77,7 @@ export const FULL_ONLY: TestFiles = {
   'go-habits-whole': 'the required failures of a store with the habits of elastickv all follow from its flaw',
   'go-etcd-raft-whole': 'the Go store behind a Ready loop passes a whole run',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
+  'alternatives': 'each alternative that the spec permits passes, and one store with all compatible ones a whole run',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass the fixed selection',
