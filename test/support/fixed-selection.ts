@@ -11,6 +11,7 @@ import { run } from '../../conformance/runner/run.js';
 import { loadSuite, type Suite } from '../../conformance/suite/scenarios/library.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { packageVersion } from '../../spec/common/package-root.js';
+import { greedyCover } from '../tools/greedy-cover.js';
 
 const SEARCHES_FOR_PLAINTEXT = ['disk/nothing-readable/*', 'snapshot/nothing-readable/*'];
 
@@ -43,17 +44,11 @@ export async function runFixedSelection(
   });
 }
 
-/** A greedy set cover of all features. Starting the nodes of a scenario costs about as much as ten steps. */
+/** A set cover of all features. */
 function coverOf(batches: readonly ScenarioBatch[]): ScenarioBatch[] {
-  const candidates = batches
-    .map((batch) => ({ batch, features: featuresOf(batch), cost: 10 + batch.loaded.scenario.steps.length }));
-  const cover: ScenarioBatch[] = [];
-  for (;;) {
-    const [best] = candidates.toSorted((one, other) => other.features.size / other.cost - one.features.size / one.cost);
-    if (best === undefined || best.features.size === 0) return cover;
-    cover.push(best.batch);
-    for (const feature of [...best.features]) for (const { features } of candidates) features.delete(feature);
-  }
+  const features = new Map(batches.map((batch) => [batch.loaded.scenario, featuresOf(batch)]));
+  const ids = greedyCover([...features.keys()], (scenario) => features.get(scenario) ?? []);
+  return batches.filter(({ loaded }) => ids.includes(loaded.scenario.id));
 }
 
 /** Its invariants, each pair of consecutive operations on a node, and each event that a race plays or parks. */
