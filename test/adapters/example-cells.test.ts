@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
-import { isCell } from '../../conformance/suite/scenarios/library.js';
+import { isCell, loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { judge } from '../support/judge.js';
 import { example, home, type Edit } from '../support/stores.js';
@@ -23,8 +23,17 @@ const NEW_IN_0_13 = [
   /\/disk-fail/, /^disk\/writes-that-fail/, /^incidents\/next-snapshot-after-a-broken-off-one/,
 ];
 
+const { scenarios, scenarioChecks } = loadSuite();
+
+const NEW_IN_0_14 = [
+  'tables/writes',
+  ...scenarios.flatMap(({ scenario }) => scenario.since === '0.14.0' ? scenario.id : []),
+  ...scenarioChecks.flatMap(({ id, spec }) => spec.since === '0.14.0' ? id : []),
+];
+
 /** The version that added a check or a case which 0.9.0 did not play. */
 function versionOf(id: string): string {
+  if (NEW_IN_0_14.some((prefix) => `${id}/`.startsWith(`${prefix}/`))) return '0.14.0';
   if (NEW_IN_0_13.some((pattern) => pattern.test(id))) return '0.13.0';
   if (NEW_IN_0_12.some((pattern) => pattern.test(id))) return '0.12.0';
   return id.startsWith('race/pairs/') ? '0.11.0' : '0.10.0';
