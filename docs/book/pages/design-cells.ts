@@ -17,12 +17,12 @@ export interface Cells {
 }
 
 /** The clauses, with the main module and the first model of each. */
-export const cellsOfManual = (tags: readonly ClauseTag[]): Cells => ({
+export const cellsOfManual = (root: string, tags: readonly ClauseTag[]): Cells => ({
   heads: ['clause', 'module', 'model'],
   of: (ids) => [
     ids.map(slugLink).join(', ') || 'none',
     mainModules(ids, tags).map((file) => link(basename(file), file)).join(', '),
-    unique(ids.flatMap(firstModel)).map((module) => link(basename(module, '.tla'), module)).join(', '),
+    unique(ids.flatMap((id) => firstModel(root, id))).map((module) => link(basename(module, '.tla'), module)).join(', '),
   ],
 });
 
@@ -30,7 +30,7 @@ export const cellsOfManual = (tags: readonly ClauseTag[]): Cells => ({
 export const cellsOfBook = (root: string, tags: readonly ClauseTag[], suite: Suite): Cells => ({
   heads: ['clause', 'module', 'model', 'checks'],
   of: (ids) => {
-    const [ofClauses = '', ofModules = '', ofModels = ''] = cellsOfManual(tags).of(ids);
+    const [ofClauses = '', ofModules = '', ofModels = ''] = cellsOfManual(root, tags).of(ids);
     const main = mainModules(ids, tags);
     const others = unique(ids.flatMap((id) => taggedWith(id, tags))).filter((file) => !main.includes(file)).sort();
     return [
@@ -56,9 +56,13 @@ const taggedWith = (id: ClauseId, tags: readonly ClauseTag[]): string[] =>
 const mainModules = (ids: readonly ClauseId[], tags: readonly ClauseTag[]): string[] =>
   unique(ids.flatMap((id) => tags.find(({ main }) => main.includes(id))?.file ?? taggedWith(id, tags)));
 
-/** A short model if there is one. Empty if the clause is not modelled. */
-const firstModel = (id: ClauseId): string[] =>
-  [...shortModelsOf(id).toReversed(), ...modelsOf(id)].slice(0, 1).map(({ module }) => module);
+/** The file that defines the clause's action, in a short model if there is one. Empty if the clause is not modelled. */
+function firstModel(root: string, id: ClauseId): string[] {
+  const [model] = [...shortModelsOf(id).toReversed(), ...modelsOf(id)];
+  if (model === undefined) return [];
+  const [name] = model.definitions;
+  return [name === undefined ? model.module : definitionOf(root, model.module, name).module];
+}
 
 /** Each model of the clauses, with the properties that depend on them. */
 function propertyLines(root: string, ids: readonly ClauseId[]): string[] {

@@ -31,7 +31,7 @@ const ONLY_IN_BOOK = `\`cutcheck book design-map\` adds checks, TLA+ properties,
 
 /** The page of the manual, in Markdown. */
 export const designMap = (root: string): string =>
-  [HEAD, ONLY_IN_BOOK, ...mapLines(cellsOfManual(clauseTags(root)), null)].join('\n');
+  [HEAD, ONLY_IN_BOOK, ...mapLines(cellsOfManual(root, clauseTags(root)), null)].join('\n');
 
 /** The page of the book, in Markdown. */
 export function wholeDesignMap(root: string, suite: Suite): string {
