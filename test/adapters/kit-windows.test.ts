@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { before } from '../support/go-races.js';
+import { STATE_IN_MEMORY } from '../support/go-silent-damage.js';
 import { failuresOf, judge } from '../support/judge.js';
 import { example, home, preemptibleGoStore, type Edit } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
@@ -65,6 +66,11 @@ withGo('without a mistake, the Go store passes these scenarios in both profiles'
   for (const profile of ['repaired', 'proposal'] as const) {
     t.deepEqual(failuresOf(await judge(preemptibleGoStore, MISTAKES, run, { profile })), [], profile);
   }
+});
+
+withGo('an install that had to wait still precedes the restart, so a store in memory does not meet H10', async (t) => {
+  const run = ['preempt/pairs/apply/install/rotated/stepwise/call-first/restarts'];
+  t.deepEqual(failuresOf(await judge(preemptibleGoStore, STATE_IN_MEMORY, run, { profile: 'proposal' })), []);
 });
 
 /** The example refuses the cutover entry if it has been configured since the drain began. */
