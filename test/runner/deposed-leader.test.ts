@@ -9,7 +9,7 @@ const RUN = ['intake/what-callers-are-told/*', 'tables/last-entry/truncation-of-
 const INTAKE = '6E-2/intake.js';
 
 async function failuresWith(...edits: Edit[]): Promise<string> {
-  const { report } = await runVariants([{ edits: [KEEPS_WAITING, ...edits] }], RUN);
+  const { report } = await runVariants([{ edits: [...KEEPS_WAITING, ...edits] }], RUN);
   return failuresOf(report).join('\n');
 }
 
@@ -29,6 +29,6 @@ test.serial('a caller must not wait after another entry is applied at its index'
 });
 
 test.serial('an unknown outcome must not turn into success', async (t) => {
-  const answersTwice: Edit = [INTAKE, '{ continue;', "{ this.#put({ ...ticket, state: 'unknown' }); continue;"];
+  const answersTwice: Edit = [INTAKE, 'isDeposed: true', "state: 'unknown'"];
   t.regex(await failuresWith(answersTwice), /i20.*was "unknown" is now "done"/);
 });

@@ -7,7 +7,8 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { ROWS, VARIANTS } from '../support/alternatives/table.js';
 
 const read = (...path: string[]): string => readFileSync(join(packageRoot(), ...path), 'utf8');
-const named = Object.values(clauses).flatMap(({ id, free, choices }) => [...free, ...choices].map((name) => ({ id, name })));
+const named = Object.values(clauses)
+  .flatMap(({ id, free, choices }) => [...free, ...choices].map((name) => ({ id, name })));
 
 test('each sentence with a MAY names a free or choice alternative', (t) => {
   const pages = new Set(Object.values(clauses).map(({ page }) => page));

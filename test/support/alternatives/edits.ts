@@ -4,8 +4,12 @@ import type { Edit } from '../stores.js';
 export const before = (file: string, text: string, code: string): Edit => [file, text, `${code}\n${text}`];
 const after = (file: string, text: string, code: string): Edit => [file, text, `${text}\n${code}`];
 
-export const KEEPS_WAITING: Edit = ['6E-2/intake.js', "if (ticket.state === 'admitted') {",
-  "if (ticket.state === 'admitted') { continue;"];
+/** A caller from an earlier term delays no drain and no key entry, since its index may never be reached. */
+export const KEEPS_WAITING: readonly Edit[] = [
+  after('6E-2/intake.js', "if (ticket.state === 'admitted') {",
+    'this.#put({ ...ticket, isDeposed: true, keyEntry: null }); continue;'),
+  ['6E-2/intake.js', '&& counts(ticket)', '&& !ticket.isDeposed && counts(ticket)'],
+];
 
 export const LOST_BY_TERM = after('6E-2/intake.js', 'this.#at.delete(applied.index);', `
   for (const ticket of this.#opened()) {
@@ -18,8 +22,8 @@ export const REPORTS_CURRENT_EPOCH: readonly Edit[] = [
 ];
 
 /** Only the cutover entry finds the wrapper without a cutover. */
-export const REGISTERS_AFTER_ROTATION: Edit = ['6E-2/proposal-wrapper.js', 'if (this.#wrapping.committed(',
-  'if (this.#cutover === 0n && this.#wrapping.committed('];
+export const REGISTERS_AFTER_ROTATION = after('repair/fresh-epoch.js', '#isRegisteredByRow(dekId, epoch) {',
+  'if (this.wrapper.cutover !== 0n) return false;');
 
 /** A row counts only if this process has named its key in an entry. */
 export const IGNORES_ROWS_OF_OTHERS: readonly Edit[] = [
@@ -59,7 +63,8 @@ export const REPLACES_FOREIGN_KEY = before('base/apply-rotation.js', 'keys.set(e
   if (!isActive && parts.registeredKeyIds?.().has(entry.dekId) === false) keys.delete(entry.dekId);`);
 
 /** Takes an invented cutover or a wrong active key from the store, and checks again. */
-export const CORRECTS_SIDECAR: Edit = ['node/start-checks.js', 'start.sidecarAhead = confirmSidecar(sidecar, evidence);', `
+export const CORRECTS_SIDECAR: Edit = ['node/start-checks.js',
+  'start.sidecarAhead = confirmSidecar(sidecar, evidence);', `
   try {
     start.sidecarAhead = confirmSidecar(sidecar, evidence);
   } catch (error) {
@@ -73,7 +78,9 @@ export const CORRECTS_SIDECAR: Edit = ['node/start-checks.js', 'start.sidecarAhe
   }`];
 
 export const REPORTS_APPLIED = after('node/cutover-calls.js', '#end(call, end, refusal) {', `
-  if (call.entry === this.#parts.replica.recorded) call.answer ??= { is: 'applied', index: call.entry, already: false };`);
+  if (call.entry === this.#parts.replica.recorded) {
+    call.answer ??= { is: 'applied', index: call.entry, already: false };
+  }`);
 
 /** A resync also takes the leader's purpose for the inactive keys that the node has. */
 export const FETCHES_PURPOSES: Edit = ['repair/keys-first.js', 'before.keys?.has(`${id}`) !== true',
@@ -84,7 +91,8 @@ export const FETCHES_PURPOSES: Edit = ['repair/keys-first.js', 'before.keys?.has
 export const PREFERS_KEY_CHANGE_PENDING: readonly Edit[] = [
   after('node/append-point.js', 'appended(entries) {',
     'this.lastKeyEntry = entries.findLast(({ data }) => [3, 4, 5].includes(data[9]))?.index ?? this.lastKeyEntry;'),
-  before('node/append-point.js', 'unapplied: this.#keyEntries', 'inherited: this.lastKeyEntry > this.#replica.applied,'),
+  before('node/append-point.js', 'unapplied: this.#keyEntries',
+    'inherited: this.lastKeyEntry > this.#replica.applied,'),
   ['repair/refuse-before-append.js', 'checkReady(inFlight.', 'checkReady(inFlight.inherited || inFlight.'],
 ];
 
@@ -100,7 +108,8 @@ export const HALTS_IN_RESYNC_AND_REPORT: readonly Edit[] = [
       }
     },
   };`),
-  ['node/admin-node.js', 'takeKeys(replica.applier,', 'takeKeys({ ...replica.applier, sidecar: replica.haltingSidecar },'],
+  ['node/admin-node.js', 'takeKeys(replica.applier,',
+    'takeKeys({ ...replica.applier, sidecar: replica.haltingSidecar },'],
   ['node/admin-node.js', 'kek !== null, sidecar,', 'kek !== null, sidecar: replica.haltingSidecar,'],
 ];
 

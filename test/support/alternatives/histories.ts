@@ -12,10 +12,12 @@ export const rotation = rotationTo('raft-2');
 export const entries = {
   'boot': { plain: bootstrap }, 'one': { plain: { text: 'one' } }, 'two': { plain: { text: 'two' } },
   'as-raft': { plain: rotation }, 'raft-back': { plain: rotationTo('raft-1') },
-  'as-storage': { plain: rotationTo('raft-2', 'storage') }, 'storage-back': { plain: rotationTo('storage-1', 'storage') },
+  'as-storage': { plain: rotationTo('raft-2', 'storage') },
+  'storage-back': { plain: rotationTo('storage-1', 'storage') },
 };
 
-export const sync = (node: NodeName = on): Step[] => [{ on: node, op: 'commit', to: 'last' }, { on: node, op: 'apply' }];
+export const sync = (node: NodeName = on): Step[] =>
+  [{ on: node, op: 'commit', to: 'last' }, { on: node, op: 'apply' }];
 export const elect = (entry: string, node: NodeName = on): Step => ({ on: node, op: 'role', is: 'leader', entry });
 export const stepDown: Step = { on, op: 'role', is: 'follower' };
 const receive = (...names: (keyof typeof entries)[]): Step => ({ on, op: 'append', entries: names });
@@ -32,8 +34,10 @@ export const start: Step[] = [{ on, op: 'open' }, receive('boot', 'one'), ...syn
 const lead: Step[] = [elect('first'), ...sync(), { on, op: 'members', voters: [on] }];
 const call = 'call';
 
-export const STATE_FROM_BEFORE_A_COMPACTION: Step[] =
-  [...start, ...restart({ keep: 'old' }, 'fsm'), ...sync(), { on, op: 'compact' }, ...restart({ restore: 'old' }, 'fsm')];
+export const STATE_FROM_BEFORE_A_COMPACTION: Step[] = [
+  ...start, ...restart({ keep: 'old' }, 'fsm'), ...sync(),
+  { on, op: 'compact' }, ...restart({ restore: 'old' }, 'fsm'),
+];
 
 export const HALT: Step[] = [
   ...start, receive('as-raft'), { on, op: 'commit', to: 'last' },
@@ -74,7 +78,8 @@ export const CUTOVER_BEHIND_A_ROTATION: Step[] = [
 ];
 
 export const WRITE_AFTER_OWN_ROTATION: Step[] = [
-  ...start, ...lead, { on, op: 'cutover.begin', call }, { on, op: 'cutover.step', call, until: 'proposed', entry: 'cut' },
+  ...start, ...lead, { on, op: 'cutover.begin', call },
+  { on, op: 'cutover.step', call, until: 'proposed', entry: 'cut' },
   ...sync(), { on, op: 'cutover.step', call, until: 'idle' },
   ...propose('rotation', rotation), ...propose('client-write', { text: 'next' }),
 ];

@@ -137,9 +137,9 @@ export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<str
     'lost-with-term': REFERENCE,
     'outlives-term': { store: 'conformance/adapters/reference/designs' },
     'backs-off': { wrap: backsOff, run: 'barrier/dropped-write/*' },
-    'keeps-waiting': { edits: [KEEPS_WAITING], run: '{intake/*,admin/term-lost}/*', history: histories.DEPOSED },
+    'keeps-waiting': { edits: KEEPS_WAITING, run: '{intake/*,admin/term-lost}/*', history: histories.DEPOSED },
     'lost-by-term': {
-      edits: [KEEPS_WAITING, LOST_BY_TERM], run: 'tables/last-entry/truncation-of-own-writes/*/election/*',
+      edits: [...KEEPS_WAITING, LOST_BY_TERM], run: 'tables/last-entry/truncation-of-own-writes/*/election/*',
       apart: 'It hides how long `keeps-waiting` waits.',
     },
   },
