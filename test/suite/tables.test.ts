@@ -87,7 +87,7 @@ test('under proposal, a halt fails a cell only before the recorded step', async 
   const { step = 0 } = readFlaws()[FLAWED] ?? {};
   t.is((await findFlaws([cell]))[FLAWED]?.step, step);
   const failedWith = async (recorded: number): Promise<string[]> => {
-    const library = suiteOf([cell], { [FLAWED]: { step: recorded, what: '' } });
+    const library = suiteOf([cell], { [FLAWED]: { ...readFlaws()[FLAWED], step: recorded } });
     const { tallied } = await runReference(['--composition', 'proposal'], { library, profile: 'proposal' });
     return tallied.checks.filter(({ check, cases }) => check.required && cases.some(({ failure }) => failure))
       .map(({ check }) => check.id);
