@@ -24,6 +24,7 @@ export const PRESUBMIT: TestFiles = {
   'walk-node': 'the reference does what the models of a replica and of a leader do',
   'released': 'the programs of the releases compile and run, and their data opens',
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
+  'write-mistakes': 'a store that mishandles a failed write fails, and one that has written nothing passes',
   'go-silent-damage': 'a Go store that silently loses state in a race, a restart or a failing write fails',
   'example-silent-damage': 'the same for the TypeScript example',
   'go-kit-verdicts': 'the Go kit accuses no correct store of an unusual design, and hides no mistake of one',

@@ -77,7 +77,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['an unknown step', before(5, { on: 'n1', op: 'frobnicate' }), /^step 6: expected a known op \(open, close, append.*\), got "frobnicate"$/],
   ['a step of no kind', before(5, { on: 'n1', opp: 'close' }), /^step 6: expected an object with one of .*, got one with on, opp$/],
   ['an unknown node', before(5, { on: 'n10', op: 'state' }), /^step 6: on: expected a node \(n1 to n9\), or a list of several: one after the other, got "n10"$/],
-  ['an unknown member of a step', before(5, { on: 'n1', op: 'close', now: true }), /^step 6: expected no other members than on, op, private, got "now"$/],
+  ['an unknown member of a step', before(5, { on: 'n1', op: 'close', now: true }), /^step 6: expected no other members than on, op, may, private, got "now"$/],
   ['a number for a u64', before(5, { on: 'n1', op: 'commit', to: 3 }), /^step 6: to: expected .*, got 3$/],
   ['an unknown clause', checked((check) => { check['clause'] = '6E-2/no-such-thing'; }), /^step 4: checks\[0\]\.clause: expected .*, got "6E-2\/no-such-thing"; nearest: .*$/],
   ['an unknown reason', checked((check) => { check['expect'] = { refused: { one_of: ['because'] } }; }), /^step 4: checks\[0\]\.expect\.refused\.one_of\[0\]: expected .*, got "because"; nearest: .*$/],
