@@ -27,6 +27,7 @@ function checkNode(id: bigint, field: string): FullNodeId {
 
 /**
  * Checks the epoch of a request or of a member. It has 32 bits in a message, and 16 bits where it is stored.
+ * `checkMemberEpoch` also compares a member's epoch with its registry row.
  *
  * @main 6E-1/epoch-in-range
  * @throws Refusal `local-epoch-out-of-range`

@@ -116,6 +116,9 @@ function checkSameKek(leader: AdminNode, { raftId }: Member, { kekCheck }: Repor
 }
 
 /**
+ * Checks the epoch that a member reports.
+ *
+ * @clause 6E-1/epoch-in-range
  * @throws Refusal `local-epoch-out-of-range` if the member could not wrap: it has no epoch left, or its epoch is below
  * its registry row
  */

@@ -11,8 +11,10 @@ export type SourceTag = 'user' | 'encryption_admin';
 
 /**
  * The callers, each with its tag. A lease is in neither list of the proposal; it is user traffic (repair/bounded-hold).
+ * `acceptProposal` wraps the proposals of both classes. The cutover entry has `CUTOVER_ENTRY_TAG`.
  *
- * @clause 6E-2/caller-classes repair/bounded-hold
+ * @main 6E-2/caller-classes
+ * @clause repair/bounded-hold
  */
 export const CALLER_CLASSES = {
   'client-write': 'user',

@@ -25,7 +25,8 @@ import type { SealedPayload } from './wrap-on-propose.js';
 /**
  * Accepts a proposal. It is synchronous, so the barrier cannot close the gate between the check and the count.
  *
- * @main 6E-2/intake 6E-2/caller-classes
+ * @main 6E-2/intake
+ * @clause 6E-2/caller-classes
  * @param data the plaintext payload; null for the registration of this process
  * @throws Refusal of the role, the gate or the wrap: nothing is counted
  */
@@ -306,7 +307,7 @@ export interface Accepted {
   readonly data: Uint8Array;
   /** The key under which it is wrapped; null if it is plaintext. */
   readonly key: KeyId | null;
-  /** True if it is a cutover entry. Any caller can propose one as plaintext. */
+  /** True if its plain payload is that of a cutover entry, even if it was then wrapped. Any caller can propose one. */
   readonly cutoverEntry: boolean;
   /** The plain payload of an entry that changes keys; null for all others, and after the ticket has ended. */
   readonly keyEntry: Uint8Array | null;

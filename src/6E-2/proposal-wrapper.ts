@@ -27,7 +27,7 @@ import { wrapOnPropose } from './wrap-on-propose.js';
 export class ProposalWrapper {
   readonly #formats: WrapperFormats;
   readonly #wrapping: Wrapping;
-  /** One factory for the life of the process. A key rotation neither resets its counter nor changes its epoch. */
+  /** One factory for the epoch of this wrapper, whichever raft key is active. */
   readonly #nonces: Pick<NonceFactory, 'next'>;
   /** The keys under which this run has registered. */
   readonly #registered = new Set<KeyId>();

@@ -102,7 +102,7 @@ export const raiseAppliedIndex = (before: RaftIndex, index: RaftIndex): RaftInde
 /**
  * Was the entry applied before? `mark` is one of the two indices of repair/replay. If the index of the entry is unknown, the answer is no.
  *
- * @clause repair/replay
+ * @clause repair/replay repair/replay-total
  */
 export const appliedBefore = (design: ReplayRule, index: RaftIndex, mark: RaftIndex): boolean => index !== 0n && design.doneBefore(index, mark);
 

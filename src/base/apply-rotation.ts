@@ -17,7 +17,8 @@ const CLAUSE = 'base/apply-rotation';
 /**
  * Applies a rotation.
  *
- * @main base/apply-rotation repair/replay repair/replay-total
+ * @main base/apply-rotation
+ * @clause repair/replay repair/replay-total repair/key-present
  * @throws Refusal of any step: then the replica halts, and the effects of the earlier steps stay
  */
 export function applyRotation(design: ReplayRule, parts: ApplierParts, entry: Rotation, index: RaftIndex): Applied {

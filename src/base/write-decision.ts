@@ -58,7 +58,7 @@ export interface WriteSite extends Omit<WriteCircumstances, 'hasCipher'> {
 /**
  * The bytes to be stored under a store key.
  *
- * @clause base/write-decision
+ * @clause base/write-decision repair/nothing-readable
  * @throws Refusal `writer-not-registered`, `write-count-exhausted`, `key-not-loaded`, `value-too-large`
  */
 export function writeValue({ keys, nonces, ...site }: WriteSite, key: Uint8Array, value: PlainValue): Uint8Array {

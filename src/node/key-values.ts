@@ -83,7 +83,12 @@ export class KeyValues implements Requests {
     this.#view = storageView(parts.sidecar.read());
   }
 
-  /** @main repair/nothing-readable */
+  /**
+   * Turns a write into a change of the store. After the storage cutover, `writeValue` encrypts its value. The log holds
+   * the value too, and there the whole proposal is wrapped after the cutover of the log.
+   *
+   * @main repair/nothing-readable
+   */
   take(payload: Uint8Array): readonly StoreChange[] {
     const { key: userKey, value } = decodePut(payload);
     const key = storeKey(userKey, ALWAYS);

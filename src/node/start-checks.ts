@@ -85,6 +85,8 @@ export function sidecarIsWithinLog({ design, onDisk, machine, identity, install,
 
 /**
  * 10a. "Load the keys, and choose the epochs to raise."
+ * Later, `applyRotation` loads each key that a rotation introduces, and `checkSnapshotKeys` refuses a snapshot whose
+ * active keys are not loaded.
  *
  * @main repair/key-present
  * @clause base/start

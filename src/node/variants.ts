@@ -67,7 +67,8 @@ export function checkAppendAs(design: AppendRules, facts: AppendFacts, form: App
 
   if (!design.mayAppendBehind(facts.pending)) refuseBehind(facts.pending);
   if (form.cutoverEntry && !design.mayAppendCutover(facts.recorded)) refuseSecondCutover(facts.recorded);
-  if (!form.cutoverEntry && !design.formIsDue(form.key, facts)) refuseForm(form.key, facts);
+  if (form.cutoverEntry && form.key === null) return;
+  if (!design.formIsDue(form.key, facts)) refuseForm(form.key, facts);
 }
 
 /** The decisions of steps 1 to 3. */

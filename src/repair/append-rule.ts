@@ -34,7 +34,8 @@ export function checkAppend(facts: AppendFacts, { cutoverEntry, key }: AppendedF
   // A cutover entry is plaintext, so a second one would halt every replica (H5).
   if (cutoverEntry) {
     if (recorded !== 0n) refuseSecondCutover(recorded);
-    return;
+    // No replica takes a wrapped payload for a cutover entry before the cutover, so step 3 applies to it.
+    if (key === null) return;
   }
 
   // 3. "The proposal is no cutover entry, and has the wrong encoding: refuse (`form-not-due`, informative)."

@@ -22,7 +22,7 @@ const FOREIGN_KEK = 'Start this node with the KEK of its cluster. If it has that
 /**
  * The loaded keys that the log has named: the active ones, and those with a registry row.
  *
- * @main repair/foreign-keys
+ * @clause repair/foreign-keys
  */
 export function keysOfLog(
   { keys, registeredKeyIds }: Pick<ApplierParts, 'keys' | 'registeredKeyIds'>, { active }: ReplicatedKeys,

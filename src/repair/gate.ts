@@ -35,6 +35,7 @@ export function passGate(design: StopRules, facts: GateFacts, tag: SourceTag): v
 
 /**
  * Is the gate closed for proposals with this source tag?
+ * `holdStops` says which tags a block stops, `holdAfter` when it is released, and `mayBegin` when a cutover may begin.
  *
  * @main 6E-2/admin-exempt repair/gate
  * @clause 6E-2/barrier-1-block

@@ -19,6 +19,7 @@ const FIRST_RESERVED_EPOCH = 0xffff - 1000;
 
 /**
  * 1. A joining node must not share its 16-bit id with another member, or with the owner of a row of an inactive key.
+ * The other two checks are `checkRotatedKey` and `checkRequestedEpoch`.
  *
  * @main repair/members-keep-starting
  * @throws Refusal `node-id16-taken`

@@ -22,6 +22,7 @@ export interface EarlyIndexParts {
 
 /**
  * Checks the applied entries above the recorded cutover index. Only a release with 6E-1 alone can have applied a plaintext one there.
+ * To prevent that, `checkHas6E2` of `leaderChecks` refuses the cutover RPC in such a release.
  *
  * @main repair/no-early-index
  * @throws Refusal `early-cutover-index`

@@ -58,6 +58,7 @@ export interface KeyEntryRules {
 
 /**
  * Refuses an entry that changes keys, in one step with its append.
+ * If a conflicting entry commits all the same, `rejectedEntry` makes every replica reject it without halting.
  *
  * @main repair/refuse-before-append
  * @clause repair/no-halt
@@ -164,7 +165,9 @@ export interface RejectionParts extends ApplierRules, ViewRules {
 /**
  * Returns the refusal if a replica answers an entry of the log with an ordinary refusal and changes nothing. Returns null if the replica
  * applies the entry, or halts on it. A leader without this rule may have appended such an entry.
+ * The trial sees only `keysOfLog`, so a foreign key cannot cause a rejection.
  *
+ * @main repair/foreign-keys
  * @clause repair/refuse-before-append
  */
 export function rejectedEntry(

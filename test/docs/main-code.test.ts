@@ -1,6 +1,7 @@
 /** Each clause declares the code that performs it, with `@main`. */
 import test from 'ava';
 import { symbolsOf } from '../../conformance/cli/source-symbols.js';
+import { shownCode } from '../../docs/book/code/shown.js';
 import { clauseTags } from '../../docs/book/code/traceability.js';
 import { decisionsOf } from '../../docs/book/player/decisions.js';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
@@ -29,6 +30,11 @@ test('explain finds the declarations that the book finds, and has the main one f
     const ordered = [...new Set([...mainOf(id), ...codeOf(id)])];
     t.deepEqual(symbolsOf(id), ordered.map(({ symbol, file, line }) => ({ name: symbol, file, line })), id);
   }
+});
+
+test('the code that the comment of the main declaration names comes right after it', (t) => {
+  const { code } = shownCode('repair/gate', codeOf('repair/gate'), 'src/repair/gate.ts');
+  t.deepEqual(code.map(({ symbol }) => symbol), ['gateStops', 'holdAfter', 'mayBegin', 'passGate']);
 });
 
 test('the player has the source of every repaired rule, also of those in the table', (t) => {

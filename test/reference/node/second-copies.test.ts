@@ -133,7 +133,7 @@ test('the decisions of the append rule refuse as checkAppend does', async (t) =>
   });
   const forms = [null, 7, 8, 9].map((key) => ({ cutoverEntry: false, key: key as KeyId | null, keyEntry: null }));
   const seen = new Set<string>();
-  for (const form of [...forms, { cutoverEntry: true, key: null, keyEntry: null }]) {
+  for (const form of [...forms, ...forms.map((one) => ({ ...one, cutoverEntry: true }))]) {
     for (const pending of [null, raftIndex(5n)]) {
       for (const recorded of [raftIndex(0n), raftIndex(3n)]) {
         const facts = { pending, recorded, raftKey: 8 as KeyId };
