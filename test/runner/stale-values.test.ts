@@ -81,7 +81,7 @@ test.serial('proposal requires the active key too, and an older list sees the fa
   });
   t.true(failedIn(report).includes('required-wrap-switch'));
   t.deepEqual(report.baseline?.differing.map(({ check, is, since }) => [check, is, since]),
-    [['invariants/required-wrap-switch', 'new', '0.12.0']]);
+    [['invariants/i22-writer-registered', 'new', '0.14.0'], ['invariants/required-wrap-switch', 'new', '0.12.0']]);
 });
 
 test('a default run restarts after each kind of completed change, and older lists see those cells as new', (t) => {

@@ -16,6 +16,7 @@ const NEEDS_6E_2: Readonly<Record<string, string>> = {
   'recorded-cutover-raises-row-back': 'it needs a registration above the cutover, which 6E-2 wraps',
   'overtaken-call-is-final': 'it needs the refusal form-not-due, which only a leader that wraps can give',
   'capable-without-a-kek': 'only the profile repaired requires that such a node says that it is not capable',
+  'wide-epoch-with-one-reason': 'only the profile repaired requires both reasons',
   'switched-when-appended': '6E-1 has no wrap switch',
   'hold-stays-without-effect': '6E-1 has no gate',
 };

@@ -1,7 +1,7 @@
-/** Gives a caller that has kept waiting at the gate its time to notice that the gate is open (`6E-2/liveness`). */
+/** Gives a caller that polls its time to notice an open gate, or the end of a drain (`6E-2/liveness`). */
 import type { StateMessage } from '../../protocol/operations.js';
 import type { Cluster } from '../cluster/cluster.js';
-import { stopUnlessOk, type Stop } from '../cluster/nodes.js';
+import { stopUnlessOk, type Stop, type Told } from '../cluster/nodes.js';
 
 /** One minute in all. The ticks are short, so that a caller that goes on does not expire before the next request. */
 export const TICKS_MS = [...Array<number>(10).fill(100), ...Array<number>(59).fill(1000)];
@@ -21,4 +21,26 @@ export async function tickUntilAwake(
     if (stop !== null) return stop;
   }
   return null;
+}
+
+/** Takes a step of a cutover call. While its drain waits on an idle leader, advances the clock and asks again. */
+export async function stepPastPolling(cluster: Cluster, node: string, step: () => Promise<Told>): Promise<Told> {
+  let told = await step();
+  for (const ms of TICKS_MS) {
+    if (!isDraining(told)) break;
+    const state = await cluster.nodes.state(node);
+    if ('kind' in state) return { stop: state };
+    const hasProposal = state.in_flight !== 0 || state.tickets?.some((ticket) => ticket.state === 'accepted');
+    if (hasProposal || BigInt(state.applied) !== cluster.book.last(node)) break;
+    const stop = stopUnlessOk('tick', await cluster.answered(node, 'tick', { ms }));
+    if (stop !== null) return { stop };
+    told = await step();
+  }
+  return told;
+}
+
+function isDraining(told: Told): boolean {
+  if (!('outcome' in told)) return false;
+  const { phase, waits, answer } = (told.outcome['ok'] ?? {}) as Readonly<Record<string, unknown>>;
+  return phase === 'gated' && waits !== undefined && answer === undefined;
 }

@@ -7,7 +7,7 @@
 import type { Profile } from '../../../conformance/protocol/messages.js';
 import type { Step } from '../../../conformance/suite/scenarios/schema.js';
 import type { ClauseId } from '../../../spec/clauses.js';
-import { POLLS_IN_REAL_TIME, WAITS_AT_THE_GATE } from '../go-designs.js';
+import { PAUSE_ON_THE_CLOCK, pollingDrain, WAITS_AT_THE_GATE } from '../go-designs.js';
 import { ACCEPT } from '../go-races.js';
 import { waitsForItsNoOp } from '../leader-designs.js';
 import { callsOutliveTerms, replaysAtStart } from '../other-designs.js';
@@ -144,8 +144,7 @@ export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<str
     },
   },
   '6E-2/liveness': {
-    // A drain that polls on the suite's clock passes only races: no scenario ticks after the last write has left.
-    'waits-for-timer': { goEdits: POLLS_IN_REAL_TIME, run: 'barrier/drain*/*' },
+    'waits-for-timer': { goEdits: pollingDrain(PAUSE_ON_THE_CLOCK), run: 'barrier/drain*/*' },
     'waits-at-gate': { goEdits: WAITS_AT_THE_GATE, run: 'gate/waiting-*/*' },
     // A barrier has to go on after the append, so no store can do without this.
     'outlives-caller': REFERENCE,
