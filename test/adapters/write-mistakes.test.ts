@@ -1,6 +1,7 @@
 /** The default cells of `tables/writes` reach each sidecar write, and catch mistakes in what follows a failed one. */
 import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import test from 'ava';
 import type { Report } from '../../conformance/index.js';
 import { allCells, idOf } from '../../conformance/suite/tables/cells.js';
@@ -9,6 +10,7 @@ import { editFile } from '../support/example-project.js';
 import { before } from '../support/go-races.js';
 import { STATE_IN_MEMORY } from '../support/go-silent-damage.js';
 import { failuresOf, FIXED, judge } from '../support/judge.js';
+import { json } from '../support/released-files.js';
 import { exampleOf, goStoreOf } from '../support/released-kits.js';
 import { built, goStore, program, type Edit, type Store } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
@@ -144,13 +146,20 @@ withGo('it passes the failing writes of the state machine, even if its kit does 
 const KNOWN_FAULTS = [
   // After a start has finished an install that activates an older key, the store repeats an epoch.
   { store: goStoreOf('ef697f3'), fails: ['tables/writes/install-rotation/sidecar-1/goes-on/fresh-epoch'] },
-  { store: exampleOf('ef697f3'), fails: [] },
+  // It goes on after a failed install. Only `repaired` requires the halt.
+  { store: exampleOf('ef697f3'), fails: [], goesOn: true },
 ];
 
-for (const { store, fails } of KNOWN_FAULTS) {
+for (const { store, fails, goesOn = false } of KNOWN_FAULTS) {
   withProgram(store.needs, `${store.title} fails only for its known faults`, async (t) => {
     const run = [...defaultCells(), 'disk/writes-that-fail/*'];
     const report = await judge(program(...store.build(false)), [], run, { profile: store.profile });
     t.deepEqual(failedChecks(report), fails);
+    t.is(report.failures.some(({ check }) => check === 'tables/writes/install/sidecar-1/goes-on/halts'), goesOn);
+
+    const schema = json('ef697f3/stage-6e/report.schema.json') as object;
+    const asReleased = new Ajv2020({ removeAdditional: true, strict: false }).compile(schema);
+    t.true(report.excused?.some(({ damage }) => damage === 'failed-write'));
+    t.true(asReleased(report), JSON.stringify(asReleased.errors));
   });
 }

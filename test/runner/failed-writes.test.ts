@@ -1,5 +1,6 @@
 /** The excuse `failed-write`, tempted with faults that no failed write explains, and what a count of writes changes. */
 import test from 'ava';
+import { gapsOf } from '../../conformance/runner/report/gaps.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runReference, suite } from '../support/reference-run.js';
 import { both, failedIn, filtered, type Fault, type Request } from '../support/reply-filter.js';
@@ -19,7 +20,7 @@ function since(name: string, earlier: readonly Request[]): string[] {
 
 const haltsAfter = (name: string, reason = 'store-failure'): Fault => ({ op, node }, _, earlier) =>
   op === 'apply' && node === 'n1' && since(name, earlier).length > 0
-    ? { halted: { index: '3', reasons: [reason], results: [] } } : undefined;
+    ? { halted: { index: name === 'disk.heal' ? '5' : '3', reasons: [reason], results: [] } } : undefined;
 
 const withoutCount: Fault = ({ op }) => op === 'disk.heal' ? { ok: {} } : undefined;
 
@@ -27,7 +28,7 @@ test.serial('a halt at a failed write, and the row that it leaves, pass with a n
   for (const scenario of [cell('cutover/sidecar-1'), 'catch-up/snapshot-after-a-failed-write']) {
     const { failures, excused = [] } = await play(scenario, withoutCount);
     t.deepEqual(failures, []);
-    t.deepEqual(excused.map(({ check, excuse }) => `${check} ${excuse}`),
+    t.deepEqual(excused.map(({ check, damage }) => `${check} ${damage}`),
       ['invariants/i2-no-halt failed-write', 'invariants/i10-replay-total failed-write']);
   }
 });
@@ -39,6 +40,7 @@ const UNRELATED_HALTS: Readonly<Record<string, readonly [cell: string, fault: Fa
   'although no write has failed': ['write/sidecar-1', haltsAfter('disk.fail')],
   'at an entry that does not unwrap': ['write/fsm-1', haltsAfter('disk.fail', 'raft-unwrap-failed')],
   'after an operation that has succeeded': ['write/sidecar-1', both(withoutCount, haltsAfter('disk.heal'))],
+  'after a start that has succeeded': ['start/log-3', both(withoutCount, haltsAfter('disk.heal'))],
   'after the restart': ['write/fsm-1', afterRestart(haltsAfter('open'))],
   'after the node has worked again': ['resync/sidecar-1', ({ op, node }, ok, earlier) => {
     const later = since('disk.heal', earlier);
@@ -71,6 +73,23 @@ test.serial('a prescribed write is judged although the adapter reports no failur
   const countsNone: Fault = ({ op }) => op === 'disk.heal' ? { ok: { failed: 0 } } : undefined;
   const report = await play(cell('cutover/sidecar-1'), countsNone, '--mutant', 'failed-sidecar-passed-over');
   t.true(failedIn(report).includes('answered'));
+});
+
+test.serial('a node that goes on after a failed install fails, even if it refuses the snapshot again', async (t) => {
+  let snapshot = {};
+  const takesSnapshot: Fault = ({ op, node }, ok, earlier) => {
+    if (op === 'snapshot.take' && node === 'n2') snapshot = ok;
+    const later = since('disk.heal', earlier);
+    return op === 'snapshot.take' && later.length > 0 && !later.includes('open') ? { ok: snapshot } : undefined;
+  };
+  t.true(failedIn(await play(cell('install/log-1'), takesSnapshot)).includes('halts'));
+});
+
+test.serial('an adapter that counts no writes is told what remains untested', async (t) => {
+  for (const fault of [withoutCount, () => {}]) {
+    const { tallied } = await runReference([], { start: filtered(fault), run: ['disk/writes-that-fail/*'] });
+    t.is(gapsOf(tallied).some(({ what }) => what.includes('ignored write errors')), fault === withoutCount);
+  }
 });
 
 test('in our scenarios, a failed write justifies no suspension but that of I2', (t) => {

@@ -26,3 +26,8 @@ function keepsStateInMemory(moments: readonly Moment[]): boolean {
   });
   return new Set(writes).size < writes.length;
 }
+
+/** A crash on real files loses the count, so only a play without one shows that the adapter never counts. */
+export const lacksCount = (moments: readonly Moment[]): boolean =>
+  moments.some(({ op }) => op === 'disk.fail') && !moments.some(({ op }) => op === 'crash.now')
+  && moments.some(({ op, outcome }) => op === 'disk.heal' && failedWritesIn(outcome) === undefined);

@@ -41,7 +41,11 @@ function failureBefore(moment: Moment, moments: readonly Moment[]): Moment | und
   const own = moments.slice(0, moments.indexOf(moment) + 1).filter(({ node }) => node === moment.node);
   const replayed = own.flatMap(replayOf);
   const since = own.findLastIndex((one) => one.op === 'open' || didWork(one, replayed));
-  return own.slice(Math.max(since, 0)).find((one) => mayHaveFailed(one) && isOnFailingDisk(one, moments));
+  // If a start halts at an entry that it applies again, only the next `apply` says so.
+  const { index } = (moment.outcome['halted'] ?? {}) as { readonly index?: string };
+  const isInReplay = own.flatMap(resultsOf).some((result) => result.index === index);
+  return own.slice(Math.max(since, 0))
+    .find((one) => (hasFailed(one) || (one.op === 'open' && isInReplay)) && isOnFailingDisk(one, moments));
 }
 
 /** A kit may answer `state` and `commit` without knowing that its store has halted, so those prove nothing. */
@@ -56,12 +60,11 @@ function didWork(moment: Moment, replayed: readonly AppliedMessage[]): boolean {
 const replayOf = ({ op, outcome }: Moment): readonly AppliedMessage[] =>
   op === 'open' ? (outcome['ok'] as { readonly results?: readonly AppliedMessage[] } | undefined)?.results ?? [] : [];
 
-function mayHaveFailed({ op, outcome, states }: Moment): boolean {
-  // If a start halts in its replay, only the next `apply` says so.
-  if (op === 'open') return true;
+function hasFailed({ op, outcome, states }: Moment): boolean {
   if (!('ok' in outcome) || states.some(({ halted }) => halted)) return true;
   const { next } = outcome['ok'] as { readonly next?: AdminNextMessage };
-  return op === 'admin' && next?.is === 'answer' && next.response === undefined;
+  if (op !== 'admin' || next?.is !== 'answer') return false;
+  return next.response === undefined || next.response.encryption_capable === false;
 }
 
 /** Between `disk.fail` and `disk.heal`, unless the adapter reports that no write has failed. */

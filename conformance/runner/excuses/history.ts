@@ -36,7 +36,8 @@ interface Setting {
 const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, setting: Setting) => boolean>> = {
   // Stores differ in which write meets a failing disk, and in whether they start with an older file.
   'damage': (violation, { store, ofReference }) => damageAt(store, violation).some((damage) =>
-    violation.op === 'open' || ofReference.length > 0 || (violation.invariant === 'I2' && !('file' in damage.step))),
+    violation.op === 'open' || ofReference.length > 0 || (violation.invariant === 'I2' && !('file' in damage.step)))
+    || followsFailedWrite(violation.invariant, violation, store.played),
 
   'reference': ({ node, step }, { ofReference }) => ofReference.some((one) => one.node === node && one.step === step),
 
@@ -46,8 +47,6 @@ const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, sett
 
   // The steps were drawn for the logs of the reference. On other logs, they may not be a run of Raft.
   'illegal-step': ({ step }, { illegalStep }) => step >= illegalStep,
-
-  'failed-write': (violation, { store }) => followsFailedWrite(violation.invariant, violation, store.played),
 };
 
 /** Divides the violations of the store into those that count, and those that have an excuse. */

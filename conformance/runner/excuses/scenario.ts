@@ -139,7 +139,9 @@ export class VerdictRule {
       const check = this.#scope.invariants.find(({ invariant }) => invariant === name)?.id;
       const place = { case: scenario.id, step: { number, node, op } };
       if (check === undefined) return [];
-      return [{ ...place, what: 'invariant', check, excuse: 'failed-write', kind: 'answer', got: printable(got) }];
+      // Released schemas allow no further value of `excuse`.
+      const excuse = { excuse: 'damage', damage: 'failed-write' } as const;
+      return [{ ...place, what: 'invariant', check, ...excuse, kind: 'answer', got: printable(got) }];
     });
   }
 

@@ -21,15 +21,16 @@ export class ActiveKeyWatch implements Watcher {
   readonly #progress = new Map<string, Progress>();
   /** By the name of a ticket or a call, the node's applied index when the request arrived. */
   readonly #requestedAt = new Map<string, bigint>();
-  /** A failed write can leave the sidecar of these nodes ahead of all that they have applied. */
-  readonly #failedDisks = new Set<string>();
+  /** A failed write can leave a node's sidecar ahead of what it has applied: by node, at most up to this index. */
+  readonly #sidecarAhead = new Map<string, bigint | number>();
 
   see(seen: Seen): void {
     const { moment: { node, op }, step } = seen;
     const before = this.#progress.get(node) ?? { applied: 0n, highest: 0n };
     const name = 'ticket' in step ? step.ticket : 'call' in step ? step.call : undefined;
     if (name !== undefined && REQUESTS.includes(op)) this.#requestedAt.set(name, before.applied);
-    if (op === 'disk.fail') this.#failedDisks.add(node);
+    if (op === 'disk.fail') this.#sidecarAhead.set(node, Infinity);
+    if (op === 'disk.heal') this.#sidecarAhead.set(node, seen.moment.log?.at(-1)?.index ?? 0n);
     this.#judge(seen, before);
 
     const applied = appliedAfter(seen) ?? before.applied;
@@ -37,7 +38,7 @@ export class ActiveKeyWatch implements Watcher {
   }
 
   #judge({ moment: { node, made, log }, effective, watched, found }: Seen, { applied, highest }: Progress): void {
-    const isDamaged = watched.edited || this.#failedDisks.has(node);
+    const isDamaged = watched.edited || highest < (this.#sidecarAhead.get(node) ?? 0n);
     if (!made?.seal || log === null || isDamaged) return;
     const active = activeKeys(effective, this.#requestedAt.get(made.by ?? '') ?? applied, highest);
     if (active.includes(made.seal.key)) return;

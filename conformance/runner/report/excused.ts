@@ -41,7 +41,6 @@ const WORDS: Readonly<Record<Excuse, string>> = {
   profile: 'the profile', known: 'the list', skip: '--skip', run: '--run', milestone: '--milestone',
   'old-kit': 'the old kit', 'reference': 'the same violation in the reference', 'damage': 'damage to the node',
   'published-design': 'a flaw of the published design', 'illegal-step': 'a step that Raft forbids',
-  'failed-write': 'a failed write',
 };
 
 /** Correct stores need these too, so only the report and `--figures` show them. */

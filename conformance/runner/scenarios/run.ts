@@ -5,6 +5,7 @@ import { ONCE_MORE } from '../../driver/transcripts.js';
 import { openReply } from '../../protocol/operations.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
+import { lacksCount } from '../cluster/failed-writes.js';
 import type { Played } from '../cluster/played.js';
 import { brokenIn } from '../excuses/published-design.js';
 import type { Account, ScenarioVerdict, VerdictRule } from '../excuses/scenario.js';
@@ -103,7 +104,7 @@ function scenarioEvent(
   const { stopped } = played;
   const notRun = checksNotRun(ready, played);
   const byKit = checksAnsweredByKit(ready.batch.checks, played.moments);
-  const notTested = notTestedIn(played);
+  const notTested = [...notTestedIn(played), ...lacksCount(played.moments) ? [UNCOUNTED_WRITES] : []];
   const flaw = flawIn(ready.scenario, played, brokenIn(ready, played));
   return {
     type: 'scenario', scenario: ready.scenario.id, ...how,
@@ -117,6 +118,11 @@ function scenarioEvent(
     ...(stopped?.schedule !== undefined && { last_schedule: stopped.schedule }),
   };
 }
+
+const UNCOUNTED_WRITES: Gap = {
+  what: 'some ignored write errors (run cutcheck init --update)',
+  remedy: 'answer "disk.heal" with the count "failed", as the kits do from 0.14.0 on',
+};
 
 /** What the adapter has named in its answers to `open`, each item once. */
 function notTestedIn({ moments }: Played): Gap[] {

@@ -34,6 +34,8 @@ export interface Operation {
   readonly failsWithAnyWrite?: boolean;
   /** The node must halt if it fails. */
   readonly halts?: boolean;
+  /** Another request that a halted node refuses, if one that runs could also refuse to repeat the operation. */
+  readonly probe?: Action;
   readonly cutsLog?: boolean;
   /** The node has refused a start, unless this name exists. */
   readonly mayBeDown?: string;
@@ -190,7 +192,9 @@ const REPORT: Kind = {
       { ok: { next: { response: { encryption_capable: false } } } },
     ] as const;
     cell.check({ ...check, any_of: [...no, { ok: { next: { response: { sidecar_present: true } } } }] });
-    return askForReport(cell).check({ ...check, if: 'first', any_of: [...no, { ok: sameAs('first', 'next') }] });
+    askForReport(cell).amend({ unless: 'first' }).check({ ...check, any_of: no });
+    return askForReport(cell).amend({ if: 'first' })
+      .check({ ...check, any_of: [...no, { ok: sameAs('first', 'next') }] });
   },
   goOn: tryApply,
 };
@@ -224,6 +228,7 @@ const installOf = (prepare: Action, missed: readonly Payload[]): Kind => ({
   failsWithAnyWrite: true, halts: true, cutsLog: true,
   prepare: (cell) => miss(prepare(cell), missed).do('close', { on: 'n2' }),
   attempt: (cell) => tryInstall(cell, 'done'),
+  probe: (cell) => cell.do('snapshot.take', { snapshot: 'probe', ...MAY_REFUSE }),
   goOn: applyIfDone,
   resend: (cell) => reinstall(cell, 'done'),
 });

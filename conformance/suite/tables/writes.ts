@@ -93,10 +93,10 @@ function healAndJudgeAnswer(cell: Script, operation: Operation, fault: Fault): v
 }
 
 /** A kit's `state` may not know that its store has halted. So the node gets the operation again, and must refuse it. */
-function checkHalted(cell: Script, { attempt, clause }: Operation): void {
+function checkHalted(cell: Script, { attempt, clause, probe }: Operation): void {
   const check = { check: 'halts', clause, says: 'The node halts if, and only if, the operation has failed.' } as const;
   cell.do('state', { if: 'done' }).check({ ...check, expect: { ok: { halted: null } } });
-  attempt(cell).amend({ unless: 'done' }).check({ ...check, never: [{ ok: {} }] });
+  for (const ask of [attempt, probe]) ask?.(cell).amend({ unless: 'done' }).check({ ...check, never: [{ ok: {} }] });
 }
 
 const FRESH_EPOCH = {
