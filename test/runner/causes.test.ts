@@ -101,10 +101,10 @@ test('a run says that it waits for its adapter, and where', async (t) => {
   t.regex(notice, /^waiting for the adapter for \d+ s: no answer to "apply" in a\/b\.$/);
 });
 
-test('a scenario needs the capability of every operation in its steps', (t) => {
+test('a scenario needs the capability of every operation in its steps, or lists it as optional', (t) => {
   const asked = new Set<string>();
   for (const { scenario } of loadScenarios()) {
-    const needs = new Set<string>(needsOf(scenario));
+    const needs = new Set<string>([...needsOf(scenario), ...scenario.optional ?? []]);
     for (const step of scenario.steps) {
       if (!('op' in step) || !isOperation(step.op)) continue;
       const need = step.op === 'preempt' && step.at === 'io' ? 'interleave' : operations[step.op].needs;

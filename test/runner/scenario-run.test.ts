@@ -92,7 +92,7 @@ test('what was not declared is not sent, and the report says what it would need'
   // The last two are the search of the disks, and I18, which needs a compaction.
   t.like(report, { verdict: 'conformant', summary: { passed: 1 + 7 }, notRequired: { unsupported: 1 + ofLeaders.checks + 2 } });
   t.deepEqual(report.undeclared, [{ what: 'disk.dir', checks: 1 }, ofLeaders]);
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(12 checks\)/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /not declared: disk\.dir \(1 check\), level L2 \(13 checks\)/);
   const below = await run('well', [still], { declared: { level: 'L0' } });
   t.like(below.report, { verdict: 'nothing-ran', undeclared: [{ what: 'level L1', checks: 1 + 7 + 2 }, ofLeaders] });
   const silent = await run('state-without-sidecar', [one], { skip: ['invariants/*'] });
