@@ -43,6 +43,7 @@ import { raftEnvelopeMutants } from './raft-envelope.js';
 import { replayMutants } from './replay.js';
 import { replicaCaseMutants } from './replica-cases.js';
 import { replicaMutants } from './replica.js';
+import { requiredInvariantMutants } from './required-invariants.js';
 import { ruleMutants } from './rules.js';
 import { sidecarMutants } from './sidecar.js';
 import { snapshotHeaderMutants } from './snapshot-header.js';
@@ -119,4 +120,5 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...silentDamageMutants,
   ...auditMutants,
   ...staleValueMutants,
+  ...requiredInvariantMutants,
 ]);
