@@ -145,14 +145,18 @@ withGo('it passes the failing writes of the state machine, even if its kit does 
 /** The real bugs of the released examples. No kit before 0.13.0 can fail a write. */
 const KNOWN_FAULTS = [
   // After a start has finished an install that activates an older key, the store repeats an epoch.
-  { store: goStoreOf('ef697f3'), fails: ['tables/writes/install-rotation/sidecar-1/goes-on/fresh-epoch'] },
+  // So it does if that key has the last epoch.
+  {
+    store: goStoreOf('ef697f3'),
+    fails: ['snapshot/last-epoch/refused', 'tables/writes/install-rotation/sidecar-1/goes-on/fresh-epoch'],
+  },
   // It goes on after a failed install. Only `repaired` requires the halt.
   { store: exampleOf('ef697f3'), fails: [], goesOn: true },
 ];
 
 for (const { store, fails, goesOn = false } of KNOWN_FAULTS) {
   withProgram(store.needs, `${store.title} fails only for its known faults`, async (t) => {
-    const run = [...defaultCells(), 'disk/writes-that-fail/*'];
+    const run = [...defaultCells(), 'disk/writes-that-fail/*', 'snapshot/last-epoch/*'];
     const report = await judge(program(...store.build(false)), [], run, { profile: store.profile });
     t.deepEqual(failedChecks(report), fails);
     t.is(report.failures.some(({ check }) => check === 'tables/writes/install/sidecar-1/goes-on/halts'), goesOn);
