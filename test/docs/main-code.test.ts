@@ -42,3 +42,9 @@ test('the player has the source of every repaired rule, also of those in the tab
   t.deepEqual(Object.values(made.repaired).filter((name) => !Object.hasOwn(sources, name)), []);
   t.like(sources['switchAfterApply'], { file: 'src/node/rules.ts', clauses: ['repair/switch-by-apply'] });
 });
+
+test('the player never shows the repaired source for a flawed rule', (t) => {
+  const { made } = decisionsOf(packageRoot());
+  t.not(made['base-a']['sourceTag'], made.repaired['sourceTag']);
+  t.is(made['base-b']['sourceTag'], made.repaired['sourceTag']);
+});

@@ -1,6 +1,6 @@
 /** What the build puts into the script (build.ts): the scenarios of the suite, the code of the decisions, and the style. */
-import type { Scenario } from '../../../conformance/suite/scenarios/schema.js';
 import type { Composition } from '../../../spec/rules.js';
+import { fromColumns, type ScenarioColumns } from './scenario-columns.js';
 
 /** A function with its place. */
 export interface Source { readonly file: string; readonly line: number; readonly text: string; readonly about: string; readonly clauses: readonly string[] }
@@ -12,7 +12,7 @@ export interface Decisions {
   readonly sources: Readonly<Record<string, Source>>;
 }
 
-export interface Content { readonly scenarios: readonly Scenario[]; readonly decisions: Decisions; readonly style: string }
+export interface Content { readonly scenarios: ScenarioColumns; readonly decisions: Decisions; readonly style: string }
 
 declare const CUTCHECK_CONTENT: Content;
-export const content = CUTCHECK_CONTENT;
+export const content = { ...CUTCHECK_CONTENT, scenarios: fromColumns(CUTCHECK_CONTENT.scenarios) };

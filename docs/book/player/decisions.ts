@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { NamedDeclaration, Statement } from 'typescript';
 import { rules as ruleTable, type Composition } from '../../../spec/rules.js';
 import { compositions } from '../../../conformance/adapters/reference/designs/compositions.js';
+import type { Rules } from '../../../src/node/rules.js';
 import type { Decisions, Source } from './content.js';
 import { clausesOf } from '../code/pieces.js';
 import { ts } from '../code/typescript.js';
@@ -49,10 +50,19 @@ function declarations(root: string): ReadonlyMap<string, Source> {
   return found;
 }
 
+/** An anonymous function is named after its field. A flawed one gets no name, or it would show the repaired source. */
+function functionNames(rules: Rules): Record<string, string> {
+  return Object.fromEntries((Object.keys(rules) as (keyof Rules)[]).map((decision) => {
+    const [own, repaired] = [rules[decision], compositions.repaired[decision]];
+    const isNamesake = own !== repaired && own?.name === repaired?.name;
+    return [decision, isNamesake ? '' : own?.name ?? ''];
+  }));
+}
+
 export function decisionsOf(root: string): Decisions {
   const all = declarations(root);
   const made = Object.fromEntries(Object.entries(compositions).map(([composition, rules]) =>
-    [composition, Object.fromEntries(Object.entries(rules).map(([decision, { name }]: [string, { readonly name: string }]) => [decision, name]))])) as Record<Composition, Record<string, string>>;
+    [composition, functionNames(rules)])) as Record<Composition, Record<string, string>>;
   const used = new Set(Object.values(made).flatMap((of) => Object.values(of)));
   return { made, sources: Object.fromEntries([...all].filter(([name]) => used.has(name))) };
 }
