@@ -14,15 +14,19 @@ import { answered, lived, type OpenNode } from './node.js';
 
 type Handlers = Required<Pick<OperationHandlers, 'admin' | 'capability' | 'admin.poll' | 'admin.expire' | 'members' | 'members.add' | 'sidecar.resync'>>;
 type Json = Readonly<Record<string, unknown>>;
+interface Field { readonly field: string; readonly type: string; readonly key: string }
 
 // ── Messages ────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** `wrappedDeksById` is `wrapped_deks_by_id`. */
 const snake = (name: string): string => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 /** The protocol has no `kek_check`: the suite demands it of no store. */
-const fieldsOf = (name: AdminMessageName): readonly (readonly [field: string, type: string])[] =>
-  Object.entries(ADMIN_MESSAGES[name]).map(([field, [, type]]: [string, readonly [number, string]]) => [field, type] as const)
-    .filter(([field]) => field !== 'kekCheck');
+const FIELDS = new Map(Object.entries(ADMIN_MESSAGES).map(([name, fields]) => [
+  name,
+  Object.entries<readonly [number, string]>(fields).filter(([field]) => field !== 'kekCheck')
+    .map(([field, [, type]]) => ({ field, type, key: snake(field) })),
+]));
+const fieldsOf = (name: AdminMessageName): readonly Field[] => FIELDS.get(name) ?? [];
 
 /** The members of a map or a list by their type, and of a message its name. */
 const inside = (type: string): { readonly map: string } | { readonly list: AdminMessageName } | null =>
@@ -42,9 +46,10 @@ function toValue(type: string, value: unknown): unknown {
   return type === 'uint64' ? `${value as bigint}` : type === 'bytes' ? hex(value as Uint8Array) : value;
 }
 
-const fromJson = (name: AdminMessageName, json: Json): Json =>
-  adminMessage(name, Object.fromEntries(fieldsOf(name).flatMap(([field, type]) => json[snake(field)] === undefined ? [] : [[field, fromValue(type, json[snake(field)])]])));
-const toJson = (name: AdminMessageName, message: Json): Json => Object.fromEntries(fieldsOf(name).map(([field, type]) => [snake(field), toValue(type, message[field])]));
+const fromJson = (name: AdminMessageName, json: Json): Json => adminMessage(name, Object.fromEntries(fieldsOf(name)
+  .filter(({ key }) => json[key] !== undefined).map(({ field, type, key }) => [field, fromValue(type, json[key])])));
+const toJson = (name: AdminMessageName, message: Json): Json =>
+  Object.fromEntries(fieldsOf(name).map(({ field, type, key }) => [key, toValue(type, message[field])]));
 
 function nextMessage(rpc: AdminRpc | null, next: AdminNext): AdminNextMessage {
   switch (next.is) {
