@@ -90,8 +90,11 @@ const MISTAKES: readonly Edit[] = [
   ['6e2_wrap.go', 'n.wrap = ', 'n.wrap = !(finishedAtStart && mistake("leaves its switch off")) && '],
   ['6e2_apply_hook.go', 'n.saveState(next); err', `func() error {
     if mistake("none, with leases in memory") && isLease(payload) { n.state = next; return nil }
+    if mistake("ignores a lease's error") && isLease(payload) { n.saveState(next); n.state = next; return nil }
     return n.saveState(next) }(); err`],
 ];
+
+const withoutCount: Edit = ['../go-kit/disk_errors.go', 'reply["failed"] = d.failed[node]', ''];
 
 const judgeWith = (mistake: string, run: readonly string[]): Promise<Report> =>
   judge(goStore, MISTAKES, run, { env: { MISTAKE: mistake } });
@@ -128,12 +131,18 @@ for (const [mistake, cell, check] of CAUGHT) {
   });
 }
 
+withGo('without a count of failed writes, a restart tells a lease in memory from an ignored error', async (t) => {
+  const failedWith = async (MISTAKE: string) =>
+    failedChecks(await judge(goStore, [...MISTAKES, withoutCount], ['disk/writes-that-fail/*'], { env: { MISTAKE } }));
+  t.deepEqual(await failedWith('none, with leases in memory'), []);
+  t.deepEqual(await failedWith("ignores a lease's error"), ['disk/writes-that-fail/lease-not-raised']);
+});
+
 withGo('a store with its state machine in memory passes the fixed selection', async (t) => {
   t.deepEqual(failuresOf(await judge(goStore, STATE_IN_MEMORY, FIXED)), []);
 });
 
 withGo('it passes the failing writes of the state machine, even if its kit does not count them', async (t) => {
-  const withoutCount: Edit = ['../go-kit/disk_errors.go', 'reply["failed"] = d.failed[node]', ''];
   const cells = ['write/', 'start'].flatMap((prefix) => defaultCells(prefix));
   for (const edits of [STATE_IN_MEMORY, [...STATE_IN_MEMORY, withoutCount]]) {
     t.deepEqual(failuresOf(await judge(goStore, edits, ['disk/writes-that-fail/*', ...cells])), []);

@@ -28,7 +28,9 @@ test.serial('a caller must not wait after another entry is applied at its index'
   t.regex(await failuresWith([INTAKE, 'ticket.standing.index === applied.index', 'false']), /election\/settled/);
 });
 
-test.serial('an unknown outcome must not turn into success', async (t) => {
+test.serial('an unknown outcome must not turn into success or loss', async (t) => {
   const answersTwice: Edit = [INTAKE, 'isDeposed: true', "state: 'unknown'"];
-  t.regex(await failuresWith(answersTwice), /i20.*was "unknown" is now "done"/);
+  const failures = await failuresWith(answersTwice);
+  t.regex(failures, /i20.*was "unknown" is now "done"/);
+  t.regex(failures, /i20.*was "unknown" is now "lost"/);
 });

@@ -69,6 +69,14 @@ test.serial('a node that ignores failed writes of its store fails, with or witho
   }
 });
 
+test.serial('the state need not repeat the halt that apply has reported', async (t) => {
+  const omitsHalt: Fault = ({ op }, ok) => {
+    if (op === 'state') delete ok['halted'];
+  };
+  const { tallied } = await runReference([], { start: filtered(omitsHalt), run: ['disk/writes-that-fail/*'] });
+  t.like(tallied.checks.find(({ check }) => check.id.endsWith('store-that-failed')), { verdict: 'passed' });
+});
+
 test.serial('a prescribed write is judged although the adapter reports no failure', async (t) => {
   const countsNone: Fault = ({ op }) => op === 'disk.heal' ? { ok: { failed: 0 } } : undefined;
   const report = await play(cell('cutover/sidecar-1'), countsNone, '--mutant', 'failed-sidecar-passed-over');

@@ -14,20 +14,42 @@ export function hasWriteFailed(
 ): boolean {
   const count = failedWritesIn(healed);
   if (count !== undefined) return count > 0;
-  return step.presume === true && !keepsStateInMemory(moments.filter(({ node }) => node === step.on));
+  const own = moments.filter(({ node }) => node === step.on);
+  return step.presume === true && !keepsStateInMemory(own) && !appliesLeaseInMemory(own);
 }
 
 /** Such a node applies a client's write a second time after a restart. */
 function keepsStateInMemory(moments: readonly Moment[]): boolean {
-  const writes = moments.filter(({ op }) => op === 'apply').flatMap(({ outcome, log }) => {
-    const { results = [] } = (outcome['ok'] ?? {}) as { readonly results?: readonly AppliedMessage[] };
-    const applied = results.filter((result) => result.outcome !== 'drop').map(({ index }) => BigInt(index));
-    return applied.filter((index) => log?.some((entry) => entry.index === index && entryNoun(entry) === 'write'));
-  });
+  const writes = moments.filter(({ op }) => op === 'apply').flatMap((moment) => appliedIndexes(moment, 'write'));
   return new Set(writes).size < writes.length;
 }
 
-/** A crash on real files loses the count, so only a play without one shows that the adapter never counts. */
-export const lacksCount = (moments: readonly Moment[]): boolean =>
-  moments.some(({ op }) => op === 'disk.fail') && !moments.some(({ op }) => op === 'crash.now')
-  && moments.some(({ op, outcome }) => op === 'disk.heal' && failedWritesIn(outcome) === undefined);
+/**
+ * Has the node just applied a lease, and has its last start shown that a lease leaves the durable applied index behind?
+ * A replay of the lease would show nothing, since a node may replay the leases below that index too.
+ */
+function appliesLeaseInMemory(moments: readonly Moment[]): boolean {
+  const apply = moments.findLast(({ op }) => op === 'apply');
+  if (apply === undefined || appliedIndexes(apply, 'lease').length === 0) return false;
+  const start = moments.findLastIndex(({ op }) => op === 'open');
+  const durable = moments[start]?.states.at(-1)?.applied;
+  const earlierLeases = moments.slice(0, start).flatMap((moment) => appliedIndexes(moment, 'lease'));
+  return durable !== undefined && earlierLeases.some((index) => index > BigInt(durable));
+}
+
+function appliedIndexes({ outcome, log }: Moment, noun: string): bigint[] {
+  const { results = [] } = (outcome['ok'] ?? {}) as { readonly results?: readonly AppliedMessage[] };
+  const applied = results.filter((result) => result.outcome !== 'drop').map(({ index }) => BigInt(index));
+  return applied.filter((index) => log?.some((entry) => entry.index === index && entryNoun(entry) === noun));
+}
+
+/** Does the adapter never count? A crash on real files loses the count, and a healthy disk has none. */
+export function lacksCount(moments: readonly Moment[]): boolean {
+  if (!moments.some(({ op }) => op === 'disk.fail') || moments.some(({ op }) => op === 'crash.now')) return false;
+  const heals = moments.filter(({ op }) => op === 'disk.heal');
+  return heals.length > 0 && heals.every(({ outcome }) => failedWritesIn(outcome) === undefined);
+}
+
+/** The `disk.fail` or `disk.heal` that is in effect on a node before a step. */
+export const lastDiskChange = (moments: readonly Moment[], node: string, step: number): Moment | undefined =>
+  moments.findLast((one) => one.node === node && one.step < step && ['disk.fail', 'disk.heal'].includes(one.op));

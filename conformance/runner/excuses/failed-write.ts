@@ -7,7 +7,7 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
-import { failedWritesIn } from '../cluster/failed-writes.js';
+import { failedWritesIn, lastDiskChange } from '../cluster/failed-writes.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import type { Moment, Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
@@ -69,9 +69,8 @@ function hasFailed({ op, outcome, states }: Moment): boolean {
 
 /** Between `disk.fail` and `disk.heal`, unless the adapter reports that no write has failed. */
 function isOnFailingDisk(moment: Moment, moments: readonly Moment[]): boolean {
-  const changes = moments.filter(({ node, op }) => node === moment.node && ['disk.fail', 'disk.heal'].includes(op));
-  if (changes.findLast(({ step }) => step < moment.step)?.op !== 'disk.fail') return false;
-  const healed = changes.find(({ step, op }) => step > moment.step && op === 'disk.heal');
+  if (lastDiskChange(moments, moment.node, moment.step)?.op !== 'disk.fail') return false;
+  const healed = moments.find(({ node, step, op }) => node === moment.node && step > moment.step && op === 'disk.heal');
   return healed === undefined || failedWritesIn(healed.outcome) !== 0;
 }
 

@@ -40,7 +40,7 @@ export interface Difference {
   readonly epoch?: number;
   /** The reasons with which the store refuses the request or the RPC. */
   readonly refusal?: readonly string[];
-  /** The step is about a proposal that the reference never appends. */
+  /** The step is about a key entry that the reference never appends. */
   readonly neverAppended?: boolean;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
@@ -141,7 +141,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         hasRotationRow: past.hasRotationRow,
         delayed: there.moment.delay !== undefined,
         refusal: refusalIn(there),
-        neverAppended: 'ticket' in step && !appended.has(step.ticket),
+        neverAppended: 'source' in step && isKeyEntry(step.payload) && !appended.has(step.ticket),
         afterDrain: 'call' in step && drained.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,
       };
@@ -309,3 +309,5 @@ function differing(expected: Meaning, got: Meaning, path: readonly string[] = []
 }
 
 const isMembers = (value: Meaning): value is Members => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const isKeyEntry = (payload: object = {}): boolean => !('text' in payload || 'lease' in payload);

@@ -30,7 +30,7 @@ export async function stepPastPolling(cluster: Cluster, node: string, step: () =
     if (!isDraining(told)) break;
     const state = await cluster.nodes.state(node);
     if ('kind' in state) return { stop: state };
-    const hasProposal = state.in_flight !== 0 || state.tickets?.some((ticket) => ticket.state === 'accepted');
+    const hasProposal = (state.in_flight ?? 0) > 0 || state.tickets?.some((ticket) => ticket.state === 'accepted');
     if (hasProposal || BigInt(state.applied) !== cluster.book.last(node)) break;
     const stop = stopUnlessOk('tick', await cluster.answered(node, 'tick', { ms }));
     if (stop !== null) return { stop };

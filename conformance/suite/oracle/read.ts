@@ -67,7 +67,7 @@ function bootstrapIn(bytes: Reader): KeyChange | null {
 }
 
 /** Bytes of a row of the registry, as entries carry it. */
-const ROW = 14;
+export const ROW = 14;
 const NAMES: Readonly<Record<number, 'rotation' | 'storage-cutover' | 'cutover'>> = { [SUB_TAGS.rotation]: 'rotation', [SUB_TAGS.storageCutover]: 'storage-cutover', [SUB_TAGS.cutover]: 'cutover' };
 
 function rotationIn(bytes: Reader): KeyChange | null {

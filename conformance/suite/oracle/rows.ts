@@ -1,8 +1,7 @@
 /** Reads the rows of the writer registry that a payload carries. They are the last bytes of each such payload. */
 import type { Row } from './entries.js';
-import { keyChange } from './read.js';
+import { keyChange, ROW } from './read.js';
 
-const ROW_BYTES = 14;
 const REGISTRATION = /^0301[0-9a-f]{28}$/;
 
 /** @param plain a payload as hex. Whether a replica accepts the rows is for the caller to say */
@@ -12,7 +11,7 @@ export function rowsIn(plain: string): Row[] {
   if (change === null && !REGISTRATION.test(plain)) return [];
   const count = change?.does === 'bootstrap' ? writersOfBootstrap(payload) : 1;
   return Array.from({ length: count }, (_, at) => {
-    const row = payload.subarray(payload.length - (count - at) * ROW_BYTES);
+    const row = payload.subarray(payload.length - (count - at) * ROW);
     return { keyId: row.readUInt32BE(0), node: row.readBigUInt64BE(4), epoch: row.readUInt16BE(12) };
   });
 }
