@@ -54,9 +54,10 @@ test.serial('the example passes every required cell, and all news to a list of 0
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });
 
-test.serial('without step 5 of the barrier, the plaintext write is blamed, and no missing cutover entry', async (t) => {
+test.serial('without step 5 of the barrier, the wrap switch is blamed, and no missing cutover entry', async (t) => {
   const noSwitch: Edit = ['6E-2/barrier.js', 'coordinator.wrapOnPropose = true;', ''];
-  const { causes = [] } = await judge(example, [noSwitch], ['tables/waits/call-gated/storage-cutover/*']);
-  t.regex(causes[0]?.expected ?? '', /^n1 wraps every proposal after the cutover entry/);
+  const { causes = [], failures } = await judge(example, [noSwitch], ['tables/waits/call-gated/storage-cutover/*']);
+  t.regex(causes[0]?.expected ?? '', /^the wrap switch on, since the cutover call returned/);
+  t.true(failures.some(({ check }) => check.endsWith('seal-matches-index')));
   t.notRegex(JSON.stringify(causes.map(({ expected }) => expected)), /appends the cutover entry/);
 });

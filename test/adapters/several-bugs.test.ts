@@ -68,10 +68,10 @@ test.serial('each departure of upstream is a cause of its own', async (t) => {
     '6E-2/admin-exempt: barrier/rotation-inside-the-call',
     '6E-2/barrier-6-open: barrier/caller-goes-behind-the-append gate/ends-with-the-term leader/during-the-hold',
     '6E-3/sidecar-behind-log: guards/order-of-the-registry',
-    'base/applied-index: replay/from-below-the-cutover',
+    'base/applied-index: invariants replay/from-below-the-cutover',
     'base/start: start/refused-starts',
   ];
-  const scenarios = groups.flatMap((group) => group.split(' ').slice(1));
+  const scenarios = groups.flatMap((group) => group.split(' ').slice(1)).filter((id) => id !== 'invariants');
   const ran = await causesOf(program(), [], scenarios, '--profile', 'proposal', '--composition', 'upstream');
   t.deepEqual(ran.groups.sort(), groups);
 });
