@@ -1,5 +1,7 @@
 /** The excuse `failed-write`, tempted with faults that no failed write explains, and what a count of writes changes. */
 import test from 'ava';
+import { hasWriteFailed } from '../../conformance/runner/cluster/failed-writes.js';
+import type { Moment } from '../../conformance/runner/cluster/played.js';
 import { gapsOf } from '../../conformance/runner/report/gaps.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runReference, suite } from '../support/reference-run.js';
@@ -75,6 +77,27 @@ test.serial('the state need not repeat the halt that apply has reported', async 
   };
   const { tallied } = await runReference([], { start: filtered(omitsHalt), run: ['disk/writes-that-fail/*'] });
   t.like(tallied.checks.find(({ check }) => check.id.endsWith('store-that-failed')), { verdict: 'passed' });
+});
+
+test.serial('a ceiling that falls at a failed write is wrong, and one that is omitted is unsupported', async (t) => {
+  for (const [ceiling, kind] of [['0', 'answer'], [undefined, 'unsupported']]) {
+    const changesCeiling: Fault = ({ op }, ok) => {
+      if (op === 'state' && (ok['halted'] || ceiling === undefined)) ok['lease_ms'] = ceiling;
+    };
+    const { failures } = await play('disk/writes-that-fail', changesCeiling);
+    t.like(failures, [{ check: 'disk/writes-that-fail/lease-not-raised', kind }]);
+  }
+});
+
+test('a start that replays its log shows by its results whether a lease needs a write', (t) => {
+  const log = [1n, 2n].map((index) => ({ index, noun: 'lease' }));
+  const moment = (op: string, index: string, outcome = 'apply') => ({
+    node: 'n1', op, log, outcome: { ok: { results: [{ index, outcome }] } }, states: [{ applied: index }],
+  }) as unknown as Moment;
+  const isPresumed = (outcome: string) => hasWriteFailed({ on: 'n1', op: 'disk.heal', presume: true }, { ok: {} },
+    [moment('apply', '1'), moment('open', '1', outcome), moment('apply', '2')]);
+  t.false(isPresumed('apply'));
+  t.true(isPresumed('reapply'));
 });
 
 test.serial('a prescribed write is judged although the adapter reports no failure', async (t) => {

@@ -32,15 +32,24 @@ function appliesLeaseInMemory(moments: readonly Moment[]): boolean {
   const apply = moments.findLast(({ op }) => op === 'apply');
   if (apply === undefined || appliedIndexes(apply, 'lease').length === 0) return false;
   const start = moments.findLastIndex(({ op }) => op === 'open');
-  const durable = moments[start]?.states.at(-1)?.applied;
+  const open = moments[start];
+  if (open === undefined) return false;
   const earlierLeases = moments.slice(0, start).flatMap((moment) => appliedIndexes(moment, 'lease'));
-  return durable !== undefined && earlierLeases.some((index) => index > BigInt(durable));
+  return earlierLeases.some((index) => isAboveDurableIndex(index, open));
 }
 
-function appliedIndexes({ outcome, log }: Moment, noun: string): bigint[] {
-  const { results = [] } = (outcome['ok'] ?? {}) as { readonly results?: readonly AppliedMessage[] };
-  const applied = results.filter((result) => result.outcome !== 'drop').map(({ index }) => BigInt(index));
-  return applied.filter((index) => log?.some((entry) => entry.index === index && entryNoun(entry) === noun));
+/** A start that replays its log reports `apply` for such an entry, and `reapply` for one that it had stored. */
+function isAboveDurableIndex(index: bigint, open: Moment): boolean {
+  return open.states.some(({ applied }) => BigInt(applied) < index)
+    || resultsIn(open).some((result) => BigInt(result.index) === index && result.outcome === 'apply');
+}
+
+const resultsIn = ({ outcome }: Moment): readonly AppliedMessage[] =>
+  (outcome['ok'] as { readonly results?: readonly AppliedMessage[] } | undefined)?.results ?? [];
+
+function appliedIndexes(moment: Moment, noun: string): bigint[] {
+  const applied = resultsIn(moment).filter((result) => result.outcome !== 'drop').map(({ index }) => BigInt(index));
+  return applied.filter((index) => moment.log?.some((entry) => entry.index === index && entryNoun(entry) === noun));
 }
 
 /** Does the adapter never count? A crash on real files loses the count, and a healthy disk has none. */
