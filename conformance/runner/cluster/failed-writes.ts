@@ -44,7 +44,8 @@ function isAboveDurableIndex(index: bigint, open: Moment): boolean {
     || resultsIn(open).some((result) => BigInt(result.index) === index && result.outcome === 'apply');
 }
 
-const resultsIn = ({ outcome }: Moment): readonly AppliedMessage[] =>
+/** The results in a successful reply to `apply` or `open`. */
+export const resultsIn = ({ outcome }: Moment): readonly AppliedMessage[] =>
   (outcome['ok'] as { readonly results?: readonly AppliedMessage[] } | undefined)?.results ?? [];
 
 function appliedIndexes(moment: Moment, noun: string): bigint[] {

@@ -7,7 +7,7 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
-import { failedWritesIn, lastDiskChange } from '../cluster/failed-writes.js';
+import { failedWritesIn, lastDiskChange, resultsIn } from '../cluster/failed-writes.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import type { Moment, Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
@@ -39,7 +39,8 @@ export function followsFailedWrite(invariant: Invariant, violation: Broken, { mo
 /** The first operation that has failed on the node's disk since the node last started or did any work. */
 function failureBefore(moment: Moment, moments: readonly Moment[]): Moment | undefined {
   const own = moments.slice(0, moments.indexOf(moment) + 1).filter(({ node }) => node === moment.node);
-  const replayed = own.flatMap(replayOf);
+  // The next `apply` repeats what a start has applied again.
+  const replayed = own.filter(({ op }) => op === 'open').flatMap(resultsIn);
   const since = own.findLastIndex((one) => one.op === 'open' || didWork(one, replayed));
   // If a start halts at an entry that it applies again, only the next `apply` says so.
   const { index } = (moment.outcome['halted'] ?? {}) as { readonly index?: string };
@@ -55,10 +56,6 @@ function didWork(moment: Moment, replayed: readonly AppliedMessage[]): boolean {
   if ('ok' in moment.outcome) return WORK.includes(moment.op) || resultsOf(moment).length > 0;
   return resultsOf(moment).some((result) => !replayed.includes(result));
 }
-
-/** What a start has applied again. The next `apply` repeats these results. */
-const replayOf = ({ op, outcome }: Moment): readonly AppliedMessage[] =>
-  op === 'open' ? (outcome['ok'] as { readonly results?: readonly AppliedMessage[] } | undefined)?.results ?? [] : [];
 
 function hasFailed({ op, outcome, states }: Moment): boolean {
   if (!('ok' in outcome) || states.some(({ halted }) => halted)) return true;
