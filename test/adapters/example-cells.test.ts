@@ -54,10 +54,21 @@ test.serial('the example passes every required cell, and all news to a list of 0
   t.true(differing.some(({ cases }) => cases?.some(isCell)));
 });
 
+const noSwitch: Edit = ['6E-2/barrier.js', 'coordinator.wrapOnPropose = true;', ''];
+
 test.serial('without step 5 of the barrier, the wrap switch is blamed, and no missing cutover entry', async (t) => {
-  const noSwitch: Edit = ['6E-2/barrier.js', 'coordinator.wrapOnPropose = true;', ''];
   const { causes = [], failures } = await judge(example, [noSwitch], ['tables/waits/call-gated/storage-cutover/*']);
   t.regex(causes[0]?.expected ?? '', /^the wrap switch on, since the cutover call returned/);
   t.true(failures.some(({ check }) => check.endsWith('seal-matches-index')));
   t.notRegex(JSON.stringify(causes.map(({ expected }) => expected)), /appends the cutover entry/);
+});
+
+test.serial('a second call may answer early, but the wrap switch must be on once the first has ended', async (t) => {
+  const run = ['tables/waits/call-switched/call/**', 'tables/waits/call-switched/retry/**'];
+  const violations = async (...edits: Edit[]) => (await judge(example, edits, run)).failures
+    .filter(({ check }) => check.endsWith('ok-means-writable')).map(({ required }) => required);
+  const noDrain: Edit = ['6E-2/barrier.js', 'await engine.whileLeading(gate.drained(), signal);', ''];
+  t.deepEqual(await violations(), [false, false]);
+  t.deepEqual(await violations(noDrain), [false, false]);
+  t.deepEqual(await violations(noSwitch), [false, false, true, true]);
 });

@@ -4,6 +4,7 @@ import type { Profile } from '../../conformance/protocol/messages.js';
 import type { Moment } from '../../conformance/runner/cluster/played.js';
 import { excuseViolations, type HistoryPlay } from '../../conformance/runner/excuses/history.js';
 import { scenarioOf } from '../../conformance/runner/explore/drawn.js';
+import { joinResults } from '../../conformance/runner/scenarios/play-failures.js';
 import { follow } from '../../conformance/suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../conformance/suite/scenarios/schema.js';
 
@@ -100,4 +101,21 @@ test('a step that Raft forbids excuses only what comes from there on', (t) => {
   const played = { ...store.played, moments };
   const { counted, excused } = excuseViolations(playOf('repaired', []), { ...store, played });
   t.deepEqual([counted.map(({ step }) => step), excused.map(({ excuse }) => excuse)], [[1], ['illegal-step']]);
+});
+
+const unwritable = { step: 6, node: 'n1', op: 'apply', expected: 'the gate open', got: 'the gate is closed' };
+const earlyAnswer = { ...unwritable, step: 1, about: 'second-call' } as const;
+
+test('only the published design excuses an answer beside another cutover call, and no later violation', (t) => {
+  const violations = [['I11', earlyAnswer], ['I11', unwritable]] as const;
+  const countedSteps = (profile: Profile) =>
+    excuseViolations(playOf(profile, []), { ...playOf(profile, []), violations }).counted.map(({ step }) => step);
+  t.deepEqual(countedSteps('proposal'), [6]);
+  t.deepEqual(countedSteps('repaired'), [1, 6]);
+});
+
+test('such an answer hides no violation of another play', (t) => {
+  const plays = [earlyAnswer, unwritable]
+    .map((one) => ({ verdicts: new Map(), stopped: null, broken: new Map([['I11', one] as const]) }));
+  t.is(joinResults(...plays).broken.get('I11'), unwritable);
 });

@@ -11,9 +11,10 @@ export interface Broken {
   readonly got: string;
   /**
    * `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended.
-   * `halt`: a halt at an entry that was applied before.
+   * `halt`: a halt at an entry that was applied before. `second-call`: a leader that has reported the cutover,
+   * and is not writable while another cutover call is still in progress.
    */
-  readonly about?: 'chain' | 'ended-term' | 'halt';
+  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call';
   /** Of a registry that differs: the earlier state at the same index. */
   readonly comparedWith?: StateMessage;
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */

@@ -12,6 +12,7 @@ import type { Broken } from '../cluster/violation.js';
 import type { Violations } from '../invariants/index.js';
 import { resultsOf } from '../invariants/watched.js';
 import { followsFailedWrite } from './failed-write.js';
+import { isEarlyAnswer } from './published-design.js';
 import { firstIllegalStep } from './raft-safety.js';
 
 export type HistoryViolation = Broken & { readonly invariant: Invariant };
@@ -42,8 +43,11 @@ const EXCUSES: Readonly<Record<HistoryExcuse, (violation: HistoryViolation, sett
   'reference': ({ node, step }, { ofReference }) => ofReference.some((one) => one.node === node && one.step === step),
 
   // A flaw of the design may show on any node, but it explains a halt only once it has stopped a sound node.
-  'published-design': ({ invariant, step }, { store, reference, ofReference }) => store.played.profile === 'proposal'
-    && ofReference.some((one) => invariant !== 'I2' || (one.step <= step && damageAt(reference, one).length === 0)),
+  'published-design': (violation, { store, reference, ofReference }) => {
+    if (store.played.profile !== 'proposal') return false;
+    if (violation.invariant !== 'I2') return ofReference.length > 0 || isEarlyAnswer(violation);
+    return ofReference.some((one) => one.step <= violation.step && damageAt(reference, one).length === 0);
+  },
 
   // The steps were drawn for the logs of the reference. On other logs, they may not be a run of Raft.
   'illegal-step': ({ step }, { illegalStep }) => step >= illegalStep,

@@ -3,12 +3,21 @@ import type { Profile } from '../../protocol/messages.js';
 import type { PreemptRestart } from '../../protocol/preempt-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { opOf, type Played } from '../cluster/played.js';
+import type { Broken } from '../cluster/violation.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
 import { followsFailedWrite } from './failed-write.js';
 
-/** Under `proposal`, a proposal may outlive its term, and its caller may still wait then (finding H8). */
-export const violationsUnderProfile = (followed: readonly Followed[], played: Played): Violations =>
-  violationsIn(followed, played).filter(([, { about }]) => about !== 'ended-term' || played.profile === 'repaired');
+export function violationsUnderProfile(followed: readonly Followed[], played: Played): Violations {
+  const all = violationsIn(followed, played);
+  if (played.profile === 'repaired') return all;
+  // A proposal may outlive its term, and its caller may still wait then (finding H8).
+  const kept = all.filter(([, { about }]) => about !== 'ended-term');
+  // Only the first violation of an invariant is judged, so an early answer must not hide a later violation.
+  return [...kept.filter(([, one]) => !isEarlyAnswer(one)), ...kept.filter(([, one]) => isEarlyAnswer(one))];
+}
+
+/** One cutover call may report success while another still holds the gate (repair/ok-means-writable). */
+export const isEarlyAnswer = ({ about }: Broken): boolean => about === 'second-call';
 
 /** The published design cannot start a node whose log was cut, with or without a crash (finding H13a). */
 export function isRefusedAfterCut(followed: readonly Followed[], { stopped, profile }: Played): boolean {

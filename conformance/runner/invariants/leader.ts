@@ -10,13 +10,20 @@ import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
 
 /** What was told, by the node that leads since. */
-interface Told { readonly at: string; /** The reasons with which it may refuse no write. */ readonly ruledOut: Set<string> }
+interface Told {
+  readonly at: string;
+  /** The reasons with which it may refuse no write. */
+  readonly ruledOut: Set<string>;
+  /** The other cutover calls that were in progress at the answer. */
+  readonly otherCalls: readonly string[];
+}
 
 /** A leader that can seal, and whose gate is open, refuses no write for these reasons. */
 const UNABLE: ReadonlySet<string> = new Set(['writer-not-registered', 'key-not-loaded', 'cutover-in-progress', 'leader-not-ready']);
 
 export class LeaderWatch implements Watcher {
-  readonly #leads = new Set<string>();
+  /** By leader, its cutover calls in progress. A cancelled call has its answer before its last step. */
+  readonly #leads = new Map<string, Set<string>>();
   readonly #told = new Map<string, Told>();
   /** The calls that have their answer: it is told once. */
   readonly #answered = new Set<string>();
@@ -25,13 +32,20 @@ export class LeaderWatch implements Watcher {
     const { node, op, outcome } = moment;
     if (op === 'role' && 'ok' in outcome && 'is' in step) {
       this.#told.delete(node);
-      if (step.is === 'leader') this.#leads.add(node);
+      if (step.is === 'leader') this.#leads.set(node, new Set());
       else this.#leads.delete(node);
     }
     if (['open', 'close', 'crash.now'].includes(op) || op.startsWith('edit ') || 'halted' in outcome) this.#gone(node);
     if (op.startsWith('cutover.') && 'ok' in outcome && 'call' in step) {
-      const { answer } = outcome['ok'] as { readonly answer?: CutoverAnswerMessage };
-      if (answer?.is === 'applied' && this.#leads.has(node) && !this.#answered.has(step.call)) this.#told.set(node, { at: answer.index, ruledOut: new Set(answer.already ? [] : UNABLE) });
+      const { answer, phase } = outcome['ok'] as { readonly answer?: CutoverAnswerMessage; readonly phase?: string };
+      const calls = this.#leads.get(node);
+      if (op === 'cutover.begin') calls?.add(step.call);
+      if (phase === 'idle') calls?.delete(step.call);
+      if (answer?.is === 'applied' && calls !== undefined && !this.#answered.has(step.call)) {
+        const ruledOut = new Set(answer.already ? [] : UNABLE);
+        const otherCalls = [...calls].filter((call) => call !== step.call);
+        this.#told.set(node, { at: answer.index, ruledOut, otherCalls });
+      }
       if (answer !== undefined) this.#answered.add(step.call);
     }
     const told = this.#told.get(node);
@@ -39,17 +53,19 @@ export class LeaderWatch implements Watcher {
     // Under a new Raft key, the leader has to register again.
     const change = moment.made && changeOf(moment.made);
     if (change?.does === 'rotation' && change.purpose === PURPOSES.raft) told.ruledOut.delete('writer-not-registered');
+    const about = told.otherCalls.some((call) => this.#leads.get(node)?.has(call)) ? 'second-call' : undefined;
     if (op === 'propose' && 'refused' in outcome && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
-      found('I11', `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`, outcomeText(outcome));
+      const expected = `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`;
+      found('I11', expected, outcomeText(outcome), about);
     }
-    for (const state of moment.states) this.#state(state, told, found);
+    for (const state of moment.states) this.#state(state, told, found, about);
   }
 
-  #state({ wrap, gate, keys, role }: StateMessage, { at }: Told, found: Found): void {
+  #state({ wrap, gate, keys, role }: StateMessage, { at }: Told, found: Found, about?: 'second-call'): void {
     if (role?.is === 'follower') return;
     const since = `since the cutover call returned "applied at ${at}"`;
-    if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'the wrap switch is off');
-    if (gate?.users === 'closed') found('I11', `the gate open, ${since}`, 'the gate is closed');
+    if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'the wrap switch is off', about);
+    if (gate?.users === 'closed') found('I11', `the gate open, ${since}`, 'the gate is closed', about);
     const key = keys?.find(({ purpose, active }) => purpose === 'raft' && active);
     if (key !== undefined && !key.loaded) found('I11', `the active Raft key ${key.id} loaded, ${since}`, 'the key is not loaded');
   }

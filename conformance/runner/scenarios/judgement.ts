@@ -5,7 +5,7 @@ import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
-import { brokenIn } from '../excuses/published-design.js';
+import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { ownFindings } from './harm.js';
@@ -37,8 +37,10 @@ export function verdictsOn(
   const broken = brokenIn({ followed }, played);
   const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
     const end = until?.[scenario.id];
+    const first = broken.get(invariant);
     // What a profile requires of an audit or of a refused step, the checks of the scenario say.
-    const found = end !== undefined && broken.get(invariant)?.since !== undefined ? undefined : broken.get(invariant);
+    const isUnrequired = first !== undefined && (first.since !== undefined || isEarlyAnswer(first));
+    const found = end !== undefined && isUnrequired ? undefined : first;
     const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found !== undefined) {

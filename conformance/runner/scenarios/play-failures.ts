@@ -2,6 +2,7 @@
 import type { FailureKind } from '../../driver/events.js';
 import type { Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
+import { isEarlyAnswer } from '../excuses/published-design.js';
 import type { BrokenInvariants } from '../invariants/index.js';
 
 /** A play with the invariants that it has broken. */
@@ -39,9 +40,10 @@ export function joinResults(...plays: readonly Results[]): Results {
   };
 }
 
-/** As within one play, a violation that only a later version finds comes last. */
+/** As within one play, a violation that only a later version finds, or that `proposal` allows, comes last. */
 const byPrecedence = (left: Broken, right: Broken): number =>
-  Number(left.since !== undefined) - Number(right.since !== undefined) || left.step - right.step;
+  Number(left.since !== undefined) - Number(right.since !== undefined)
+  || Number(isEarlyAnswer(left)) - Number(isEarlyAnswer(right)) || left.step - right.step;
 
 /** All that went wrong in a play. */
 export const failuresIn = ({ verdicts, broken, stopped, failedReset }: Results): PlayFailure[] => [
