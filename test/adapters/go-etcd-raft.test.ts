@@ -110,9 +110,10 @@ withEtcdRaft('the suite finds three bugs in the handling of a Ready, and a plain
   t.regex(shell(t, join(clone, ETCD_RAFT), '! BUG=apply-first go test -count 1 -run Lagging ./example'), /^panic: /m);
 });
 
-withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which names what it misses', async (t) => {
+/** Requires that a released example passes on its own kit and on this one. Returns the output of the second run. */
+async function passesOnBothKits(t: ExecutionContext, release: string): Promise<string> {
   const folder = mkdtempSync(join(home, 'released-'));
-  shell(t, folder, `tar -xzf '${root}/test/released/etcdkit-ef697f3.tar.gz' --strip-components 1`);
+  shell(t, folder, `tar -xzf '${root}/test/released/etcdkit-${release}.tar.gz' --strip-components 1`);
   const selection = ['append/**', 'halt/again-after-restart/*', 'gate/transfer/*', 'compaction/at-once/*', ...RACES];
   const run = async (): Promise<string> => {
     shell(t, folder, 'sh go-etcd-raft/example.sh -run none');
@@ -125,7 +126,15 @@ withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which
     rmSync(join(folder, kit), { recursive: true });
     cpSync(join(root, 'conformance/adapters', kit), join(folder, kit), { recursive: true });
   }
-  t.regex(await run(), /Not tested: .*batches of committed entries.*\(set Loop\.Batches\)/);
+  return run();
+}
+
+withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which names what it misses', async (t) => {
+  t.regex(await passesOnBothKits(t, 'ef697f3'), /Not tested: .*batches of committed entries.*\(set Loop\.Batches\)/);
+});
+
+withEtcdRaft('the example of 0.14.0 passes on its own kit and on this one', async (t) => {
+  t.notRegex(await passesOnBothKits(t, '79508d9'), /set Loop\.Batches/);
 });
 
 const GUIDE = blocksOf('docs/adapter-guide.md')
