@@ -3,7 +3,7 @@
  *
  * Implements 6E-1/admin-codes and 6E-1/admin-checks (spec/6E-1/admin-service.md).
  *
- * Sources: Not in the design document. From elastickv encryption_admin.go.
+ * Sources: Not in the design document. Behaviour as in elastickv encryption_admin.go.
  */
 import type { Reason } from '../../spec/reasons.js';
 import type { AdminResponse, AdminRpc } from './admin-messages.js';

@@ -3,7 +3,7 @@
  *
  * Implements 6E-1/sidecar-reports (spec/6E-1/admin-service.md). GetCapability is in capability-report.ts.
  *
- * Sources: Not in the design document. From parent design §5.5, parent design §6.1, Stages 5A, 5B, 7.
+ * Sources: Not in the design document. Behaviour as in parent design §5.5, parent design §6.1, Stages 5A, 5B, 7.
  */
 import { refuse } from '../base/errors.js';
 import type { FullNodeId, KeyId } from '../base/ids.js';

@@ -3,7 +3,7 @@
  *
  * Implements 6E-2/replay-from-applied (spec/6E-2/cold-start.md).
  *
- * Sources: Not in the design document. From elastickv engine.go, elastickv fsm.go.
+ * Sources: Not in the design document. Behaviour as in elastickv engine.go, elastickv fsm.go.
  */
 import { isVolatilePayload } from '../base/fsm-dispatch.js';
 import type { RaftIndex } from '../base/ids.js';

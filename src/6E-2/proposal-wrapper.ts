@@ -6,7 +6,7 @@
  *
  * Implements the state behind spec/6E-2/wrap-on-propose.md. Its steps are in wrap-on-propose.ts.
  *
- * Sources: Design document §2.1. From parent design §4.1, Stage 7.
+ * Sources: Design document §2.1. Behaviour as in parent design §4.1, Stage 7.
  */
 import { refuse } from '../base/errors.js';
 import type { Formats } from '../base/formats.js';

@@ -3,7 +3,7 @@
  *
  * Implements 6E-3/flag-and-sidecar (spec/6E-3/start-up-guards.md): step 3 of the order of the guards.
  *
- * Sources: Not in the design document. From parent design §9.1, Stage 6C-1.
+ * Sources: Not in the design document. Behaviour as in parent design §9.1, Stage 6C-1.
  */
 import { refuse } from '../base/errors.js';
 import type { StartUp } from './guard-facts.js';

@@ -3,7 +3,7 @@
  *
  * A guard gets facts and no files, so the suite can run it on a node that exists only in a test vector.
  *
- * Sources: Not in the design document. From elastickv main.go.
+ * Sources: Not in the design document. Behaviour as in elastickv main.go.
  */
 import type { RegistryRows } from '../base/applier.js';
 import type { FullNodeId, KeyId, LocalEpoch, RaftIndex } from '../base/ids.js';

@@ -2,7 +2,7 @@
  * What a start-up guard is, and which a design can replace. Each guard is in the file of its clause, and node/start-replica.ts has
  * their order (spec/6E-3/start-up-guards.md).
  *
- * Sources: Not in the design document. From elastickv main.go.
+ * Sources: Not in the design document. Behaviour as in elastickv main.go.
  *
  * @clause 6E-3/start-up-order
  */

@@ -3,7 +3,7 @@
  *
  * Implements 6E-3/node-id-collision (spec/6E-3/start-up-guards.md): step 7 of the order of the guards.
  *
- * Sources: Not in the design document. From parent design §4.1, parent design §9.1, Stage 6C-3.
+ * Sources: Not in the design document. Behaviour as in parent design §4.1, parent design §9.1, Stage 6C-3.
  */
 import { refuse } from '../base/errors.js';
 import { deriveNodeId, narrowNodeId, type FullNodeId, type NodeId16 } from '../base/ids.js';

@@ -3,7 +3,7 @@
  *
  * Implements step 9 of 6E-3/start-up-order (spec/6E-3/start-up-guards.md). The call refuses the same: 6E-1/single-group.
  *
- * Sources: Not in the design document. From elastickv main.go.
+ * Sources: Not in the design document. Behaviour as in elastickv main.go.
  */
 import { checkCutoverKey } from '../6E-2/start-up.js';
 import { refuse } from '../base/errors.js';

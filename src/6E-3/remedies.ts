@@ -3,7 +3,7 @@
  *
  * Implements 6E-3/start-up-remedy (spec/6E-3/start-up-guards.md).
  *
- * Sources: Not in the design document. From parent design §9.1.
+ * Sources: Not in the design document. Behaviour as in parent design §9.1.
  */
 import { reasons, THE_SIDECAR } from '../../spec/reasons.js';
 import type { Refusal } from '../base/errors.js';

@@ -6,8 +6,8 @@
  *
  * Implements 6E-3/sidecar-behind-log (spec/6E-3/start-up-guards.md): step 12 of node/start-replica.ts.
  *
- * Sources: Not in the design document. Repairs parent design §5.5. From parent design §5.5, parent design §9.1,
- *   Stages 6C-2b to 6C-2d.
+ * Sources: Not in the design document. Repairs parent design §5.5. Behaviour as in parent design §5.5, parent design
+ *   §9.1, Stages 6C-2b to 6C-2d.
  */
 import type { CommittedEntry, Dispatch, OpenedEntry } from '../6E-2/apply-hook.js';
 import { refuse } from '../base/errors.js';

@@ -1,7 +1,7 @@
 /**
  * Start facts: what the guards of 6E-3 see of a replica that starts, from its directory and from what it was started with.
  *
- * Sources: Not in the design document. Repairs §4. From elastickv main.go.
+ * Sources: Not in the design document. Repairs §4. Behaviour as in elastickv main.go.
  */
 import { unlessRefused } from '../base/errors.js';
 import { probeFilesystem } from '../base/filesystem-probe.js';

@@ -8,7 +8,7 @@
  * Implements repair/fresh-epoch-at-start (spec/repair/fresh-epoch.md) and base/start-raises-epochs
  * (spec/base/replica.md). A start chooses in its step 10a, and raises in 10g. Steps here are those of the repair.
  *
- * Sources: Not in the design document. From elastickv main_encryption_write_wiring.go.
+ * Sources: Not in the design document. Behaviour as in elastickv main_encryption_write_wiring.go.
  */
 import type { EpochMoment, RowFault } from '../6E-3/local-epoch.js';
 import type { RegistryRows } from '../base/applier.js';
