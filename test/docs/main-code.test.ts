@@ -3,7 +3,6 @@ import test from 'ava';
 import { symbolsOf } from '../../conformance/cli/source-symbols.js';
 import { shownCode } from '../../docs/book/code/shown.js';
 import { clauseTags } from '../../docs/book/code/traceability.js';
-import { decisionsOf } from '../../docs/book/player/decisions.js';
 import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { repairedRules } from '../../src/node/rules.js';
@@ -35,16 +34,4 @@ test('explain finds the declarations that the book finds, and has the main one f
 test('the code that the comment of the main declaration names comes right after it', (t) => {
   const { code } = shownCode('repair/gate', codeOf('repair/gate'), 'src/repair/gate.ts');
   t.deepEqual(code.map(({ symbol }) => symbol), ['gateStops', 'holdAfter', 'mayBegin', 'passGate']);
-});
-
-test('the player has the source of every repaired rule, also of those in the table', (t) => {
-  const { made, sources } = decisionsOf(packageRoot());
-  t.deepEqual(Object.values(made.repaired).filter((name) => !Object.hasOwn(sources, name)), []);
-  t.like(sources['switchAfterApply'], { file: 'src/node/rules.ts', clauses: ['repair/switch-by-apply'] });
-});
-
-test('the player never shows the repaired source for a flawed rule', (t) => {
-  const { made } = decisionsOf(packageRoot());
-  t.not(made['base-a']['sourceTag'], made.repaired['sourceTag']);
-  t.is(made['base-b']['sourceTag'], made.repaired['sourceTag']);
 });

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { columnsOf } from '../../docs/book/player/columns.js';
 import type { Cell, Frame } from '../../docs/book/player/frames.js';
-import { text } from '../../docs/book/player/html.js';
+import { text } from '../../conformance/shared/html.js';
 import { logs } from '../../docs/book/player/view.js';
 
 /** One node, whose log has its cutover entry at 100 if it is that long. */
@@ -12,7 +12,7 @@ function frameOf(length: number, change: (index: number) => Partial<Cell> = () =
     reached: 'applied', fresh: false, ...change(at + 1),
   }));
   return {
-    from: 1, to: 1, says: '', barrier: null, verdicts: [], reasons: [],
+    from: 1, to: 1, says: '', barrier: null, verdicts: [],
     cutover: length < 100 ? null : { index: 100, committed: true },
     lanes: [{ node: 'n1', is: 'follower', term: 1, says: '', more: [], acts: false, log }],
   };

@@ -15,7 +15,7 @@ test.after.always(() => rmSync(out, { recursive: true, force: true }));
 
 const played = (page: Page): Promise<void> => page.locator('cut-run .stage .cell').first().waitFor({ state: 'attached' });
 /** How many of the six steps of the cutover are done. */
-const done = (page: Page): Promise<number> => page.locator('cut-run .main > .barrier .done').count();
+const done = (page: Page): Promise<number> => page.locator('cut-run .run > .barrier .done').count();
 
 withBrowser('the six steps of the cutover can be gone through by mouse and by keyboard', async (t, browser) => {
   const { page, errors } = await open(browser, file, { width: 1000 });
@@ -77,10 +77,10 @@ withBrowser('a reader halts the cluster with a run of his own, and a link keeps 
   await act('n2 leads', 'Renew the lease');
   await act('n1', 'Send it the log of n2');
   await act('n2 leads', 'Commit and apply up to 5');
-  t.is(await page.locator('cut-run .main > .stage .lane.halted').count(), 2);
+  t.is(await page.locator('cut-run .run > .stage .lane.halted').count(), 2);
   const again = await open(browser, `${file}#${page.url().split('#')[1] ?? ''}`, { width: 1000 });
   await played(again.page);
-  t.is(await again.page.locator('cut-run .main > .stage .lane.halted').count(), 2);
+  t.is(await again.page.locator('cut-run .run > .stage .lane.halted').count(), 2);
   t.deepEqual([...errors, ...again.errors], []);
 });
 
@@ -101,7 +101,7 @@ withBrowser('the page of a report plays what was recorded, and runs nothing that
   const { page, errors } = await open(browser, await reportOfEvil(out, true), { width: 360 });
   await played(page);
   t.regex(await page.locator('cut-run .says').first().innerText(), /halts at entry 3/);
-  t.true((await page.locator('cut-run .main').first().innerText()).includes(EVIL), 'the reason, as it came');
+  t.true((await page.locator('cut-run .run').first().innerText()).includes(EVIL), 'the reason, as it came');
   t.is(await page.title(), 'nonconformant · cutcheck');
   t.is(await page.locator('img').count(), 0);
   t.true(await overhang(page) <= 0);
@@ -109,17 +109,16 @@ withBrowser('the page of a report plays what was recorded, and runs nothing that
   t.deepEqual(errors, []);
 });
 
-withBrowser('a report opens with the logs, numbers its steps once, and has code only for the reference', async (t, browser) => {
+withBrowser('a report opens with the logs, and numbers its steps once', async (t, browser) => {
   const reference = join(out, 'reference');
   await cutcheckProcess(['run', '--design', 'proposal', '--run', 'holes/h1', '--slow', '20', '--out', reference]);
-  const reports = [[join(reference, 'report.html'), true], [await reportOfEvil(join(out, 'other'), true), false]] as const;
-  for (const [report, hasCode] of reports) {
+  const reports = [join(reference, 'report.html'), await reportOfEvil(join(out, 'other'), true)];
+  for (const report of reports) {
     const { page, errors } = await open(browser, report, { width: 1440 });
     await played(page);
     const article = page.locator('article').first();
     const logs = await article.locator('.stage').boundingBox();
     t.true(logs !== null && logs.y + logs.height < 900);
-    t.is(await article.locator('.why:not([hidden])').count(), hasCode ? 1 : 0);
     const steps = await article.locator('cut-run + div > ol > li').all();
     t.true(steps.length > 2);
     const letters = (text: string): string => text.replace(/^Set-up|\W/g, '');
@@ -175,7 +174,7 @@ withBrowser('the page of a passed run shows its clauses, and plays a scenario wh
 
 /** The parts of the first player that overlap another or leave their place, and the indexes that do not fit their box. */
 const overlaps = (page: Page): Promise<string[]> => page.locator('cut-run .run').first().evaluate((run) => {
-  const boxes = [...run.querySelectorAll('.cell, .index, .band, .name, .why, .verdicts, .legend, .bar > *')]
+  const boxes = [...run.querySelectorAll('.cell, .index, .band, .name, .verdicts, .legend, .bar > *')]
     .map((part) => ({ part, box: part.getBoundingClientRect() })).filter(({ box }) => box.width > 0 && box.height > 0);
   const name = (part: Element): string => `${part.className} "${part.textContent?.slice(0, 20)}"`;
   const { right } = run.getBoundingClientRect();
@@ -196,7 +195,7 @@ withBrowser('the report of a long log folds it, and nothing overlaps at desktop 
     t.true(await overhang(page) <= 0, `${width}`);
     t.true(((await page.locator('cut-run').first().boundingBox())?.height ?? Infinity) < 2_500, `${width}`);
   }
-  const shown = await page.locator('cut-run .main > .stage .index').allTextContents();
+  const shown = await page.locator('cut-run .run > .stage .index').allTextContents();
   t.deepEqual(['2', '3', '…', '302'].filter((index) => !shown.includes(index)), [], 'the cutover, the first lost entry, the end');
   t.deepEqual(errors, []);
 });

@@ -49,7 +49,7 @@ test.serial('every run that the book offers is played by the script of the page'
     if (playedAbove.has(`${id} ${variant.as} ${variant.without}`)) continue;
     const scenario = own === null ? all.find((one) => one.scenario.id === id)?.scenario : ownRun(own).scenario;
     if (scenario === undefined) throw new Error(`the book offers ${id}, which is no scenario`);
-    const outcome = await play(scenario, variant).then((told) => framesOf(told.run).length > 0, String);
+    const outcome = await play(scenario, variant).then((played) => framesOf(played).length > 0, String);
     t.is(outcome, true, decodeURIComponent(run.toString()));
   }
 });

@@ -38,7 +38,7 @@ export async function alike(t: ExecutionContext, composition: Composition, scena
   for (const { scenario } of scenarios) {
     const run = runs.get(scenario.id);
     if (run === undefined) throw new Error(`${scenario.id} was not played`);
-    t.deepEqual(told((await inPage(scenario, { as: composition, without: null })).run), told(run), scenario.id);
+    t.deepEqual(told(await inPage(scenario, { as: composition, without: null })), told(run), scenario.id);
     t.true(framesOf(run).every(({ says, lanes }) => says !== '' && lanes.length > 0), `${scenario.id}: each frame has a sentence`);
   }
 }

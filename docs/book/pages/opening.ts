@@ -6,8 +6,7 @@ import type { ClauseTag } from '../code/traceability.js';
 import { EVENING, milestoneOf, type Part } from './contents.js';
 import { DESIGN_MAP, pageOf, pageOfMilestone, playerAttributes, playerPage, type Playable } from './places.js';
 
-/** @param brief leaves the code that decided folded */
-export const playerHtml = (run: Playable, brief = false): string => `<cut-run ${playerAttributes(run)}${brief ? ' brief' : ''}></cut-run>`;
+export const playerHtml = (run: Playable): string => `<cut-run ${playerAttributes(run)}></cut-run>`;
 
 /** Fills in what the text asks for: a step of a function, a run that is open, a run that the reader opens. */
 export function openingText(markdown: string, operations: readonly ClauseTag[], sourceOf: (file: string) => Source): string {
@@ -15,7 +14,7 @@ export function openingText(markdown: string, operations: readonly ClauseTag[], 
     const tag = operations.find((one) => one.file === file && one.symbol === name);
     if (tag === undefined) throw new Error(`docs/book/pages/opening.md: expected an operation of ${file}, got ${name}`);
     return `<div class="rule"><p>${file}</p>${declarationHtml(sourceOf(file), tag.line, Number(step))}</div>`;
-  }).replace(/^<!-- play own (\S+) as (\S+) -->$/gm, (_, own: string, as: string) => playerHtml({ own, as }, true))
+  }).replace(/^<!-- play own (\S+) as (\S+) -->$/gm, (_, own: string, as: string) => playerHtml({ own, as }))
     .replace(/^<!-- run (\S+) as (\S+): (.+) -->$/gm, (_, scenario: string, as: string, title: string) =>
       `<details class="run"><summary>${title}</summary><div data-scenario="${scenario}" data-as="${as}"><a href="${playerPage({ scenario, as })}">Open the run on a page of its own</a></div></details>`);
 }

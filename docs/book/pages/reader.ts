@@ -195,7 +195,6 @@ for (const fold of all<HTMLDetailsElement>('details.run')) {
     if (!fold.open || holder === null || holder.querySelector('cut-run') !== null) return;
     const run = document.createElement('cut-run');
     for (const [name, value] of Object.entries(holder.dataset)) run.setAttribute(name, value ?? '');
-    run.setAttribute('brief', '');
     holder.prepend(run);
     needPlayer();
   });

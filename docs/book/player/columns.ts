@@ -4,7 +4,7 @@ import type { Cell, Frame } from './frames.js';
 /** One index, or a folded run of them. */
 export interface Column { readonly from: number; readonly to: number }
 
-/** More columns do not fit beside the code. */
+/** More columns do not fit beside the story of a report. */
 const MOST = 14;
 /** Fewer in a folded log, whose indexes have more digits. */
 const MOST_IF_FOLDED = 11;

@@ -8,7 +8,7 @@ import { hasRace } from '../../../conformance/suite/scenarios/made-names.js';
 import { content } from './content.js';
 import type { CutRun } from './element.js';
 import type { Frame } from './frames.js';
-import { text } from './html.js';
+import { text } from '../../../conformance/shared/html.js';
 import { actsAt, ownRun, type OwnRun } from './own.js';
 
 const FIRST = { scenario: 'barrier/six-steps', as: 'repaired' };

@@ -3,7 +3,7 @@
  * colour once for light and once for dark.
  */
 import type { Cell, Frame, Lane } from './frames.js';
-import { text } from './html.js';
+import { text } from '../../../conformance/shared/html.js';
 import { FORMS } from './view.js';
 
 export type Scheme = 'light' | 'dark';

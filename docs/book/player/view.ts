@@ -1,7 +1,7 @@
 /** Draws a frame: strings of HTML, and nothing that is decided. */
 import type { Column } from './columns.js';
 import { BARRIER, type Barrier, type Cell, type Frame, type Lane, type Verdict } from './frames.js';
-import { sentence, text } from './html.js';
+import { sentence, text } from '../../../conformance/shared/html.js';
 
 const LOCK = '<svg viewBox="0 0 10 12" aria-hidden="true"><path d="M1 5h8v7H1zM3 5V3a2 2 0 0 1 4 0v2H6V3a1 1 0 0 0-2 0v2z"/></svg>';
 export const FORMS: Readonly<Record<Cell['form'], readonly [word: string, long: string]>> = {
