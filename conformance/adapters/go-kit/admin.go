@@ -100,6 +100,7 @@ func (s *server) admin(n *node, args AdminArgs) (reply AdminReply, err error) {
 	switch args.Rpc {
 	case "GetCapability":
 		r.answer = s.getCapability(store)
+		s.adoptHalt(n)
 	case "EnableRaftEnvelope":
 		s.enable(n, store, r, args)
 	default:

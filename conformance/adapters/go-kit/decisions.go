@@ -7,6 +7,8 @@ type Decisions struct {
 	// the entries that it has (base/log-append). It must be a Committer.
 	Log bool
 	// Halts: a halted store still gets the requests, and refuses them (base/halted-replica). It must be a Committer.
+	// Without it, the kit refuses them after a failed Apply, after a failed write in Append or in an install, and after
+	// any other failed operation, such as a compaction, if State then reports Halted.
 	Halts bool
 	// Outcomes: the errors of Propose and Cutover say what became of the entry, and Transfer refuses on a follower.
 	//
