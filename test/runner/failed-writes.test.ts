@@ -140,3 +140,14 @@ test.serial('proposal requires I16 where the published design keeps it', async (
     t.true(failedIn(report).includes('required-install-equals-apply'), run[0]);
   }
 });
+
+test.serial('"Not tested" names a role of which no write has failed in the whole run', async (t) => {
+  const rolesNamed = async (...cells: string[]) => {
+    const run = cells.map((name) => `${cell(name)}/**`);
+    const { tallied } = await runReference([], { ...suiteOfRun(suite, { run }), run });
+    return gapsOf(tallied).flatMap(({ what }) => /^write errors of the role (\w+)/.exec(what)?.[1] ?? []);
+  };
+  // Applying a client's write does not touch the sidecar.
+  t.deepEqual(await rolesNamed('write/sidecar-1', 'write/fsm-1'), ['sidecar']);
+  t.deepEqual(await rolesNamed('write/sidecar-1', 'cutover/sidecar-1'), []);
+});

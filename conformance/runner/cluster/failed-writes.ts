@@ -1,6 +1,7 @@
 /** Tells whether a write has failed between `disk.fail` and `disk.heal`. A store may have written nothing. Pure. */
 import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryNoun } from '../../suite/scenarios/entry-names.js';
+import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import type { Moment } from './played.js';
@@ -58,6 +59,19 @@ export function lacksCount(moments: readonly Moment[]): boolean {
   if (!moments.some(({ op }) => op === 'disk.fail') || moments.some(({ op }) => op === 'crash.now')) return false;
   const heals = moments.filter(({ op }) => op === 'disk.heal');
   return heals.length > 0 && heals.every(({ outcome }) => failedWritesIn(outcome) === undefined);
+}
+
+/** By role, how many writes have failed in a play. It has only the roles for which the adapter has given a count. */
+export function failedWritesByRole(followed: readonly Followed[], moments: readonly Moment[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const heal of moments.filter(({ op }) => op === 'disk.heal')) {
+    const change = lastDiskChange(moments, heal.node, heal.step);
+    const step = followed.find(({ number }) => number === change?.step)?.step;
+    const count = failedWritesIn(heal.outcome);
+    if (step === undefined || !('what' in step) || count === undefined) continue;
+    counts[step.what] = (counts[step.what] ?? 0) + count;
+  }
+  return counts;
 }
 
 /** The `disk.fail` or `disk.heal` that is in effect on a node before a step. */

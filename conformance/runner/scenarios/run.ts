@@ -5,7 +5,7 @@ import { ONCE_MORE } from '../../driver/transcripts.js';
 import { openReply } from '../../protocol/operations.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
-import { lacksCount } from '../cluster/failed-writes.js';
+import { failedWritesByRole, lacksCount } from '../cluster/failed-writes.js';
 import type { Played } from '../cluster/played.js';
 import { brokenIn } from '../excuses/published-design.js';
 import type { Account, ScenarioVerdict, VerdictRule } from '../excuses/scenario.js';
@@ -105,6 +105,7 @@ function scenarioEvent(
   const notRun = checksNotRun(ready, played);
   const byKit = checksAnsweredByKit(ready.batch.checks, played.moments);
   const notTested = [...notTestedIn(played), ...lacksCount(played.moments) ? [UNCOUNTED_WRITES] : []];
+  const failedWrites = failedWritesByRole(ready.followed, played.moments);
   const flaw = flawIn(ready.scenario, played, brokenIn(ready, played));
   return {
     type: 'scenario', scenario: ready.scenario.id, ...how,
@@ -113,6 +114,7 @@ function scenarioEvent(
     ...(excused.length > 0 && { excused }),
     ...(flaw !== undefined && { flaw }),
     ...(notTested.length > 0 && { not_tested: notTested }),
+    ...(Object.keys(failedWrites).length > 0 && { failed_writes: failedWrites }),
     ...(byKit.length > 0 && { by_kit: byKit }),
     ...totalSchedules([...played.moments, stopped ?? {}]),
     ...(stopped?.schedule !== undefined && { last_schedule: stopped.schedule }),
