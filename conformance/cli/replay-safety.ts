@@ -134,6 +134,7 @@ export async function replaySafety(
     flags.json === true ? printJsonLine(event) : printLines(lines);
   try {
     const { safety } = await connection.hello();
+    for (const warning of connection.warnings) tellText(warning);
     if (crashes) requireLogLoad(CRASH_FIELD, safety);
     const lacked = lackedBy(safety, script);
     if (lacked !== undefined) {

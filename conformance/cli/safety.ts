@@ -8,6 +8,7 @@ import { exitCodeOf } from '../driver/known-failures.js';
 import { schedules } from '../safety/cases/cases.js';
 import { MOST_GROUPS } from '../safety/failures/counterexamples.js';
 import { nameOf } from '../safety/oracle/properties.js';
+import { optInWords } from '../safety/report/gaps.js';
 import { countRows, failureLines, noteText, numbered, propertyRow } from '../safety/report/report.js';
 import { lacksPlaintextTest, shortMessage, stackLines, withoutCrashLines } from '../safety/report/report.js';
 import type { SafetyReport } from '../safety/report/report.js';
@@ -47,7 +48,7 @@ function gapLines({ not_tested_by_cause: gaps }: SafetyReport): string[] {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   return [
-    ...section('Not tested until you switch it on:', adapter.map(({ what, field }) => what.padEnd(width) + field)),
+    ...section('Not tested until you switch it on:', adapter.map((one) => one.what.padEnd(width) + optInWords(one))),
     ...section('Not tested in this run:', run),
     `Never tested: membership changes, client reads, and ${profile.length - 2} more. `
     + `See ${pagePath('spec/safety/properties.md')}#never-tested`,

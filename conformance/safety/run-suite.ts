@@ -4,11 +4,11 @@ import { UsageError } from '../../spec/common/errors.js';
 import { packageVersion } from '../../spec/common/package-root.js';
 import { stamped } from '../driver/baseline-file.js';
 import { checkAdapter } from '../driver/options.js';
-import { selectIds } from '../driver/patterns.js';
 import { referenceFlags, safetyReferenceCommand } from '../driver/process/bundled.js';
 import { baselineOf, defaultJobs, temporaryRootOf, type CommonOptions, type Options } from '../driver/run-setup.js';
+import { selectCases } from './case-selection.js';
 import { safetyCases } from './cases/cases.js';
-import { CONTROL_RUNS, WATCHED_CASES } from './cases/halt-watch.js';
+import { WATCHED_CASES } from './cases/halt-watch.js';
 import type { CrashOptions } from './crash/check.js';
 import { CRASH_CASES } from './crash/coverage.js';
 import { CheckNames, KnownFailures } from './failures/known-failures.js';
@@ -46,21 +46,20 @@ export async function judgeSafety(
     throw new UsageError(`--crash: expected "all" or "none" under the profile safety, got "${crash}"`);
   }
   if (crash === 'none' && more.crashMs !== undefined) throw new UsageError('--crash-time: expected --crash all too');
-  const crashStates = crash === 'none' ? undefined
-    : { ms: more.crashMs, states: more.crashBudget, onProgress: more.onCrashStates };
   const cases = safetyCases(options.scenarios);
   const ids = [...cases.keys()];
   const allIds = [...ids, ...CRASH_CASES.keys(), ...WATCHED_CASES.keys()];
   const checks = new CheckNames(allIds);
   const baseline = baselineOf(options, record, allIds.flatMap((id) => checks.ofCase(id)));
-  const { run: only = [], skip = [] } = options;
-  const selected = selectIds([...ids, CONTROL_RUNS], only, skip);
-  const skipsControlRuns = !selectIds([...ids, CONTROL_RUNS], [], skip).has(CONTROL_RUNS);
+  const { run = [], skip = [] } = options;
+  const { selected, namesCases, skipsControlRuns, crashCases } = selectCases(ids, run, skip, crash === 'all');
+  const crashStates = crash === 'none' ? undefined
+    : { ms: more.crashMs, states: more.crashBudget, onProgress: more.onCrashStates, ...crashCases };
   const isTraced = crash === 'all' || [...cases].some(([id, script]) => selected.has(id) && script.crash !== undefined);
   // A list that --record is about to create is no older than any case.
   const list = baseline === null || existsSync(baseline.path) ? baseline : stamped(baseline, packageVersion());
   return await runSafety({
-    ...options, ...await more.watch?.(), cases, selected, skipsControlRuns, namesCases: only.length > 0,
+    ...options, ...await more.watch?.(), cases, selected, skipsControlRuns, namesCases,
     records: record, crashStates, temporaryRoot: temporaryRootOf(options, isTraced),
     jobs: options.jobs ?? defaultJobs(options),
     target: adapter ?? command ?? safetyReferenceCommand(more, isTraced),

@@ -5,7 +5,8 @@ import { crashStateProgress } from '../../conformance/cli/progress.js';
 import { safetyCases } from '../../conformance/safety/cases/cases.js';
 import type { Script } from '../../conformance/safety/cases/play.js';
 import type { CrashStateProgress } from '../../conformance/safety/crash/check.js';
-import { crashWords, lossWords, type CrashState } from '../../conformance/safety/crash/state.js';
+import { lossWords } from '../../conformance/safety/crash/missing-fsyncs.js';
+import { crashWords, type CrashState } from '../../conformance/safety/crash/state.js';
 import { NO_DIAGNOSIS } from '../../conformance/safety/crash/player.js';
 import type { Restarted } from '../../conformance/safety/crash/restart.js';
 import { safetyExitCode } from '../../conformance/safety/report/report.js';
@@ -75,7 +76,7 @@ withStrace('a counterexample has the weakest crash, and blames no fsync that wou
     const found = states.find(({ kind, after }) => kind === 'names-kept' && after === 'fsync(keyring.tmp)');
     const failed = await player.restart(found as CrashState) as Restarted;
     t.is((await player.diagnose(found as CrashState, failed)).cure, null);
-    t.deepEqual(lossWords(found as CrashState, null),
+    t.deepEqual(lossWords(found as CrashState),
       ['the file identity is empty', 'the damage comes from an earlier request: the write to identity']);
 
     const [weakest, confirmed] = await player.weakest(found as CrashState, failed);

@@ -59,7 +59,7 @@ test.serial('other bytes in an own log are a note, which hides no lost entry', a
 test.serial('a missing readLog is a gap only for a store with its own log', async (t) => {
   const hidden = await runCases(withOwnLog(), 'restart/follower');
   t.is(outcomeOf(hidden), 'conformant');
-  t.regex(gapsOf(hidden), /^entries that the store loses from its own log: needs readLog$/m);
+  t.regex(gapsOf(hidden), /^entries that the store loses from its own log: needs readLog \(.* log\.read\)$/m);
   t.notRegex(gapsOf(await runCases(sealed(fresh), 'restart/follower')), /readLog/);
 });
 

@@ -18,7 +18,7 @@ import { limitsFor, MAX_MESSAGE } from '../../driver/process/limits.js';
 import { SpawnError } from '../../driver/process/process.js';
 import { NotDriven } from '../../driver/process/sessions.js';
 import { UnreadStderr } from '../../driver/process/stderr.js';
-import { checkDeclaration } from './declaration.js';
+import { checkDeclaration, unknownFieldWarnings } from './declaration.js';
 
 /** The master key of every run. It is fixed like the schedules, and is no secret. */
 export const MASTER_KEY = kekOf('safety');
@@ -129,6 +129,8 @@ export type Connect = (changed?: Partial<Pick<ConnectionOptions, 'target' | 'slo
 export class Connection {
   /** What the first of its adapters that did not end well did at `bye`. The run must fail with it. */
   byeProblem: string | null = null;
+  /** About the last reply to `hello`. */
+  warnings: readonly string[] = [];
   readonly #options: ConnectionOptions;
   readonly #stderr = new UnreadStderr();
   #open: { readonly transport: Transport; readonly hello: SafetyHello } | null = null;
@@ -165,8 +167,10 @@ export class Connection {
         dataRoot, kek: MASTER_KEY, nodeIds: NODE_IDS,
       });
       if (signal?.aborted === true) throw new Interrupted('the run was interrupted');
-      this.#open = { transport, hello: helloOf(reply) };
-      return this.#open.hello;
+      const { hello, warnings } = helloOf(reply);
+      this.#open = { transport, hello };
+      this.warnings = warnings;
+      return hello;
     } finally {
       if (this.#open === null) await transport.close();
     }
@@ -225,7 +229,7 @@ export function parsed<Schema extends z.ZodType>(schema: Schema, fields: unknown
   throw new ProtocolError(`the reply to "${op}" does not match the protocol (${wrong}); ${HELP}.`);
 }
 
-function helloOf(reply: Outcome | Breakdown): SafetyHello {
+function helloOf(reply: Outcome | Breakdown): { hello: SafetyHello; warnings: string[] } {
   if ('kind' in reply) throw new ProtocolError(`${wordsOf(reply)}, before it answered hello; ${HELP}.`);
   if ('fault' in reply) throw new AdapterFault(reply.fault, 'hello');
   if (!('ok' in reply)) {
@@ -240,5 +244,5 @@ function helloOf(reply: Outcome | Breakdown): SafetyHello {
     throw new NotDriven(`the adapter speaks protocol ${hello.protocol}, and this suite speaks up to ${PROTOCOL.max}.`);
   }
   checkDeclaration(hello.safety);
-  return hello;
+  return { hello, warnings: unknownFieldWarnings(reply.ok as SafetyHello) };
 }

@@ -1,7 +1,17 @@
-/** Refuses a declaration whose fields contradict each other. */
-import type { SafetyDeclaration } from '../../protocol/safety.js';
+/** Refuses a declaration whose fields contradict each other, and warns of fields that the protocol lacks. */
+import { printable } from '../../../spec/common/text.js';
+import { helloReply } from '../../protocol/messages.js';
+import { safetyDeclaration, safetyHello, type SafetyDeclaration, type SafetyHello } from '../../protocol/safety.js';
+import { didYouMean } from '../../shared/nearest.js';
 import { MOST_EARLIER_GENERATIONS } from '../suite/scenario.js';
 import { NotDriven } from '../../driver/process/sessions.js';
+
+/** By method of the kit for TypeScript: what an adapter without a kit declares in its place. */
+export const FIELD_OF_METHOD: ReadonlyMap<string, keyof SafetyDeclaration> = new Map([
+  ['snapshot', 'snapshots'], ['restore', 'snapshots'], ['rotateKey', 'rotation'], ['tick', 'timers'],
+  ['digest', 'digests'], ['applyBatch', 'batches'], ['beginSnapshot', 'lateSnapshots'], ['onAppend', 'ownLog'],
+  ['readLog', 'loadsLog'],
+]);
 
 /** @throws NotDriven that names both fields */
 export function checkDeclaration(declared: SafetyDeclaration): void {
@@ -28,4 +38,30 @@ export function checkDeclaration(declared: SafetyDeclaration): void {
   ];
   const broken = rules.find(([isBroken]) => isBroken);
   if (broken !== undefined) throw new NotDriven(`the adapter's declaration: ${broken[1]}.`);
+}
+
+/**
+ * A misspelt field leaves its checks off. It is no error, since the adapter may be newer than the suite.
+ *
+ * @param reply a valid one, as the adapter has sent it
+ */
+export function unknownFieldWarnings(reply: SafetyHello): string[] {
+  const generation = safetyDeclaration.shape.earlierGenerations.unwrap().element;
+  const { earlierGenerations = [] } = reply.safety;
+  return [
+    // An adapter that also speaks the other profiles sends their fields too.
+    ...warningsOf('', reply, { ...helloReply.shape, ...safetyHello.shape }),
+    ...warningsOf('implementation.', reply.implementation, safetyHello.shape.implementation.shape),
+    ...warningsOf('safety.', reply.safety, safetyDeclaration.shape),
+    ...earlierGenerations.flatMap((one, at) => warningsOf(`safety.earlierGenerations.${at}.`, one, generation.shape)),
+  ];
+}
+
+function warningsOf(prefix: string, given: object, known: object): string[] {
+  return Object.keys(given).filter((name) => !Object.hasOwn(known, name)).map((name) => {
+    const shown = printable(name, 100);
+    const meant = Object.hasOwn(safetyDeclaration.shape, name) ? name : FIELD_OF_METHOD.get(name);
+    const hint = meant === undefined ? didYouMean(shown, Object.keys(known)) : `; declare safety.${meant}`;
+    return `Warning: the reply to hello has the unknown field ${prefix}${shown}, which the suite ignores${hint}.`;
+  });
 }

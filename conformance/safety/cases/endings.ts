@@ -229,7 +229,8 @@ async function changeMasterKey(scene: Scene): Promise<string | void> {
     return log === undefined && follower.applied <= (follower.snapshot?.index ?? 0);
   });
   if (isBlind === true) {
-    return 'a start with another master key: the node started, recovered nothing, and has no readLog to show its log';
+    return 'a start with another master key: the node started, recovered nothing, and has no readLog to show its log '
+      + '(without a kit: entries in the reply to log.read)';
   }
 }
 

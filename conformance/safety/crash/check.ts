@@ -4,11 +4,12 @@ import type { Played, Script } from '../cases/play.js';
 import type { Excused } from '../oracle/excuses.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
 import { CrashCoverage } from './coverage.js';
+import { lossWords } from './missing-fsyncs.js';
 import { NO_DIAGNOSIS, type CrashPlayer } from './player.js';
 import { FailedRecording } from './recorder.js';
 import { releaseLocks, type Restarted } from './restart.js';
-import { caseOf, inTurns, Selection } from './selection.js';
-import { crashWords, lossWords, type CrashState, type Recording } from './state.js';
+import { inTurns, Selection } from './selection.js';
+import { caseOf, crashWords, type CrashState, type Recording } from './state.js';
 import { NotModelled } from './trace.js';
 
 /** A state costs about as much as a case, and a recording a few times as much. */
@@ -27,6 +28,10 @@ export interface CrashOptions {
   readonly ms?: number | undefined;
   /** The budget. Default: by the number of cases. */
   readonly states?: number | undefined;
+  /** The crash cases whose states are left out. */
+  readonly deselected?: ReadonlySet<string> | undefined;
+  /** Those among them that `--skip` names. A power loss that fails like such a process crash is excused. */
+  readonly skipped?: ReadonlySet<string> | undefined;
   /** Check a share of the budget after each recording, so that a failure comes early. */
   readonly isEager?: boolean | undefined;
   readonly onProgress?: ((progress: CrashStateProgress) => void) | undefined;
@@ -79,7 +84,7 @@ export class CrashCheck {
     this.#limitMs = ms;
     this.#budget = ms < Infinity ? MOST_STATES : states;
     this.#selection = new Selection(this.#budget);
-    this.coverage = new CrashCoverage(this.#selection);
+    this.coverage = new CrashCoverage(this.#selection, options.deselected);
   }
 
   /** @throws NotDriven, Interrupted */
@@ -115,8 +120,9 @@ export class CrashCheck {
 
   /** @returns the bytes that the recordings hold */
   async #record(batch: readonly Case[], players: readonly CrashPlayer[]): Promise<number> {
+    const { deselected } = this.#options;
     const ends = await Promise.allSettled(
-      batch.map(([, script], at) => (players[at] as CrashPlayer).recorder.record(script, false)));
+      batch.map(([, script], at) => (players[at] as CrashPlayer).recorder.record(script, false, deselected)));
     let bytes = 0;
     for (const [at, end] of ends.entries()) {
       if (end.status === 'fulfilled') {
@@ -180,7 +186,7 @@ export class CrashCheck {
     if (violation === null) return;
     await releaseLocks(result, player.connection);
     if (!result.isHarmless) await this.#report(state, result, player);
-    else coverage.noteFirstStartFailure([crashWords(state), ...lossWords(state, null), violation.message].join('; '));
+    else coverage.noteFirstStartFailure([crashWords(state), ...lossWords(state), violation.message].join('; '));
     coverage.wasEnded ||= violation.hung;
   }
 
@@ -196,6 +202,9 @@ export class CrashCheck {
     if (!this.#isNew(found, first)) return;
     const [state, result] = await this.#confirm(found, seen, player);
     const violation = result.violation as Violation;
+    if (this.#options.skipped?.has(caseOf(state)) === true) {
+      return this.#listener.onExcused?.(caseOf(state), { excuse: 'skip', got: violation.message });
+    }
     const isNew = this.#isNew(state, violation);
     this.#noteReported(state, violation);
     // A power loss that fails like the process crash at its moment must not hide one that fails by itself.

@@ -7,12 +7,12 @@ import { CRASH_OPERATIONS, type CrashOperation } from '../suite/scenario.js';
 import { withoutIds } from '../oracle/properties.js';
 import type { Recorded } from './recorder.js';
 import type { Selection } from './selection.js';
-import type { CrashState } from './state.js';
+import { crashCaseId, type CrashState } from './state.js';
 
 /** The cases of the report, with their titles. They do not depend on the budget, so a baseline can list them. */
 export const CRASH_CASES: ReadonlyMap<string, string> = new Map(
-  ([['crash', 'A process crash'], ['power-loss', 'A power loss']] as const).flatMap(([kind, words]) =>
-    CRASH_OPERATIONS.map((operation) => [`safety/${kind}/${operation}`, `${words} in the operation ${operation}`])));
+  ([[false, 'A process crash'], [true, 'A power loss']] as const).flatMap(([losesPower, words]) =>
+    CRASH_OPERATIONS.map((one) => [crashCaseId(losesPower, one), `${words} in the operation ${one}`])));
 
 const n = z.int().min(0);
 export const crashCounts = z.object({
@@ -42,6 +42,7 @@ export class CrashCoverage {
   /** A node keeps its own log, and does not show it. */
   hidesLog = false;
   readonly #selection: Pick<Selection, 'found' | 'shapes'>;
+  readonly #deselected: ReadonlySet<string>;
   readonly #checkedShapes = new Set<string>();
   readonly #crashed = new Set<CrashOperation>();
   /** By reason without ids: the first such reason, and the cases that have it. */
@@ -51,7 +52,8 @@ export class CrashCoverage {
   #hidden = 0;
   #hasAssumedOrder = false;
 
-  constructor(selection: Pick<Selection, 'found' | 'shapes'>) {
+  constructor(selection: Pick<Selection, 'found' | 'shapes'>, deselected: ReadonlySet<string> = new Set()) {
+    this.#deselected = deselected;
     this.#selection = selection;
   }
 
@@ -112,13 +114,16 @@ export class CrashCoverage {
     if (others > 0) unmodelled.push(`crash states of ${count(others, 'further scenario')}: for other such reasons`);
     if (this.taken === 0 && scenarios === 0 && unmodelled.length > 0) return unmodelled;
     if (this.taken === 0) {
-      const why = scenarios === 0 ? 'no scenario was recorded' : 'no node wrote to its directory';
+      const none = this.#deselected.size > 0 ? 'the selected crash cases have none' : 'no node wrote to its directory';
+      const why = scenarios === 0 ? 'no scenario was recorded' : none;
       return [...unmodelled, `crash states: ${why}`];
     }
     const why = this.wasEnded ? 'a failure ended the check'
       : shapes - shapesChecked <= this.badReplies ? 'the adapter gave a bad reply' : '--crash-time gives more time';
     return [
       ...unmodelled,
+      ...this.#deselected.size === 0 ? []
+        : [`crash states of ${count(this.#deselected.size, 'crash case')}: --run or --skip has left them out`],
       ...notCrashed.map((operation) => `a crash in the operation ${operation}: no state of it was checked`),
       ...shapes === shapesChecked ? []
         : [`${shapes - shapesChecked} of ${count(shapes, 'shape')} of crash states: ${why}`],

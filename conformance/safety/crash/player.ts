@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { UsageError } from '../../../spec/common/errors.js';
 import type { SafetyDeclaration } from '../../protocol/safety.js';
-import { shrink } from '../../shared/faults/shrink.js';
 import { type CrashPoint, type NodeId } from '../suite/scenario.js';
 import { NODE_IDS } from '../../protocol/safety.js';
 import { NotDriven } from '../../driver/process/sessions.js';
@@ -13,17 +12,16 @@ import { Player, type Played, type PlayOptions, type Script } from '../cases/pla
 import { BAD_SECOND_START, secondStartWords } from '../cases/second-start.js';
 import type { Excused } from '../oracle/excuses.js';
 import { Violation, withoutIds } from '../oracle/properties.js';
-import { writeImage } from './image.js';
+import { writeImage, type Image } from './image.js';
+import { findMissingFsyncs, lossWords, NO_BLAME, type Blame } from './missing-fsyncs.js';
 import { FailedRecording, Recorder, type Recorded, type RecorderOptions } from './recorder.js';
 import { releaseLocks, restartFrom, rewind, type Restarted } from './restart.js';
 import { Selection } from './selection.js';
-import { crashWords, lossWords, lostPaths, pointOf, weakerStates, type CrashState } from './state.js';
+import { crashWords, pointOf, weakerStates, type CrashState } from './state.js';
 import { NotModelled, STRACE_FLAGS } from './trace.js';
 
 /** The most states that fit the crash point and are checked in shrinking, and the most other shapes in a replay. */
 const [MOST_NAMED, MOST_OTHERS] = [12, 100];
-/** So many restarts may be spent to find the file that lacked an fsync. */
-const MOST_TRIES = 12;
 
 /** @param option what needs it, as the user wrote it @throws UsageError that says what is needed */
 export function requireTracing(option: string): void {
@@ -35,7 +33,7 @@ export function requireLogLoad(option: string, { loadsLog }: SafetyDeclaration):
   if (loadsLog === true) return;
   throw new UsageError(`${option}: expected an adapter that declares loadsLog, got one whose kit is older; run `
     + '"cutcheck init LANGUAGE DIR --profile safety" in a new directory, and replace your copy of the kit with its '
-    + 'folder cutcheck; an adapter without a kit must answer log.load and log.read');
+    + 'folder cutcheck; an adapter without a kit must declare it, and answer log.load and log.read');
 }
 
 /** What a scenario with a crash needs, and this run lacks. @param command null for an adapter in this process */
@@ -52,14 +50,12 @@ export function lackedForCrash(command: readonly string[] | null, { loadsLog }: 
 }
 
 /** What further restarts show about a failure. */
-interface Diagnosis {
-  /** The fewest paths whose fsync makes the state pass. Null: none is known. */
-  readonly cure: readonly string[] | null;
+interface Diagnosis extends Blame {
   /** After a refused start: what came of a second one, in words. */
   readonly secondStart: readonly string[];
 }
 
-export const NO_DIAGNOSIS: Diagnosis = { cure: null, secondStart: [] };
+export const NO_DIAGNOSIS: Diagnosis = { ...NO_BLAME, secondStart: [] };
 
 export class CrashPlayer {
   readonly recorder: Recorder;
@@ -156,20 +152,11 @@ export class CrashPlayer {
 
   async diagnose(state: CrashState, { violation, refusal }: Restarted): Promise<Diagnosis> {
     if (violation?.hung === true) return NO_DIAGNOSIS;
-    const cure = await this.#cureOf(state);
-    return { cure, secondStart: refusal?.at === 'first' ? await this.#startAgain(state, refusal.node) : [] };
-  }
-
-  /** An fsync that only turns the failure into another one is no repair, so the synced state must pass. */
-  async #cureOf(state: CrashState): Promise<readonly string[] | null> {
-    const isCuredBy = async (synced: readonly string[]): Promise<boolean> => {
-      if (synced.length === 0) return false;
-      const kept = [...state.live[state.victim]].filter(([path]) => synced.includes(path));
-      const image = new Map([...[...state.image].filter(([path]) => !synced.includes(path)), ...kept]);
-      return (await this.study({ ...state, image }))?.violation === null;
-    };
-    const paths = lostPaths(state);
-    return await isCuredBy(paths) ? await shrink(paths, isCuredBy, MOST_TRIES) : null;
+    // An fsync that only turns the failure into another one is no repair, so the synced state must pass.
+    const passes = async (image: Image): Promise<boolean> =>
+      (await this.study({ ...state, image }))?.violation === null;
+    const blame = await findMissingFsyncs(state, passes);
+    return { ...blame, secondStart: refusal?.at === 'first' ? await this.#startAgain(state, refusal.node) : [] };
   }
 
   async #startAgain(state: CrashState, node: NodeId): Promise<string[]> {
@@ -181,12 +168,12 @@ export class CrashPlayer {
 
   /** The steps that lead to a state. @param result null: the adapter gave a bad reply */
   async tell(
-    state: CrashState, result: Restarted | null, { cure, secondStart }: Diagnosis, { onFrame }: PlayOptions = {},
+    state: CrashState, result: Restarted | null, { secondStart, ...blame }: Diagnosis, { onFrame }: PlayOptions = {},
   ): Promise<Played> {
     const { recording, number, steps } = state.request;
     const { safety } = await this.connection.hello();
     const { play } = await rewind(recording, number, safety, this.connection, { ...onFrame && { onFrame } });
-    play.cluster.events.push(...lossWords(state, cure), outcomeWords(state, result?.refusal), ...secondStart);
+    play.cluster.events.push(...lossWords(state, blame), outcomeWords(state, result?.refusal), ...secondStart);
     await play.tell(crashWords(state));
     const played = play.result(result?.violation ?? null);
     // The recovery may meet a known leak that the steps have not.

@@ -16,7 +16,7 @@ import { FileSystem, type Change } from './file-system.js';
 import { firstDifference, shownPath, type Images } from './image.js';
 import { lossesOf, statesOf, type Course, type Moment } from './moments.js';
 import { appends, describe, type Request } from './operations.js';
-import type { CrashState, Occasion, Recording } from './state.js';
+import { caseOf, crashCaseId, type CrashState, type Occasion, type Recording } from './state.js';
 import { NotModelled, STRACE_FLAGS, TraceFile } from './trace.js';
 
 /** strace slows an adapter down, so its timeouts are so many times as long. */
@@ -61,9 +61,10 @@ export class Recorder {
 
   /**
    * @param stepsOnly without the recovery
+   * @param deselected the crash cases whose states are left out
    * @throws NotModelled, FailedRecording, NotDriven, Interrupted; a Violation that strace may have caused
    */
-  async record(script: Script, stepsOnly: boolean): Promise<Recorded> {
+  async record(script: Script, stepsOnly: boolean, deselected: ReadonlySet<string> = new Set()): Promise<Recorded> {
     const { directories, slow } = this.#options;
     if (!this.#connection.isOpen || (this.#trace?.bytesRead ?? 0) > LONGEST_TRACE) await this.close();
     const { safety } = await this.#connection.hello();
@@ -71,7 +72,8 @@ export class Recorder {
     // strace names files by their real paths.
     const root = join(realpathSync(directories.root), basename(directories.next()));
     const recording = { script: { ...script, ends: undefined }, root, replies: [] };
-    const channel = new TracedChannel(this.#connection, this.#trace, recording, { safety, stepsOnly, slow });
+    const channel = new TracedChannel(this.#connection, this.#trace, recording,
+      { safety, stepsOnly, slow, deselected });
     try {
       await channel.play.run();
       const atReset = await closeAllNodes(this.#connection, null);
@@ -109,6 +111,13 @@ export class FailedRecording extends NotModelled {
   }
 }
 
+interface ChannelOptions {
+  readonly safety: SafetyDeclaration;
+  readonly stepsOnly: boolean;
+  readonly slow: number;
+  readonly deselected: ReadonlySet<string>;
+}
+
 /** Passes the requests of one scenario on, and follows the trace after each. */
 class TracedChannel implements Channel {
   readonly isOpen = true;
@@ -119,7 +128,8 @@ class TracedChannel implements Channel {
   readonly #recording: Recording;
   readonly #files: FileSystem;
   readonly #slow: number;
-  readonly #withPowerLoss: boolean;
+  readonly #syncs: boolean;
+  readonly #deselected: ReadonlySet<string>;
   /** The generation in which each node has last started. */
   readonly #generations = new Map<NodeId, number>();
   /** The nodes that have stored or applied an entry. */
@@ -133,14 +143,15 @@ class TracedChannel implements Channel {
 
   constructor(
     connection: Connection, trace: TraceFile, recording: Recording,
-    { safety, stepsOnly, slow }: { safety: SafetyDeclaration; stepsOnly: boolean; slow: number },
+    { safety, stepsOnly, slow, deselected }: ChannelOptions,
   ) {
     this.#connection = connection;
     this.#trace = trace;
     this.#recording = recording;
     this.#files = new FileSystem(recording.root, NODE_IDS);
     this.#slow = Math.max(slow, 1);
-    this.#withPowerLoss = safety.syncs === true;
+    this.#syncs = safety.syncs === true;
+    this.#deselected = deselected;
     this.play = new Play(this, safety, recording.root, recording.script, { stepsOnly });
   }
 
@@ -159,18 +170,18 @@ class TracedChannel implements Channel {
     this.#recording.replies.push(reply);
 
     for (const disk of this.#files.disks.values()) disk.allowWriteback();
-    const [changes, moments] = await this.#follow(request.id);
+    const [changes, moments] = await this.#follow(occasion);
     const uncertain = this.#files.maps.endRequest();
     const changed = new Set([...moments.map(({ victim }) => victim), ...uncertain.keys() as Iterable<NodeId>]);
     if (this.#putsDataAtStake(request, changed.has(request.id))) this.#withData.add(request.id);
     // What the reply has promised must survive too, even if nothing was written: a compaction gives up the log.
     if (op !== 'read' && op !== 'digest') changed.add(request.id);
-    for (const victim of changed) moments.push(this.#momentOf(victim, changes.length, null));
+    for (const victim of changed) moments.push(this.#momentOf(occasion, victim, changes.length, null));
 
     const earlier = this.#earlier;
     const course = { request: occasion, first, last: this.#live, changes, earlier, moments, uncertain };
     const { states, hidden } = statesOf({ ...course, contextOf: (victim) => this.#contextOf(victim) });
-    for (const state of states) this.#states.push(state);
+    for (const state of states) if (!this.#deselected.has(caseOf(state))) this.#states.push(state);
     this.#hidden += hidden;
     const made = changes.filter(({ isSync }) => !isSync).map((one) => [`${one.disk}/${one.path}`, one.words] as const);
     if (made.length > 0) this.#earlier = new Map([...earlier, ...made]);
@@ -201,7 +212,8 @@ class TracedChannel implements Channel {
   }
 
   /** Reads the trace until the model equals the real directories. @throws NotModelled */
-  async #follow(asked: NodeId): Promise<[Change[], Moment[]]> {
+  async #follow(occasion: Occasion): Promise<[Change[], Moment[]]> {
+    const asked = occasion.node;
     const changes: Change[] = [];
     const moments: Moment[] = [];
     const readTrace = (): number => {
@@ -210,7 +222,7 @@ class TracedChannel implements Channel {
           changes.push(change);
           this.#bytes += change.written === undefined ? 0 : change.written.length + PAGE;
           this.#updateLive();
-          const moment = this.#momentOf(change.disk as NodeId, changes.length, this.#files.moment);
+          const moment = this.#momentOf(occasion, change.disk as NodeId, changes.length, this.#files.moment);
           moments.push({ ...moment, leak: this.#leakOf(change) });
         }
       }
@@ -273,8 +285,11 @@ class TracedChannel implements Channel {
     return what === null ? undefined : { what, isNameless: this.#diskOf(disk as NodeId).pathOf(file) === undefined };
   }
 
-  #momentOf(victim: NodeId, changes: number, call: number | null): Moment {
-    const losses = lossesOf(this.#diskOf(victim), this.#withPowerLoss);
+  #momentOf({ operation }: Occasion, victim: NodeId, changes: number, call: number | null): Moment {
+    const isSelected = (losesPower: boolean): boolean => !this.#deselected.has(crashCaseId(losesPower, operation));
+    const withPowerLoss = this.#syncs && isSelected(true);
+    // A power loss is compared with the process crash at its moment.
+    const losses = withPowerLoss || isSelected(false) ? lossesOf(this.#diskOf(victim), withPowerLoss) : [];
     const isFirstStart = !this.#withData.has(victim);
     return { victim, live: this.#live, losses, changes, call, isFirstStart, leak: undefined };
   }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { withoutIds } from '../oracle/properties.js';
 import type { Change } from './file-system.js';
 import { digestAt, type Image } from './image.js';
-import { isPowerLoss, type CrashState } from './state.js';
+import { caseOf, type CrashState } from './state.js';
 
 const hashOf = (text: string): string => createHash('sha1').update(text).digest('base64');
 
@@ -39,9 +39,31 @@ export function inTurns<Item>(items: readonly Item[], ...[key, ...more]: ((item:
     .sort((one, other) => one.turn - other.turn).map(({ item }) => item);
 }
 
-/** The case of the report to which a state belongs. */
-export const caseOf = (state: CrashState): string =>
-  `safety/${isPowerLoss(state) ? 'power-loss' : 'crash'}/${state.request.operation}`;
+/** Merges two rankings, and gives every nth place to the second. An item that is in both gets one place. */
+function withShare<Item>(main: readonly Item[], minor: readonly Item[], nth: number): Item[] {
+  const placed = new Set<Item>();
+  const waiting = minor.values();
+  for (const item of main) {
+    placed.add(item);
+    while (placed.size % nth === nth - 1) {
+      const next = waiting.next();
+      if (next.done === true) break;
+      placed.add(next.value);
+    }
+  }
+  return [...new Set([...placed, ...waiting])];
+}
+
+/** A failed first start is usually excused, so first starts get only one place in so many. */
+const FIRST_START_SHARE = 10;
+/** One place in so many ignores rarity. Files with random names make many calls look rare, which would take all. */
+const LOTTERY_SHARE = 4;
+/** The version that last changed which shapes a budget reaches. */
+export const SAMPLE_SINCE = '0.15.0';
+
+const FIRST_STARTS = 'first starts';
+const groupOf = (state: CrashState): string => state.isFirstStart ? FIRST_STARTS : caseOf(state);
+const systemCallOf = (state: CrashState): string => `${groupOf(state)} ${withoutIds(state.after ?? '')}`;
 
 interface Candidate {
   /** Null once it is taken. It still counts as a turn of its operation. */
@@ -52,7 +74,10 @@ interface Candidate {
   readonly leaks: boolean;
   /** The case of the report. All first starts take their turns as one. */
   readonly group: string;
+  /** The call that leaves this state. */
   readonly systemCall: string;
+  /** The call that turns it into the next state of its request, or else `systemCall`. */
+  readonly nextCall: string;
   readonly shape: string;
 }
 
@@ -62,18 +87,25 @@ export class Selection {
   readonly shapes = new Set<string>();
   readonly #budget: number;
   #candidates: Candidate[] = [];
+  /** By system call, the number of states that it has left. */
+  readonly #frequencies = new Map<string, number>();
 
   constructor(budget: number) {
     this.#budget = budget;
   }
 
+  /** @param states those of one request and kind in the order of their system calls */
   add(states: readonly CrashState[]): void {
-    for (const state of states) {
-      const { shape, leak, isFirstStart, after = '' } = state;
+    for (const [at, state] of states.entries()) {
+      const { shape, leak } = state;
+      const systemCall = systemCallOf(state);
+      const next = states[at + 1] ?? state;
+      const isSuccessor = next.kind === state.kind && next.request.number === state.request.number;
       this.#candidates.push({
         state, shape, number: this.found, lot: hashOf(`${this.found}`), leaks: leak !== undefined,
-        group: isFirstStart ? '' : caseOf(state), systemCall: withoutIds(after),
+        group: groupOf(state), systemCall, nextCall: isSuccessor ? systemCallOf(next) : systemCall,
       });
+      this.#frequencies.set(systemCall, (this.#frequencies.get(systemCall) ?? 0) + 1);
       this.shapes.add(shape);
       this.found += 1;
     }
@@ -94,23 +126,39 @@ export class Selection {
     this.#candidates = this.#candidates.filter(({ state }) => state === null);
   }
 
-  /**
-   * New shapes with plaintext come first, then other new shapes. What is left of the budget goes to duplicates.
-   * Operations take turns, or the many states of an engine's start would use up the budget.
-   */
+  /** New shapes come first. What is left of the budget goes to duplicates. */
   #best(): Candidate[] {
-    const isTaken = ({ state }: Candidate): boolean => state === null;
-    const takenFirst = (one: Candidate, other: Candidate): number => Number(isTaken(other)) - Number(isTaken(one));
     const firstOfShape = new Map<string, Candidate>();
     for (const one of this.#candidates.sort((left, right) => takenFirst(left, right) || left.number - right.number)) {
       if (!firstOfShape.has(one.shape)) firstOfShape.set(one.shape, one);
     }
-    const tierOf = (one: Candidate): number => firstOfShape.get(one.shape) !== one ? 2 : one.leaks ? 0 : 1;
+    const isNewShape = (one: Candidate): boolean => firstOfShape.get(one.shape) === one;
     const drawn = this.#candidates.sort((one, other) => takenFirst(one, other) || (one.lot < other.lot ? -1 : 1));
-    const ranked = [0, 1, 2].flatMap((tier) => inTurns(
-      drawn.filter((one) => tierOf(one) === tier),
-      ({ group }) => group, ({ systemCall }) => systemCall, ({ shape }) => shape,
-    ));
-    return ranked.sort(takenFirst).slice(0, this.#budget);
+    const duplicates = spread(drawn.filter((one) => !isNewShape(one)));
+    return [...this.#rankShapes(drawn.filter(isNewShape)), ...duplicates].sort(takenFirst).slice(0, this.#budget);
+  }
+
+  /** States with plaintext come first, but leave room for one first start. */
+  #rankShapes(drawn: readonly Candidate[]): Candidate[] {
+    const leaks = spread(drawn.filter((one) => one.leaks));
+    const firstStarts = this.#rareFirst(drawn.filter((one) => !one.leaks && one.group === FIRST_STARTS));
+    const others = this.#rareFirst(drawn.filter((one) => !one.leaks && one.group !== FIRST_STARTS));
+    const room = Math.max(this.#budget - FIRST_START_SHARE, 0);
+    return [...leaks.slice(0, room), ...withShare([...leaks.slice(room), ...others], firstStarts, FIRST_START_SHARE)];
+  }
+
+  /** A rare system call is likely to be a commit point, so the states just before and after it come first. */
+  #rareFirst(drawn: readonly Candidate[]): Candidate[] {
+    const frequencyOf = ({ systemCall, nextCall }: Candidate): number =>
+      Math.min(this.#frequencies.get(systemCall) ?? 0, this.#frequencies.get(nextCall) ?? 0);
+    const byRarity = [...drawn].sort((one, other) => takenFirst(one, other) || frequencyOf(one) - frequencyOf(other));
+    return withShare(spread(byRarity), spread(drawn), LOTTERY_SHARE);
   }
 }
+
+const takenFirst = (one: Candidate, other: Candidate): number =>
+  Number(other.state === null) - Number(one.state === null);
+
+/** Operations take turns, or the many states of an engine's start would use up the budget. So do their system calls. */
+const spread = (candidates: readonly Candidate[]): Candidate[] =>
+  inTurns(candidates, ({ group }) => group, ({ systemCall }) => systemCall, ({ shape }) => shape);

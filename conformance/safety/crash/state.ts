@@ -2,8 +2,7 @@
 import type { CrashKind, CrashOperation, CrashPoint, NodeId, Step } from '../suite/scenario.js';
 import type { Response } from '../adapter/connection.js';
 import type { Script } from '../cases/play.js';
-import { syncOfWriteWords } from './file-system.js';
-import { digestAt, shownPath, type Image, type Images } from './image.js';
+import type { Image, Images } from './image.js';
 
 /** A scenario as it went under strace. */
 export interface Recording {
@@ -62,6 +61,12 @@ export interface CrashState extends Loss {
 
 export const isPowerLoss = ({ kind }: Loss): boolean => kind !== 'process-crash';
 
+export const crashCaseId = (losesPower: boolean, operation: CrashOperation): string =>
+  `safety/${losesPower ? 'power-loss' : 'crash'}/${operation}`;
+
+/** The case of the report to which a state belongs. */
+export const caseOf = (state: CrashState): string => crashCaseId(isPowerLoss(state), state.request.operation);
+
 export const weakerStates = (state: CrashState): CrashState[] =>
   state.weaker.map((loss) => ({ ...state, ...loss, weaker: [] }));
 
@@ -69,12 +74,6 @@ export const pointOf = ({ victim, kind, request, after, afterWriteback }: CrashS
   on: victim, kind, during: request.operation,
   ...after !== undefined && { after }, ...afterWriteback && { afterWriteback },
 });
-
-/** The paths at which a power loss has undone something. */
-export function lostPaths({ image, live, victim }: CrashState): string[] {
-  const paths = new Set([...live[victim].keys(), ...image.keys()]);
-  return [...paths].filter((path) => digestAt(image, path) !== digestAt(live[victim], path));
-}
 
 /** "n2 crashes while it applies entry 4, after rename(a, b) and before the write to c" */
 export function crashWords(state: CrashState): string {
@@ -84,44 +83,4 @@ export function crashWords(state: CrashState): string {
   if (after === undefined) return `${crashes} just after ${operation}`;
   const call = occurrence === undefined ? after : `${after} (${occurrence})`;
   return `${crashes} while ${operation}, after ${call}${before === undefined ? '' : ` and before ${before}`}`;
-}
-
-const MOST_NAMED = 3;
-
-/**
- * What the power loss has undone, one sentence for each path.
- *
- * @param cure the paths whose fsync cures the failure. Null: none is known, so no fsync is blamed
- */
-export function lossWords(state: CrashState, cure: readonly string[] | null): string[] {
-  const paths = cure ?? lostPaths(state);
-  const sentences = paths.slice(0, MOST_NAMED).map((path) => {
-    const name = shownPath(path);
-    if (digestAt(state.syncedData, path) === digestAt(state.live[state.victim], path)) {
-      const result = `${name} ${nameLoss(state, path)}`;
-      return cure === null ? `the file ${result}` : `the directory of ${name} lacks an fsync, so ${result}`;
-    }
-    // No store can sync sooner than a write with O_DSYNC does. It has to cope with the loss.
-    const lacksFsync = cure !== null && state.before !== syncOfWriteWords(name);
-    return `the file ${name} ${lacksFsync ? 'lacks an fsync, and ' : ''}${dataLoss(state, path)}`;
-  });
-  const earlier = paths.slice(0, MOST_NAMED).map((path) => state.earlierChangeOf(path));
-  const isOld = earlier.length > 0 && !earlier.includes(undefined);
-  return [
-    ...state.afterWriteback ? ['all that was written before this request has reached the disk'] : [],
-    ...sentences, ...isOld ? [`the damage comes from an earlier request: ${[...new Set(earlier)].join(', ')}`] : [],
-    ...paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more paths are affected`] : [],
-  ];
-}
-
-const nameLoss = ({ image, live, victim }: CrashState, path: string): string =>
-  !image.has(path) ? 'is missing' : live[victim].has(path) ? 'is the older file' : 'is back';
-
-function dataLoss({ image, live, victim, kind }: CrashState, path: string): string {
-  const [left, whole] = [image.get(path), live[victim].get(path)];
-  if (!left) return 'is missing';
-  if (left.size === 0) return 'is empty';
-  if (left.size < (whole?.size ?? 0)) return `has ${left.size} of ${whole?.size} bytes`;
-  if (kind !== 'first-pages' && kind !== 'last-pages') return 'has older data';
-  return `keeps only the ${kind === 'first-pages' ? 'first' : 'last'} half of its changed pages`;
 }

@@ -12,6 +12,7 @@ import { groupedByCause, type ListedCause } from '../../driver/cause-groups.js';
 import { isSchedule } from '../cases/cases.js';
 import { CONTROL_RUNS } from '../cases/halt-watch.js';
 import { CRASH_CASES } from '../crash/coverage.js';
+import { SAMPLE_SINCE } from '../crash/selection.js';
 import { fits, hasWildcard, isReuse } from '../oracle/patterns.js';
 import { patternOf, PROPERTY_IDS, type Property } from '../oracle/properties.js';
 import type { Failure } from './failure.js';
@@ -54,11 +55,15 @@ export interface Tested {
   readonly checks: ReadonlySet<string>;
   /** The checks of cases with so short values that they show a reused key stream only by luck. */
   readonly withShortValues: ReadonlySet<string>;
+  /** The crash search has left out shapes, so its sample decides which failures are seen. */
+  readonly hasUncheckedShapes?: boolean;
 }
 
 const caseOf = (check: string): string => check.slice(0, check.lastIndexOf('/'));
 const propertyOf = (check: string): string => check.slice(check.lastIndexOf('/') + 1);
 const asPowerLoss = (check: string): string => check.replace(/^safety\/crash\//, 'safety/power-loss/');
+const isSampled = (check: string, { hasUncheckedShapes = false }: Tested): boolean =>
+  hasUncheckedShapes && CRASH_CASES.has(caseOf(check));
 
 export class KnownFailures {
   readonly #file: BaselineFile;
@@ -103,8 +108,9 @@ export class KnownFailures {
   }
 
   /** A run that does not show this message says nothing about it. */
-  #needsLuck(check: string, message: string, { withShortValues }: Tested): boolean {
-    return this.#isLoose(caseOf(check)) || (isReuse(message) && withShortValues.has(check));
+  #needsLuck(check: string, message: string, tested: Tested): boolean {
+    return this.#isLoose(caseOf(check)) || isSampled(check, tested)
+      || (isReuse(message) && tested.withShortValues.has(check));
   }
 
   /** Earlier versions reported a power loss even where a process crash fails too. So such a line covers both. */
@@ -116,10 +122,11 @@ export class KnownFailures {
   compare(failures: readonly Failure[], tested: Tested): Compared {
     const failing = new Map(failures.map(({ check }): [string, Differing[]] => [check, []]));
     for (const { check, script, violation } of failures.filter(({ isKnown }) => !isKnown)) {
-      const since = violation.since ?? script.since;
+      const since = isSampled(check, tested) ? SAMPLE_SINCE : violation.since ?? script.since;
       const isNewCase = since !== undefined && isOlder(versionOf(this.#file), since);
       if (this.#messages.has(check)) {
-        failing.get(check)?.push({ check, is: 'changed', now: 'answer', message: violation.pattern });
+        const mark = isNewCase && isSampled(check, tested) && { since };
+        failing.get(check)?.push({ check, is: 'changed', now: 'answer', message: violation.pattern, ...mark });
       } else failing.set(check, [{ check, is: 'new', now: 'answer', ...isNewCase && { since } }]);
     }
     const covered = new Set([...failing.keys()].map(asPowerLoss).filter((check) => this.#acceptsAny(check)));
@@ -148,9 +155,10 @@ export class KnownFailures {
     const messages = new Map<string, Set<string>>();
     for (const { check, gone = false } of knownIn(this.#file)) {
       const listed = this.#messages.get(check) ?? [];
+      const coversOthers = (message: string): boolean => this.#isLoose(caseOf(check)) && !isReuse(message);
       // A rare race may not show in this run. Without its message, a later run would fail.
       const unseen = listed.filter((message) => this.#needsLuck(check, message, tested)
-        && !failures.some((one) => fits(message, one.violation) && (one.check === check || !isReuse(message))));
+        && !failures.some((one) => fits(message, one.violation) && (one.check === check || coversOthers(message))));
       const isJudged = tested.checks.has(check) || failures.some((one) => one.check === check);
       if (!gone && !isJudged) messages.set(check, new Set(listed));
       else if (unseen.length > 0) messages.set(check, new Set(unseen));

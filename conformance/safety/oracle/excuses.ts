@@ -9,7 +9,7 @@ export const EXCUSES = {
   'install-order': 'a crash in a snapshot install that fails only if the library saves the snapshot first',
   'log-before-snapshot': 'applied entries that a log lacks after a crash in the call that returns the snapshot',
   'strace': 'a hang or a lack of progress while strace slows the adapter down',
-  'skip': 'a halt, a hang or an exit in the control runs, which --skip names',
+  'skip': 'a halt, a hang or an exit in the control runs, or a failure of a crash case, which --skip names',
   'known': 'a halt in other words, while a known halt was repeated or shrunk',
 } as const;
 export type Excuse = keyof typeof EXCUSES;

@@ -1,6 +1,7 @@
 /** What a run has not tested, and why: by the declaration, by what happened, and by the profile's limits. */
 import { count } from '../../../spec/common/text.js';
 import type { SafetyDeclaration } from '../../protocol/safety.js';
+import { FIELD_OF_METHOD } from '../adapter/declaration.js';
 import { hasCutoverCall, newestGeneration } from '../suite/features.js';
 import { MOST_PROPOSALS } from '../suite/stages.js';
 import { LONGEST_WINDOW_MS } from '../cases/batching.js';
@@ -31,8 +32,17 @@ export interface Evidence {
   readonly endedEarly: number;
 }
 
-/** What is not tested until the adapter opts in. `field` has the name that it has in the kit for TypeScript. */
-export interface OptIn { readonly what: string; readonly field: string }
+/** What is not tested until the adapter opts in. */
+export interface OptIn {
+  readonly what: string;
+  /** As the kit for TypeScript names it. */
+  readonly field: string;
+  /** As the protocol names it, if that differs. */
+  readonly protocol?: string | undefined;
+}
+
+export const optInWords = ({ field, protocol }: OptIn): string =>
+  protocol === undefined ? field : `${field} (without a kit: ${protocol})`;
 
 /** What a run has not tested, by who can change that. */
 export interface Gaps {
@@ -103,15 +113,15 @@ export function gapsOf(evidence: Evidence): Gaps {
 
 /** All gaps as one list, for readers of `not_tested`. */
 export const gapLines = ({ adapter, run, profile }: Gaps): string[] => [
-  ...adapter.map(({ what, field }) => `${what}: needs ${field}`), ...run,
+  ...adapter.map((one) => `${one.what}: needs ${optInWords(one)}`), ...run,
   ...profile.map((what) => what.includes(': ') ? what : `${what}: beyond the profile`),
 ];
 
 function optInsOf({ declared, crashCoverage, hidesLog }: Evidence): OptIn[] {
   const hasCrashed = (crashCoverage?.taken ?? 0) > 0;
-  const all: [isOn: boolean | undefined, what: string, field: string][] = [
+  const all: [isOn: boolean | undefined, what: string, field: string, protocol?: string][] = [
     [declared.encryptsState, 'plaintext in snapshots and files', 'encryptsState'],
-    [declared.snapshots, 'compaction and snapshot installs', 'snapshot and restore'],
+    [declared.snapshots, 'compaction and snapshot installs', 'snapshot and restore', 'snapshots'],
     [declared.rotation, 'key rotation', 'rotateKey'],
     [declared.timers, 'timers and background work', 'tick'],
     [newestGeneration(declared) > 0, UPGRADES, 'earlierGenerations'],
@@ -121,11 +131,13 @@ function optInsOf({ declared, crashCoverage, hidesLog }: Evidence): OptIn[] {
       [declared[flag], what, field]),
     [crashCoverage !== null, 'crashes inside a call, loss of unsynced writes', '--crash all'],
     [!hasCrashed || declared.syncs, 'power loss', 'syncs'],
-    [!hidesLog && crashCoverage?.hidesLog !== true, 'entries that the store loses from its own log', 'readLog'],
+    [!hidesLog && crashCoverage?.hidesLog !== true, 'entries that the store loses from its own log', 'readLog',
+      'loadsLog, and entries in the reply to log.read'],
     [!hasCrashed || !declared.snapshots || declared.ownSnapshot, "a crash that loses the store's own snapshot",
       'ownSnapshot'],
   ];
-  return all.filter(([isOn]) => isOn !== true).map(([, what, field]) => ({ what, field }));
+  return all.filter(([isOn]) => isOn !== true)
+    .map(([, what, field, protocol = FIELD_OF_METHOD.get(field)]) => ({ what, field, ...protocol && { protocol } }));
 }
 
 /** Why the search proves nothing in a place; null if it does. */

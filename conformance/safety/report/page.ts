@@ -6,6 +6,7 @@ import { newJunit } from '../../shared/junit-builder.js';
 import type { Frame, NodeView } from '../cases/frames.js';
 import { EXCUSE_NAMES, EXCUSES } from '../oracle/excuses.js';
 import { nameOf } from '../oracle/properties.js';
+import { optInWords } from './gaps.js';
 import { countRows, failureLines, noteText, propertyRow, shortMessage, stackLines, WITHOUT_CRASH } from './report.js';
 import type { SafetyFailure, SafetyReport } from './report.js';
 
@@ -125,7 +126,7 @@ function gapsHtml({ not_tested_by_cause: gaps }: SafetyReport): string {
   if (gaps === undefined) return '';
   const part = (title: string, items: readonly string[]): string =>
     items.length === 0 ? '' : `<h3>${title}</h3><ul>${items.map((item) => `<li>${item}</li>`).join('')}</ul>`;
-  const optIns = gaps.adapter.map(({ what, field }) => `${text(what)}: <code>${text(field)}</code>`);
+  const optIns = gaps.adapter.map((one) => `${text(one.what)}: <code>${text(optInWords(one))}</code>`);
   return `<section><h2>Not tested</h2>${part('Until you switch it on', optIns)}`
     + `${part('In this run', gaps.run.map(text))}${part('Ever, by this profile', gaps.profile.map(text))}</section>`;
 }

@@ -43,7 +43,10 @@ export const safetyReport = z.object({
   crash_states: crashCounts.optional().describe('With `--crash all`.'),
   not_tested: z.array(z.string()),
   not_tested_by_cause: z.object({
-    adapter: z.array(z.object({ what: z.string(), field: z.string() })).describe('What it could still switch on.'),
+    adapter: z.array(z.object({
+      what: z.string(), field: z.string(),
+      protocol: z.string().optional().describe('What an adapter without a kit needs, if `field` names a method.'),
+    })).describe('What it could still switch on.'),
     run: z.array(z.string()).describe('What this store did not do, or this run left out.'),
     profile: z.array(z.string()).describe('What the profile cannot test.'),
   }).optional().describe('The same as `not_tested`, by who can change it.'),

@@ -22,6 +22,7 @@ export type FailureGroup = z.infer<typeof failureGroup>;
 const cost = z.strictObject({
   wall: n, runner: n,
   adapter: n.nullable().describe('CPU time of all child processes, with strace. Null: the system does not tell.'),
+  load: n.optional().describe('The load average over the last five minutes of the run. Other work raises all times.'),
 });
 export type Cost = z.infer<typeof cost>;
 

@@ -1,5 +1,6 @@
 /** One run of the suite on a store, against its list of known failures. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { exitCodeOf } from '../../../conformance/driver/known-failures.js';
 import { judgeAdapter } from '../../../conformance/run-suite.js';
@@ -60,7 +61,7 @@ export async function play(store: Store, run: Run, command: readonly string[], o
 
   const spent = (clock: keyof typeof before): number => Math.round(after[clock] - before[clock]);
   const adapter = existsSync(STAT) ? spent('children') : null;
-  const seconds = { wall: spent('wall'), runner: spent('runner'), adapter };
+  const seconds = { wall: spent('wall'), runner: spent('runner'), adapter, load: Math.round(loadavg()[1] ?? 0) };
   const failures = failureGroups(store, run, report);
   return { report, seconds, failures, code: codeOf(report, failures, record) };
 }

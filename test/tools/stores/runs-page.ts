@@ -91,6 +91,7 @@ function runBlocks({ run, digest }: Result, shared: ReturnType<typeof sharedBy>)
   const { played, seconds, lines } = digest;
   const glue = lines.glue === 0 ? '' : `, and ${lines.glue} of reusable glue`;
   const adapterTime = seconds.adapter === null ? '' : `, ${seconds.adapter} s in the adapter`;
+  const load = seconds.load === undefined ? '' : `, measured under a load average of ${seconds.load}`;
   return [
     ...head,
     table(['property', 'result'], propertyRows(digest)),
@@ -98,7 +99,8 @@ function runBlocks({ run, digest }: Result, shared: ReturnType<typeof sharedBy>)
       `**Played:** ${count(played.scenarios, 'scenario')} and ${count(played.schedules, 'schedule')}, of which `
         + `${played.failed} failed. [Known failures](recorded/${run.id}.txt).`,
       ...Object.entries(digest.reached).map(([name, text]) => `**${plain(capitalized(name))}:** ${plain(text)}.`),
-      `**Cost:** ${lines.adapter} lines of Go${glue}. CPU time: ${seconds.runner} s in the runner${adapterTime}.`,
+      `**Cost:** ${lines.adapter} lines of Go${glue}. `
+        + `CPU time: ${seconds.runner} s in the runner${adapterTime}${load}.`,
       `**Recorded:** ${digest.date}, with cutcheck ${digest.cutcheck} and ${plain(digest.go)}, on `
         + `${plain(digest.machine)}.`,
       ...digest.notes.filter((note) => !shared.notes.includes(note)).map(noteLine),
