@@ -86,9 +86,10 @@ const SAYS: Readonly<Record<Differing['is'], string>> = {
 /** A line for the check, or one for each of its cases that differ. */
 function linesOf({ check, is, known, now, cases, since, message, problems, data_race: race }: Differing): string[] {
   const start = `${SAYS[is]}: ${printable(check, is === 'gone' ? 100 : Infinity)}`;
-  if (message !== undefined) return [`${start}: ${printable(message, 200)}`];
+  const novelty = /^safety\/(crash|power-loss)\//.test(check) ? 'the sample of crash states' : 'its case';
+  const isNewCase = since === undefined ? '' : `; ${novelty} is new in cutcheck ${since}, and the list is older`;
+  if (message !== undefined) return [`${start}: ${printable(message, 200)}${isNewCase}`];
   if (race !== undefined) return [`${start}: #data-race ${printable(race, 400)}`];
-  const isNewCase = since === undefined ? '' : `; its case is new in cutcheck ${since}, and the list is older`;
   const how = is === 'new' ? ` (${problems?.join(', ') ?? now}${isNewCase})`
     : is === 'changed' ? ` (known: ${known}; now: ${now})` : '';
   return cases?.map((id) => `${start} in ${printable(id, 200)}${isNewCase}`) ?? [`${start}${how}`];
