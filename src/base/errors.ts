@@ -105,6 +105,16 @@ export function systemCode(error: unknown): string | null {
   return typeof code === 'string' && !code.startsWith('ERR_') ? code : null;
 }
 
+/**
+ * The reasons for a failed read or write. They say nothing about the operation, which may succeed on another node.
+ *
+ * @clause base/typed-refusal
+ */
+export const IO_FAILURES: ReadonlySet<Reason> = new Set<Reason>([
+  'unreadable', 'sidecar-unreadable', 'log-unreadable', 'open-failed', 'source-failure', 'scan-failure',
+  'write-failed', 'unsupported-filesystem', 'store-failure',
+]);
+
 /** The refusal for an error of the system. Every other error stays as it is. */
 function asRefused(error: unknown, refusalOf: (code: string) => Refusal): unknown {
   const code = systemCode(error);

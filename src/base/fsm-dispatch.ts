@@ -5,9 +5,9 @@
  * Implements base/first-byte-dispatch, base/reserved-opcodes-halt, base/encryption-entry-failure-halts and
  * base/lease-entry (spec/base/fsm-dispatch.md). The table of handlers comes from the caller; requests are opaque.
  */
-import { reasons } from '../../spec/reasons.js';
+import { reasons, type Reason } from '../../spec/reasons.js';
 import { hexByte } from './bytes.js';
-import { Refusal, refusalIn } from './errors.js';
+import { IO_FAILURES, Refusal, refusalIn, refusingSystem } from './errors.js';
 import { decodeBootstrap, decodeRegistration, decodeRotation, OPCODE, type Bootstrap, type Rotation, type WriterRow } from './fsm-entries.js';
 import type { RaftIndex } from './ids.js';
 import { decodeLease } from './lease.js';
@@ -108,13 +108,36 @@ const notWired = (payload: Uint8Array): Refusal => new Refusal('apply-refused', 
 
 function attempt<Answer>(onRefusal: 'refused' | 'halted', handler: () => Answer): Dispatched<Answer> {
   try {
-    return { verdict: 'answered', answer: handler() };
+    return { verdict: 'answered', answer: refusingSystem(handler, failedPort) };
   } catch (error) {
     const refusal = refusalIn(error);
+    // Other replicas apply this entry, so an I/O error is never its answer.
+    if (IO_FAILURES.has(refusal.reason)) return { verdict: 'halted', refusal: halting(refusal) };
     return { verdict: onRefusal, refusal: onRefusal === 'halted' ? halting(refusal) : refusal };
   }
 }
 
+const failedPort = (got: string): Refusal => new Refusal('store-failure', {
+  clause: 'base/encryption-entry-failure-halts', field: 'I/O of this replica', expected: 'a call that succeeds', got,
+});
+
 /** A refusal that halts carries the outer mark `apply-refused`; a cause that elastickv has no name for gives way to it, and leaves its details. */
-const halting = (refusal: Refusal): Refusal => reasons[refusal.reason].error === null ? new Refusal('apply-refused', refusal)
+const halting = (refusal: Refusal): Refusal => reasons[refusal.reason].error === null ? new RenamedRefusal(refusal)
   : refusal.reasons.includes('apply-refused') ? refusal : refusal.marked('apply-refused');
+
+class RenamedRefusal extends Refusal {
+  readonly original: Reason;
+
+  constructor(refusal: Refusal) {
+    super('apply-refused', refusal);
+    this.original = refusal.reason;
+  }
+}
+
+/**
+ * The reason with which a handler has refused, even if `dispatchPayload` has replaced it with `apply-refused`.
+ *
+ * @clause base/encryption-entry-failure-halts
+ */
+export const causeOf = (refusal: Refusal): Reason =>
+  refusal instanceof RenamedRefusal ? refusal.original : refusal.reason;

@@ -8,6 +8,7 @@ import type { Files, ReadHandle } from '../ports/files.js';
 import type { SidecarAtPath } from './applier.js';
 import { equal, join } from './bytes.js';
 import { Refusal, refuse, refusingSystem, systemCode } from './errors.js';
+import { serialiseSidecar } from './sidecar-text.js';
 import { writeSidecarFile } from './sidecar-write.js';
 import { readSidecar, type SidecarState } from './sidecar.js';
 
@@ -105,19 +106,22 @@ export function rememberedSidecar(file: SidecarAtPath): SidecarAtPath {
 }
 
 /**
- * The sidecar as it was before any write that has failed. If only the fsync of the directory fails, the file shows a
- * state that a power loss can undo. A node that goes on must not rely on that state, and its retry must write again.
+ * The sidecar of a running replica. The file is read once, here, so no read can fail while an entry is applied.
+ *
+ * A failed write leaves the state as it was. If only the fsync of the directory fails, the file shows a state that a
+ * power loss can undo. A node that goes on must not rely on that state, and its retry must write again.
  *
  * @clause base/sidecar-durable-write
+ * @throws Refusal of a sidecar that cannot be read
  */
 export function durableSidecar(file: SidecarAtPath): SidecarAtPath {
-  let beforeFailure: { readonly state: SidecarState | null } | null = null;
+  let state = file.read();
   return {
-    read: () => beforeFailure === null ? file.read() : beforeFailure.state,
-    write(state) {
-      beforeFailure ??= { state: file.read() };
-      file.write(state);
-      beforeFailure = null;
+    read: () => state,
+    write(next) {
+      file.write(next);
+      // Keep what the next start will read, with its version and its order of keys.
+      state = readSidecar(new TextEncoder().encode(serialiseSidecar(next)));
     },
   };
 }

@@ -259,11 +259,10 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     return await this.#queue.run(operation);
   }
 
-  /** Waits until something holds. @throws Refusal on which the node has halted; what `gone` was aborted with */
+  /** Waits until something holds. @throws why the loop has ended; what `gone` was aborted with */
   async until(holds: (node: OpenNode) => boolean, gone?: AbortSignal): Promise<void> {
     for (let { nextChange } = this; !await this.run(holds); { nextChange } = this) {
-      const { halted } = this.#parts.node.replica;
-      if (halted !== null) throw halted.refusal;
+      if (this.#over !== null) throw this.#over.why;
       gone?.throwIfAborted();
       await nextChange;
     }

@@ -13,7 +13,11 @@ import type { Store, StoreChange } from '../ports/store.js';
 
 /** Takes requests, one after the other. */
 export interface Requests {
-  /** What a request changes in the store: it becomes durable in one batch with the applied index. @throws Refusal, which is an ordinary answer */
+  /**
+   * What a request changes in the store: it becomes durable in one batch with the applied index.
+   *
+   * @throws Refusal, which is an ordinary answer; an I/O error, which halts the replica
+   */
   take(payload: Uint8Array): readonly StoreChange[];
   /** The sidecar was written: what of it is about the writing of values. */
   keepView(view: StorageView): void;

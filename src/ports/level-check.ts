@@ -60,6 +60,14 @@ export async function discardUnfinishedCreation(store: string): Promise<void> {
   if (!await hasRows(store, names)) await rm(join(store, CURRENT));
 }
 
+/**
+ * Does the directory list no CURRENT?
+ *
+ * @clause base/start
+ * @throws the system's errors
+ */
+export const isNewStore = async (store: string): Promise<boolean> => !(await namesIn(store)).includes(CURRENT);
+
 async function hasRows(store: string, names: readonly string[]): Promise<boolean> {
   if (names.some((name) => /^\d+\.(ldb|sst)$/.test(name))) return true;
   for (const log of logsAmong(names)) {

@@ -5,7 +5,7 @@
  * they answer.
  */
 import { Level } from 'level';
-import { checkLevelFiles, discardUnfinishedCreation } from './level-check.js';
+import { checkLevelFiles, discardUnfinishedCreation, isNewStore } from './level-check.js';
 import { LevelLog, syncDirectory } from './level-log.js';
 import { DamagedStore, type OpenStore, type Store, type StoreChange, type StoreRow } from './store.js';
 
@@ -35,7 +35,8 @@ function openingWith(syncs: boolean): OpenStore {
       if (error instanceof DamagedStore) await refuseInUse(path);
       throw error;
     }
-    const level = levelAt(path);
+    // If LevelDB's own test for CURRENT fails, it would create a new store, and delete every table.
+    const level = levelAt(path, { createIfMissing: await isNewStore(path) });
     await opened(level);
     try {
       // LevelDB has renamed CURRENT without a sync. After a power loss, rows could stand beside the first MANIFEST.
@@ -138,7 +139,12 @@ function pagesOf(iterator: { nextv(most: number): Promise<StoreRow[]>; close(): 
 }
 
 /** What the system said, which the library keeps in the text of the cause alone. */
-const SYSTEM = { 'No space left on device': 'ENOSPC', 'Read-only file system': 'EROFS', 'Permission denied': 'EACCES', 'Too many open files': 'EMFILE' } as const;
+const SYSTEM = {
+  'No space left on device': 'ENOSPC', 'Read-only file system': 'EROFS', 'Permission denied': 'EACCES',
+  'Too many open files': 'EMFILE', 'quota exceeded': 'EDQUOT',
+  // The directory lists CURRENT, so LevelDB's test for it has failed.
+  'create_if_missing is false': 'LEVEL_IO_ERROR',
+} as const;
 
 /** Why a store does not open, or takes no batch: another code for one that is in use, one that is broken, and a disk without room. */
 function whyOf(error: unknown): unknown {

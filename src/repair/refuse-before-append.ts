@@ -10,8 +10,8 @@
 import type { Applied, ApplierParts, SidecarAtPath } from '../base/applier.js';
 import { entryHandlers, type ApplierRules } from '../6E-1/apply-entries.js';
 import { hex } from '../base/bytes.js';
-import { Refusal, refuse, unlessRefused } from '../base/errors.js';
-import { classifyPayload, dispatchPayload } from '../base/fsm-dispatch.js';
+import { IO_FAILURES, Refusal, refuse, unlessRefused } from '../base/errors.js';
+import { causeOf, classifyPayload, dispatchPayload } from '../base/fsm-dispatch.js';
 import { decodeRotation, PURPOSE, SUB_TAG } from '../base/fsm-entries.js';
 import type { RaftIndex } from '../base/ids.js';
 import { KeyStore } from '../base/key-store.js';
@@ -146,7 +146,10 @@ function copiedSidecar(sidecar: SidecarAtPath): SidecarAtPath {
 }
 
 /** Reasons that follow only from the entry and from earlier entries of the log. So every replica refuses with the same one. */
-const REPLICATED: ReadonlySet<Reason> = new Set<Reason>(['apply-refused', 'key-id-reserved', 'key-id-rebound', 'sidecar-active-purpose-mismatch', 'unwrap-length', 'argument-zero']);
+const REPLICATED: ReadonlySet<Reason> = new Set<Reason>([
+  'apply-refused', 'key-id-reserved', 'key-id-rebound', 'sidecar-active-purpose-mismatch', 'unwrap-length',
+  'kek-unwrap-failed', 'argument-zero',
+]);
 
 /**
  * 3. If no replica can apply the values of the entry, each refuses it as an ordinary answer. If the entry has a form that no leader writes,
@@ -155,7 +158,8 @@ const REPLICATED: ReadonlySet<Reason> = new Set<Reason>(['apply-refused', 'key-i
  * @clause repair/refuse-before-append
  * @param asWritten true if purpose, wrapped key and registry row of the entry have the form that every leader writes
  */
-export const rejectsAtApply = (fault: Refusal, asWritten: boolean): boolean => asWritten && REPLICATED.has(fault.reason);
+export const rejectsAtApply = (fault: Refusal, asWritten: boolean): boolean =>
+  asWritten && REPLICATED.has(causeOf(fault));
 
 /** What `rejectedEntry` needs of the design. */
 export interface RejectionParts extends ApplierRules, ViewRules {
@@ -169,15 +173,17 @@ export interface RejectionParts extends ApplierRules, ViewRules {
  *
  * @main repair/foreign-keys
  * @clause repair/refuse-before-append
+ * @throws Refusal `apply-refused` after an I/O error: the replica must halt, since the others may reject the entry
  */
 export function rejectedEntry(
   design: Complete<RejectionParts>, parts: ApplierParts, payload: Uint8Array, index: RaftIndex,
 ): Refusal | null {
   const kind = classifyPayload(payload);
   if (kind !== 'registration' && kind !== 'bootstrap' && kind !== 'rotation') return null;
-  // Like a foreign key, a foreign KEK must halt the replica, and not make it reject the entry.
-  if (design.ignoresForeignKeys() && hasForeignKek(parts, payload)) return null;
   const fault = tryEntry(design, replicatedView(design, parts, index), payload, index);
+  if (fault !== null && IO_FAILURES.has(causeOf(fault))) throw fault;
+  // Like a foreign key, a foreign KEK must halt the replica, and not make it reject the entry.
+  if (fault !== null && design.ignoresForeignKeys() && hasForeignKek(parts, payload)) return null;
   return fault !== null && design.rejectsAtApply(fault, kind !== 'rotation' || isAsWritten(payload)) ? fault : null;
 }
 

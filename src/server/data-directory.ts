@@ -1,13 +1,25 @@
 /** The directory of a node as its operator finds or leaves it: made for the owner alone, empty or not, and who else may look into it. */
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { systemCode } from '../base/errors.js';
 
 const OWNER_ONLY = 0o700;
 const OTHERS = 0o077;
 
+/** Unlike `existsSync`, it does not take a failed test for a missing file. @throws the system's errors */
+export function exists(path: string): boolean {
+  try {
+    statSync(path);
+    return true;
+  } catch (error) {
+    if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ENOTDIR') return false;
+    throw error;
+  }
+}
+
 /** Makes a directory and those above it where they are missing; their names are durable then. @throws the system's errors */
 export function makeOwnDirectory(path: string): void {
-  if (existsSync(path)) return;
+  if (exists(path)) return;
   const above = dirname(resolve(path));
   makeOwnDirectory(above);
   mkdirSync(path, OWNER_ONLY);

@@ -8,15 +8,24 @@ import type { GroupNode } from '../group/group-node.js';
 import { CallError, outcome } from './server.js';
 import { whyNotHere, type Whereabouts } from './standing.js';
 
+const NO_ACCESS = 'this process may not access one of its files. Check their owner and permissions';
+
 /** Errors that are no fault of the data. For them, the remedy in a refusal would not help. */
 const NOT_THE_DATA: Readonly<Record<string, string>> = {
   LEVEL_LOCKED: 'another process has it open', ENOSPC: 'no space is left on its disk', EMFILE: 'this process may not open so many files',
+  EROFS: 'its file system is read-only', EDQUOT: 'its disk quota is used up', ENOMEM: 'the system is out of memory',
+  ENFILE: 'the system has too many open files', EFBIG: 'this process may not write so large a file',
+  EACCES: NO_ACCESS, EPERM: NO_ACCESS,
+  LEVEL_IO_ERROR: 'LevelDB reports an I/O error. Check the disk and the kernel log before you start the node again',
   EIO: 'its disk reports an I/O error (EIO). Check the disk and the kernel log before you start the node again',
 };
 
 /** Why a node does not start, or has halted. */
-export const whyHalted = (refusal: Refusal, directory: string): string =>
-  Object.hasOwn(NOT_THE_DATA, refusal.got) ? `${directory}: ${NOT_THE_DATA[refusal.got]}` : refusal.message;
+export function whyHalted({ clause, got, message }: Refusal, directory: string): string {
+  // The KEK file is not in the directory.
+  const isAboutDisk = Object.hasOwn(NOT_THE_DATA, got) && clause !== 'base/kek-file-checks';
+  return isAboutDisk ? `${directory}: ${NOT_THE_DATA[got]}` : message;
+}
 
 /** Does a step, and returns its result. @throws CallError if the node fails or stops during the step; every other error of the step */
 export async function unlessItFails<T>(step: () => Promise<T>): Promise<T> {

@@ -3,10 +3,10 @@
  *
  * Each group has a whole replica. The groups of a member share only the process, the id of the node and the KEK.
  */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { replicaPaths } from '../node/replica-paths.js';
+import { exists } from './data-directory.js';
 
 /** The first group of every member. Its files and its calls are those of a node with only one group. */
 export const FIRST_GROUP = 'a';
@@ -30,7 +30,7 @@ export function groupCountOf(text: string): number {
 export const groupDirectory = (data: string, group: string): string => group === FIRST_GROUP ? data : join(data, 'groups', group);
 
 /** The groups that have data in the directory of a member. The first group always counts. */
-export const storedGroups = (data: string): readonly string[] => NAMES.filter((name) => name === FIRST_GROUP || existsSync(replicaPaths(groupDirectory(data, name)).log));
+export const storedGroups = (data: string): readonly string[] => NAMES.filter((name) => name === FIRST_GROUP || exists(replicaPaths(groupDirectory(data, name)).log));
 
 /**
  * The groups that a member starts with.

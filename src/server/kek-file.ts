@@ -2,7 +2,7 @@
  * The KEK file of a node. The first start creates it together with the data directory, so that a new user needs no key to begin. If there
  * is data already, no start creates a KEK file: the operator has lost the key, and must get an error.
  */
-import { closeSync, existsSync, fsyncSync, linkSync, openSync, readFileSync, statSync, unlinkSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, linkSync, openSync, readFileSync, statSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withRemedy } from '../6E-3/remedies.js';
 import { Refusal, systemCode } from '../base/errors.js';
@@ -12,7 +12,7 @@ import { nodeAead } from '../ports/aead-node.js';
 import { KEY_LENGTH } from '../ports/aead.js';
 import { posixFiles } from '../ports/files-posix.js';
 import { systemRandom } from '../ports/random.js';
-import { makeOwnDirectory, syncDirectory } from './data-directory.js';
+import { exists, makeOwnDirectory, syncDirectory } from './data-directory.js';
 
 const OWNER_ONLY = 0o600;
 /** 64 digits of hex, and the end of a line. */
@@ -24,7 +24,7 @@ const LONGEST_TEXT = 66;
  * @throws the errors of the system
  */
 export function makeKekFile(path: string): boolean {
-  if (existsSync(path)) return false;
+  if (exists(path)) return false;
   const directory = dirname(path);
   makeOwnDirectory(directory);
   const temporary = join(directory, `.kek-${Buffer.from(systemRandom(6)).toString('hex')}`);
@@ -42,7 +42,7 @@ export function makeKekFile(path: string): boolean {
     if (systemCode(error) === 'EEXIST') return false;
     throw error;
   } finally {
-    if (existsSync(temporary)) unlinkSync(temporary);
+    if (exists(temporary)) unlinkSync(temporary);
   }
   syncDirectory(directory);
   return true;

@@ -1,19 +1,20 @@
 /**
  * A copy of a node's log, for reading. Opening a LevelDB store changes it, and the node may be running. So a program reads a copy.
  */
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../spec/common/errors.js';
 import { systemCode } from '../base/errors.js';
 import { replicaPaths } from '../node/replica-paths.js';
+import { exists } from './data-directory.js';
 
 const TRIES = 50;
 
 /** Makes a copy of the log in a node's directory, calls the function with it, and deletes the copy. @throws InputError if there is no log */
 export async function withLogCopy<T>(directory: string, use: (store: string) => Promise<T>): Promise<T> {
   const { log } = replicaPaths(directory);
-  if (!existsSync(join(log, 'CURRENT'))) throw new InputError(`${directory}: expected the directory of a node, got one without a log`);
+  if (!exists(join(log, 'CURRENT'))) throw new InputError(`${directory}: expected the directory of a node, got one without a log`);
   const copy = temporaryDirectory();
   try {
     for (let tries = 1; !copied(log, copy); tries += 1) {

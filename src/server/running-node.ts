@@ -1,7 +1,7 @@
 /**
  * A running node: its directory, its KEK, its groups, and the server in front of them. This file connects them.
  */
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import type { Refusal } from '../base/errors.js';
 import { deriveNodeId } from '../base/ids.js';
 import type { KeptMembers } from '../group/core-start.js';
@@ -11,7 +11,7 @@ import { replicaPaths } from '../node/replica-paths.js';
 import type { OpenStore } from '../ports/store.js';
 import { openLevelStore } from '../ports/store-level.js';
 import { idsOf, membersOfAdded } from './added-group.js';
-import { isEmpty, makeOwnDirectory, openToOthers } from './data-directory.js';
+import { exists, isEmpty, makeOwnDirectory, openToOthers } from './data-directory.js';
 import { FIRST_GROUP, groupDirectory, groupsToStart, storedGroups } from './groups.js';
 import { kekAt, makeKekFile } from './kek-file.js';
 import { KnownMembers } from './known-members.js';
@@ -81,7 +81,7 @@ export async function startNode({ data, kek: given, raftId, listen, tls, tell, l
   accessSync(data, constants.R_OK | constants.W_OK | constants.X_OK);
   const path = given ?? `${data.replace(/\/+$/, '')}.kek`;
   // All members of a group need the same KEK. So a member of a group does not create one.
-  const withoutKek = peers.length > 0 && given === null && !existsSync(path);
+  const withoutKek = peers.length > 0 && given === null && !exists(path);
   if (withoutKek) tell('no KEK: the group can have no keys until each of its members is started with the same --kek FILE');
   else if (isEmpty(data)) {
     if (given === null && makeKekFile(path)) tell(`made a KEK file, ${path}: whoever has it can read the data; keep it, and keep it elsewhere`);
@@ -145,7 +145,7 @@ export async function startNode({ data, kek: given, raftId, listen, tls, tell, l
  */
 async function openGroups(parts: MemberParts, served: ServedGroup[], serve: () => Promise<unknown>): Promise<void> {
   const { data, groups, peers } = parts;
-  if (!existsSync(replicaPaths(data).log)) {
+  if (!exists(replicaPaths(data).log)) {
     for (const name of groups) served.push(await openGroup(name, parts));
     return;
   }

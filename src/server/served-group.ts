@@ -2,7 +2,6 @@
  * One group of a running member: its replica with the ports of this machine, its network, and its services. A member has one of these for
  * each of its groups. They are independent of each other.
  */
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Refusal, systemCode } from '../base/errors.js';
 import type { Kek } from '../base/kek.js';
@@ -16,7 +15,7 @@ import { systemClock } from '../ports/clock.js';
 import { posixFiles } from '../ports/files-posix.js';
 import { systemRandom } from '../ports/random.js';
 import type { OpenStore } from '../ports/store.js';
-import { makeOwnDirectory } from './data-directory.js';
+import { exists, makeOwnDirectory } from './data-directory.js';
 import { adminHandlers } from './encryption-admin.js';
 import type { Health } from './for-tools.js';
 import { groupHandlers } from './group.js';
@@ -83,7 +82,7 @@ export async function openGroup(
   // If the member has only one group, its messages do not name it.
   const named = (line: string): string => groups.length === 1 ? line : `group ${name}: ${line}`;
   const tell = (line: string): void => parts.tell(named(line));
-  const isNew = !existsSync(replicaPaths(directory).log);
+  const isNew = !exists(replicaPaths(directory).log);
   const asks = firstMembers ?? (joins ? (): Promise<KeptMembers> => membersToJoin(name, parts) : null);
   // Ask before the directory is made, so that a refused join leaves no files.
   const told = asks && isNew ? await asks() : null;

@@ -3,8 +3,8 @@ import test from 'ava';
 import { adminMessage } from '../../../src/6E-1/admin-messages.js';
 import type { KeyId } from '../../../src/base/ids.js';
 import { FaultyDisk } from '../../../src/ports/files-faulty.js';
-import { bootstrapRequest, Voter } from '../../support/admin-voter.js';
-import { machine, NEXT, RAFT, sound, wrapped } from '../../support/replica-logs.js';
+import { bootstrapRequest, proposer, Voter, writer } from '../../support/admin-voter.js';
+import { machine, n1, NEXT, RAFT, sound, wrapped } from '../../support/replica-logs.js';
 
 async function openVoter() {
   const files = new FaultyDisk();
@@ -40,4 +40,13 @@ test('a node gives no capability report until its first sidecar is durable', asy
     t.not((await voter.call('GetCapability', {})).is, 'response', attempt);
   }
   t.is((await voter.call('GetCapability', {})).is, 'response');
+});
+
+test('a leader halts if it cannot write the epoch that a higher row demands within its term', async (t) => {
+  const { files, voter } = await openVoter();
+  await voter.call('BootstrapEncryption', bootstrapRequest({ writerBatch: [writer(n1, 5)] }));
+  files.fail('syncDirectory', 1, 'EIO');
+  await t.throwsAsync(voter.call('EnableRaftEnvelope', proposer()), { message: /^replica-halted/ });
+  t.like(voter.replica.state(), { halted: ['unsupported-filesystem'], epochs: { raft: 0 }, cutover: 0n });
+  t.like(voter.leader.state(), { role: 'follower', hold: null });
 });

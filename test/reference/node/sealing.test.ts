@@ -197,9 +197,10 @@ test('an epoch that cannot be raised is told, and wraps nothing', async (t) => {
     await leading.lead();
     for (const attempt of [(): unknown => replica.sealing.seal(request('a')), (): unknown => replica.sealing.proposer()]) await refused(t, attempt, reason);
     t.is(replica.state().epochs.raft, localEpoch(0));
+    t.deepEqual(replica.state().halted, fails ? [reason] : null);
     if (!fails) continue;
-    await leading.lead();
-    t.is(replica.state().epochs.raft, localEpoch(10), 'the next term tries again');
+    await replica.close();
+    t.is((await openedAs(ports)).state().epochs.raft, localEpoch(10), 'the next start raises it');
     t.is(sidecarAtPath(ports.files, SIDECAR).read()?.keys?.get(`${RAFT}`)?.localEpoch, localEpoch(10));
   }
 });

@@ -8,6 +8,8 @@ import { whyHalted } from '../../../src/server/failures.js';
 
 for (const [code, advice] of [
   ['EIO', /^data: its disk reports an I\/O error \(EIO\)\. Check the disk/],
+  ['EROFS', /^data: its file system is read-only$/],
+  ['EDQUOT', /^data: its disk quota is used up$/],
   ['EINVAL', /Move the directory to a file system that syncs/],
 ] as const) {
   test(`after ${code} from the fsync of a directory, the reason is that of the spec, and the advice fits`, (t) => {

@@ -10,10 +10,11 @@ class MyStore:
     def __init__(self, place):
         """NEXT: start your store in `place.directory`, and keep it in this object. A start applies nothing. Then replace the other functions."""
         self._path = os.path.join(place.directory, "example.json")
-        self._kept = {"applied": 0, "log": []}
-        if os.path.exists(self._path):
+        try:
             with open(self._path) as file:
                 self._kept = json.load(file)
+        except FileNotFoundError:
+            self._kept = {"applied": 0, "log": []}
 
     def append(self, entries):
         """Puts the entries into your log, durably, in the place of all from the index of the first one on."""

@@ -3,7 +3,7 @@
  *
  * For now it is an example that keeps its log in one file. It passes the first checks, and decrypts nothing.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Entry, Give, Place, State, Store } from './cutcheck/replica.ts';
 
@@ -15,7 +15,8 @@ export class MyStore implements Store {
 
   private constructor(file: string) {
     this.#file = file;
-    this.#kept = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) as Example : { applied: 0, log: [] };
+    const exists = statSync(file, { throwIfNoEntry: false }) !== undefined;
+    this.#kept = exists ? JSON.parse(readFileSync(file, 'utf8')) as Example : { applied: 0, log: [] };
   }
 
   /** NEXT: start your store in this directory, and keep it in the object. A start applies nothing. Then replace the other functions. */
