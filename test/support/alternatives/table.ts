@@ -178,6 +178,10 @@ export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<str
   'repair/fresh-epoch': {
     'raise-again': { edits: IGNORES_ROWS_OF_OTHERS, run: 'holes/h8/*' },
     'keep-equal-epoch': REFERENCE,
+    'keeps-refusing': {
+      edits: [['repair/fresh-epoch.js', 'this.#parts.halt?.(failure);', ';']],
+      run: 'tables/writes/raised-epoch/sidecar-1/**',
+    },
     'counts-rotation': {
       edits: [REGISTERS_AFTER_ROTATION], run: '{keys/*,catch-up/ten-*,admin/rotation-*}/*',
       history: histories.WRITE_AFTER_OWN_ROTATION,
