@@ -42,7 +42,7 @@ of "cutcheck run". Counterexamples are stored in DIR/safety.
 Exit codes:
   0    no failure; under the profile proposal, a store may also give the repaired answer
   1    the adapter differs from the reference, violates an invariant, or has an error
-  2    usage or input error
+  2    usage or input error; or no verdict, because the disk of the nodes is full
   4    the adapter could not be driven
   5    nothing ran: the adapter declares level L0
   70   an internal error of cutcheck

@@ -3,6 +3,7 @@
  *
  * A directory that the user names must not be there yet, be empty, or carry our mark; anything else is refused and
  * nothing in it is touched. What a former run left there under our names is removed, and nothing else ever is.
+ * A directory that another run is using is refused too.
  */
 import {
   accessSync, constants, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, statfsSync, writeFileSync,
@@ -11,41 +12,57 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { makeDirectory } from '../shared/make-directory.js';
+import { lockDirectory } from './directory-lock.js';
+import { DiskSpace, NEEDED_BYTES } from './disk-space.js';
 
 const MARK = '.cutcheck-data';
+const MARK_TEXT = 'Directories of nodes, made by cutcheck and removed by its next run.\n';
 const OURS = /^run-\d{5,}$/;
 
 export class Directories {
   /** What `hello` says as the data root. */
   readonly root: string;
+  readonly space: DiskSpace;
   readonly #kept: boolean;
+  #unlock: (() => void) | undefined;
   #made = 0;
 
-  private constructor(root: string, kept: boolean) {
+  private constructor(root: string, kept: boolean, unlock?: () => void) {
     this.root = root;
+    this.space = new DiskSpace(root);
     this.#kept = kept;
+    this.#unlock = unlock;
   }
 
-  /** @throws UsageError when the reports go there too; InputError when the directory is not one of ours, or cannot be made */
+  /** @throws UsageError when the reports go there too; InputError when the directory is not one of ours, is in use, or cannot be made */
   static below(data: string | null, out: string | null = null, temporaryRoot = tmpdir()): Directories {
-    if (data === null) return new Directories(mkdtempSync(join(temporaryRoot, 'cutcheck-')), false);
+    if (data === null) return new Directories(temporaryDirectory(temporaryRoot), false);
     const root = resolve(data);
     if (out !== null && real(out) === real(data)) {
       throw new UsageError(`--data: expected another directory than that of the reports (--out), got "${data}" for both; the next run removes everything in --data`);
     }
     const fail = (got: string): InputError => new InputError(`--data: expected a directory that is not there yet, is empty, or was made by cutcheck, got "${data}", ${got}`);
+    let unlock: (() => void) | null = null;
     try {
       const there = existsSync(root) ? readdirSync(root) : [];
       if (there.length > 0 && !there.includes(MARK)) throw fail(`which has other files (${there.slice(0, 3).join(', ')}${there.length > 3 ? ', …' : ''})`);
       makeDirectory(root);
-      writeFileSync(join(root, MARK), 'Directories of nodes, made by cutcheck and removed by its next run.\n');
-      for (const name of there) if (OURS.test(name)) rmSync(join(root, name), { recursive: true, force: true });
+      if (there.length === 0) writeFileSync(join(root, MARK), MARK_TEXT);
+      unlock = lockDirectory(root);
+      if (unlock === null) {
+        throw new InputError(`--data: expected a directory for this run alone, got "${data}", `
+          + 'which another run is using. Wait until that has ended, or name another directory');
+      }
+      const leftovers = readdirSync(root).filter((name) => OURS.test(name));
+      for (const name of leftovers) rmSync(join(root, name), { recursive: true, force: true });
     } catch (error) {
+      unlock?.();
       if (error instanceof InputError) throw error;
+      new DiskSpace(root).throwIfCauseOf(error);
       const { code } = error as NodeJS.ErrnoException;
       throw fail(code === 'ENOTDIR' ? 'which is not a directory' : `which cannot be used (${code ?? String(error)})`);
     }
-    return new Directories(root, true);
+    return new Directories(root, true, unlock);
   }
 
   /** A path for one run of one scenario; nothing is there. */
@@ -54,24 +71,42 @@ export class Directories {
     return join(this.root, `run-${String(this.#made).padStart(5, '0')}`);
   }
 
-  /** The nodes of a run are closed. What a failed run left is kept where the user named the place. */
-  done(directory: string, failed: boolean): void {
+  /**
+   * The nodes of a run are closed. What a failed run left is kept where the user named the place.
+   *
+   * @param said the message of whatever went wrong, even if the directory need not be kept
+   * @throws InputError if something went wrong on a full disk
+   */
+  done(directory: string, failed: boolean, said?: string): void {
+    if (failed || said !== undefined) this.space.throwIfFull(said);
+    else this.space.measure();
     if (!failed || !this.#kept) remove(directory);
   }
 
   /** The run is over. */
   end(): void {
     if (!this.#kept) remove(this.root);
+    this.#unlock?.();
+    this.#unlock = undefined;
+  }
+}
+
+/** @throws InputError */
+function temporaryDirectory(parent: string): string {
+  try {
+    return mkdtempSync(join(parent, 'cutcheck-'));
+  } catch (error) {
+    new DiskSpace(parent).throwIfCauseOf(error);
+    const { code } = error as NodeJS.ErrnoException;
+    throw new InputError(`TMPDIR: expected a directory that can be written, got "${parent}" (${code ?? String(error)})`);
   }
 }
 
 const TMPFS_MAGIC = 0x01021994;
-/** A run of the reference needs a few MiB. A container's default of 64 MiB is left to others. */
-const NEEDED_BYTES = 256 * 2 ** 20;
 
 /**
  * A tmpfs with room for a run, unless the user has set TMPDIR. A run starts over a thousand nodes, and on a disk each
- * start waits for an fsync.
+ * start waits for an fsync. A container's default of 64 MiB is left to others.
  */
 export function memoryBackedRoot(path = '/dev/shm'): string | undefined {
   if (process.env['TMPDIR'] !== undefined) return undefined;

@@ -12,7 +12,7 @@ export const EXIT_CODES = `
 Exit codes:
   0    all required checks passed
   1    at least one failed, or the adapter answered "unsupported"
-  2    usage or input error
+  2    usage or input error; or no verdict, because the disk of the nodes is full
   3    run --baseline: known failures pass now, or their checks are gone
   4    the adapter could not be driven
   5    no check ran, or --crash all checked no state
