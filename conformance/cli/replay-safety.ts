@@ -177,6 +177,7 @@ export async function replaySafety(
     return crashes && untested !== null ? exitCodeOf('nothing-ran') : 0;
   } catch (error) {
     if (error instanceof Quit) return 0;
+    directories.space.throwIfCauseOf(error);
     if (error instanceof AdapterFault) stackLines(error.trace).forEach(tellText);
     throw error;
   } finally {

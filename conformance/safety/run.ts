@@ -66,6 +66,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     const tools = { connect, command, slow, directories, counterexamples, notes, checks };
     const judge = new Judge({ ...run, jobs }, tools);
     const end = await judge.all().catch((error: unknown) => {
+      directories.space.throwIfCauseOf(error);
       if (error instanceof NotDriven || error instanceof Interrupted) return error;
       throw error;
     });
@@ -75,6 +76,7 @@ export async function runSafety(run: SafetyRun): Promise<SafetyReport> {
     const afterCrash = badReplies[0] && `after a crash, ${badReplies[0].problem}`;
     const atBye = connections.find(({ byeProblem }) => byeProblem !== null)?.byeProblem;
     const problem = (end instanceof Error ? end.message : undefined) ?? atBye ?? afterCrash ?? null;
+    if (problem !== null && !(end instanceof Interrupted)) directories.space.throwIfFull(problem);
     const implementation = judge.hello && { ...judge.hello.implementation, safety: judge.hello.safety };
     const found = counterexamples.describe();
     const failures = found.map(({ failure }) => withHint(failure, judge.hintForEntries));

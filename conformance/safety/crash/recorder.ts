@@ -71,7 +71,7 @@ export class Recorder {
     this.#trace ??= new TraceFile(this.#file);
     // strace names files by their real paths.
     const root = join(realpathSync(directories.root), basename(directories.next()));
-    const recording = { script: { ...script, ends: undefined }, root, replies: [] };
+    const recording = { script: { ...script, ends: undefined }, root, space: directories.space, replies: [] };
     const channel = new TracedChannel(this.#connection, this.#trace, recording,
       { safety, stepsOnly, slow, deselected });
     try {
@@ -80,6 +80,7 @@ export class Recorder {
       if (atReset !== null) throw newlyCounted(atReset);
       return channel.recorded;
     } catch (error) {
+      directories.space.throwIfCauseOf(error);
       if (error instanceof Violation || error instanceof NotModelled) {
         await this.close(error instanceof Violation && error.property === 'no-halt');
       }
@@ -87,6 +88,7 @@ export class Recorder {
       const isOfStore = error instanceof Violation && !error.hung && error.property !== 'progress';
       throw isOfStore ? new FailedRecording(error, channel.play.result(error)) : error;
     } finally {
+      directories.space.measure();
       rmSync(root, { recursive: true, force: true });
     }
   }

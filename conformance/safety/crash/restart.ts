@@ -105,13 +105,17 @@ export async function releaseLocks({ refusal }: Restarted, connection: Connectio
 async function attempt(
   state: CrashState, connection: Connection, hasSavedSnapshot: boolean, refuser: NodeId | undefined,
 ): Promise<Restarted> {
+  const { root, space } = state.request.recording;
   try {
     const result = await startAndRecover(state, connection, hasSavedSnapshot, refuser);
     const atReset = await closeAllNodes(connection, result.violation);
+    const violation = result.violation ?? atReset;
+    if (violation !== null) space.throwIfFull(violation.message);
     if (atReset === null) return result;
     return { ...result, violation: newlyCounted(atReset), isHarmless: false, isNeverExcused: true, refusal: undefined };
   } finally {
-    rmSync(state.request.recording.root, { recursive: true, force: true });
+    space.measure();
+    rmSync(root, { recursive: true, force: true });
   }
 }
 

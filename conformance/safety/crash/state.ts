@@ -1,4 +1,5 @@
 /** A crash state: what a crash at one moment of a recorded scenario leaves, and how a counterexample tells it. */
+import type { DiskSpace } from '../../driver/disk-space.js';
 import type { CrashKind, CrashOperation, CrashPoint, NodeId, Step } from '../suite/scenario.js';
 import type { Response } from '../adapter/connection.js';
 import type { Script } from '../cases/play.js';
@@ -9,6 +10,7 @@ export interface Recording {
   readonly script: Script;
   /** Each state is restored here, since a store may have written its path into a file. */
   readonly root: string;
+  readonly space: DiskSpace;
   readonly replies: Response[];
 }
 
