@@ -1,15 +1,23 @@
 /** Reads text files that people have edited. */
-import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { InputError } from '../../spec/common/errors.js';
 
 const PIECE = 1 << 20;
+/** About the longest string that Node can hold. */
+const LARGEST_FILE = 512 << 20;
 
 /**
  * The text without its byte order mark. Editors and shells write UTF-16 too, some without a mark.
  *
  * @throws InputError naming the file, and why it cannot be read
  */
-export const readText = (path: string): string => decoded(path, named(path, () => readFileSync(path)));
+export function readText(path: string): string {
+  if (named(path, () => statSync(path)).size > LARGEST_FILE) throw tooLarge(path);
+  return decoded(path, named(path, () => readFileSync(path)));
+}
+
+const tooLarge = (path: string): InputError =>
+  new InputError(`${path}: expected a file of up to 512 MB, got a larger one: split it`);
 
 /** The text of bytes that were read already. @throws InputError */
 export const decoded = (path: string, bytes: Uint8Array): string => named(path, () => new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes));
@@ -39,7 +47,7 @@ function named<T>(path: string, read: () => T): T {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') throw new InputError(`${path}: expected text in UTF-8, and it has another encoding: save it as UTF-8`);
-    if (code === 'ERR_STRING_TOO_LONG' || code === 'ERR_FS_FILE_TOO_LARGE') throw new InputError(`${path}: expected a file of up to 512 MB, got a larger one: split it`);
+    if (code === 'ERR_STRING_TOO_LONG' || code === 'ERR_FS_FILE_TOO_LARGE') throw tooLarge(path);
     throw new InputError(`${path}: expected a text file, and it cannot be read (${code === 'ENOENT' ? 'there is none' : code ?? String(error)})`);
   }
 }

@@ -2,7 +2,7 @@
  * Keys first: if a member lacks a key that a snapshot needs, it gets the key from the leader before it installs the snapshot. And a log is
  * cut off only up to the applied index of the sidecar, so that a start can check every entry above that index.
  *
- * Implements repair/keys-first, repair/watermark and repair/open-then-classify (spec/repair/keys-first.md). A number in a comment is that
+ * Implements repair/keys-first, repair/registry-names-keys and repair/watermark (spec/repair/keys-first.md). A number in a comment is that
  * of the step in the first. repair/snapshot-adoption says which keys a snapshot needs.
  *
  * Sources: Not in the design document. Repairs parent design §5.5.

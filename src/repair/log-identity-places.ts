@@ -71,16 +71,16 @@ export function findIdentity({ files, path, log }: IdentityPlaces): FoundPlaces 
  */
 export async function adoptIdentity(places: IdentityPlaces, random: RandomBytes): Promise<void> {
   const identity = random(IDENTITY_LENGTH);
-  // 1. Write the file under a temporary name, durably.
+  // 8. Write the file under a temporary name, durably.
   prepareIdentity(places, identity);
-  // 2. Write the identity into the log, durably.
+  // 9. Write the identity into the log, durably.
   await storeIdentity(places, identity);
-  // 3. Rename the file.
+  // 10. Rename the file.
   publishIdentity(places);
 }
 
 /**
- * Step 1: writes the file under a temporary name, as a sidecar is written, and syncs its directory. After a failure there is no such file.
+ * Step 8: writes the file under a temporary name, as a sidecar is written, and syncs its directory. After a failure there is no such file.
  *
  * @clause repair/log-identity
  * @throws Refusal `write-failed`, `unsupported-filesystem`
@@ -97,7 +97,7 @@ export function prepareIdentity({ files, path }: Omit<IdentityPlaces, 'log'>, id
 }
 
 /**
- * Step 2: writes the identity into the log. If this fails, it is unknown whether the log has it. So the file stays, and the next start compares both.
+ * Step 9: writes the identity into the log. If this fails, it is unknown whether the log has it. So the file stays, and the next start compares both.
  *
  * @clause repair/log-identity
  * @throws Refusal `write-failed`
@@ -108,7 +108,7 @@ export const storeIdentity = ({ log }: Pick<IdentityPlaces, 'log'>, identity: Ui
 );
 
 /**
- * Step 3: renames the file, durably.
+ * Step 10: renames the file, durably.
  *
  * @clause repair/log-identity
  * @throws Refusal `write-failed`, `unsupported-filesystem`

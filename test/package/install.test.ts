@@ -193,7 +193,7 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
   const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
   mkdirSync(join(prefix, 'lib'), { recursive: true });
   const install = blocksOf('README.md').find(({ text }) => text.includes('npm link'))?.text ?? '';
-  const [ci = '', link = ''] = install.split(' && ');
+  const [ci = '', ...rest] = install.split(' && ');
   const options = { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 };
   await promisify(execFile)('sh', ['-c', ci], options);
 
@@ -210,7 +210,7 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
   const builtAt = (): number => statSync(join(repository, 'dist/book/index.html')).mtimeMs;
   const first = builtAt();
 
-  await promisify(execFile)('sh', ['-c', link], options);
+  await promisify(execFile)('sh', ['-c', rest.join(' && ')], options);
   t.is(builtAt(), first);
   t.regex(await says(t, home, join(prefix, 'bin/cutcheck'), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
 });

@@ -208,13 +208,13 @@ test('a list that is written again keeps what people wrote', (t) => {
 const root = packageRoot();
 const page = readFileSync(join(root, 'docs/ci.md'), 'utf8');
 
-/** A repository whose `npm ci` puts the command of this build where that of cutcheck puts its own. */
+/** A repository whose build puts the command of this build where that of cutcheck puts its own. */
 async function standIn(folder: string): Promise<string> {
   const at = join(folder, 'origin');
   mkdirSync(at);
   const link = `const { mkdirSync, symlinkSync } = require('node:fs'); mkdirSync('node_modules/.bin', { recursive: true }); symlinkSync(${JSON.stringify(join(root, 'dist/conformance/cli/main.js'))}, 'node_modules/.bin/cutcheck');`;
   writeFileSync(join(at, 'link.cjs'), link);
-  writeFileSync(join(at, 'package.json'), JSON.stringify({ name: 'stand-in', version: '1.0.0', scripts: { prepare: 'node link.cjs' } }));
+  writeFileSync(join(at, 'package.json'), JSON.stringify({ name: 'stand-in', version: '1.0.0', scripts: { 'build:unchecked': 'node link.cjs' } }));
   writeFileSync(join(at, 'package-lock.json'), JSON.stringify({ name: 'stand-in', version: '1.0.0', lockfileVersion: 3, packages: { '': { name: 'stand-in', version: '1.0.0' } } }));
   const git = (...args: readonly string[]) => promisify(execFile)('git', ['-c', 'user.name=a', '-c', 'user.email=a@localhost', '-C', at, ...args]);
   await git('init', '--quiet');

@@ -1,0 +1,96 @@
+/** What spec/repair/README.md calls measured: the published design plus some of the repairs. */
+import { readFileSync } from 'node:fs';
+import test from 'ava';
+import { pagePath } from '../../conformance/shared/manual.js';
+import type { LoadedScenario } from '../../conformance/suite/scenarios/load.js';
+import { ORDER_PAGE, REPAIR_STAGES } from '../../spec/repair-order.js';
+import { decisionsOf, decisionsThrough, type Decision } from '../tools/repair-order/decisions.js';
+import { harmsOf, play, REPAIRED, type Build } from '../tools/repair-order/plays.js';
+import { harmTable, playStages, problemsOf, SMALL_SELECTION, WRITTEN } from '../tools/repair-order/stages.js';
+
+const repairs = REPAIR_STAGES.flatMap((stage) => stage.repairs);
+const results = await playStages(SMALL_SELECTION);
+
+test('no stage adds a harm, the last leaves none, and the page has the figures', (t) => {
+  t.deepEqual(results.flatMap(problemsOf), []);
+  t.is(readFileSync(pagePath(ORDER_PAGE), 'utf8').match(/^\|.*/gm)?.join('\n'), harmTable(results));
+});
+
+function written(id: string): LoadedScenario {
+  const loaded = WRITTEN.find(({ scenario }) => scenario.id === id);
+  if (loaded === undefined) throw new Error(`there is no scenario ${id}`);
+  return loaded;
+}
+
+function restartedAfterInstall(id: string): LoadedScenario {
+  const { scenario, ...rest } = written(id);
+  const steps = scenario.steps.flatMap((step): (typeof step)[] => 'op' in step && step.op === 'snapshot.install'
+    ? [step, { on: step.on, op: 'close' }, { on: step.on, op: 'open' }] : [step]);
+  return { ...rest, scenario: { ...scenario, steps } };
+}
+
+const decisionsNamed = (name: string): Decision[] =>
+  repairs.filter(({ clause }) => clause === `repair/${name}`).flatMap(decisionsOf);
+
+/** The harms; without any, why the scenario ended early, or else its failed checks. */
+async function shown(loaded: LoadedScenario, build: Build): Promise<string> {
+  const outcome = await play(loaded, build);
+  const harms = harmsOf(outcome, await play(loaded, REPAIRED));
+  if (harms.length > 0) return harms.join(', ');
+  if (outcome.stopped !== null) return `ends early: ${outcome.stopped.got}`;
+  const failed = [...outcome.verdicts].filter(([, failure]) => failure?.kind === 'answer').map(([check]) => check);
+  return failed.length === 0 ? 'passes' : `fails ${failed.join(', ')}`;
+}
+
+const HALTS = /^halt, plaintext entry$/;
+
+/** With `only`, the store ships just that decision of the repair. */
+const DEPENDENCIES: readonly (readonly [
+  repair: string, needs: string, base: Build['base'], scenario: LoadedScenario, alone: RegExp, only?: Decision,
+])[] = [
+  ['append-rule', 'switch-by-apply', 'proposal', written('leader/applied-on-the-old-leader-alone'), /form-not-due/],
+  ['switch-by-apply', 'copies-apart', 'proposal', written('holes/h24'), /repeated nonce/],
+  ['watermark', 'keys-first', 'upstream', restartedAfterInstall('holes/h16'), /^halt$/],
+  [
+    'watermark', 'snapshot-adoption', 'upstream', restartedAfterInstall('snapshot/behind-the-storage-cutover'),
+    /^fails .*in-its-sidecar/,
+  ],
+  ['fresh-epoch', 'derived-identity', 'proposal', written('admin/leader-behind-its-row'), /^halt$/],
+  ['fresh-epoch', 'derived-identity', 'upstream', written('admin/leader-behind-its-row'), /^halt$/],
+  ['gate', 'append-rule', 'upstream', written('append/form-not-due'), HALTS],
+  ['gate', 'append-rule', 'upstream', written('holes/h6-time-out'), HALTS, 'holdReleased'],
+  ['gate', 'switch-by-apply', 'proposal', written('barrier/waits-one-by-one'), HALTS],
+  ['bounded-hold', 'append-rule', 'proposal', written('gate/slow-commit'), HALTS],
+];
+
+test('each dependency of the table is played here', (t) => {
+  const stated = repairs.flatMap(({ clause, needs = {} }) => Object.keys(needs).map((other) => `${clause} ${other}`));
+  t.deepEqual(new Set(stated), new Set(DEPENDENCIES.map(([repair, needs]) => `repair/${repair} repair/${needs}`)));
+});
+
+for (const [repair, needs, base, loaded, alone, only] of DEPENDENCIES) {
+  test.serial(`${repair} needs ${needs}: ${loaded.scenario.id} on ${base}`, async (t) => {
+    const repaired = only === undefined ? decisionsNamed(repair) : [only];
+    t.notRegex(await shown(loaded, { base, repaired: [] }), alone);
+    t.regex(await shown(loaded, { base, repaired }), alone);
+    const together = await shown(loaded, { base, repaired: [...repaired, ...decisionsNamed(needs)] });
+    t.notRegex(together, alone);
+    t.regex(together, /^(passes|fails)/, 'the checks of later stages may still fail');
+  });
+}
+
+test.serial('log-identity refuses a node that cut over without it', async (t) => {
+  const upgrade = decisionsNamed('log-identity');
+  const repaired = decisionsThrough(REPAIR_STAGES.length).filter((name) => !upgrade.includes(name));
+  t.is(await shown(written('cutover/recorded'), { base: 'proposal', repaired }), 'passes');
+  t.is(await shown(written('cutover/recorded'), { base: 'proposal', repaired, upgrade }), 'refused start');
+});
+
+test.serial('watermark does not help a node that has already compacted', async (t) => {
+  const upgrade = decisionsNamed('watermark');
+  const after = (build: Omit<Build, 'base'>) => shown(written('holes/h13a'), { base: 'proposal', ...build });
+  t.is(await after({ repaired: upgrade }), 'passes');
+  t.is(await after({ repaired: [], upgrade }), 'refused start');
+  // Only because the reference's store had a key index before the upgrade.
+  t.is(await after({ repaired: [], upgrade: [...upgrade, ...decisionsNamed('sidecar-in-place')] }), 'passes');
+});
