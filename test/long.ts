@@ -14,6 +14,7 @@ export const PRESUBMIT: TestFiles = {
   'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
   'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'go-store-whole': 'the Go store conforms under both profiles',
+  'repair-order': 'no stage of the repairs adds a harm, and each dependency between repairs shows',
   'kit-races': 'races through the TypeScript kit catch faulty barriers, and accuse no correct one',
   'kit-interface': 'the types, errors and process of the TypeScript kit',
   'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',

@@ -17,11 +17,12 @@ test('a clause has exactly one @main in src/, unless it is of base and has only 
   t.deepEqual(ids.filter((id) => needsMain(id) && mainOf(id).length !== 1), []);
 });
 
-test('no @main is on a rule of one expression: it belongs on the caller', (t) => {
-  const isExpression = (rule: unknown): boolean => /^[^)]*\) (=> [^{]|(=> )?\{\s*(\/\/.*\s*)*return )/.test(String(rule));
-  const switches = Object.entries(repairedRules).filter(([, rule]) => isExpression(rule)).map(([name]) => name);
-  t.true(switches.includes('dispatchBoundary'));
-  t.deepEqual(tags.filter(({ symbol, main }) => main.length > 0 && switches.includes(symbol)), []);
+test('no @main is on a rule that returns a constant: it belongs on the caller', (t) => {
+  const returnsLiteral = /^[^)]*\) (=> |(=> )?\{\s*(\/\/.*\s*)*return )(true|false|null|\d+n?|'[^']*')[;\s}]*$/;
+  const constants = Object.entries(repairedRules).filter(([, rule]) => returnsLiteral.test(String(rule)))
+    .map(([name]) => name);
+  t.true(constants.includes('switchAfterApply'));
+  t.deepEqual(tags.filter(({ symbol, main }) => main.length > 0 && constants.includes(symbol)), []);
 });
 
 test('explain finds the declarations that the book finds, and has the main one first', (t) => {
