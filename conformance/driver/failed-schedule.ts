@@ -17,7 +17,9 @@ export function withoutOtherSchedules(lines: readonly Line[], failures: readonly
 
 /** The scenario in which a replay plays the failing schedule first. */
 export function withSchedule(scenario: Scenario, failures: readonly Failure[]): object {
-  const schedule = failures.find(({ race }) => race?.schedule !== undefined)?.race?.schedule;
-  const steps = scenario.steps.map((step) => 'op' in step && step.op === 'preempt' ? { ...step, schedule } : step);
+  const scheduleAt = (number: number) =>
+    failures.find(({ race, step }) => race?.schedule !== undefined && step?.number === number)?.race?.schedule;
+  const steps = scenario.steps
+    .map((step, at) => 'op' in step && step.op === 'preempt' ? { ...step, schedule: scheduleAt(at + 1) } : step);
   return { ...scenario, steps };
 }

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { LOOP_BUGS } from '../support/go-etcd-raft-bugs.js';
+import { LOOP_BUGS, STORAGE_BUGS } from '../support/go-etcd-raft-bugs.js';
 import { copyExample, ETCD_RAFT, shell, withEtcdRaft } from '../support/go-etcd-raft.js';
 import { failuresOf, judge, runCommand, type JudgeOptions } from '../support/judge.js';
 import { blocksOf } from '../support/page-blocks.js';
@@ -41,6 +41,7 @@ withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes g
   const passed = [...printed.matchAll(/^--- PASS: (\w+)/gm)].map(([, name]) => name);
   t.deepEqual(passed, [
     'TestH2', 'TestUnstableCutoverEntry', 'TestForwardedProposal', 'TestLaggingFollower', 'TestHaltInABatch',
+    'TestVoteSurvivesRestart', 'TestTermSurvivesCompaction', 'TestMembershipEntrySurvivesRestart',
   ]);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');
   const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', 'halt/again-after-restart/*', ...RACES]);
@@ -110,6 +111,21 @@ withEtcdRaft('the suite finds three bugs in the handling of a Ready, and a plain
   t.regex(shell(t, join(clone, ETCD_RAFT), '! BUG=apply-first go test -count 1 -run Lagging ./example'), /^panic: /m);
 });
 
+withEtcdRaft('a plain test finds each of three bugs in the storage', (t) => {
+  const clone = copyExample(home, STORAGE_BUGS);
+  const failedTests = (bug: string) => shell(t, clone, `! BUG=${bug} sh ${ETCD_RAFT}/example.sh -count 1 -run Survives`)
+    .match(/(?<=^--- FAIL: )\w+/gm);
+  t.deepEqual(failedTests('no-hard-state'), ['TestVoteSurvivesRestart']);
+  t.deepEqual(failedTests('term-zero'), ['TestTermSurvivesCompaction']);
+  t.deepEqual(failedTests('empty-membership'), ['TestMembershipEntrySurvivesRestart']);
+});
+
+withEtcdRaft('a loop that ends at a failed write of an install leaves the refusals to the kit', async (t) => {
+  const votesInLog: Edit = ['../../go-store/main.go', '{logFile: "log",', '{logFile: "log", voteFile: "log",'];
+  const report = await judgeEdited(t, [votesInLog], ['tables/writes/install/log-1/goes-on/*']);
+  t.like(report, { verdict: 'conformant', failures: [] });
+});
+
 /** Requires that a released example passes on its own kit and on this one. Returns the output of the second run. */
 async function passesOnBothKits(t: ExecutionContext, release: string): Promise<string> {
   const folder = mkdtempSync(join(home, 'released-'));
@@ -158,6 +174,7 @@ withEtcdRaft('the guide\'s commands and code connect a loop in a new project', (
   const printed = shell(t, project, run, env);
   t.regex(printed, /^conformant/m);
   t.notRegex(printed, /Loop\.Batches/);
+  t.regex(printed.replace(/\s+/g, ' '), /Not tested: .*what raft\.Storage recovers/);
 });
 
 withEtcdRaft('add.sh follows the version of raft, and refuses where the copy would not work', (t) => {

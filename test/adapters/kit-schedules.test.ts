@@ -208,7 +208,7 @@ test.serial('a store with one loop gets no append during its compaction, and is 
   const oneLoop: Edit = ['adapter.js', "'compact.beside-loop', ", ''];
   const report =
     await judge(example, [...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
-  t.like(report, { failures: [], not_run: undefined, summary: { passed: 14 } });
+  t.like(report, { failures: [], not_run: undefined, summary: { passed: 18 } });
 });
 
 test.serial('the search goes on after a closed gate', async (t) => {

@@ -1,14 +1,15 @@
-/** Four bugs in the example's handling of a `Ready`. The variable BUG switches one on. */
+/** Bugs in the example's handling of a `Ready`, and in its storage. The variable BUG switches one on. */
 import type { Edit } from './go-store-build.js';
 
 const before = (file: string, text: string, code: string): Edit => [file, text, `${code}\n${text}`];
 const after = (file: string, text: string, code: string): Edit => [file, text, `${text}\n${code}`];
 
+const SWITCH: Edit = ['bug.go', null, 'package main\nimport "os"\nvar bug = os.Getenv("BUG")'];
 const EACH_ENTRY = 'for _, e := range rd.CommittedEntries {';
 const ADVANCE = 'l.raft.Advance(rd)';
 
 export const LOOP_BUGS: readonly Edit[] = [
-  ['bug.go', null, 'package main\nimport "os"\nvar bug = os.Getenv("BUG")'],
+  SWITCH,
 
   // It reads the cutover index once for each Ready.
   after('../../go-store/base_node.go', 'type node struct {', 'batchCutover uint64'),
@@ -36,4 +37,14 @@ export const LOOP_BUGS: readonly Edit[] = [
   ['loop.go', 'if err := l.storage.save(rd);', `if bug == "apply-first" && len(rd.CommittedEntries) > 0 {
     defer l.storage.save(rd)
   } else if err := l.storage.save(rd);`],
+];
+
+export const STORAGE_BUGS: readonly Edit[] = [
+  SWITCH,
+  after('storage.go', 'save(rd raft.Ready) (err error) {', 'if bug == "no-hard-state" { rd.HardState = nil }'),
+  before('storage.go', 'return log.term(index), nil',
+    'if bug == "term-zero" && len(log.Entries) == 0 { return 0, nil }'),
+  before('loop.go', 's := &storage{', `for i, e := range n.log.Entries {
+    if bug == "empty-membership" && e.Type != "normal" { n.log.Entries[i].Data = nil }
+  }`),
 ];

@@ -2,13 +2,15 @@
  * The harness of the tests that judge a store: it takes a store of `stores.ts`, edits and a selection. It changes the
  * directory of the process, so use it in a `test.serial`.
  */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { SuiteOptions } from '../../conformance/driver/options.js';
 import type { Report } from '../../conformance/driver/report-schema.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
 import { judgeStage6E } from '../../conformance/runner/run-suite.js';
 import { cutcheck, type CommandResult } from './command.js';
 import { runFixedSelection } from './fixed-selection.js';
-import { built, type Edit, type Store } from './stores.js';
+import { built, home, type Edit, type Store } from './stores.js';
 
 export interface JudgeOptions extends Omit<SuiteOptions, 'command' | 'adapter' | 'run' | 'profile' | 'signal'> {
   readonly profile?: Profile;
@@ -64,3 +66,10 @@ export async function runCommand(
 /** The required failures, one line for each. */
 export const failuresOf = ({ failures }: Report): string[] =>
   failures.filter(({ required }) => required).map(({ check, clause, got }) => `${check} ${clause}: ${got}`);
+
+/** The path of a list of known failures that this version has recorded for a store without any. */
+export function emptyListOf(version: string): string {
+  const file = join(home, `known-${version}.txt`);
+  writeFileSync(file, `# Recorded with cutcheck ${version}\n`);
+  return file;
+}

@@ -83,6 +83,8 @@ export interface Played {
   readonly searched?: Searched;
   /** The profile of the run, whichever the adapter claims. */
   readonly profile?: Profile;
+  /** The name of the adapter's kit. */
+  readonly kit?: string | undefined;
   /** The broken invariants, once they are known. They may come from several plays. */
   readonly broken?: ReadonlyMap<Invariant, Broken>;
 }

@@ -1,6 +1,7 @@
 /** One random history, from its first step to its verdict. */
 import { DRAWN } from '../../driver/events.js';
 import { excuseViolations, type ExcusedViolation, type HistoryViolation } from '../excuses/history.js';
+import { goKitSince } from '../scenarios/go-kit-versions.js';
 import type { Able } from './able.js';
 import { findingOf, firstViolations, type Finding } from './findings.js';
 import type { Player, Told } from './player.js';
@@ -32,7 +33,8 @@ export async function runHistory(seed: number, able: Able, reference: Player, te
   const { counted, excused } = excuseViolations(due, came);
 
   // 5. Report.
-  const violations = firstViolations(due, counted);
+  const violations = firstViolations(due, counted)
+    .map((violation) => ({ ...violation, since: goKitSince(came.played, violation.step) ?? violation.since }));
   return { seed, due, came, violations, excused: withoutRepeats(excused), finding: findingOf(due, came, counted) };
 }
 

@@ -25,8 +25,14 @@ export function isKitCheck(
   }
   if (step !== undefined && 'op' in step && kit.operations?.includes(step.op) === true) return true;
   if (step !== undefined && handlesTerms(kit) && dependsOnStaleProposal(step, steps)) return true;
+  if (isKitClause(kit, 'base/halted-replica') && steps.some((one) => probesHalt(one, check))) return true;
   return expectsKitReasons(kit, check);
 }
+
+/** After a failed install, a part of the check asks for a snapshot, which only a halted replica refuses. */
+const probesHalt = (step: WrittenStep, { check }: ScenarioCheckSpec): boolean =>
+  'op' in step && step.op === 'snapshot.take' && step.unless !== undefined
+  && checksOf(step).some((part) => part.check === check && part.never !== undefined);
 
 /** The checks of the steps whose answers have `by_kit`. */
 export function checksAnsweredByKit(

@@ -1,6 +1,8 @@
 /** Chooses the yield points at which a race parks the store, if it passes more than a default run can afford. Pure. */
 import { createHash } from 'node:crypto';
+import type { PreemptEvent } from '../../protocol/preempt-operations.js';
 import { isRaceCell } from '../../suite/tables/race-scenarios.js';
+import { isFilePoint } from './go-kit-versions.js';
 
 /** The cells of a row pass the same points, and draw different ones. So each needs fewer than a named race. */
 const MOST_POINTS = { named: 64, cell: 16 };
@@ -8,14 +10,26 @@ const MOST_POINTS = { named: 64, cell: 16 };
 /** A point is bookkeeping if each line of its stack is in the stacks of so many points: many locks, many callers. */
 const COMMON = 4;
 
+/** So many points at file operations come on top. A parked compaction gets more, since all its work is on files. */
+const MOST_FILE_POINTS = { compaction: 16, other: 1 };
+
 interface Point { readonly name: string; readonly stack: readonly string[] }
+
+/** Points at file operations are chosen apart, so that they displace no point at which a known failure shows. */
+export function choosePoints(race: string, names: readonly string[], parked?: PreemptEvent): string[] {
+  const most = isRaceCell(race) ? MOST_POINTS.cell : MOST_POINTS.named;
+  const mostAtFiles = parked === 'compaction' ? MOST_FILE_POINTS.compaction : MOST_FILE_POINTS.other;
+  return [
+    ...sample(race, names.filter((name) => !isFilePoint(name)), most),
+    ...sample(race, names.filter(isFilePoint), mostAtFiles),
+  ];
+}
 
 /**
  * Half of the points are spread over the call tree, and half are drawn. Bookkeeping comes last in both halves.
  * The choice ignores the order of the points, which differs between runs if the store has several goroutines.
  */
-export function choosePoints(race: string, names: readonly string[]): string[] {
-  const most = isRaceCell(race) ? MOST_POINTS.cell : MOST_POINTS.named;
+function sample(race: string, names: readonly string[], most: number): string[] {
   const points = sortedBy(names.map(pointOf), ({ name, stack }) => `${stack.join(' ')} ${name}`);
   const uses = groupsOf(points.flatMap(({ stack }) => stack), (line) => line);
   const isCommon = ({ stack }: Point): boolean => stack.every((line) => (uses.get(line)?.length ?? 0) >= COMMON);

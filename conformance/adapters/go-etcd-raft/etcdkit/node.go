@@ -23,7 +23,7 @@ import (
 
 // Loop describes the store's loop, which has not started yet. All fields but Batches are required.
 type Loop struct {
-	Library *raft.RawNode   // as the store has made it, so the library has checked the recovered storage
+	Library *raft.RawNode   // as the store has made it; the package trusts what it has recovered
 	Storage raft.Storage    // the one in the library's raft.Config
 	Wake    func()          // makes the loop call HasReady, even if it is busy now; it must not block
 	Ended   <-chan struct{} // closed when the loop has ended, which is a halt
@@ -93,6 +93,8 @@ func New(start cutcheck.Start, loop Loop) (*Node, *RawNode, error) {
 			"early reads of a single voter (set Loop.Batches)",
 			"set Batches in etcdkit.Loop, and call Node.Begin before each committed entry, outside your locks")
 	}
+	start.NotTested("what raft.Storage recovers: term, vote, the snapshot's term, membership entries",
+		"test that on real RawNodes, as conformance/adapters/go-etcd-raft/example/storage_test.go does")
 	if err := n.queueReplay(s.Applied+1, n.now.commit); err != nil {
 		return nil, nil, err
 	}

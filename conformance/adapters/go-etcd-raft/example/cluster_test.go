@@ -35,6 +35,7 @@ func (realClock) Timeout(ctx context.Context, d time.Duration) (context.Context,
 }
 
 var testKEK = make([]byte, 32)
+var voters = []uint64{1, 2, 3}
 
 // onCluster runs a test on a cluster that has keys, and whose first node leads. Without repaired, the store follows the
 // published design, which has no append rule.
@@ -45,21 +46,10 @@ func onCluster(t *testing.T, name string, repaired bool, test func(*cluster)) {
 }
 
 func newCluster(t *testing.T, repaired bool) *cluster {
-	c, ids := &cluster{t: t}, []uint64{1, 2, 3}
-	for _, id := range ids {
-		n, err := startNode(config{repaired: repaired, id: id, groups: 1, encryption: true, kek: testKEK,
+	c := &cluster{t: t, loops: make([]*loop, len(voters))}
+	for _, id := range voters {
+		c.start(config{repaired: repaired, id: id, groups: 1, encryption: true, kek: testKEK,
 			disk: disk{root: t.TempDir(), written: func(string) {}}, clock: realClock{}})
-		c.expect(err, nil)
-		l, _, err := newLoop(n, ids)
-		c.expect(err, nil)
-		l.send = func(m *raftpb.Message) {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.sent = append(c.sent, m)
-		}
-		c.loops = append(c.loops, l)
-		go l.run()
-		t.Cleanup(l.stop)
 	}
 	c.campaign(c.loops[0])
 	c.deliverUntil(nil)
@@ -72,6 +62,29 @@ func newCluster(t *testing.T, repaired bool) *cluster {
 	}
 	c.expect(c.propose(c.loops[0], cutcheck.CallerBootstrap, append(bootstrap, 0, 0, 0, 0)), nil)
 	return c
+}
+
+func (c *cluster) start(settings config) *loop {
+	n, err := startNode(settings)
+	c.expect(err, nil)
+	l, _, err := newLoop(n, voters)
+	c.expect(err, nil)
+	l.send = func(m *raftpb.Message) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.sent = append(c.sent, m)
+	}
+	c.loops[n.id-1] = l
+	go l.run()
+	c.t.Cleanup(l.stop)
+	synctest.Wait()
+	return l
+}
+
+// restart returns a new loop, which has only the files of the old one.
+func (c *cluster) restart(l *loop) *loop {
+	l.stop()
+	return c.start(l.node.config)
 }
 
 func (c *cluster) expect(got, want error) {
