@@ -29,6 +29,8 @@ export const PRESUBMIT: TestFiles = {
   'go-silent-damage': 'a Go store that silently loses state in a race, a restart or a failing write fails',
   'example-silent-damage': 'the same for the TypeScript example',
   'go-kit-verdicts': 'the Go kit accuses no correct store of an unusual design, and hides no mistake of one',
+  'go-kit-defaults': 'a store may leave halts and deposed callers to the Go kit, which hides no false answer',
+  'go-file-races': 'a race preempts a Go store between reading a file and replacing it',
   'released-kits': 'a store is not blamed for what its released kit omits',
   'go-habits': 'a store with the habits of elastickv fails only where its flaw is triggered, in a selection',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
@@ -76,6 +78,7 @@ export const PRESUBMIT: TestFiles = {
 export const FULL_ONLY: TestFiles = {
   'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass the fixed selection',
   'released-kits-whole': 'on each released Go and TypeScript kit, no failure is caused by the kit',
+  'go-kit-defaults-whole': 'a store that leaves everything to the Go kit passes a default run without races',
   'go-habits-whole': 'the required failures of a store with the habits of elastickv all follow from its flaw',
   'go-etcd-raft-whole': 'the Go store behind a Ready loop passes a whole run',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',

@@ -8,6 +8,7 @@ import type { Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
+import { goKitSince } from './go-kit-versions.js';
 import { ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
 
@@ -51,7 +52,14 @@ export function verdictsOn(
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
     return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];
   });
-  return [...ofChecks, ...ofInvariants];
+  return [...ofChecks, ...ofInvariants].map((verdict) => withKitVersion(verdict, played));
+}
+
+function withKitVersion(verdict: ScenarioVerdict, played: Played): ScenarioVerdict {
+  const { failure } = verdict;
+  if (failure === null) return verdict;
+  const since = goKitSince(played, failure.step?.number ?? played.stopped?.step ?? 0);
+  return since === undefined ? verdict : { ...verdict, failure: { ...failure, since } };
 }
 
 /** A broken invariant as the failure of its check. */
