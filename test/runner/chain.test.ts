@@ -34,7 +34,8 @@ test('the usual mistakes with one entry are told apart', (t) => {
   };
   for (const [got, links] of Object.entries(mistakes)) {
     t.deepEqual(chainExplanation([play(first, ['apply', 2, links])], 'n1', 2),
-      { expected: 'the state machine gets the plaintext of entry 2 (a wrapped write)', got });
+      { expected: 'the state machine gets the plaintext of entry 2 (a wrapped write)', got,
+        .../twice|off by one/.test(got) && { isLossless: true } });
   }
 });
 
@@ -42,7 +43,7 @@ test('a chain that goes wrong at a start is compared with the prefixes of the lo
   const after = (links: readonly Link[]) => chainExplanation([play(first, ['open', 2, links])], 'n1', 2)?.got;
   t.is(after(RIGHT.slice(0, 1)), 'it lacks entry 2 (a wrapped write) and all later ones');
   t.is(after(RIGHT), 'it also has entry 3 (a wrapped write)');
-  t.regex(after([[1, 'ff']]) ?? '', /matches no prefix of the log/);
+  t.regex(after([[1, 'ff']]) ?? '', /no prefix of the log gives/);
 });
 
 test('if entries go wrong only in a batch, no single one is blamed', (t) => {

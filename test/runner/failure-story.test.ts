@@ -1,6 +1,7 @@
 /** The console, report.html and junit.xml tell one story of a failure, and it has the facts that decide it. */
 import test from 'ava';
 import pc from 'picocolors';
+import type { Symptom } from '../../conformance/driver/events.js';
 import { caseText } from '../../conformance/runner/report/case-text.js';
 import { newCauses } from '../../conformance/runner/report/causes.js';
 import { consoleOf } from '../../conformance/runner/report/console.js';
@@ -38,7 +39,7 @@ test('the console names the finding of one scenario once, and only --figures add
   for (const [profile, pattern, finding] of runs) {
     const { report, tallied } = await runReference(['--composition', 'proposal'], { run: [pattern], profile });
     const printed = (figures: boolean): string => consoleOf(tallied, report, null, pc.createColors(false), { figures });
-    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b/g), [finding], printed(false));
+    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
     t.notRegex(printed(false), /excused|worst/i);
     t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
     t.true(profile === 'repaired' || report.excused !== undefined);
@@ -62,14 +63,14 @@ test('the repair is that of the failed check', async (t) => {
   t.regex(repairIn('holes/h6-answer'), /unknown outcome.*\(repair\/honest-outcomes\)\.$/);
 });
 
-test('what the check requires is left out if it repeats what is expected', async (t) => {
-  const { tallied } = await asProposed('holes/h13e/*');
-  const labelsWith = (says: string): string[] => newCauses(tallied).flatMap((cause) => {
-    const symptom = cause.symptom && { ...cause.symptom, says, expected: 'it refuses' };
-    return caseText({ ...cause, symptom }, tallied).difference.map(([label]) => label);
-  });
-  t.deepEqual(labelsWith('It refuses.'), ['expected', 'got']);
-  t.deepEqual(labelsWith('The log is too short.'), ['check', 'expected', 'got']);
+test('the rule is the sentence of the check, or else of the clause, and none if the check was not reached', async (t) => {
+  const { tallied, report: { causes: [reported] = [] } } = await asProposed('holes/h13e/*');
+  const ruleWith = (change: Partial<Symptom>) => newCauses(tallied)
+    .map((cause) => caseText({ ...cause, symptom: cause.symptom && { ...cause.symptom, ...change } }, tallied).rule);
+  t.regex(reported?.rule ?? '', /MUST/);
+  t.deepEqual(ruleWith({}), [reported?.says]);
+  t.deepEqual(ruleWith({ says: undefined }), [reported?.rule]);
+  t.deepEqual(ruleWith({ source: 'unreached' }), [undefined]);
 });
 
 test('a gate that stays closed after its call is one cause, whichever check shows it', async (t) => {

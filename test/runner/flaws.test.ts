@@ -8,6 +8,8 @@ import { suiteOf } from '../support/puppet-run.js';
 import { runReference, suite } from '../support/reference-run.js';
 import { entries, keys } from '../support/small-scenarios.js';
 
+const BASIC = ['barrier/six-steps/*', 'cutover/recorded/*'];
+
 test('a correct halt is blamed on the append, with the finding and its repair', async (t) => {
   const run = ['holes/{h1,h2,h5}/*', 'epochs/row-with-more-digits/*'];
   const { report, tallied } = await runReference(['--composition', 'proposal'], { run });
@@ -16,7 +18,7 @@ test('a correct halt is blamed on the append, with the finding and its repair', 
     check: 'holes/h1/no-replica-halts', clause: 'repair/no-halt', step: { node: 'n2', op: 'admit' },
     expected: 'n2 wraps every proposal after the cutover entry at 3',
   });
-  t.regex(causeIn('holes/h1')?.finding ?? '', /tests H1: /);
+  t.regex(causeIn('holes/h1')?.finding ?? '', /^The store fails the scenario of H1: /);
   t.regex(causeIn('holes/h1')?.repair ?? '', /wrap switch.*\(repair\/switch-by-apply\)\.$/);
   t.regex(causeIn('holes/h2')?.expected ?? '', /appends no plaintext after the cutover entry/);
   t.regex(causeIn('holes/h5')?.expected ?? '', /appends no second cutover entry/);
@@ -30,7 +32,7 @@ test('every finding with a scenario has its repair in a sentence', (t) => {
 });
 
 test('under proposal, a failing run names the harm, and an accepted deviation comes last', async (t) => {
-  const run = ['holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
+  const run = [...BASIC, 'holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   const printed = consoleOf(tallied, report, null, pc.createColors(false)).replaceAll('\n', ' ');
   t.regex(printed, /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. +FAIL .* The worst is H2: /);

@@ -4,7 +4,8 @@ import pc from 'picocolors';
 import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../conformance/runner/report/failure-text.js';
-import { flawSentence, harmSentence, matchedFinding } from '../../conformance/runner/report/findings.js';
+import { matchedFinding } from '../../conformance/runner/report/findings.js';
+import { flawSentence, harmSentence } from '../../conformance/runner/report/flaw-text.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
@@ -34,8 +35,8 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   const harmful = [
     HALT,
     failed('b/start/x', 'repair/replay', { ...late('open'), got: 'refused (log-range)' }),
-    failed('b/lost/x', 'repair/replay', { ...late('state'), member: 'chain' }),
-    failed('b/answer/x', 'repair/replay', { ...late('state'), member: 'tickets', expected: '"lost"', got: '"done"' }),
+    failed('b/lost/x', 'repair/replay', { ...late('state'), harm: 'lost-write' }),
+    failed('b/answer/x', 'repair/replay', { ...late('state'), harm: 'wrong-answer' }),
     failed('b/plain/x', 'repair/gate', race('plaintext')),
     failed('b/nonce/x', 'repair/gate', race('repeated-nonce')),
   ];
@@ -44,14 +45,12 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   ]);
 });
 
-test('a wrong log or cutover index is a harm, and hides no worse one', (t) => {
-  const wrong = (member: string, got = 'b') => failed('b/state/x', 'repair/replay', { ...late('state'), member, got });
+test('a wrong cutover index is a harm, and hides no worse one', (t) => {
+  const wrong = failed('b/state/x', 'repair/replay', { harm: 'wrong-cutover-index' });
   const harmOf = (...checks: TalliedCheck[]) => causes(...deviations, ...checks)[0]?.harm;
-  t.is(harmOf(wrong('log.last')), 'wrong-log');
-  t.is(harmOf(wrong('sidecar.cutover')), 'wrong-cutover-index');
-  t.is(harmOf(wrong('cutover', 'the state omits "cutover"')), undefined);
-  const loss = failed('b/state/y', 'repair/replay', { step: { number: 41, node: 'n1', op: 'state' }, member: 'chain' });
-  t.is(harmOf(wrong('cutover'), loss), 'lost-write');
+  t.is(harmOf(wrong), 'wrong-cutover-index');
+  const loss = failed('b/state/y', 'repair/replay', { ...late('state'), harm: 'lost-write' });
+  t.is(harmOf(wrong, loss), 'lost-write');
 });
 
 test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
@@ -103,17 +102,16 @@ test('no harm is hidden behind the count of further causes, and that of an excus
   const sentence = (required: boolean): string =>
     flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] },
       report);
-  t.is(sentence(false), 'Known flaws in excused races: a replica halted (preempt/a).');
+  t.is(sentence(false), 'In excused races, a replica halted (preempt/a).');
   t.is(sentence(true), '');
-  const withFlaw = {
-    ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' })],
-    scenarios: tallied.scenarios.map((one) => ({ ...one, flaw: { findings: ['H2'], harms: ['halt' as const] } })),
-  };
-  t.regex(flawSentence(withFlaw, { ...report, holesExposed: ['H1', 'H2'] }, 'brief'), /a replica halted \(also in 1 race\)/);
+  const flawed = await runReference(['--composition', 'proposal'], { run: ['holes/{h1,h2}/*'], profile: 'proposal' });
+  const lostRace = failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' });
+  const withRace = { ...flawed.tallied, checks: [...flawed.tallied.checks, lostRace] };
+  t.regex(flawSentence(withRace, flawed.report, 'brief'), /a replica halted \(also in 1 race\)/);
 });
 
 test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {
-  const run = ['holes/h2/*', 'intake/callers-at-a-hold/*'];
+  const run = ['barrier/six-steps/*', 'cutover/recorded/*', 'holes/h2/*', 'intake/callers-at-a-hold/*'];
   const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   t.true(report.causes?.some(({ note }) => note !== undefined));
   const doubtWith = (...others: TalliedCheck[]): boolean =>
@@ -122,8 +120,10 @@ test('a safe deviation, which cannot halt a replica, casts no doubt on the halt 
   t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
   const halt = failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' });
   t.true(doubtWith(halt));
-  t.regex(harmSentence({ ...tallied, checks: [...tallied.checks, halt] }, { ...report, holesExposed: ['H1', 'H2'] }),
-    /^In the scenarios of known flaws, a replica halted \(H2\)\. .* may be the cause\.$/);
+  const flaw = { findings: ['H1', 'H2'], harms: ['halt' as const] };
+  const scenarios = tallied.scenarios.map((one) => one.flaw === undefined ? one : { ...one, flaw });
+  t.regex(harmSentence({ ...tallied, scenarios, checks: [...tallied.checks, halt] }),
+    /^In the scenarios of known flaws, a replica halted \(H1, H2\)\. .* may be the cause\.$/);
 });
 
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
@@ -143,7 +143,7 @@ test('a cause has the title of a finding whose own check fails in it, but not if
   const titleWith = (id: string, failure: Partial<Failure>): string | undefined => {
     const later = failed(id, clauseOf(id), { ...late('state'), ...failure });
     const earlier = failed(id.replace(/[^/]+$/, 'x'), 'base/start', {});
-    return causes(earlier, later).map((cause) => matchedFinding(cause)?.id)[0];
+    return causes(earlier, later).map((cause) => matchedFinding(cause, { checks: [], scenarios: [] })?.id)[0];
   };
   const cited = 'intake/own-entry/not-by-the-id-alone';
   t.is(titleWith(cited, {}), 'h22');

@@ -106,14 +106,14 @@ test('an adapter that cannot forget is started anew for every scenario', async (
   t.is(events.filter(({ type }) => type === 'start').length, 2);
 });
 
-test('a broken invariant fails under repaired, and exposes its hole under proposal', async (t) => {
+test('a broken invariant fails under repaired, and under proposal only report.json has its hole', async (t) => {
   const repaired = await run('state-without-wrap', [one]);
   t.deepEqual(repaired.report.failures.map(({ check, kind }) => [check, kind]), [['invariants/i8-applied-means-sealing', 'answer']]);
   t.is(repaired.report.verdict, 'nonconformant');
   t.deepEqual((await run('state-without-wrap', [one], { profile: 'proposal' })).report.holesExposed, [], 'the scenario is not about the hole');
   const { report, events } = await run('state-without-wrap', [{ ...one, id: 'holes/h1' }], { profile: 'proposal' });
   t.like(report, { verdict: 'conformant', holesExposed: ['H1'], chapters: { proposal: { passed: 4, run: 4 }, repair: { passed: 7, run: 8 } } });
-  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /does not require: \d+ passed, 1 failed\nfindings exposed: H1/);
+  t.regex(consoleOf(tally(events), report, null, pc.createColors(false), { figures: true }), /does not require: \d+ passed, 1 failed\nfindings exposed: none/);
 });
 
 test('a node that halts breaks I2, unless the scenario says that it is its own doing', async (t) => {

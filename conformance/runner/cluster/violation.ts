@@ -12,9 +12,11 @@ export interface Broken {
   /**
    * `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended.
    * `halt`: a halt at an entry that was applied before. `second-call`: a leader that has reported the cutover,
-   * and is not writable while another cutover call is still in progress.
+   * and is not writable while another cutover call is still in progress. `plaintext`: above the cutover.
    */
-  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call';
+  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext';
+  /** Of a wrong chain: the state machine has got every payload, but one twice or too early. */
+  readonly isLossless?: boolean;
   /** Of a registry that differs: the earlier state at the same index. */
   readonly comparedWith?: StateMessage;
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */

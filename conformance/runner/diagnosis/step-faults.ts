@@ -22,6 +22,8 @@ import { CALLERS, listed } from './narration.js';
 export interface StepFault {
   /** Undefined if the step alone does not show which rule is broken. */
   readonly clause: string | undefined;
+  /** The broken rule, if the opening of the clause does not state it. */
+  readonly says?: string;
   /** The clause is only that of the store's reason, which is weak evidence. */
   readonly isOfReason?: boolean;
   /** A refusal or halt that was not due, such as `refusal (log-gap)`. */
@@ -52,9 +54,10 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
   const clause = unwraps ? entry && unwrapClause(entry, cutoverIn(log ?? []), why) : clauseOfReasons(why);
   return {
     clause,
+    ...clause === '6E-2/decode-first' && { says: 'A replica unwraps a valid envelope after the proposal header.' },
     isOfReason: !unwraps,
     unexpected: `halt (${why.join(', ')})`,
-    expected: `${node} ${dueAction(entry, unwraps)} ${name}`,
+    expected: `${node} ${missingForUnwrap(moment, entry, why) ?? dueAction(entry, unwraps)} ${name}`,
     got: `${node} halts at ${name} (${why.join(', ')})`,
     signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps && clause !== undefined ? '' : why.join()}`,
   };
@@ -65,12 +68,12 @@ export function missedHalt(halt: Moment, step: Step | undefined): StepFault | nu
   const { node, log } = halt;
   const index = haltIndex(halt);
   if (step === undefined || index === null) return null;
-  for (const { clause, expect, any_of: anyOf = [] } of checksOf(step)) {
+  for (const { clause, says, expect, any_of: anyOf = [] } of checksOf(step)) {
     const places = (expect === undefined ? anyOf : [expect]).map((one) => 'halted' in one ? one.halted.at : undefined);
     const due = log?.find((entry) => places.length > 0 && places.every((at) => namesEntry(at, entry)));
     if (due === undefined || due.index >= index) continue;
     return {
-      clause, signature: `missed halt ${clause}`,
+      clause, says, signature: `missed halt ${clause}`,
       expected: `${node} halts at ${entryName(due.index, log)}`,
       got: `${node} goes past entry ${due.index}, and halts only at entry ${index}`,
     };
@@ -81,6 +84,13 @@ export function missedHalt(halt: Moment, step: Step | undefined): StepFault | nu
 /** @param at where a check expects a halt: an index, or a reference to an entry */
 export const namesEntry = (at: unknown, { index, entry }: Standing): boolean =>
   at === `${index}` || JSON.stringify(at ?? null).includes(`"${entry}"`);
+
+/** A replica must halt at a wrapped entry if it lacks the key or the cutover index. Its fault is that it lacks them. */
+function missingForUnwrap({ states }: Moment, entry: Standing | undefined, why: readonly string[]): string | undefined {
+  if (entry?.sealed !== true) return undefined;
+  if (why.includes('key-not-loaded')) return 'has loaded the key of';
+  return states.at(-1)?.cutover === '0' ? 'has recorded the cutover before' : undefined;
+}
 
 /** The halt alone does not show whether an encryption entry was valid. */
 function dueAction(entry: Standing | undefined, failedToUnwrap: boolean): string {
@@ -148,7 +158,8 @@ export function missingCutoverEntry({ node, made, outcome, log }: Moment, step: 
   }
   if (waits !== undefined) {
     const got = `the call waits (${waits}), and appends nothing`;
-    return { clause: '6E-2/barrier-2-drain', expected, got, signature: 'cutover waits' };
+    const says = 'The drain ends once no proposal from before step 1 of the barrier is in flight.';
+    return { clause: '6E-2/barrier-2-drain', says, expected, got, signature: 'cutover waits' };
   }
   const why = answer?.is === 'not-appended' ? answer.reasons : reasonsOf(outcome);
   const signature = `cutover ends ${why.join()}`;

@@ -59,7 +59,10 @@ export class LogWatch implements Watcher {
       this.#committed.set(entry.index, entry);
       if (entry.by === null || entry.type !== 'normal' || entry.form === 'empty') continue;
       const { index, form } = entry;
-      if (cutover !== null && index > cutover && form !== 'sealed') found('I1', `a wrapped entry at ${index}, above the cutover ${cutover}`, entryKind(entry));
+      if (cutover !== null && index > cutover && form !== 'sealed') {
+        const about = form === 'plain' ? 'plaintext' : undefined;
+        found('I1', `a wrapped entry at ${index}, above the cutover ${cutover}`, entryKind(entry), about);
+      }
       if ((cutover === null || index < cutover) && form === 'sealed') found('I1', `a plaintext entry at ${index}, ${cutover === null ? 'since no cutover entry has taken effect' : `below the cutover ${cutover}`}`, entryKind(entry));
       if (further.includes(entry)) found('I4', `one cutover entry, at ${cutover ?? '?'}`, `another at ${index}`);
     }

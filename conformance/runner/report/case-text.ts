@@ -6,14 +6,16 @@ import type { Tally } from './tally.js';
 export type Labelled = readonly [label: string, text: string];
 
 export interface CaseText {
+  /** What the store has violated: the sentence of the check, or else the opening of the clause. */
+  readonly rule: string | undefined;
   readonly title: string | undefined;
   /** Every output numbers these sentences from 1. */
   readonly story: readonly string[];
   /** The node that is to blame, and the scenario. */
   readonly place: string;
-  /** `check`, `expected`, `got`, what the store said or threw, the schedule in which it threw, and the members of its group. */
+  /** `expected`, `got`, what the store said or threw, the schedule in which it threw, and the members of its group. */
   readonly difference: readonly Labelled[];
-  /** `finding`, `repair` and `note`. */
+  /** The finding, its repair, and a note. */
   readonly remarks: readonly Labelled[];
   readonly again: string;
   readonly replay: string | undefined;
@@ -22,30 +24,28 @@ export interface CaseText {
 const present = (rows: Readonly<Record<string, string | undefined>>): Labelled[] =>
   Object.entries(rows).flatMap(([label, text]) => text === undefined ? [] : [[label, text] as const]);
 
-const bare = (sentence: string): string => sentence.toLowerCase().replace(/\.$/, '');
-
 /** About the case `cause.shown`. */
 export function caseText(cause: Cause, tallied: Tally): CaseText {
   const {
-    case: id, title, story = [], step, says, expected, got, message, group, exception, finding, repair, note, again,
-    replay, schedule,
+    case: id, title, story = [], step, expected, got, message, group, exception, finding, repair, note, again,
+    replay, schedule, rule, name,
   } = causeReport(cause, tallied);
   // The story sums up steps, so the scenario's own number would contradict its numbers.
   const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
+  // A check that was never reached, or that a refusal in the set-up happened to hit, names no broken rule.
+  const hasRule = name === undefined && cause.symptom?.source !== 'unreached';
   return {
+    rule: hasRule ? cause.symptom?.says ?? rule : undefined,
     title, story, again, replay,
     place: step === undefined ? `fails in ${scenario}` : `fails on ${step.node} in ${scenario}`,
     difference: [
-      ...present({
-        check: says === undefined || bare(says) === bare(expected) ? undefined : says,
-        expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message, group, schedule,
-      }),
+      ...present({ expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message, group, schedule }),
       ...exception?.stack.map((frame): Labelled => ['at', frame]) ?? [],
       ...exception?.stderr.map((line): Labelled => ['stderr', line]) ?? [],
     ],
-    remarks: present({ finding, repair, note }),
+    remarks: present({ finding, [`${cause.shown.findings[0]}'s repair`]: repair, note }),
   };
 }
 

@@ -2,7 +2,7 @@
 import type { Palette } from '../../shared/print.js';
 import { causesOf, printedFailures, type Cause } from './causes.js';
 import { causeBlocks } from './failure-text.js';
-import { harmSentence } from './findings.js';
+import { harmSentence } from './flaw-text.js';
 import { answersOf, looksLike, type KnownFault } from './likeness.js';
 import type { Report } from '../../driver/report-schema.js';
 import { SUMMARY_COLUMNS, summaryLines } from './summary.js';
@@ -29,7 +29,7 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
     : labelled('     looks like: ', `${like.wrong} (a guess, under ${like.clause}; see "cutcheck explain ${like.id}")`);
   // A pass has only its summary, which names the worst flaw.
   const isBrief = causes.length === 0 && report.verdict !== 'nonconformant' && !figures;
-  const harm = isBrief ? '' : wrap(harmSentence(tallied, report), SUMMARY_COLUMNS).join('\n');
+  const harm = isBrief ? '' : wrap(harmSentence(tallied), SUMMARY_COLUMNS).join('\n');
   const blocks =
     [...harm === '' ? [] : [harm], ...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
   const summary = summaryLines(tallied, report, colors, { out, records, figures, causes: causes.length });

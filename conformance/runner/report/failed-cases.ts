@@ -98,7 +98,7 @@ function answerCase(id: string, failed: readonly FailedCheck[], run: Run): Faile
 function findingsAt(id: string, symptoms: readonly Symptom[], { checks }: Run): string[] {
   return checks.filter(({ check }) => check.scenario === id).flatMap(({ check, cases }) => {
     const failure = cases.find((one) => one.id === id)?.failure;
-    if (failure === undefined || isUnreached(failure)) return [];
+    if (failure === undefined || isUnreached(failure) || failure.other_reasons === true) return [];
     const isFirst = symptoms.some((one) => one.check === check.id || stepOf(one) === failure.step?.number);
     return isFirst ? failure.holes ?? [] : [];
   });

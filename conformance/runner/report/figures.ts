@@ -1,6 +1,8 @@
 /** What `--figures` adds to the summary: how to close each gap, and the detailed counts. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { excusedList } from './excused.js';
+import { hasBasicBug } from './basic-bug.js';
+import { failedFindings } from './findings.js';
 import { gapsOf } from './gaps.js';
 import { declarationLine } from './headline.js';
 import type { Report } from '../../driver/report-schema.js';
@@ -54,16 +56,17 @@ function missingClauses({ checks }: Tally, { clauses: { missing }, partial }: Re
   return [`not exercised: ${missing.slice(0, SHOWN_CLAUSES).join(', ')}${rest}`];
 }
 
-function unrequiredLines({ checks }: Tally, { notRequired, holesExposed }: Report): string[] {
+function unrequiredLines(tallied: Tally, { notRequired }: Report): string[] {
   const { held, exposed, not_tried: untried } = notRequired;
   const ran = held + exposed + untried;
   const counts = `${held} passed, ${exposed} failed${untried === 0 ? '' : `, ${untried} failed in their set-up`}`;
   // Only the checks of repairs expose findings.
-  const looked = checks.some((each) =>
+  const looked = tallied.checks.some((each) =>
     each.check.clause.startsWith('repair/') && (each.verdict === 'passed' || isFailing(each)));
+  const findings = failedFindings(tallied).join(' ') || (looked ? 'none' : 'none looked for');
   return [
     ...ran === 0 ? [] : [`${count(ran, 'check')} that this profile does not require: ${counts}`],
-    ...labelled('findings exposed: ', holesExposed.join(' ') || (looked ? 'none' : 'none looked for')),
+    ...hasBasicBug(tallied) ? [] : labelled('findings exposed: ', findings),
   ];
 }
 

@@ -38,24 +38,25 @@ export function gapsHtml(tallied: Tally): string[] {
 
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
-    const { clause, name = clause, rule, guard, checks } = causeReport(cause, tallied);
-    const finding = matchedFinding(cause);
+    const { clause, name = clause, guard, checks } = causeReport(cause, tallied);
+    const { rule } = caseText(cause, tallied);
+    const finding = matchedFinding(cause, tallied);
     const others = cause.cases.filter((one) => one !== cause.shown)
-      .map((shown) => caseArticle(shownIn(cause, shown), tallied));
+      .map((shown) => caseArticle(shownIn(cause, shown), tallied, rule));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
     return [
       `<section class="cause" aria-label="Cause ${at + 1} of ${causes.length}">`,
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
       `<summary><h2>${at + 1}. <code>${text(name)}</code></h2> ${count(checks.length, 'check')}`,
       cause.harm === undefined ? '' : `· <b class="harm">${HARM_WORDS[cause.harm]}</b>`,
-      finding === undefined ? '' : `<span class="finding">${text(finding.title)}</span>`,
+      finding === undefined ? '' : `<span class="finding">Compare ${text(finding.title)}</span>`,
       '</summary>',
       ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
       ...guard === undefined ? [] : [
         `<p>The guard <code>${text(guard.clause)}</code> is missing, or runs too late.</p>`,
         `<blockquote>${sentence(guard.rule)}</blockquote>`,
       ],
-      caseArticle(cause, tallied),
+      caseArticle(cause, tallied, rule),
       ...others.length === 0 ? [] : ['<details>', more, ...others, '</details>'],
       '</details></section>',
     ];
@@ -63,11 +64,11 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
 }
 
 /** The player puts itself after the header of an article that has `data-case`, at the step in `data-step`. */
-function caseArticle(cause: Cause, tallied: Tally): string {
+function caseArticle(cause: Cause, tallied: Tally, ruleAbove: string | undefined): string {
   const { shown: { id, exception }, symptom: { step } = {} } = cause;
-  const { title, story, place, difference, remarks, again, replay } = caseText(cause, tallied);
-  const { check = 'The first step that went wrong', expected = '', got = '', message, group } =
-    Object.fromEntries(difference);
+  const { rule, title, story, place, difference, remarks, again, replay } = caseText(cause, tallied);
+  const { expected = '', got = '', message, group } = Object.fromEntries(difference);
+  const check = rule === undefined || rule === ruleAbove ? 'The first step that went wrong' : rule;
   const trace = difference.flatMap(([label, line]) => label === 'at' ? `at ${line}` : label === 'stderr' ? line : []);
   const isVector = cause.shown.checks.every(({ check }) => check.kind === undefined);
   const player = isVector ? '' : ` data-case="${text(id)}"`;
@@ -81,7 +82,7 @@ function caseArticle(cause: Cause, tallied: Tally): string {
     message === undefined ? '' : `<p>The store says: <samp>${text(message)}</samp></p>`,
     group === undefined ? '' : `<p>Its Raft group: ${text(group)}.</p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
-    ...remarks.map(([label, remark]) => `<p>${label === 'repair' ? 'Repair: ' : ''}${text(remark)}</p>`),
+    ...remarks.map(([label, remark]) => `<p>${text(label.endsWith('repair') ? `${label}: ${remark}` : remark)}</p>`),
     story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
     ...isVector ? failures : [
       `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',

@@ -1,15 +1,13 @@
 /** The content of report.json, made from the events of a run. Pure. */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
-import { rules } from '../../../spec/rules.js';
 import { isCell } from '../../suite/scenarios/library.js';
-import { canExpose, comparesAbsent } from './design-parts.js';
 import { comparedWith, listNotes } from './baseline.js';
 import { exitCodeOf } from '../../driver/known-failures.js';
 import { newCauses, type Cause } from './causes.js';
 import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { excusedIn } from './excused.js';
-import { findingFields } from './findings.js';
+import { exposedFindings, findingFields } from './findings.js';
 import { harmFields } from './harms.js';
 import { SYNCED_ROLES } from '../../driver/process/sync-checks.js';
 import { whyUnsearched } from './gaps.js';
@@ -80,7 +78,7 @@ export function reportOf(tallied: Tally): Report {
     ...(notRun.length > 0 && { not_run: notRun }),
     // What the proposal alone demands is no measure of one that is judged as repaired.
     chapters: { proposal: chapter(checks.filter((each) => !isRepair(each) && each.check.required)), repair: chapter(checks.filter(isRepair)) },
-    holesExposed: holes(checks.filter(({ check, verdict: each }) => each === 'failed' && (check.kind !== undefined || !check.required)), end.absent),
+    holesExposed: exposedFindings(tallied),
     vectors: {
       cases: verdicts.length, passed, failed: verdicts.length - passed,
       not_judged: (plan?.unjudged ?? []).reduce((sum, { cases }) => sum + cases, 0), not_ours: plan?.not_ours ?? 0,
@@ -149,10 +147,10 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     ...(diagnosis !== undefined && { title: diagnosis.title, story: diagnosis.story }),
     ...(symptom?.step !== undefined && { step: symptom.step }),
     ...(symptom?.check !== undefined && { check: symptom.check }),
-    ...(symptom?.says !== undefined && symptom.source !== 'unreached' && { says: symptom.says }),
+    ...(symptom?.says !== undefined && symptom.source === 'check' && { says: symptom.says }),
     expected: symptom?.expected ?? 'a result',
     got: symptom?.got ?? 'not run',
-    ...findingFields(cause),
+    ...findingFields(cause, tallied),
     ...(cause.isDeviation && { note: DEVIATION }),
     again: againAlone(tallied, narrowestPattern(check, shown, tallied), id),
     ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
@@ -256,28 +254,6 @@ function replayed(run: EventOf<'run'>, { kind, id: check }: PlannedCheck, id: st
 /** A case, and where in its scenario it failed. */
 export const caseWords = (id: string, { member, step }: Failure): string =>
   `${id}${step === undefined ? '' : ` · step ${step.number}, ${step.node}.${step.op}`}${member === undefined ? '' : ` · ${member}`}`;
-
-/** The holes whose rule names this check, and this answer to it, as what shows them. */
-const shownBy = ({ id }: PlannedCheck, { answer }: Failure): readonly string[] => Object.values(rules).flatMap(({ check, holes: of }) => check.id === id && check.outcome === answer?.result ? of : []);
-
-/** A repair's findings show in their own scenarios. That of H25 needs a guard, so at 6E-1 its rule's check shows it. */
-function findingsOf(check: PlannedCheck, failure: Failure): readonly string[] {
-  if (!check.clause.startsWith('repair/')) return shownBy(check, failure);
-  return failure.holes ?? (check.clause === 'repair/no-early-index' ? shownBy(check, failure) : []);
-}
-
-/** The holes that a failed check shows: of scenarios those whose own scenario it is, of vectors those that its clause closes. A no by another name is a no. */
-function holes(exposed: readonly TalliedCheck[], absent: readonly string[] = []): string[] {
-  const shown = ({ check, cases }: TalliedCheck): readonly string[] => {
-    const answered = cases.flatMap(({ failure }) => failure === undefined || failure.other_reasons === true || comparesAbsent(failure, absent) ? [] : [failure]);
-    if (check.kind !== undefined) return answered.flatMap((failure) => failure.kind !== 'answer' ? [] : findingsOf(check, failure));
-    const source = Object.hasOwn(clauses, check.clause) ? clauses[check.clause as ClauseId].source : '';
-    return answered.length === 0 ? [] : [...source.matchAll(/\bfinding ([A-Z]\d+[a-z]?)/g)].map(([, hole]) => hole ?? '');
-  };
-  const found = exposed.flatMap((each) => shown(each).filter((hole) => canExpose(hole, each.check, absent)));
-  const number = (hole: string): number => Number(/\d+/.exec(hole)?.[0] ?? 0);
-  return [...new Set(found)].sort((left, right) => (left[0] ?? '').localeCompare(right[0] ?? '') || number(left) - number(right) || left.localeCompare(right));
-}
 
 /** What checks of scenarios would need that was not declared. */
 function undeclared(others: readonly TalliedCheck[]): Report['undeclared'] {

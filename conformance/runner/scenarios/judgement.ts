@@ -9,7 +9,7 @@ import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { goKitSince } from './go-kit-versions.js';
-import { ownFindings } from './harm.js';
+import { harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
 
 /**
@@ -22,8 +22,10 @@ export function verdictsOn(
 ): ScenarioVerdict[] {
   const plays = stepwise === undefined ? [played] : [stepwise, played];
   const explained = (failure: Failure): Failure => {
-    const wording = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
-    return wording ? { ...failure, ...wording, wording } : failure;
+    const words = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
+    if (!words) return failure;
+    const wording = { expected: words.expected, got: words.got };
+    return { ...failure, ...wording, wording };
   };
   const ofChecks = batch.checks.flatMap(({ id, says, spec }): ScenarioVerdict[] => {
     if (played.notRun?.has(spec.check) === true) return [];
@@ -32,7 +34,7 @@ export function verdictsOn(
     // The check was not asked: what it asks for was lost when a node died.
     if (failure === undefined && played.stopped === null) return [];
     const found: Failure = failure ?? { kind: played.stopped?.kind ?? 'not-run', expected: says, got: played.stopped?.got ?? 'not run' };
-    const told = isAboutChain(found) ? explained(found) : found;
+    const told = isAboutChain(found) ? explained(found) : { ...found, ...harmAtCheck(found, played) };
     return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
   });
   const broken = brokenIn({ followed }, played);
@@ -46,8 +48,10 @@ export function verdictsOn(
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found !== undefined) {
       const since = end === undefined ? found.since : requiredSince(scenario.id, invariant);
-      const failure = brokenFailure({ ...found, since }, scenario);
-      return [{ check: id, failure: found.about === 'chain' ? explained(failure) : failure }];
+      const words = found.about === 'chain' ? chainExplanation(plays, found.node, found.step) : null;
+      const violation = { ...found, ...words, since };
+      const failure = { ...brokenFailure(violation, scenario), ...harmOfViolation(invariant, violation) };
+      return [{ check: id, failure }];
     }
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
     return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];

@@ -7,15 +7,16 @@ import { tutorialRuns, type TutorialRun } from './follow.js';
 
 const LAST_STEPS = 3;
 
-/** Of the failure under the clause that the page names: its heading, its last steps, what was expected and what came. */
+/** Of the failure under the clause that the page names: its heading, rule, last steps, `expected` and `got`. */
 export function excerptOf({ command, output, expectedClause }: TutorialRun): string {
   const failure = new RegExp(`^FAIL .* ${expectedClause}\\n(?: .*\\n)+`, 'm').exec(output)?.[0] ?? '';
   // A long item continues on lines that are indented further.
   const steps = failure.match(/^ +\d+\. .*\n(?: {9,}.*\n)*/gm) ?? [];
-  const comparison = /^( +)(?:check|expected) [^]*?^\1got .*\n(?:\1 .*\n)*/m.exec(failure)?.[0];
+  const comparison = /^( +)expected [^]*?^\1got .*\n(?:\1 .*\n)*/m.exec(failure)?.[0];
   if (comparison === undefined) throw new Error(`${command}: expected a failure of ${expectedClause}, got:\n${output}`);
+  const rule = /^ +rule: .*\n(?: {11}.*\n)*/m.exec(failure)?.[0] ?? '';
   const omitted = steps.length > LAST_STEPS ? '      …\n' : '';
-  return [`${failure.split('\n')[0]}\n`, omitted, ...steps.slice(-LAST_STEPS), comparison].join('');
+  return [`${failure.split('\n')[0]}\n`, rule, omitted, ...steps.slice(-LAST_STEPS), comparison].join('');
 }
 
 const EXCERPT = /^(<!-- excerpt -->\n```text\n)[^]*?^```$/gm;
