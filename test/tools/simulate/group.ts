@@ -41,7 +41,7 @@ export interface GroupParts {
 
 /** What hears of the members. */
 export type Watcher = Pick<Watch, 'cores' | 'watched' | 'gone' | 'halted' | 'refusedStart' | 'settled'>
-  & Partial<Pick<Watch, 'found'>>;
+  & Partial<Pick<Watch, 'found' | 'isLooking'>>;
 
 export class SimulatedGroup {
   readonly members = new Map<string, Member>();
@@ -86,7 +86,8 @@ export class SimulatedGroup {
     const { world, kek, design, watch, tell, options: given, quiet, open = GroupNode.open } = this.#parts;
     // The invariants are about this cluster. What a member with a wrong directory does shows at the others.
     const isForeign = member.own !== undefined;
-    let [failed, halted] = [false, false];
+    let [failed, halted, hadError] = [false, false, false];
+    const isIoError = (error: unknown): boolean => hadError && error instanceof Refusal && error.got === 'EIO';
     const exits = (): void => {
       if (process.node !== null && !halted) watch.found?.('halt', `a write of ${name} has failed, and it runs on`);
       if (watch.found === undefined) return;
@@ -96,6 +97,11 @@ export class SimulatedGroup {
     const machine = member.machine.ports(life, () => {
       if (!failed) world.after(EXIT_MS, exits, life);
       failed = true;
+    }, (kind) => {
+      if (watch.isLooking === true) return false;
+      tell(`${name} gets EIO (${kind})`);
+      hadError = true;
+      return true;
     });
     const ports = {
       ...machine, network: this.network.port(member, life), others: () => world.nextTurn(life),
@@ -115,11 +121,13 @@ export class SimulatedGroup {
       void node.halted.then((refusal) => {
         halted = true;
         const isDue = refusal.reason === 'store-failure' ? failed : isForeign && refusal.field === 'data directory';
-        if (isDue) tell(`${name} halts: ${refusal.message}`);
+        if (isIoError(refusal)) world.after(EXIT_MS, exits, life);
+        if (isDue || isIoError(refusal)) tell(`${name} halts: ${refusal.message}`);
         else watch.halted(name, refusal);
       });
     }, (error: unknown) => {
       if (failed) return;
+      if (isIoError(error)) return world.after(0, exits, life);
       const complete = watch.refusedStart(name, error);
       if (complete === null || life.over) return;
       this.kill(name, 'process');
@@ -206,6 +214,7 @@ export class SimulatedGroup {
     for (const member of this.members.values()) {
       Object.assign(member.trouble, NO_TROUBLE);
       member.freezesFor = 0;
+      member.machine.errors = null;
       if (member.machine.full.until < Infinity) member.machine.full = { until: 0 };
       this.returnDirectory(member.name);
     }

@@ -7,6 +7,7 @@ import { MemoryStores } from '../../../src/ports/store-memory.js';
 import type { OpenStore, Store } from '../../../src/ports/store.js';
 import { replicaPaths } from '../../../src/node/replica-paths.js';
 import type { ReplicaPorts } from '../../../src/node/replica.js';
+import { failingFiles, type Attempt, type IoStep } from './io-errors.js';
 import type { Life, World } from './world.js';
 
 /** A sync takes so many milliseconds. */
@@ -14,6 +15,8 @@ const SYNC_MS = [1, 4] as const;
 /** So many batches that were not synced may be left after a loss of power. */
 const MOST_KEPT = 4;
 const LOSSES: readonly PowerLoss[] = ['lose', 'reorder', 'torn'];
+/** So many of 100 calls fail. A low rate lets a start or an install get far. */
+const ERROR_RATES = [4, 25, 100];
 const BEGINNING = Date.UTC(2026, 0, 1);
 
 /** Where a node has its files. */
@@ -32,18 +35,38 @@ export class SimulatedMachine {
   readonly #files = new FaultyDisk();
   /** Until this time, every write fails: of all stores, or of the one at a path. */
   full: { readonly until: number; readonly only?: string } = { until: 0 };
+  /** Until this time, some calls of one kind fail. */
+  errors: { readonly kind: IoStep; readonly until: number; readonly percent: number } | null = null;
 
   constructor(world: World, seed: number, name: string) {
     this.#world = world;
     this.#draws = new Draws(seed, `machine ${name}`);
   }
 
-  /** What a process has of it, as long as that lives. @param failed told of each write that fails */
-  ports(life: Life, failed: () => void = () => {}): ReplicaPorts {
+  /**
+   * What a process has of it, as long as that lives.
+   *
+   * @param failed told of each write of a store that fails
+   * @param mayFail asked before any other call fails
+   */
+  ports(life: Life, failed: () => void = () => {}, mayFail: (kind: IoStep) => boolean = () => false): ReplicaPorts {
+    const attempt: Attempt = (kind, call) => {
+      const { errors } = this;
+      const fails = errors?.kind === kind && errors.until > this.#world.now && this.#draws.percent(errors.percent);
+      if (!fails || !mayFail(kind)) return call();
+      // A write may take effect although it fails.
+      if (kind === 'fail file writes' && this.#draws.percent(50)) call();
+      throw Object.assign(new Error('input/output error'), { code: 'EIO' });
+    };
     return {
-      files: this.#files, openStore: this.#opening(life, failed), clock: { now: () => new Date(BEGINNING + this.#world.now) },
+      files: failingFiles(this.#files, attempt), openStore: this.#opening(life, failed, attempt),
+      clock: { now: () => new Date(BEGINNING + this.#world.now) },
       random: (length) => this.#draws.bytes(length), sync: true,
     };
+  }
+
+  failCalls(kind: IoStep, ms: number): void {
+    this.errors = { kind, until: this.#world.now + ms, percent: this.#draws.pick(ERROR_RATES) };
   }
 
   /** The process has died; what it has written is there. */
@@ -96,9 +119,9 @@ export class SimulatedMachine {
     this.#files.put(sidecar, Buffer.from(text.replace(/("raft_applied_index": )\d+/, `$1${index}`)));
   }
 
-  #opening(life: Life, failed: () => void): OpenStore {
+  #opening(life: Life, failed: () => void, attempt: Attempt): OpenStore {
     return async (path) => {
-      const store = await this.#stores.open(path);
+      const store = await attempt('fail store reads', () => this.#stores.open(path));
       // Like LevelDB, a store takes no batch after one has failed.
       let broken = false;
       const checkRoom = (): void => {
@@ -109,8 +132,8 @@ export class SimulatedMachine {
       };
       const slow: Store = {
         compact: async () => checkRoom(),
-        get: (key) => store.get(key),
-        rows: (from, to) => store.rows(from, to),
+        get: (key) => attempt('fail store reads', () => store.get(key)),
+        rows: async (from, to) => await attempt('fail store reads', () => store.rows(from, to)),
         close: () => store.close(),
         batch: async (changes, { sync }) => {
           checkRoom();

@@ -2,6 +2,7 @@
 import { Draws } from '../../../conformance/shared/faults/draws.js';
 import { drawTimetable, type StepKind, type TimedStep } from '../../../conformance/shared/faults/timetable.js';
 import type { Composition } from '../../../spec/rules.js';
+import { drawIoErrors, IO_STEPS } from './io-errors.js';
 import { drawOperation } from './operations.js';
 import { withServerFaults } from './server-faults.js';
 import {
@@ -43,7 +44,7 @@ const CALLS: Readonly<Record<CallStep, StepKind>> = {
 };
 
 export const KINDS = [
-  ...Object.keys(FAULTS), ...Object.keys(CALLS), ...SERVER_STEPS, ...OPERATION_STEPS,
+  ...Object.keys(FAULTS), ...Object.keys(CALLS), ...SERVER_STEPS, ...OPERATION_STEPS, ...IO_STEPS,
 ] as readonly SimulatedStep[];
 
 export type Timetable = readonly TimedStep<SimulatedStep>[];
@@ -83,6 +84,8 @@ const ROUTINES: readonly Timetable[] = [
 ];
 /** So many of 100 seeds have one of them, each step up to so many milliseconds later. */
 const [ROUTINE, LATER_MS] = [5, 100];
+/** Every so many seeds have I/O errors instead. */
+const IO_ERRORS_EVERY = 9;
 
 /** What can happen to one group alone: its messages are cut off or late, and an operator calls for it. Every other step happens to the whole member. */
 const IN_ONE: ReadonlySet<SimulatedStep> = new Set<SimulatedStep>([
@@ -100,6 +103,7 @@ export function planRun(seed: number, composition: Composition, groups = 1): Run
 }
 
 function planOne(seed: number, composition: Composition): RunPlan {
+  if (seed % IO_ERRORS_EVERY === 0) return { seed, composition, steps: drawIoErrors(seed, VOTERS, CUTOVER_ENTRY) };
   const routine = new Draws(seed, 'routines');
   if (routine.percent(ROUTINE)) return { seed, composition, steps: routine.pick(ROUTINES).map((step) => step.at === 0 ? step : { ...step, at: step.at + routine.between(0, LATER_MS) }) };
   const draws = new Draws(seed, 'timetable');

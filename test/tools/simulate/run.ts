@@ -8,6 +8,7 @@ import type { GroupNode } from '../../../src/group/group-node.js';
 import { KEY_LENGTH } from '../../../src/ports/aead.js';
 import { Clients } from './clients.js';
 import { SimulatedGroup } from './group.js';
+import { IO_STEPS } from './io-errors.js';
 import { watchedAead } from './nonces.js';
 import { Operator } from './operator.js';
 import { otherCluster } from './other-cluster.js';
@@ -156,9 +157,15 @@ export async function simulate({ seed, composition, groups = 1, grows, steps }: 
   for (const { clients } of scenes) clients.stopped = true;
 
   // 4. Every member reads the same, and what clients were answered has an explanation.
-  for (const { group, clients, tell: says } of scenes) {
+  const hasIoErrors = steps.some(({ does }) => IO_STEPS.some((kind) => kind === does));
+  for (const { group, clients, watch, tell: says } of scenes) {
     for (const name of group.members.keys()) for (const key of ['a', 'b', 'c']) if (!found()) await answer(name, says, clients.read(name, key));
-    await until(() => new Set(group.nodes.map(({ standing }) => standing.applied)).size === 1, RECOVERY_MS);
+    const haveCaughtUp = (): boolean => new Set(group.nodes.map(({ standing }) => standing.applied)).size === 1;
+    await until(haveCaughtUp, RECOVERY_MS);
+    // Other timetables may leave a removed member behind.
+    if (!hasIoErrors) continue;
+    if (haveCaughtUp() && group.nodes.length === group.members.size) watch.compareKeys();
+    else watch.found('I11', 'a member does not catch up');
   }
   for (const { operator, watch, clients } of scenes) {
     if (found()) break;

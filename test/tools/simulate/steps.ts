@@ -2,6 +2,7 @@
 import type { TimedStep, Whom } from '../../../conformance/shared/faults/timetable.js';
 import type { Clients } from './clients.js';
 import type { SimulatedGroup } from './group.js';
+import type { IoStep } from './io-errors.js';
 import type { DiskImage } from './machine.js';
 import type { Operator } from './operator.js';
 import type { Directories } from './other-cluster.js';
@@ -18,7 +19,8 @@ export const SERVER_STEPS = [
 export const OPERATION_STEPS = [
   'grow', 'rebuild state', 'rebuild without commit index', 'delay snapshot part', 'freeze in call',
 ] as const;
-export type SimulatedStep = FaultStep | CallStep | typeof SERVER_STEPS[number] | typeof OPERATION_STEPS[number];
+export type SimulatedStep =
+  FaultStep | CallStep | IoStep | typeof SERVER_STEPS[number] | typeof OPERATION_STEPS[number];
 
 /** The event from which the time of a later step counts. */
 export const CUTOVER_ENTRY = 'cutover entry';
@@ -100,6 +102,10 @@ function carryOutAt(name: string, { does, lasts }: TimedStep<SimulatedStep>, { w
       if (machine !== undefined) machine.full = { until: world.now + lasts };
       return;
     }
+    case 'fail file reads':
+    case 'fail file writes':
+    case 'fail store reads':
+      return member?.machine.failCalls(does, lasts);
     case 'compact':
       return answers(group.node(name)?.compact().then(() => 'done', String) ?? Promise.resolve('nobody is there'));
     case 'swap directory': {

@@ -19,7 +19,7 @@ import { showing } from '../../support/shown-parts.js';
 
 /** What the watch can find broken: invariants by their numbers, what clients see, and a program that fails. */
 export type Broken = 'I1' | 'I2' | 'I5' | 'I6' | 'I8' | 'I11' | 'I12' | 'I13' | 'I14' | 'H6' | 'log' | 'history' | 'error'
-  | 'match index' | 'membership' | 'halt' | 'two leaders' | 'values';
+  | 'match index' | 'membership' | 'halt' | 'two leaders' | 'values' | 'keys';
 
 export interface Finding {
   readonly broken: Broken;
@@ -49,6 +49,8 @@ export class Watch {
   finding: Finding | null = null;
   /** The cutover index, once a member has recorded one; 0: none. */
   cutover = 0n;
+  /** The watch is reading a member's state, so no read may fail. */
+  isLooking = false;
   readonly #strict: boolean;
   readonly #members = new Map<string, Watched>();
   /** By index and term. */
@@ -175,7 +177,9 @@ export class Watch {
   // What is looked at after each event
 
   look(): void {
+    this.isLooking = true;
     for (const member of this.#members.values()) if (member.replica !== null && member.busy === 0) this.#lookAt(member, member.replica);
+    this.isLooking = false;
     // An entry of the wrong form says more than the halt that follows from it.
     for (const tell of this.#stops.splice(0)) tell();
   }
@@ -183,6 +187,18 @@ export class Watch {
   /** All members that run have the same state, as far as they have applied the same. */
   compare(): void {
     for (const { name, replica } of this.#members.values()) if (replica !== null) this.#compareChain(name, replica);
+  }
+
+  /** A rejected key entry leaves the same chain as an applied one. Call it when all members have caught up. */
+  compareKeys(): void {
+    const views = [...this.#members.values()].flatMap(({ name, replica }) => {
+      if (replica === null) return [];
+      const { keys, sidecar } = replica.state();
+      const ids = keys.map(({ id, active }) => active ? `${id} (active)` : id).join(', ');
+      return { name, has: `the keys ${ids}, and cutovers at ${sidecar?.cutover} and ${sidecar?.storageCutover}` };
+    });
+    if (new Set(views.map(({ has }) => has)).size <= 1) return;
+    this.found('keys', views.map(({ name, has }) => `${name} has ${has}`).join('; '));
   }
 
   #lookAt(member: Watched, replica: Replica): void {
