@@ -51,7 +51,7 @@ function pagesNamed(name: string, book: string): string[] {
   const pages = pagesIn(book);
   // The name of a TLA+ module begins with a capital letter.
   const file = /^[A-Z]/.test(name) ? `model-${name.toLowerCase()}.html` : `${name}.html`;
-  const exact = pages.filter((page) => basename(page) === file);
+  const exact = pages.filter((page) => basename(page) === file || page === name.replace(/\.md$/, '.html'));
   const similar = pages.filter((page) => folded(basename(page, '.html')).includes(folded(name)));
   const moved = [...MOVED_PAGES].filter(([old]) => folded(old).includes(folded(name))).map(([, place]) => place);
   return (exact.length > 0 ? exact : [...similar, ...moved]).sort();

@@ -24,7 +24,7 @@ export interface ListedCause {
 /** A group, or the lines before or between groups. */
 interface Section {
   /** The heading, and the rule above it. Empty outside a group. */
-  readonly head: readonly string[];
+  head: readonly string[];
   lines: string[];
 }
 
@@ -36,8 +36,22 @@ const LONGEST_SUMMARY = 300;
 /** The summary of the failures for want of one repair. */
 export const missingRepair = (clause: string, rule: string): string => `a missing repair: ${clause}. ${rule}`;
 
-/** A missing repair goes by its clause, since another version may word the rule otherwise. */
-const identityOf = (summary: string): string => /^a missing repair: \S+\.(?= |$)/.exec(summary)?.[0] ?? summary;
+/** The title of a finding, with the repair that the store lacks if the run shows that. */
+export const withRepair = (title: string, clause?: string): string =>
+  clause === undefined ? title : `${title} (${clause})`;
+
+/**
+ * A missing repair goes by its clause, since another recording may word the rest otherwise. A finding goes by its
+ * title, since older lists name no repair.
+ */
+const identityOf = (summary: string): string =>
+  /^a missing repair: \S+\.(?= |$)/.exec(summary)?.[0] ?? summary.replace(/ \(repair\/[a-z-]+\)$/, '');
+
+/** A heading that gains the lines of another finding gains its title too. */
+function withFindingOf(summary: string, line: string): string {
+  const [, title, id = ''] = /^a missing repair: \S+\. (([HN]\d+[a-z]?): .*)/.exec(summary) ?? [];
+  return title === undefined || line.split(/\W/).includes(id) ? line : `${line} ${title}`;
+}
 
 /**
  * Moves the added lines below the headings of their causes. The user's lines keep their order.
@@ -117,7 +131,10 @@ function firstSummaries(
 function sectionFor(summary: string | null, sections: Section[]): Section {
   const found = summary === null ? sections[0]
     : sections.find((section) => isGroup(section) && identityOf(summaryOf(section) ?? '') === identityOf(summary));
-  if (found !== undefined) return found;
+  if (found !== undefined) {
+    found.head = found.head.map((line) => line === RULE ? line : withFindingOf(summary ?? '', line));
+    return found;
+  }
   const group = { head: [RULE, heading(0, summary ?? '')], lines: [] };
   sections.push(group);
   return group;

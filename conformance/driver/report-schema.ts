@@ -156,6 +156,7 @@ export const report = z.object({
         .describe('Of a new failure whose case is newer than the list: the version that added the case.'),
     })),
     same: n.describe('Checks that fail as the list says.'), untested: n.describe('Checks of the list that this run did not test.'),
+    passed_races: z.array(z.string()).optional().describe('Listed races that ran and passed, perhaps by luck.'),
   }).optional().describe('What differs from the list of known failures, where the run had one (`--baseline`).'),
   unjudged: z.array(unjudgedGroup).describe('Vector groups that this version of the suite keeps and does not judge.'),
   notes: z.array(z.string()),

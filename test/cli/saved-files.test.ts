@@ -1,10 +1,11 @@
 /** Files as people save them: in another encoding, with another ending, in a folder, or with one mistake. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { InputError } from '../../spec/common/errors.js';
 import { parseJson } from '../../conformance/shared/read-json.js';
+import { readText } from '../../conformance/shared/read-text.js';
 import { loadScenarios } from '../../conformance/suite/scenarios/load.js';
 import { importDirectory } from '../../conformance/suite/vectors/import.js';
 import { goodScenario } from '../support/good-scenario.js';
@@ -33,6 +34,12 @@ test('a mistake in JSON is named with its line, and what stands there', (t) => {
   t.is(said('{"a": "x\ty"}'), 'f: line 1: expected JSON, got "\\x09" after "x"');
   t.is(said('{\n "a": {"b": "\\\\", "c": 1},\n "a": 2\n}'), 'f: line 3: expected each member once, got "a" twice');
   t.deepEqual(parseJson('f', '[{"a": "\\": ", "b" : {"a": "\\\\"}}, {"a": ""}]'), [{ a: '": ', b: { a: '\\' } }, { a: '' }]);
+});
+
+test('a text file above the limit is refused by its size, whatever it holds', (t) => {
+  const file = join(folderOf({ large: Buffer.from([0xc3, 0x28]) }), 'large');
+  truncateSync(file, (512 << 20) + 1);
+  t.throws(() => readText(file), { instanceOf: InputError, message: /large: expected a file of up to 512 MB/ });
 });
 
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le');

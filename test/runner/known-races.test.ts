@@ -7,6 +7,7 @@ import { comparedWith } from '../../conformance/runner/report/baseline.js';
 import { parseBaseline } from '../../conformance/driver/baseline-file.js';
 import { listForRun, recordRun } from '../../conformance/runner/report/baseline-run.js';
 import type { PlannedCheck, RaceProblemName, RunEvent } from '../../conformance/driver/events.js';
+import { comparedLines } from '../../conformance/driver/known-failures.js';
 import { reportOf } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 
@@ -65,6 +66,16 @@ test('a listed problem is known in every race of its clause, and hides no other 
   t.deepEqual(news(list, { 'race/b': ['repeated-nonce'], 'race/new': ['repeated-nonce'] }), []);
   t.deepEqual(news(list, { 'race/a': ['plaintext', 'repeated-nonce'], 'race/calls': ['repeated-nonce'] }),
     ['race/a/safe plaintext', 'race/calls/safe repeated-nonce']);
+});
+
+test('a listed race that ran and passed is reported so, and stays in the list', (t) => {
+  const list = 'race/a/safe answer\npreempt/a/safe answer\n';
+  const compared = comparedWith(tally(eventsOf(list, {}, WITHOUT_OVERLAY)));
+  t.like(compared, { differing: [], untested: 1, passed_races: ['race/a/safe'] });
+  const lines = compared === undefined ? [] : comparedLines(compared);
+  t.is(lines[0], 'passed in this run: race/a/safe');
+  t.is(lines.at(-1), 'known.txt: 0 known failures, 1 race passed, 1 not tested in this run, and nothing else');
+  t.true(recorded(list, {}, WITHOUT_OVERLAY).includes(list));
 });
 
 test('a line without problems covers what 0.9.0 could find, and no hang or newer scenario', (t) => {

@@ -119,6 +119,25 @@ test.serial('missing repairs have one group for each clause, also after a second
   t.is((await run(...FIRST)).code, 0);
 });
 
+const H2 = 'H2: A leader change during the cutover halts every replica';
+const APPEND_RULE = 'a missing repair: repair/append-rule.';
+const OLDER_HEADINGS = [
+  ['proposal', 'a missing repair: repair/no-halt. Old words.', `${APPEND_RULE} ${H2}.`],
+  ['proposal', `${APPEND_RULE} Old words.`, `${APPEND_RULE} Old words. ${H2}.`],
+  ['repaired', `a replica halted. ${H2}`, `a replica halted. ${H2}`],
+] as const;
+
+test.serial('a list files H2 under its title and its repair, and merges it into an older group', async (t) => {
+  for (const [profile, older, expected] of OLDER_HEADINGS) {
+    const { path, read, run } = listIn('older.txt', profile);
+    writeFileSync(path, `#\n# Cause (1 check): ${older}\nholes/h2-committed/no-replica-halts answer\n`);
+    await run(...FIRST, '--record');
+    const group = read().split(/^# Cause .*?: /m).find((text) => text.includes('\nholes/h2/no-replica-halts'));
+    t.is(group?.split('\n')[0], expected);
+    t.is((await run(...FIRST)).code, 0);
+  }
+});
+
 test.serial('the example of the manual records and prints what the page shows', async (t) => {
   const blocks = blocksOf('docs/ci.md');
   const at = blocks.findIndex(({ text }) => text.startsWith('npx cutcheck run'));

@@ -1,9 +1,12 @@
 /** What spec/repair/README.md calls measured: the published design plus some of the repairs. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { repairShownBy, stageOf } from '../../conformance/runner/report/missing-repairs.js';
+import { ownFindings } from '../../conformance/runner/scenarios/harm.js';
 import { pagePath } from '../../conformance/shared/manual.js';
 import type { LoadedScenario } from '../../conformance/suite/scenarios/load.js';
 import { ORDER_PAGE, REPAIR_STAGES } from '../../spec/repair-order.js';
+import { suite } from '../support/reference-run.js';
 import { decisionsOf, decisionsThrough, type Decision } from '../tools/repair-order/decisions.js';
 import { harmsOf, play, REPAIRED, type Build } from '../tools/repair-order/plays.js';
 import { harmTable, playStages, problemsOf, SMALL_SELECTION, WRITTEN } from '../tools/repair-order/stages.js';
@@ -14,6 +17,17 @@ const results = await playStages(SMALL_SELECTION);
 test('no stage adds a harm, the last leaves none, and the page has the figures', (t) => {
   t.deepEqual(results.flatMap(problemsOf), []);
   t.is(readFileSync(pagePath(ORDER_PAGE), 'utf8').match(/^\|.*/gm)?.join('\n'), harmTable(results));
+});
+
+test('a run does not send a store back to a stage that it has shipped', (t) => {
+  const sentBack = results.flatMap(({ scenario, base, stage, verdicts }) => [...verdicts].flatMap(([name, failure]) => {
+    const check = suite.scenarioChecks.find(({ id }) => id === `${scenario.id}/${name}`);
+    if (check === undefined || failure?.kind !== 'answer') return [];
+    return ownFindings(scenario).flatMap((finding) => repairShownBy(check.clause, finding) ?? [])
+      .filter((clause) => stageOf(clause) <= stage).map((clause) => `${base} ${stage} ${clause} ${failure.member}`);
+  }));
+  // Its gate stays closed after a refused cutover entry. The page names that need of stage 5.
+  t.deepEqual(sentBack, ['upstream 5 repair/bound-evidence gate.users']);
 });
 
 function written(id: string): LoadedScenario {

@@ -1,0 +1,63 @@
+/** The repairs that a store lacks, judged by the scenarios of known flaws, and the order in which to ship them. Pure. */
+import { count } from '../../../spec/common/text.js';
+import { halfWords, ORDER_PAGE, REPAIR_STAGES, type Repair } from '../../../spec/repair-order.js';
+import { findingPage } from '../../shared/finding-pages.js';
+import { hasBasicBug } from './basic-bug.js';
+import { exposedFindings } from './findings.js';
+import type { Tally } from './tally.js';
+
+export interface MissingRepair {
+  readonly clause: string;
+  readonly finding: string;
+  /** The id of the failed check that shows it. */
+  readonly check: string;
+}
+
+/** In the order of their findings. A store with a basic bug is given none, and an invariant shows none. */
+export function missingRepairs(tallied: Tally): MissingRepair[] {
+  if (hasBasicBug(tallied)) return [];
+  const failed = tallied.checks.filter(({ check, verdict }) => verdict === 'failed' && check.kind !== 'invariant');
+  const missing = failed.flatMap((each) => exposedFindings({ ...tallied, checks: [each] }).flatMap((finding) => {
+    const clause = repairShownBy(each.check.clause, finding);
+    return clause === undefined ? [] : { clause, finding, check: each.check.id };
+  }));
+  return missing.sort((one, other) => one.finding.localeCompare(other.finding, 'en', { numeric: true }));
+}
+
+/**
+ * A finding may need repairs of several stages, so the clause of the failed check decides. One that only states an
+ * outcome, such as `repair/no-halt`, stands for the repair on the finding's page.
+ */
+export function repairShownBy(failedClause: string, finding: string): string | undefined {
+  if (!failedClause.startsWith('repair/')) return undefined;
+  return stageOf(failedClause) > 0 ? failedClause : findingPage(finding)?.fix;
+}
+
+/** From 1, or 0 if the clause is no repair. Of a clause in two stages, the findings' scenarios test the first half. */
+export const stageOf = (clause: string): number =>
+  1 + REPAIR_STAGES.findIndex(({ repairs }) => repairs.some((repair) => repair.clause === clause));
+
+export const findingsOfRepair = (clause: string, missing: readonly MissingRepair[]): string[] =>
+  [...new Set(missing.filter((one) => one.clause === clause).map(({ finding }) => finding))];
+
+/** For the summary: the missing repairs of the earliest two stages, the page, and the causes. Empty without any. */
+export function repairSentences(tallied: Tally, causes: number): string[] {
+  const missing = missingRepairs(tallied);
+  const withFindings = (repair: Repair): string[] => {
+    const findings = findingsOfRepair(repair.clause, missing);
+    return findings.length === 0 ? [] : [`${repair.clause}${halfWords(repair)} (${findings.join(', ')})`];
+  };
+  const [first, second] = REPAIR_STAGES.flatMap(({ repairs }, at) => {
+    const named = repairs.filter(({ clause }) => stageOf(clause) === at + 1).flatMap(withFindings);
+    return named.length === 0 ? [] : `in stage ${at + 1}: ${named.join(', ')}.`;
+  });
+  if (first === undefined) return [];
+  return [
+    `Repair first, ${first}`,
+    ...second === undefined ? [] : [`Then, ${second}`],
+    `Some repairs do harm alone. For their order, see "cutcheck book ${ORDER_PAGE}".`,
+    ...causes === 0 ? [] : [`This run requires a fix for the ${count(causes, 'cause')} above. ${AFTER_A_REPAIR}`],
+  ];
+}
+
+const AFTER_A_REPAIR = 'After each repair, run --last-failed.';

@@ -1,0 +1,54 @@
+/** The table of stages is complete, and the summary of a run follows it. */
+import test from 'ava';
+import pc from 'picocolors';
+import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
+import { stageOf } from '../../conformance/runner/report/missing-repairs.js';
+import { summaryLines } from '../../conformance/runner/report/summary.js';
+import { clauses } from '../../spec/clauses.js';
+import { REPAIR_STAGES } from '../../spec/repair-order.js';
+import { runReference } from '../support/reference-run.js';
+import { decisionsThrough, unrepairedIn } from '../tools/repair-order/decisions.js';
+import { orderPage } from '../tools/repair-order/page.js';
+
+test('every repair has a stage, and every decision in which the published design differs has one repair', (t) => {
+  const repairs = Object.values(clauses).filter(({ page }) => /^repair\/(?!invariants)/.test(page));
+  t.deepEqual(repairs.map(({ id }) => id).filter((id) => stageOf(id) === 0), []);
+  const differing = new Set([compositions.proposal, compositions.upstream].flatMap(unrepairedIn));
+  t.deepEqual(decisionsThrough(REPAIR_STAGES.length).sort(), [...differing].sort());
+});
+
+test('the order of the repairs fits on a page', (t) => {
+  t.true(orderPage().split(/\s+/).length <= 900);
+});
+
+const PUBLISHED = ['--composition', 'proposal'];
+
+function summaryOf({ tallied, report }: Awaited<ReturnType<typeof runReference>>): string {
+  const options = { out: null, records: false, figures: false, causes: report.causes?.length ?? 0 };
+  return summaryLines(tallied, report, pc.createColors(false), options).join('\n');
+}
+
+test.serial('the summary names the missing repairs of the earliest two stages, and then the causes', async (t) => {
+  const run = ['h13a', 'h2', 'h6-time-out', 'n6'].map((name) => `holes/${name}/*`);
+  const played = await runReference(PUBLISHED, { run });
+  t.deepEqual(summaryOf(played).split('\n').slice(-5, -1), [
+    'Repair first, in stage 1: repair/append-rule (H2), repair/copies-apart (N6).',
+    'Then, in stage 2: repair/watermark (H13a).',
+    'Some repairs do harm alone. For their order, see "cutcheck book spec/repair/README.md".',
+    `This run requires a fix for the ${played.report.causes?.length} causes above. After each repair, run --last-failed.`,
+  ]);
+});
+
+test.serial('a single stage is named too, but not by a green run without a selection', async (t) => {
+  const played = await runReference(PUBLISHED, { profile: 'proposal', run: ['cutover/recorded/*', 'holes/h13e/*'] });
+  t.regex(summaryOf(played), /^Repair first, in stage 7: repair\/sidecar-in-place \(H13e\)\.\nSome .*\nNo report/m);
+  const run = { ...played.tallied.run, selection: { run: [], skip: [], fail_fast: false } };
+  t.notRegex(summaryOf({ ...played, tallied: { ...played.tallied, run } }), /Repair first|Some repairs/);
+});
+
+test.serial('a store with a basic bug is sent to its first cause, and to no repair', async (t) => {
+  const run = ['barrier/six-steps/*', 'cutover/recorded/*', 'holes/h2/*', 'holes/h13a/*'];
+  const summary = summaryOf(await runReference(['--composition', '6e-2-unwrap'], { run }));
+  t.regex(summary, /^Fix the first of/m);
+  t.notRegex(summary, /repair\//);
+});
