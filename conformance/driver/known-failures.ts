@@ -7,25 +7,30 @@ import type { Report, Verdict } from './report-schema.js';
  * The comparison of all profiles. A known failure that the run has not tested never counts as repaired.
  *
  * @param failing the checks that fail, each with how it differs from the list
- * @param passing true if the run has tested a listed check and it passes; otherwise those of its cases that do
+ * @param passing true if the run has tested a listed check and it passes; otherwise those of its cases that do.
+ * A race can pass by luck, so `passed-race` is reported, but is no difference
  */
 export function compareWith(
   { file, known }: { readonly file: string; readonly known: readonly KnownFailure[] },
-  failing: ReadonlyMap<string, readonly Differing[]>, passing: (listed: KnownFailure) => true | string[],
+  failing: ReadonlyMap<string, readonly Differing[]>,
+  passing: (listed: KnownFailure) => true | 'passed-race' | string[],
 ): Compared {
   const differing = [...failing.values()].flat();
+  const races: string[] = [];
   let untested = 0;
   for (const one of new Map(known.map((each) => [each.check, each])).values()) {
     const { check, fails } = one;
     const cases = passing(one);
     if (one.gone === true) differing.push({ check, is: 'gone', known: fails });
     else if (cases === true) differing.push({ check, is: 'passes', known: fails });
+    else if (cases === 'passed-race') races.push(check);
     else {
       if (cases.length > 0) differing.push({ check, is: 'passes', known: fails, cases });
       if (!failing.has(check)) untested += 1;
     }
   }
-  return { file, differing, same: [...failing.values()].filter(({ length }) => length === 0).length, untested };
+  const same = [...failing.values()].filter(({ length }) => length === 0).length;
+  return { file, differing, same, untested, ...races.length > 0 && { passed_races: races } };
 }
 
 export type Compared = NonNullable<Report['baseline']>;
@@ -99,25 +104,30 @@ const REMEDY: Readonly<Record<Differing['is'], string>> = {
   new: 'correct these failures, or add them to the list', changed: 'look at what has changed, then correct the failures or the list', passes: 'delete these from the list', gone: 'delete these from the list, or correct their ids',
 };
 
+const RACE_REMEDY = 'a race can pass by luck, so --record keeps its lines: delete them once you have fixed it';
+
 /** How advice names the command that records the list. `--last-failed` refuses `--record`. */
 export const recordingCommand = (isRerun: boolean): string =>
   isRerun ? 'a run with --record in place of --last-failed' : 'the same command with --record';
 
 /** A line for each check that differs, and behind those of one kind what to do. */
-export function comparedLines({ file, differing, same, untested }: Compared, isRerun = false): string[] {
+export function comparedLines(compared: Compared, isRerun = false): string[] {
+  const { file, differing, same, untested, passed_races: races = [] } = compared;
   const kinds = Object.keys(SAYS) as Differing['is'][];
   const told = kinds.flatMap((is) => {
     const of = differing.filter((one) => one.is === is);
     return of.length === 0 ? [] : [...of.flatMap(linesOf), `  → ${REMEDY[is]}`];
   });
-  const rest = untested === 0 ? '' : `, ${untested} not tested in this run`;
+  if (races.length > 0) told.push(...races.map((check) => `passed in this run: ${check}`), `  → ${RACE_REMEDY}`);
+  const passed = races.length === 0 ? '' : `, ${count(races.length, 'race')} passed`;
+  const rest = untested === 0 ? passed : `${passed}, ${untested} not tested in this run`;
   const advice = `${recordingCommand(isRerun)} writes the list again, and keeps your remarks.`
     .replace(/^./, (first) => first.toUpperCase());
   return [...told, ...differing.length === 0 ? [] : [advice], `${file}: ${count(same, 'known failure')}${rest}, ${differing.length === 0 ? 'and nothing else' : `${differing.flatMap(linesOf).length} to look at`}`];
 }
 
 /** What was done to the list. */
-export function recordedWords({ file, differing, same, untested }: Compared): string {
+export function recordedWords({ file, differing, same, untested, passed_races: races = [] }: Compared): string {
   const of = (...kinds: readonly Differing['is'][]): Differing[] => differing.filter(({ is }) => kinds.includes(is));
   const gone = of('passes', 'gone');
   const partOf = ({ cases, message }: Differing): string =>
@@ -125,5 +135,6 @@ export function recordedWords({ file, differing, same, untested }: Compared): st
   const named = (one: Differing): string => `${partOf(one)}${printable(one.check, 100)}`;
   const added = new Set(of('new', 'changed').map(({ check }) => check));
   const deleted = gone.length === 0 ? '' : `, and without ${gone.map(named).join(', ')}`;
-  return `${file} has ${count(same + untested + added.size, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.`;
+  const kept = races.length === 0 ? '' : ` ${count(races.length, 'listed race')} passed, but ${RACE_REMEDY}.`;
+  return `${file} has ${count(same + untested + races.length + added.size, 'known failure')} now: ${of('new').length} new, ${of('changed').length} changed${deleted}.${kept}`;
 }
