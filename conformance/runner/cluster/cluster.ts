@@ -10,8 +10,9 @@ import { LogBook, type Snapshot } from '../../suite/scenarios/log-book.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import { nodeOf } from '../../suite/scenarios/payloads.js';
 import { messageOf, type Standing } from '../../suite/scenarios/standing.js';
+import { hasFailingDisk } from './failed-writes.js';
 import { kindOf, outcomeText, reasonsOf, type HowStarted, type Nodes, type Stop, type Told } from './nodes.js';
-import type { Done } from './played.js';
+import type { Done, Moment } from './played.js';
 
 /** A node that runs. */
 interface Running {
@@ -36,9 +37,8 @@ export class Cluster {
   readonly running = new Map<string, Running>();
   /** How often each node was started: what lives in its memory belongs to one start. */
   readonly starts = new Map<string, number>();
-  /** The nodes that are between `disk.fail` and `disk.heal`. */
-  readonly failingDisks = new Set<string>();
   readonly expanded: ExpandedScenario;
+  readonly #moments: readonly Moment[];
   readonly #options: ClusterOptions;
   /** What nodes were told last that keep their members. */
   readonly #kept = new Map<string, { readonly members: readonly string[]; readonly groups: number }>();
@@ -47,10 +47,12 @@ export class Cluster {
   /** By node, the snapshot of an install that has failed on its disk. The next start may finish that install. */
   readonly #interrupted = new Map<string, Snapshot>();
 
-  constructor(nodes: Nodes, expanded: ExpandedScenario, options: ClusterOptions = {}) {
+  /** @param moments those of the play, which it keeps adding to */
+  constructor(nodes: Nodes, expanded: ExpandedScenario, moments: readonly Moment[], options: ClusterOptions = {}) {
     this.nodes = nodes;
     this.expanded = expanded;
     this.book = new LogBook(expanded);
+    this.#moments = moments;
     this.#options = options;
   }
 
@@ -109,7 +111,7 @@ export class Cluster {
 
   /** Sends a snapshot. On a failing disk, an install can take effect although its answer is not `ok`. */
   async install(node: string, snapshot: Snapshot, data: string): Promise<Told> {
-    const before = this.failingDisks.has(node) ? await this.nodes.state(node) : null;
+    const before = hasFailingDisk(this.#moments, node) ? await this.nodes.state(node) : null;
     if (before !== null && 'kind' in before) return { stop: before };
     const told = await this.answered(node, 'snapshot.install', { ...snapshot.message, data });
     if (!('outcome' in told)) return told;

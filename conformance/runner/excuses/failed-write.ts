@@ -7,7 +7,7 @@
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { AppliedMessage, StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
-import { failedWritesIn, lastDiskChange, resultsIn } from '../cluster/failed-writes.js';
+import { failedWritesIn, hasFailingDisk, nextHeal, resultsIn } from '../cluster/failed-writes.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import type { Moment, Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
@@ -66,8 +66,8 @@ function hasFailed({ op, outcome, states }: Moment): boolean {
 
 /** Between `disk.fail` and `disk.heal`, unless the adapter reports that no write has failed. */
 function isOnFailingDisk(moment: Moment, moments: readonly Moment[]): boolean {
-  if (lastDiskChange(moments, moment.node, moment.step)?.op !== 'disk.fail') return false;
-  const healed = moments.find(({ node, step, op }) => node === moment.node && step > moment.step && op === 'disk.heal');
+  if (!hasFailingDisk(moments, moment.node, moment.step)) return false;
+  const healed = nextHeal(moments, moment.node, moment.step);
   return healed === undefined || failedWritesIn(healed.outcome) !== 0;
 }
 

@@ -7,6 +7,7 @@
 import { historyExcuse, type HistoryExcuse } from '../../driver/events.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
+import { nextHeal } from '../cluster/failed-writes.js';
 import { opOf, type Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
 import type { Violations } from '../invariants/index.js';
@@ -81,12 +82,12 @@ export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
 function damageAt({ followed, played }: HistoryPlay, { node, step: at }: Broken): Followed[] {
   const steps = followed.filter(({ number, step }) => step.on === node && number <= at);
   const successes = played.moments.filter((one) => one.node === node && one.step < at && 'ok' in one.outcome);
-  const nextStep = (op: string, after: number): number =>
-    steps.find(({ number, step }) => number > after && opOf(step) === op)?.number ?? Infinity;
+  const nextStart = (after: number): number =>
+    steps.find(({ number, step }) => number > after && opOf(step) === 'open')?.number ?? Infinity;
 
   const hasRecovered = ({ number, step }: Followed): boolean => {
-    if (opOf(step) === 'disk.fail') return nextStep('open', nextStep('disk.heal', number)) <= at;
-    if (opOf(step) === 'open') return nextStep('open', number) <= at;
+    if (opOf(step) === 'disk.fail') return nextStart(nextHeal(played.moments, node, number)?.step ?? Infinity) <= at;
+    if (opOf(step) === 'open') return nextStart(number) <= at;
     const start = successes.find((one) => one.op === 'open' && one.step > number)?.step ?? Infinity;
     return successes.some((one) => one.op === 'apply' && one.step > start && resultsOf(one).length > 0);
   };

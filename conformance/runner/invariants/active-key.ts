@@ -5,6 +5,8 @@
  * is right. The keys follow from the log and the applied index, never from what `state` says about them.
  */
 import type { Standing } from '../../suite/scenarios/standing.js';
+import { lastDiskChange } from '../cluster/failed-writes.js';
+import type { Moment } from '../cluster/played.js';
 import { keyHistory } from './key-history.js';
 import type { Seen, Watcher } from './watched.js';
 
@@ -21,25 +23,29 @@ export class ActiveKeyWatch implements Watcher {
   readonly #progress = new Map<string, Progress>();
   /** By the name of a ticket or a call, the node's applied index when the request arrived. */
   readonly #requestedAt = new Map<string, bigint>();
-  /** A failed write can leave a node's sidecar ahead of what it has applied: by node, at most up to this index. */
-  readonly #sidecarAhead = new Map<string, bigint | number>();
+  readonly #moments: readonly Moment[];
+
+  constructor(moments: readonly Moment[]) {
+    this.#moments = moments;
+  }
 
   see(seen: Seen): void {
     const { moment: { node, op }, step } = seen;
     const before = this.#progress.get(node) ?? { applied: 0n, highest: 0n };
     const name = 'ticket' in step ? step.ticket : 'call' in step ? step.call : undefined;
     if (name !== undefined && REQUESTS.includes(op)) this.#requestedAt.set(name, before.applied);
-    if (op === 'disk.fail') this.#sidecarAhead.set(node, Infinity);
-    if (op === 'disk.heal') this.#sidecarAhead.set(node, seen.moment.log?.at(-1)?.index ?? 0n);
     this.#judge(seen, before);
 
     const applied = appliedAfter(seen) ?? before.applied;
     this.#progress.set(node, { applied, highest: applied > before.highest ? applied : before.highest });
   }
 
-  #judge({ moment: { node, made, log }, effective, watched, found }: Seen, { applied, highest }: Progress): void {
-    const isDamaged = watched.edited || highest < (this.#sidecarAhead.get(node) ?? 0n);
-    if (!made?.seal || log === null || isDamaged) return;
+  #judge({ moment, effective, watched, found }: Seen, { applied, highest }: Progress): void {
+    const { node, step, made, log } = moment;
+    if (!made?.seal || log === null || watched.edited) return;
+    // A failed write can leave the sidecar ahead of what is applied, at most to where the log ended at `disk.heal`.
+    const disk = lastDiskChange(this.#moments, node, step);
+    if (disk?.op === 'disk.fail' || highest < (disk?.log?.at(-1)?.index ?? 0n)) return;
     const active = activeKeys(effective, this.#requestedAt.get(made.by ?? '') ?? applied, highest);
     if (active.includes(made.seal.key)) return;
     const due = active.length === 0 ? 'no wrapped entry, since no Raft key is active'

@@ -108,12 +108,8 @@ export class Acting {
         const to = step.to === undefined ? undefined : cluster.book.index(on, step.to);
         return to === null ? { stop: unknownIndex(on, step.to ?? '', cluster.book) } : cluster.applyAll(on, to, step.step === true);
       }
-      case 'disk.fail':
-        cluster.failingDisks.add(on);
-        return cluster.nodes.ask('disk.fail', { what: step.what, from: step.from ?? 1 }, on);
-      case 'disk.heal':
-        cluster.failingDisks.delete(on);
-        return cluster.nodes.ask('disk.heal', {}, on);
+      case 'disk.fail': return cluster.nodes.ask('disk.fail', { what: step.what, from: step.from ?? 1 }, on);
+      case 'disk.heal': return cluster.nodes.ask('disk.heal', {}, on);
       case 'state': return cluster.answered(on, 'state', {});
       case 'snapshot.header': return cluster.nodes.ask(step.op, {}, on);
       case 'compact': {
