@@ -1,4 +1,7 @@
-/** Tells whether a write has failed between `disk.fail` and `disk.heal`. A store may have written nothing. Pure. */
+/**
+ * Tells from the moments of a play when a node's disk was failing, and whether a write has failed then. A store may
+ * have written nothing. Pure.
+ */
 import type { AppliedMessage } from '../../protocol/operations.js';
 import { entryNoun } from '../../suite/scenarios/entry-names.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
@@ -77,3 +80,11 @@ export function failedWritesByRole(followed: readonly Followed[], moments: reado
 /** The `disk.fail` or `disk.heal` that is in effect on a node before a step. */
 export const lastDiskChange = (moments: readonly Moment[], node: string, step: number): Moment | undefined =>
   moments.findLast((one) => one.node === node && one.step < step && ['disk.fail', 'disk.heal'].includes(one.op));
+
+/** Is the node between `disk.fail` and `disk.heal` before a step, or else now? */
+export const hasFailingDisk = (moments: readonly Moment[], node: string, step = Infinity): boolean =>
+  lastDiskChange(moments, node, step)?.op === 'disk.fail';
+
+/** The node's first `disk.heal` after a step. */
+export const nextHeal = (moments: readonly Moment[], node: string, step: number): Moment | undefined =>
+  moments.find((one) => one.node === node && one.step > step && one.op === 'disk.heal');
