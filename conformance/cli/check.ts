@@ -19,7 +19,7 @@ import {
 } from '../models/tlc/told.js';
 import { tell } from '../shared/exit.js';
 import { checkOutputFile } from './output-file.js';
-import { columns, printJson, printLines, printText } from '../shared/print.js';
+import { columns, printJson, printLines, printText, tellText } from '../shared/print.js';
 import { parseJson } from '../shared/read-json.js';
 import { readText } from '../shared/read-text.js';
 import { checkText } from './spec-file.js';
@@ -93,7 +93,7 @@ async function runner(flags: Flags): Promise<(module: string, config?: string) =
     const path = configOf(module, config);
     checkText(module, 'a module of TLA+');
     checkText(path, 'a configuration of TLC');
-    const run = { module, config: path, ...tools };
+    const run = { module, config: path, ...tools, onUserOutput: tellText };
     const result = await withSignals((signal) => distributed === undefined
       ? runTlc({ ...run, signal, workers: workers === 'auto' ? workers : Number(workers ?? 1), ...simulation })
       : runDistributed({ ...run, signal, hosts: listed(distributed), threads: Number(workers ?? 1), onLostWorker: tell }));

@@ -11,22 +11,24 @@ import { InputError, UsageError } from '../../spec/common/errors.js';
 import { checkAll, runConfiguration, wordsOf, type Checked } from '../models/check.js';
 import { readableConfigurationText } from '../models/configuration.js';
 import { configurations, keepsTrace, type Planned } from '../models/configurations.js';
-import { MODEL_NAMES, models, MODULES, TLA_NAMES } from '../models/models.js';
+import { MODEL_NAMES, models, TLA_NAMES } from '../models/models.js';
 import { runQuestion, SMALL_STATES } from '../models/question-run.js';
 import { dated, parseRecord, recordText, type RecordRow } from '../models/record.js';
 import { followUpsOf, whyItHolds } from '../models/rule-evidence.js';
 import { SHORT_CONFIGURATIONS, SHORT_MODELS, shortConfigurationNamed } from '../models/short-models.js';
 import { toKeep, traceFile, TRACES, traceText } from '../models/traces.js';
-import { count, listed, shellWords } from '../../spec/common/text.js';
+import { count, listed } from '../../spec/common/text.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { withSignals } from '../shared/processes.js';
 import { runDistributed } from '../models/tlc/distributed.js';
 import { SetUpError } from '../models/tlc/errors.js';
+import { announceDownload } from '../models/tlc/jar.js';
 import type { Progress } from '../models/tlc/result.js';
 import { SanyError } from '../models/tlc/sany.js';
 import { simulationResult } from '../models/tlc/simulation.js';
 import { checkerLines } from '../models/tlc/told.js';
 import { BROKEN, checkedLines, counterexampleLines, tellAnswer, type AnswerFormat } from './model-answer.js';
+import { commandForFile, isUserFile } from './model-files.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
@@ -84,6 +86,7 @@ Exit codes:
 
 async function model(given: string | undefined, options: Options, { args }: Command): Promise<void> {
   checkArguments(args, options);
+  announceDownload(tell);
   const name = nameIn(NAMES, given ?? '') ?? given;
   try {
     if (options.list === true) return list(options);
@@ -102,16 +105,21 @@ async function model(given: string | undefined, options: Options, { args }: Comm
   }
 }
 
-/** `--config` takes a file in `check` and in TLC, and none here. */
-function checkArguments(args: readonly string[], { config = false, module }: Options): void {
+/** `check` and TLC take files, as their argument and after `--config`. This command takes none there. */
+function checkArguments(args: readonly string[], { config = false, list: lists = false, module }: Options): void {
   const file = args.find((one) => /\.cfg$/i.test(one) && (args.length > 1 || !shortConfigurationNamed(one)));
   if (config && file !== undefined) {
     const name = args.find((one) => one !== file) ?? '';
     const short = shortConfigurationNamed(name)?.model.module;
     const own = MODEL_NAMES.find((one) => one === name.split('/')[0]);
-    const spec = module ?? (short !== undefined ? join(packageRoot(), short) : own && models[own].module) ?? 'SPEC.tla';
-    const command = shellWords(['cutcheck', 'check', spec, '--config', file, ...module === undefined ? [] : ['--lib', MODULES]]);
+    const bundled = short !== undefined ? join(packageRoot(), short) : own && models[own].module;
+    const command = commandForFile(file, module ?? (isUserFile(name) ? name : bundled));
     throw new UsageError(`--config prints a configuration, and takes no file. To run ${file}: ${command}`);
+  }
+  const userFile = args.length === 0 ? module : args.find(isUserFile);
+  if (userFile !== undefined && args.length <= 1 && !lists) {
+    throw new UsageError(`a question needs the name of a model, got only the file ${userFile}. `
+      + `To check that file: ${commandForFile(userFile, module)}`);
   }
   if (args.length > 1) throw new UsageError(`expected one name, got ${args.length}: ${args.join(' ')}`);
 }

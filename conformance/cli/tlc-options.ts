@@ -1,6 +1,7 @@
 /** The options that choose a build of TLC and further modules, for the commands that run a spec of the user. */
 import type { Command } from 'commander';
 import { UsageError } from '../../spec/common/errors.js';
+import { announceDownload } from '../models/tlc/jar.js';
 import { chosenJar, COMMUNITY, communityChoosesTlc, fetched, librariesOf } from '../models/tlc/libraries.js';
 import type { Tools } from '../models/tlc/sany.js';
 import { tell } from '../shared/exit.js';
@@ -25,6 +26,7 @@ export async function toolsOf({ lib, with: modules, jar: file, tlc }: TlcOptions
     throw new UsageError(`--with: expected "community", got "${modules}"`);
   }
   if (tlc !== undefined && tlc !== '1.8') throw new UsageError(`--tlc: expected "1.8", got "${tlc}"`);
+  announceDownload(tell);
   const preRelease = tlc !== undefined || (modules !== undefined && communityChoosesTlc(file ?? null, false, tell));
   const jar = await chosenJar(file ?? null, preRelease, tell);
   const community = modules === undefined ? []

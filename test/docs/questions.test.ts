@@ -13,7 +13,7 @@ withTlc('every question of the page has the answer that the page shows', async (
   const env = terminal(join(folder, 'npm'));
   write(folder, Object.fromEntries([...page.matchAll(/^```tla\n(---- MODULE (\w+) [^]*?)^```$/gm)].map(([, text = '', name = '']) => [`${name}.tla`, text])));
   const steps = [...page.matchAll(/^```console\n([^]*?)^```$/gm)].flatMap(([, block = '']) => block.split(/^\$ /m).slice(1));
-  t.is(steps.length, 6);
+  t.is(steps.length, 10);
   for (const step of steps) {
     const [command = '', ...shown] = step.split('\n');
     const { stdout, stderr } = spawnSync('sh', ['-c', command], { cwd: folder, env, encoding: 'utf8' });

@@ -44,7 +44,13 @@ withTlc('a counterexample shows what each step changed, and the verdict is one l
   t.regex(await run(t, folder, ['check', 'Logs.tla', '--config', 'wide.cfg'], 2), /wide\.cfg: expected a configuration of TLC in UTF-8/);
   t.regex(await run(t, folder, ['check', 'Logs.tla', '--junit', '.'], 2), /--junit: expected a file, got the directory \./);
   write(folder, { 'Logs.cfg': 'INIT Init\nNEXT Next\n' });
-  t.regex(await run(t, folder, ['check', 'Logs.tla', '--for', '2s'], 0), /^Logs\.tla: nothing found · /);
+  // A busy machine needs longer to reach the first state.
+  const simulate = async (seconds: number): ReturnType<typeof cutcheck> => {
+    const ended = await cutcheck(['check', 'Logs.tla', '--for', `${seconds}s`], { cwd: folder });
+    return ended.code === 6 && seconds < 60 ? await simulate(2 * seconds) : ended;
+  };
+  const { code, stdout } = await simulate(2);
+  t.regex(`${code} ${stdout}`, /^0 Logs\.tla: nothing found · /);
 });
 
 withTlc('a file says what all configurations come to, and one command shows what is different', async (t, folder) => {

@@ -1,7 +1,9 @@
 /** `check` and `trace verify --module` pass nothing that they have not checked, and say how a search was narrowed. */
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { eventsOf } from '../../conformance/models/tlc/own-trace.js';
+import { ResultReader } from '../../conformance/models/tlc/read.js';
 import { runTlc } from '../../conformance/models/tlc/run.js';
 import { cutcheck } from '../support/command.js';
 import { withTlc, write } from '../support/with-tlc.js';
@@ -132,4 +134,39 @@ test('a value that TLC cannot hold is refused with its line and field', (t) => {
     const error = t.throws(() => eventsOf('events', `{}\n\n${event}`), { message }, event);
     t.regex(error.message, /^events: line 3: /);
   }
+});
+
+test('a simulation that is stopped before its first state gives no result', (t) => {
+  const verdictAfter = (code: number, text: string): string => {
+    const reader = new ResultReader();
+    reader.take({ code, kind: 0, text });
+    return reader.result({ exitCode: null, milliseconds: 1, ended: null, stderr: '', stopped: true }).verdict;
+  };
+  t.is(verdictAfter(2185, 'Starting...'), 'broken');
+  t.is(verdictAfter(2269, 'Computed 0 initial states...'), 'broken');
+  t.is(verdictAfter(2269, 'Computed 10 initial states...'), 'nothing-found');
+});
+
+withTlc('a linked module extends the modules beside the link, and prints to stderr', async (t, folder) => {
+  const start = (x: number) => tla`EXTENDS TLC VARIABLE x Init == x = ${x} /\ PrintT(<<x>>) Next == x' = x No == x = 0`;
+  write(join(folder, 'shared'), { ...moduleOf('MC', 'EXTENDS Start'), ...moduleOf('Start', start(0)) });
+  write(folder, { ...moduleOf('Start', start(1)), 'MC.cfg': 'INIT Init NEXT Next INVARIANT No' });
+  symlinkSync('shared/MC.tla', join(folder, 'MC.tla'));
+  const { stdout, stderr } = await cutcheck(['check', 'MC.tla', '--json'], { cwd: folder });
+  t.like(JSON.parse(stdout), { verdict: 'violated' });
+  t.is(stderr, '<<1>>\n');
+});
+
+withTlc('advice names the copy of a model, and the bundled one does not run in its place', async (t, folder) => {
+  write(folder, { ...moduleOf('Barrier', 'EXTENDS Invariants'), 'QuiescenceBarrier.tla': '', 'LeaderChange.cfg': '' });
+  const advice = {
+    'model QuiescenceBarrier.tla': /check QuiescenceBarrier\.tla --config \S+\/tla\/QuiescenceBarrier\.cfg/,
+    'model LeaderChange.cfg': /check QuiescenceBarrier\.tla --config LeaderChange\.cfg/,
+    'model NoExemption --module Mine.tla': /check Mine\.tla --config \S+\/tla\/NoExemption\.cfg/,
+    'model Barrier.tla --config my.cfg': /check Barrier\.tla --config my\.cfg --lib/,
+    'model ./Barrier.tla': /model barrier --module \.\/Barrier\.tla/,
+    'model --module Barrier.tla': /model barrier --module Barrier\.tla/,
+    'check Barrier.tla --config LeaderChange.cfg': /cutcheck's module Invariants, add --lib /,
+  };
+  for (const [command, expected] of Object.entries(advice)) t.regex(await run(folder, command), expected);
 });

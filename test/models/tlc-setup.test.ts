@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { EXIT, SetUpError } from '../../conformance/models/tlc/errors.js';
 import { findJar, MAVEN, RELEASE } from '../../conformance/models/tlc/jar.js';
+import { cutcheckProcess } from '../support/command.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
 import { COMMUNITY, fetched, PRE_RELEASE } from '../../conformance/models/tlc/libraries.js';
 
@@ -102,7 +103,12 @@ inFolder('the Maven client is asked for the known artifact, before any address',
   const env = { PATH: `${join(folder, 'bin')}:/bin`, XDG_CACHE_HOME: join(folder, 'cache'), TLA2TOOLS_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
   t.like(await findJar({ maven, env }), { from: 'maven', path: join(folder, 'cache/cutcheck', MAVEN.file) });
   // Where it fails, both problems are told.
-  command(join(folder, 'bin/mvn'), 'echo "[ERROR] no such artifact"; exit 1');
+  command(join(folder, 'bin/mvn'), 'echo "JAVA_HOME is wrong" >&2; exit 1');
+  const first = await cutcheckProcess(['model', 'QuiescenceBarrier'],
+    { env: { ...env, XDG_CACHE_HOME: join(folder, 'empty'), TLA2TOOLS_JAR: '' } });
+  t.regex(first.stderr, /downloading TLC, once/);
+  await refused(t, findJar({ maven, env: { ...env, XDG_CACHE_HOME: join(folder, 'empty') } }), 'NO_JAR', /mvn: JAVA_H/);
+  command(join(folder, 'bin/mvn'), String.raw`printf '\033[0m[ERROR] no such artifact\n[ERROR] \n'; exit 1`);
   await refused(t, findJar({ maven, env: { ...env, XDG_CACHE_HOME: join(folder, 'empty') } }), 'NO_JAR', /mvn: no such artifact; http:/);
   writeFileSync(join(folder, 'file'), '');
   command(join(folder, 'bin/mvn'), `for one in "$@"; do case "$one" in -DoutputDirectory=*) echo 'by maven' > "\${one#*=}/${MAVEN.file}";; esac; done`);

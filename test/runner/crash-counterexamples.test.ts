@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { parseBaseline } from '../../conformance/driver/baseline-file.js';
+import { selectCases } from '../../conformance/safety/case-selection.js';
 import type { Played, Script } from '../../conformance/safety/cases/play.js';
 import { Disk } from '../../conformance/safety/crash/disk.js';
 import { File } from '../../conformance/safety/crash/inodes.js';
@@ -54,6 +55,15 @@ withStrace('a log that relies on fdatasync for a rename loses an entry, and one 
   const { failures } = await checkStates(served('segments', 'fdatasync'), [WRITES], { states: 30 });
   t.regex(failures.join(), /The directory of \d+\.wal lacks an fsync.* has lost entry/);
   t.deepEqual((await checkStates(served('segments', 'fsync'), [WRITES], { states: 12 })).failures, []);
+});
+
+withStrace('a deselected crash case gets no state, and a skipped one fails through no power loss', async (t) => {
+  const skipping = (pattern: string, command: string[]) =>
+    checkStates(command, [WRITES], { states: 12, ...selectCases([], [], [pattern], true).crashCases });
+  const unsynced = await skipping('safety/power-loss', served('stateFile', 'no-fsync'));
+  t.deepEqual([unsynced.counts.checked, unsynced.failures], [12, []]);
+  const { failures } = await skipping('safety/crash', served('withChores', 'vote'));
+  t.notRegex(failures.join(), /safety\/crash\//);
 });
 
 withStrace('a torn first start is not excused once the node has started again', async (t) => {

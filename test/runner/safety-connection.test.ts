@@ -22,6 +22,20 @@ test('a node with the method digest declares it, and answers a text or none', as
   t.is((await connect(t, inertStore())).safety.digests, undefined);
 });
 
+test('an unknown field of hello gets a warning, wherever it stands', async (t) => {
+  const safety = {
+    proposalsOutliveTerm: true, rotateKey: true, encryptState: true, earlierGenerations: [{ name: 'a', encrypt: true }],
+  };
+  const hello = { protocol: 1, implementation: { name: 'a' }, level: 'L0', syncs: true, safety };
+  const adapter = `require('readline').createInterface(process.stdin).on('line', (line) =>
+    console.log(JSON.stringify({ id: JSON.parse(line).id, ok: ${JSON.stringify(hello)} })))`;
+  const { notes } = await runSafety({ target: [process.execPath, '-e', adapter], cases: new Map(), slow: 10 });
+  t.deepEqual(notes.map((note) => /unknown field (\S+), .*; (.*?)(?:,|\.$)/.exec(note)?.slice(1)), [
+    ['syncs', 'declare safety.syncs'], ['safety.rotateKey', 'declare safety.rotation'],
+    ['safety.encryptState', 'nearest: encryptsState'], ['safety.earlierGenerations.0.encrypt', 'nearest: encrypts'],
+  ]);
+});
+
 test('a generation without the method digest answers none', async (t) => {
   const adapter = { ...inertStore({ digest: () => 'new' }), earlierGenerations: [inertStore()] };
   const { digest } = await connect(t, adapter, { generation: 0 });

@@ -21,6 +21,7 @@ test.serial('the verdict lists what a store has left out, and it gets none of th
   const report = await runCases(onLibrary(['batches', 'readIndex']), 'cutover/no-faults');
   t.deepEqual(report.not_tested_by_cause?.adapter.map(({ field }) => field).slice(-5, -1),
     ['beginSnapshot', 'lateLeadership', 'dropsProposals', 'forwardsWrites']);
+  t.regex(gapsOf(report), /needs beginSnapshot \(without a kit: lateSnapshots\)\n.*needs lateLeadership$/m);
   t.notRegex(gapsOf(report), /applyBatch|readIndex/);
   t.deepEqual(report.cases.filter(({ id }) => /late-(snapshot|leadership)|drop|forward\//.test(id)), []);
 });

@@ -1,4 +1,8 @@
 /** Adds the option that helps to an error of TLC whose own text does not lead there. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../../spec/common/package-root.js';
+import { shellWords } from '../../../spec/common/text.js';
 import type { Config } from './config.js';
 import { MAVEN, RELEASE, type Jar } from './jar.js';
 import type { TlcResult } from './result.js';
@@ -14,7 +18,10 @@ export function withHint(result: TlcResult, config: Config, jar: Jar): TlcResult
 
 function moduleHint(problem: string): string | null {
   const missing = /Cannot find source file for module (\w+)/.exec(problem)?.[1];
-  return missing === undefined ? null
+  if (missing === undefined) return null;
+  const bundled = join(packageRoot(), 'tla');
+  return existsSync(join(bundled, `${missing}.tla`))
+    ? `if you mean cutcheck's module ${missing}, add ${shellWords(['--lib', bundled])}; for your own, name its folder`
     : `if ${missing} is a community module, try --with community; if it is your own, name its folder with --lib`;
 }
 

@@ -1,9 +1,10 @@
 /** Runs a trace module on the generated module TraceData, whatever else has that name. */
-import { copyFile, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { InputError } from '../../../spec/common/errors.js';
 import { readConfig } from './config.js';
+import { modulePath } from './module-path.js';
 import type { TlcResult } from './result.js';
 import { runTlc, type TlcRun } from './run.js';
 
@@ -18,9 +19,7 @@ const HEAD = '---- MODULE TraceData ----\nLOCAL INSTANCE Integers\nLOCAL INSTANC
  * @throws InputError if the run would not read the events: the module lacks TraceData, or `Trace` is overridden
  */
 export async function runOnTraceData(definitions: string, run: TlcRun): Promise<TlcResult> {
-  const original = await realpath(run.module).catch(() => {
-    throw new InputError(`${run.module}: expected a module of TLA+, and there is no such file`);
-  });
+  const original = await modulePath(run.module);
   const own = await mkdtemp(join(tmpdir(), 'cutcheck-trace-'));
   try {
     const module = join(own, basename(original));
