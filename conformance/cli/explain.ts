@@ -21,7 +21,9 @@ import { meaningOf, meanings, termLines } from './lookup.js';
 import { milestoneLines, milestoneSummary } from './milestone.js';
 import { pagePath } from '../shared/manual.js';
 import { printJson, printLines } from '../shared/print.js';
-import { show } from './show.js';
+import { scenarioOf } from '../runner/plan/rerun.js';
+import { scenarioIds } from './show-scenario.js';
+import { show, vectorsNamed } from './show.js';
 import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 
 /** A property of the profile `safety` has `cases` and `findings`, and no `checks`. */
@@ -58,7 +60,10 @@ export function clauseNamed(id: string): ClauseId {
   if (renamed !== undefined) return renamed[0];
   if (/^6e[^/]*$/i.test(id)) throw new UsageError(`expected one of the milestones ${MILESTONES.join(', ')}, got "${id}"`);
   const clauseNames = known.flatMap(([name, { aliases }]) => [name, ...aliases]);
-  const others = [...MILESTONES, ...meanings(), ...clauseNames, ...safetyCaseIds(), ...knownTerms()];
+  const others = [...MILESTONES, ...meanings(), ...clauseNames, ...safetyCaseIds(), ...knownTerms(), ...suiteIds(id)];
+  if (id.startsWith('extra/')) {
+    throw new UsageError(`"${id}" is from your own files; use "cutcheck show" with their --scenarios or --vectors`);
+  }
   throw new UsageError(`expected a clause, a check, or another name that a run prints, got "${id}"${didYouMean(id, others)}`);
 }
 
@@ -87,10 +92,14 @@ export function explained(given: string): Explained {
 const mutantsKilledBy = (checks: ReadonlySet<string>): string[] =>
   knownFaults().filter(({ caught }) => [...caught].some((one) => checks.has(one.slice(0, one.indexOf(' '))))).map(({ id }) => id);
 
-const isCheck = (id: string): boolean => {
-  const { checks, scenarioChecks, invariantChecks, scenarios } = withCellsFor(id, loadSuite());
-  return [...checks, ...scenarioChecks, ...invariantChecks, ...scenarios.map(({ scenario }) => scenario)].some((one) => one.id === id);
-};
+/** The checks and scenarios among which to look for an id. */
+function suiteIds(id: string): string[] {
+  const suite = withCellsFor(id, loadSuite());
+  return [...suite.checks.map((check) => check.id), ...scenarioIds(suite)];
+}
+
+const isInSuite = (id: string): boolean =>
+  !Object.hasOwn(clauses, id) && (suiteIds(id).includes(scenarioOf(id)) || vectorsNamed(id, loadSuite()).length > 0);
 
 /** Null if the id is not that of a check. */
 function checkLines(id: string): string[] | null {
@@ -123,7 +132,7 @@ export function register(program: Command): void {
       if (ofSafety !== null) return json ? printJson(ofSafety.json) : printLines(ofSafety.lines);
       const ofCheck = all || json ? null : checkLines(id);
       if (ofCheck !== null) return printLines(ofCheck);
-      if (isCheck(id)) return show(id, json);
+      if (isInSuite(id)) return show(id, json);
       const found = explained(id);
       if (json) printJson(found);
       else printLines(all ? page(found) : briefClause(found.id, found.symbols, testCommand(found)));

@@ -1,12 +1,15 @@
 /** `cutcheck list`: every check of vectors, scenarios and invariants, and every group of vectors that is published and not judged yet. */
 import { Option, type Command } from 'commander';
 import { clauses } from '../../spec/clauses.js';
+import { readPatterns, selectIds, type Pattern } from '../driver/patterns.js';
 import type { Level } from '../protocol/messages.js';
 import { loadSuite, type Suite } from '../suite/scenarios/library.js';
 import { withCells } from '../suite/tables/cells.js';
 import { withRaceCells } from '../suite/tables/race-scenarios.js';
+import { idsOutside, suiteOfPatterns } from '../suite/tables/subset.js';
 import type { Library } from '../suite/vectors/library.js';
 import { directoryOf } from './directory.js';
+import { DRIVER_CHECKS } from './driver-checks.js';
 import { columns, printJson, printLines } from '../shared/print.js';
 
 /** One line of the list. */
@@ -35,18 +38,37 @@ export const listed = ({ checks, unjudged, scenarioChecks = [], invariantChecks 
   }),
 ];
 
+/** @throws UsageError for a pattern that matches nothing */
+function matching(written: Suite, patterns: readonly Pattern[]): Listed[] {
+  const suite = suiteOfPatterns(written, patterns.map(({ text }) => text));
+  const ofDriver = DRIVER_CHECKS.map(({ id, clause }): Listed => ({
+    id, kind: 'invariant', level: 'L1', class: 'invariant', profile: 'both', clauses: [clause], cases: 1, judged: true,
+  }));
+  const ofSuite = listed(suite);
+  const rows = [...ofSuite, ...ofDriver];
+  const clauseById = new Map(ofSuite.filter(({ judged }) => judged).map((row) => [row.id, row.clauses.join()]));
+  // The ids of the other cells serve as suggestions.
+  const selected = selectIds([...rows.map(({ id }) => id), ...idsOutside(suite)], patterns, [], clauseById);
+  return rows.filter(({ id }) => selected.has(id));
+}
+
 export function register(program: Command): void {
-  program.command('list').option('--json', 'print an array of checks').option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
+  program.command('list').argument('[pattern...]', 'list only these checks; the patterns are those of run --run')
+    .option('--json', 'print an array of checks').option('--vectors <dir>', 'add golden files of your own', directoryOf('--vectors'))
     .option('--scenarios <dir>', 'add scenarios of your own', directoryOf('--scenarios'))
     .addOption(new Option('--profile <profile>', 'list the cases of the profile safety instead').choices(['safety']))
     .description('list all checks, and the vector groups that no check uses')
-    .action(async ({ json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
+    .action(async (given: string[], { json = false, vectors, scenarios, profile }: { json?: boolean; vectors?: string; scenarios?: string; profile?: 'safety' }) => {
+      const patterns = readPatterns('list', given);
       if (profile === 'safety') {
         const { safetyCases } = await import('../safety/cases/cases.js');
-        const cases = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
+        const all = [...safetyCases(scenarios)].map(([id, { title }]) => ({ id, title }));
+        const selected = selectIds(all.map(({ id }) => id), patterns, []);
+        const cases = all.filter(({ id }) => selected.has(id));
         return json ? printJson(cases) : printLines(columns(['id', 'title'], cases.map(({ id, title }) => [id, title])));
       }
-      const rows = listed(withRaceCells(withCells(loadSuite({ vectors, scenarios }))));
+      const suite = loadSuite({ vectors, scenarios });
+      const rows = patterns.length === 0 ? listed(withRaceCells(withCells(suite))) : matching(suite, patterns);
       if (json) return printJson(rows);
       printLines(columns(['id', 'level', 'class', 'profile', 'cases', 'clauses'],
         rows.map((row) => [row.id, row.level, row.judged ? row.class : `${row.class} (not judged)`, row.profile, row.cases, row.clauses.join(' ')])));

@@ -4,16 +4,21 @@ import { join } from 'node:path';
 import { symptomsOf } from '../../spec/finding-symptoms.js';
 import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
+import { DRAWN, NO_CLAUSE, raceProblemName } from '../driver/events.js';
+import { ONCE_MORE } from '../driver/transcripts.js';
+import { CAPABILITIES } from '../protocol/operations.js';
+import { isHistory } from '../runner/plan/rerun.js';
 import { pagePath } from '../shared/manual.js';
 import { INVARIANTS, type Invariant } from '../suite/scenarios/schema.js';
 import { designMeaningOf, designMeanings, ruleLines } from './design-lookup.js';
+import { DRIVER_CHECKS } from './driver-checks.js';
 import { definitionsOf, glossaryPath } from './glossary.js';
 import { knownFaults } from './known-faults.js';
 
 /** Null: it is none of them. */
 export function meaningOf(name: string): readonly string[] | null {
   const meaning = hole(name) ?? invariant(name) ?? reason(name) ?? fault(name);
-  if (meaning === null) return designMeaningOf(name);
+  if (meaning === null) return designMeaningOf(name) ?? driverMeaningOf(name) ?? raceProblem(name);
   // A rule may have the name of a reason or a mutant.
   const rule = ruleLines(name);
   return rule === null ? meaning : [...meaning, '', ...rule];
@@ -26,8 +31,37 @@ export function termLines(name: string): string[] {
 }
 
 /** All names that `meaningOf` knows, beside the known faults. */
-export const meanings = (): readonly string[] =>
-  [...findings().map(({ id }) => id), ...Object.keys(INVARIANTS), ...Object.keys(reasons), ...designMeanings()];
+export const meanings = (): readonly string[] => [
+  ...[...findings(), ...DRIVER_CHECKS].map(({ id }) => id),
+  ...[INVARIANTS, reasons, CAPABILITIES].flatMap((table) => Object.keys(table)), ...designMeanings(),
+];
+
+/** The checks and cases that a run adds to those of the suite, and the names of the protocol. Null for any other. */
+export function driverMeaningOf(name: string): readonly string[] | null {
+  const checks = DRIVER_CHECKS.filter(({ id }) => id === name || (name === 'strace' && id.startsWith('syncs/')));
+  if (checks.length > 0) {
+    return checks.flatMap(({ id, clause, says }) =>
+      ['', `check ${id}`, '', ...paragraph(says), '', `cutcheck explain ${clause}`]).slice(1);
+  }
+  if (isHistory(name)) {
+    return [
+      `random history ${name}`, '', "Its steps are drawn from its seed and the adapter's capabilities.", '',
+      `Shrink it to a scenario: cutcheck explore --seed ${name.slice(DRAWN.length)} --histories 1 -- COMMAND`,
+    ];
+  }
+  const about = Object.entries({ ...CAPABILITIES, [NO_CLAUSE]: ABOUT_NO_CLAUSE, raceProblemName }).find(([id]) => id === name)?.[1];
+  if (about === undefined) return null;
+  return [...paragraph(plain(`${name}: ${about}`)), '', `The adapter protocol: ${pagePath('docs/protocol.md')}`];
+}
+
+const ABOUT_NO_CLAUSE = 'It stands in place of a clause if the adapter threw, exited, hung or sent an invalid answer.';
+
+/** What the case `SCENARIO@POINT` adds to its scenario. Empty for any other id. */
+export function crashLines(id: string): string[] {
+  if (!id.includes('@') || id.endsWith(ONCE_MORE)) return [];
+  return [...paragraph(`The case ${id} is this scenario with a crash. POINT#N is the Nth time that the node reaches `
+    + 'that crash point of the adapter, and +power loses unsynced writes. To run it, add --crash all.'), ''];
+}
 
 function findings(): readonly { readonly id: string; readonly page: string }[] {
   const folder = join(packageRoot(), 'spec', 'findings');
@@ -75,6 +109,14 @@ const remedyLines = (remedy: string): string[] => !OF_THE_SERVER.test(remedy) ? 
   `What to do, on the reference server only: ${remedy}.`, '',
   'If your own store gave this reason in a failed check, read the clause below instead.',
 ];
+
+/** The manual has a row for each. */
+function raceProblem(name: string): readonly string[] | null {
+  if (!raceProblemName.safeParse(name).success) return null;
+  const rows = readFileSync(join(packageRoot(), 'docs/kits.md'), 'utf8').split('\n').map((line) => line.split('|'));
+  const [, , meaning = ''] = rows.find(([, names]) => names?.includes(`\`${name}\``)) ?? [];
+  return [...paragraph(`${name}, in a race: ${plain(meaning).trim()}`), '', `Races: ${pagePath('docs/kits.md')}`];
+}
 
 let faults: ReturnType<typeof knownFaults> | undefined;
 

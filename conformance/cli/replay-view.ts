@@ -4,15 +4,16 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { EventOf, Failure } from '../driver/events.js';
-import { count, printable, shellQuote } from '../../spec/common/text.js';
+import { count, printable } from '../../spec/common/text.js';
 import type { Palette } from '../shared/print.js';
-import type { Change } from '../runner/replay/changes.js';
+import type { Change } from '../shared/changes.js';
 import type { ReplayEvent } from '../runner/replay/replay.js';
 import { show } from '../suite/scenarios/words.js';
 
 const WIDTH = 320;
 const SHOWN_CHANGES = 12;
 const INDENT = '    ';
+const NEW_ANSWERS = 'A replay does not judge new answers. For that, use the command that the run printed after "again:".';
 
 type Told<T extends ReplayEvent['type']> = Extract<ReplayEvent, { type: T }>;
 
@@ -28,10 +29,10 @@ export function replayView(write: (text: string) => void, colors: Palette): (eve
 const value = (of: unknown): string => printable(show(of, WIDTH), WIDTH + 40);
 
 /** The members of an answer that say why, in words: they are shown whole. */
-const WORDS = ['detail', 'message'];
+const WORDS = ['detail', 'message', 'trace'];
 const MOST_WORDS = 10_000;
 const isObject = (of: unknown): of is Readonly<Record<string, unknown>> => typeof of === 'object' && of !== null && !Array.isArray(of);
-const wordsIn = (of: unknown): string[] => isObject(of) ? WORDS.flatMap((name) => typeof of[name] === 'string' ? [of[name]] : []) : [];
+const wordsIn = (of: unknown): string[] => isObject(of) ? WORDS.flatMap((name) => linesOf(name, of[name])) : [];
 const withoutWords = (of: unknown): unknown => isObject(of) ? Object.fromEntries(Object.entries(of).filter(([name, inner]) => !WORDS.includes(name) || typeof inner !== 'string')) : of;
 
 export const requestLine = ({ op, args, node }: EventOf<'request'>): string =>
@@ -42,6 +43,12 @@ export function replyLines({ ms, reply, malformed }: EventOf<'reply'>, { dim, re
   const members = Object.entries(reply ?? {}).filter(([name]) => name !== 'id');
   const outcome = members.map(([name, of]) => `${name} ${value(withoutWords(of))}`).join(' ');
   return [`${INDENT}← ${printable(outcome, 2 * WIDTH)} ${dim(`${ms} ms`)}`, ...members.flatMap(([, of]) => wordsIn(of)).map((words) => `${INDENT}  ${printable(words, MOST_WORDS)}`)];
+}
+
+/** Only a stack trace keeps its line breaks. */
+function linesOf(name: string, words: unknown): string[] {
+  if (typeof words !== 'string') return [];
+  return name === 'trace' ? words.slice(0, MOST_WORDS).split('\n') : [words];
 }
 
 /** Of a change: what came, what went, or what became what. */
@@ -60,6 +67,7 @@ class View {
   readonly #colors: Palette;
   /** The requests that are not shown: what is asked of a node behind the step, to see what it says. */
   readonly #hidden = new Set<string>();
+  #step: number | null = null;
   #stepAsked = 0;
   #lastShown = '';
   /** Shown before the next line that is: a heading beneath which there may be nothing. */
@@ -95,7 +103,10 @@ class View {
       case 'replay': return this.#head(event);
       case 'step':
         this.#stepAsked = 0;
-        return ['', event.step === null ? dim('for no step') : this.#colors.bold(`step ${event.step} · ${printable(event.words)}`)];
+        // A step on several nodes begins once for each.
+        if (event.step !== null && event.step === this.#step) return [];
+        this.#step = event.step;
+        return ['', event.step === null ? dim('for no step') : this.#colors.bold(`step ${event.step} · ${printable(event.words, WIDTH)}`)];
       case 'request': return this.#request(event);
       case 'reply': return this.#reply(event);
       case 'files': return [`${INDENT}→ ${event.node} ${value(event.does)}`, ...Object.keys(event.got).length === 0 ? [] : [`${INDENT}← ${value(event.got)}`]];
@@ -154,7 +165,7 @@ class View {
     if (failure === null && invariant) return [];
     const lead = invariant ? ['', ''].slice(this.#ended ? 1 : 0, 1) : [];
     this.#ended ||= invariant;
-    const name = `${check} · ${clause}${required ? '' : ' (the profile does not demand it)'}`;
+    const name = `${check} · ${failure?.race?.clause ?? clause}${required ? '' : ' (the profile does not demand it)'}`;
     if (failure === null) return [`${INDENT}${green(word)} ${name}`];
     return [...lead, `${INDENT}${(required ? red : yellow)(word)} ${name}`, `${INDENT}  ${printable(says)}`, ...failureLines(failure)];
   }
@@ -169,7 +180,7 @@ class View {
     const unique = all.filter((change, at) => all.findIndex((other) => isDeepStrictEqual(other, change)) === at);
     return [
       ...lead, `${INDENT}${word} ${check} · ${clause}${required ? '' : ' (the profile does not demand it)'}`, ...failureLines(failure),
-      ...came === 'otherwise' ? [`${INDENT}  now      ${changesWords(unique)}`, `${INDENT}  to judge the new answer: cutcheck run --run ${shellQuote(check)}`] : [],
+      ...came === 'otherwise' ? [`${INDENT}  now      ${changesWords(unique)}`] : [],
     ];
   }
 
@@ -178,7 +189,8 @@ class View {
     if (unable.length > 0) return ['', `not run: the adapter does not declare ${unable.map((what) => printable(what)).join(', ')}`];
     if (this.#what === 'transcript') {
       const as = `${this.#different} of ${count(this.#answers, 'answer')} ${this.#different === 1 ? 'differs' : 'differ'} from the recording`;
-      return ['', `${failed ? red('failed') : green('no required check fails again')} · ${as}${quit ? ' · stopped early' : ''}`];
+      const advice = this.#different === 0 ? [] : [NEW_ANSWERS];
+      return ['', ...advice, `${failed ? red('failed') : green('no required check fails again')} · ${as}${quit ? ' · stopped early' : ''}`];
     }
     const { passed, failed: lost, held, exposed } = this.#counts;
     const { kept, broken } = this.#invariants;
@@ -192,7 +204,9 @@ class View {
   }
 }
 
-function failureLines({ kind, expected, got, member, step }: Failure): string[] {
+function failureLines(failure: Failure): string[] {
+  const { kind, member, step } = failure;
+  const { expected, got } = failure.wording ?? failure;
   const where = [...step === undefined ? [] : [`step ${step.number}, ${step.node}.${step.op}`], ...member === undefined ? [] : [member], ...kind === 'answer' ? [] : [kind]].join(' · ');
   return [...where === '' ? [] : [`${INDENT}  at       ${where}`], `${INDENT}  expected ${expected}`, `${INDENT}  got      ${got}`];
 }

@@ -4,9 +4,9 @@ import { clauses, type ClauseId } from '../../spec/clauses.js';
 import { shellQuote } from '../../spec/common/text.js';
 import { needsOf, profileOf, type InvariantCheck, type Suite } from '../suite/scenarios/library.js';
 import { checksOf } from '../suite/scenarios/lint.js';
-import { INVARIANTS, type Scenario, type ScenarioCheckSpec } from '../suite/scenarios/schema.js';
-import { stepWords } from '../suite/scenarios/step-words.js';
-import { compact, describeExpected } from '../suite/scenarios/words.js';
+import { INVARIANTS, type Scenario, type ScenarioCheckSpec, type WrittenStep } from '../suite/scenarios/schema.js';
+import { actionsOf } from '../runner/diagnosis/story.js';
+import { compact, describeExpected, show } from '../suite/scenarios/words.js';
 import { columns } from '../shared/print.js';
 
 type ClauseText = { readonly id: string; readonly keyword: string; readonly text: string };
@@ -70,6 +70,7 @@ export function scenarioPage(shown: ShownScenario): string[] {
     ];
   }
   const { scenario, what } = shown;
+  const actions = actionsOf(scenario);
   const last = what === 'check' ? scenario.steps.findIndex((step) => checksOf(step).some(({ check }) => check === shown.check)) : scenario.steps.length - 1;
   return [
     `${what} ${shown.id} (${scenario.level})`, scenario.title, '',
@@ -77,11 +78,23 @@ export function scenarioPage(shown: ShownScenario): string[] {
     ...factsOf(scenario), '',
     ...(Object.keys(scenario.entries).length === 0 ? [] : ['Entries:', ...columns(['', ''], Object.entries(scenario.entries).map(([name, entry]) => [`  ${name}`, compact(entry)])).slice(1), '']),
     'Steps:', ...scenario.steps.slice(0, last + 1).flatMap((step, at) => [
-      `  ${String(at + 1).padStart(2)}  ${stepWords(step)}`,
+      `  ${String(at + 1).padStart(2)}  ${actions[at]}${fieldsOf(step)}`,
       ...checksOf(step).filter(({ check }) => what === 'scenario' || check === shown.check).flatMap((check) => checkWords(check).map((line) => `      ${line}`)),
     ]), '',
     `Run it: ${shown.run}`,
   ];
+}
+
+/** The action has these fields in words. */
+const IN_ACTION = ['on', 'op', 'checks', 'is', 'source', 'rpc', 'file', 'what', 'ms', 'voters', 'learners', 'member', 'of'];
+
+/** The other fields of a step, such as its conditions and the labels that checks refer to. */
+function fieldsOf(step: WrittenStep): string {
+  const fields = Object.entries(step).filter(([name]) => !IN_ACTION.includes(name)).map(([name, value]) => {
+    const items = [value].flat().map((item: unknown) => typeof item === 'string' ? item : show(item, 80));
+    return `${name}: ${items.join(', ')}`;
+  });
+  return fields.length === 0 ? '' : `  [${fields.join('; ')}]`;
 }
 
 function factsOf(scenario: Scenario): string[] {

@@ -8,9 +8,10 @@ import { withCellsFor } from '../suite/tables/cells.js';
 import { UsageError } from '../../spec/common/errors.js';
 import { didYouMean } from '../shared/nearest.js';
 import { shellQuote } from '../../spec/common/text.js';
-import { loadSuite } from '../suite/scenarios/library.js';
+import { scenarioOf } from '../runner/plan/rerun.js';
+import { loadSuite, type Suite } from '../suite/scenarios/library.js';
 import { directoryOf } from './directory.js';
-import { meaningOf } from './lookup.js';
+import { crashLines, driverMeaningOf, meaningOf } from './lookup.js';
 import { printJson, printLines } from '../shared/print.js';
 import { safetyCasePage, shownSafetyCase } from './show-safety.js';
 import { scenarioIds, scenarioPage, shownScenario } from './show-scenario.js';
@@ -84,10 +85,26 @@ interface Added { readonly vectors?: string; readonly scenarios?: string }
 export function show(id: string, json: boolean, { vectors, scenarios }: Added = {}): void {
   const ofSafety = shownSafetyCase(id, scenarios);
   if (ofSafety !== null) return json ? printJson(ofSafety) : printLines(safetyCasePage(ofSafety));
-  const suite = withCellsFor(id, loadSuite({ ...(vectors !== undefined && { vectors }), ...(scenarios !== undefined && { scenarios }) }));
-  const found = shownScenario(id, suite, scenarios) ?? shown(id, vectors, scenarioIds(suite));
-  if (json) printJson(found);
-  else printLines('cases' in found ? page(found) : scenarioPage(found));
+  const ofDriver = driverMeaningOf(id);
+  if (ofDriver !== null) return json ? printJson({ id, text: ofDriver.join('\n') }) : printLines(ofDriver);
+  const suite = withCellsFor(id, loadSuite({ vectors, scenarios }));
+  const ofScenario = shownScenario(scenarioOf(id), suite, scenarios);
+  if (ofScenario !== null) {
+    return json ? printJson(ofScenario) : printLines([...crashLines(id), ...scenarioPage(ofScenario)]);
+  }
+  const [first = id, ...others] = vectorsNamed(id, suite);
+  const found = shown(first, vectors, scenarioIds(suite));
+  const namesakes = others.map((other) => `Another format has a case of this name: cutcheck show ${other}`);
+  return json ? printJson(found) : printLines([...page(found), ...namesakes]);
+}
+
+/** The full ids of a vector, which a run prints without its format. */
+export function vectorsNamed(id: string, { checks }: Suite): string[] {
+  const named = checks.flatMap(({ id: check, format, cases }) => {
+    const folder = check.startsWith('extra/') ? `extra/${format}` : format;
+    return cases.map((one) => `${folder}/${one.id}`).filter((full) => full === id || full === `${folder}/${id}`);
+  });
+  return [...new Set(named)];
 }
 
 function page(found: Shown): string[] {

@@ -16,7 +16,7 @@ import { makeDirectory } from '../shared/make-directory.js';
 import { MAX_DEPTH, profile } from '../protocol/messages.js';
 import { parseJson } from '../shared/read-json.js';
 import type { Scenario } from '../suite/scenarios/schema.js';
-import { events, failure, type EventOf, type RunEvent } from './events.js';
+import { ADAPTER_CHECKS, events, failure, type EventOf, type RunEvent } from './events.js';
 import { withoutOtherSchedules, withSchedule } from './failed-schedule.js';
 import { printable } from '../../spec/common/text.js';
 
@@ -67,7 +67,8 @@ export class Transcripts {
   readonly #out: string;
   readonly #about: About;
   #run: EventOf<'run'> | null = null;
-  readonly #planned = new Map<string, { readonly clause: string; readonly required: boolean }>();
+  readonly #planned = new Map<string, { readonly clause: string; readonly required: boolean }>(
+    ADAPTER_CHECKS.map((check) => [check.id, check]));
   /** What came instead of a reply. That of a crash is told before the requests that led there. */
   readonly #breakdowns = new Map<string, EventOf<'breakdown'>>();
   readonly #names = new Set<string>();

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { AddHelpTextContext, AddHelpTextPosition, Argument, ErrorOptions, ParseOptions } from 'commander';
 import { UsageError } from '../../spec/common/errors.js';
 import { HELP_COLUMNS, wrapHelp } from './help-text.js';
-import { nameIn, nearest } from './nearest.js';
+import { didYouMean, nameIn } from './nearest.js';
 
 /** A command that has one of these options accepts the other too. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([['composition', 'design'], ['design', 'composition']]);
@@ -66,7 +66,7 @@ export class CommandLine extends Command {
     if (options?.code !== 'commander.unknownCommand') return super.error(message, options);
     const names = descendantsOf(this).map((command) => pathOf(command).slice(pathOf(this).length + 1));
     const nested = names.find((name) => name.endsWith(` ${word}`));
-    return super.error(`${message}; nearest: ${nested ?? nearest(word, names, 1).join()}`, options);
+    return super.error(message + (didYouMean(nested ?? word, names, 1) || helpHint(this)), options);
   }
 
   override async parseAsync(argv?: readonly string[], options?: ParseOptions): Promise<this> {
@@ -74,7 +74,7 @@ export class CommandLine extends Command {
       return await super.parseAsync(argv, options);
     } catch (error) {
       if (!(error instanceof UnknownOption)) throw error;
-      throw new UsageError(`${error.message}; ${optionHint(error, await this.#loadAll())}`);
+      throw new UsageError(error.message + optionHint(error, await this.#loadAll()));
     }
   }
 }
@@ -82,10 +82,9 @@ export class CommandLine extends Command {
 const choiceOf = (choices: readonly string[]) => (given: string): string => {
   const choice = nameIn(choices, given);
   if (choice !== undefined) return choice;
-  // The docs call `proposal` the published design. By its letters, that word is nearest to the opposite, `repaired`.
+  // The docs call `proposal` the published design.
   const meant = given.toLowerCase() === 'published' ? 'proposal' : given;
-  const hint = `nearest: ${nearest(meant, choices, 1).join()}`;
-  throw new InvalidArgumentError(`Allowed choices are ${choices.join(', ')}; ${hint}`);
+  throw new InvalidArgumentError(`Allowed choices are ${choices.join(', ')}${didYouMean(meant, choices, 1)}`);
 };
 
 const descendantsOf = ({ commands }: Command): Command[] => commands.flatMap((one) => [one, ...descendantsOf(one)]);
@@ -93,14 +92,16 @@ const flagsOf = ({ options }: Command): string[] => options.flatMap(({ long }) =
 const pathOf = (command: Command): string =>
   command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 
+const helpHint = (command: Command): string => `; see "${pathOf(command)} --help"`;
+
 function optionHint({ flag, command }: UnknownOption, program: Command): string {
   const ownersBelow = (parent: Command): Command[] =>
     descendantsOf(parent).filter((one) => flagsOf(one).includes(flag));
   const subcommands = ownersBelow(command);
   const meant = subcommands.find((one) => command.args.includes(one.name())) ?? subcommands[0];
-  if (meant !== undefined) return `put it after the command: ${pathOf(meant)} ${flag}`;
+  if (meant !== undefined) return `; put it after the command: ${pathOf(meant)} ${flag}`;
   const owners = ownersBelow(program).slice(0, 3).map((one) => `"${pathOf(one)}"`);
   const counterpart = flagsOf(command).find((one) => one === COUNTERPARTS.get(flag));
-  const spelling = `nearest: ${counterpart ?? nearest(flag, [...flagsOf(command), '--help'], 1).join()}`;
-  return owners.length === 0 ? spelling : `it belongs to ${owners.join(', ')}; ${spelling}`;
+  const spelling = didYouMean(counterpart ?? flag, [...flagsOf(command), '--help'], 1);
+  return owners.length === 0 ? spelling || helpHint(command) : `; it belongs to ${owners.join(', ')}${spelling}`;
 }

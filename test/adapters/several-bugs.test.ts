@@ -86,7 +86,7 @@ test.serial('TypeScript: an exception shows its line, and an unhandled rejection
     for (const part of [name, 'TypeError', 'Unhandled rejection']) t.true(text.includes(part), ran.stdout);
   }
   const { story } = ran.causes.find((cause) => cause.name === name) ?? {};
-  t.is(story?.at(-1), 'n1 gives no valid answer in the step "open".');
+  t.is(story?.at(-1), 'n1 starts: the adapter gives no valid answer.');
   t.true(ran.html.indexOf(name) < ran.html.indexOf('<section class="tested">'));
   t.regex(ran.failures.find(({ kind }) => kind === 'fault')?.clause ?? '', /^(base|6E-\d)\//);
 });

@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { SUMMARIES } from '../../conformance/cli/help.js';
+import { raceProblemName } from '../../conformance/driver/events.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { suiteOfPatterns } from '../../conformance/suite/tables/subset.js';
 import { cutcheck } from '../support/command.js';
 
 const cwd = mkdtempSync(join(tmpdir(), 'cutcheck-spelling-'));
@@ -44,7 +47,37 @@ test.serial('an unknown name or a misplaced option gets the nearest valid spelli
   for (const [line, hint] of Object.entries(hints)) {
     const { code, stderr } = await typed(line);
     t.is(code, 2, line);
-    t.true(stderr.includes(hint), `${line}: ${stderr}`);
+    t.true(`${stderr.trimEnd()},`.includes(hint), `${line}: ${stderr}`);
+  }
+});
+
+test.serial('a name that resembles none gets no suggestion', async (t) => {
+  const lines = ['version', 'run --colour', 'run --profile strict', 'explain banana', 'show base/banana', 'list banana'];
+  for (const line of lines) {
+    const { code, stderr } = await typed(line);
+    t.is(code, 2, line);
+    t.notRegex(stderr, /nearest|undefined/);
+  }
+});
+
+test.serial('list takes the patterns of --run', async (t) => {
+  const ids = async (patterns: string): Promise<string[]> =>
+    (JSON.parse((await typed(`list --json ${patterns}`)).stdout) as { id: string }[]).map(({ id }) => id);
+  t.deepEqual(await ids('holes/h2 syncs/side*'), ['holes/h2/no-replica-halts', 'syncs/sidecar']);
+  t.true((await ids('clause:repair/no-halt')).includes('invariants/i2-no-halt'));
+  t.deepEqual(await ids('--profile safety safety/leader/unapplied'), ['safety/leader/unapplied']);
+  t.regex((await typed('list tables/wiats')).stderr, /nearest: tables\/waits/);
+  const cell = 'tables/waits/call-draining/retry';
+  const written = loadSuite();
+  const added = suiteOfPatterns(written, ['holes/h2', `${cell}/*`]).scenarios.slice(written.scenarios.length);
+  t.deepEqual(added.map(({ scenario }) => scenario.id), [cell]);
+});
+
+test.serial("explain knows the driver's checks, the capabilities and the problems of races", async (t) => {
+  for (const name of ['adapter/keeps-running', 'adapter/finishes-scenarios', 'disk.dir', ...raceProblemName.options]) {
+    const { code, stdout } = await typed(`explain ${name}`);
+    t.is(code, 0, name);
+    t.notRegex(stdout, /in a race:$/m);
   }
 });
 

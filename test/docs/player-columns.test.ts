@@ -12,7 +12,7 @@ function frameOf(length: number, change: (index: number) => Partial<Cell> = () =
     reached: 'applied', fresh: false, ...change(at + 1),
   }));
   return {
-    from: 1, to: 1, says: '', barrier: null, verdicts: [],
+    from: 1, to: 1, told: 1, says: '', barrier: null, verdicts: [],
     cutover: length < 100 ? null : { index: 100, committed: true },
     lanes: [{ node: 'n1', is: 'follower', term: 1, says: '', more: [], acts: false, log }],
   };

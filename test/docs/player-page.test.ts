@@ -6,7 +6,6 @@ import type { Page } from 'playwright-core';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { barriers, open, overhang, turn, withBrowser } from '../support/browser.js';
-import { cutcheckProcess } from '../support/command.js';
 import { EVIL, reportOfEvil, reportOfLongLog } from '../support/evil-report.js';
 
 const file = join(packageRoot(), 'dist/book/play.html');
@@ -57,7 +56,7 @@ withBrowser('a link opens a run at its step, and the address follows', async (t,
   t.regex(page.url(), /scenario=holes\/h2&as=proposal&step=15$/);
   await page.getByRole('slider', { name: 'Step' }).press('End');
   await page.getByRole('button', { name: 'Go to the first step where the repaired design differs' }).click();
-  t.regex(await page.locator('cut-run .told').innerText(), /accepts (a )?lease renewal[^]*refuses (a )?lease renewal/);
+  t.regex(await page.locator('cut-run .told').innerText(), /lease renewal, and accepts it[^]*lease renewal, and refuses it/);
   t.deepEqual(errors, []);
 });
 
@@ -109,27 +108,12 @@ withBrowser('the page of a report plays what was recorded, and runs nothing that
   t.deepEqual(errors, []);
 });
 
-withBrowser('a report opens with the logs, and numbers its steps once', async (t, browser) => {
-  const reference = join(out, 'reference');
-  await cutcheckProcess(['run', '--design', 'proposal', '--run', 'holes/h1', '--slow', '20', '--out', reference]);
-  const reports = [join(reference, 'report.html'), await reportOfEvil(join(out, 'other'), true)];
-  for (const report of reports) {
-    const { page, errors } = await open(browser, report, { width: 1440 });
-    await played(page);
-    const article = page.locator('article').first();
-    const logs = await article.locator('.stage').boundingBox();
-    t.true(logs !== null && logs.y + logs.height < 900);
-    const steps = await article.locator('cut-run + div > ol > li').all();
-    t.true(steps.length > 2);
-    const letters = (text: string): string => text.replace(/^Set-up|\W/g, '');
-    // The last step may quote the store, which the list does in another way.
-    for (const [at, step] of steps.slice(0, -1).entries()) {
-      await step.click();
-      t.is(await article.locator('.count').innerText(), `step ${at + 1}`);
-      t.is(letters(await article.locator('.says').innerText()), letters(await step.innerText()));
-    }
-    t.deepEqual(errors, []);
-  }
+withBrowser('as in the legend, only applied entries are filled', async (t, browser) => {
+  const { page } = await open(browser, `${file}#scenario=holes/h2&as=proposal&step=16`, { width: 1000 });
+  await played(page);
+  const fills = await page.locator('cut-run .stage .cell').evaluateAll((cells) => cells.map((cell) =>
+    `${cell.classList.contains('applied')} ${getComputedStyle(cell).backgroundColor !== 'rgba(0, 0, 0, 0)'}`));
+  t.deepEqual([...new Set(fills)], ['true true', 'false false']);
 });
 
 withBrowser('the page of a passed run shows its clauses, and plays a scenario when it is asked to', async (t, browser) => {

@@ -8,7 +8,7 @@ import { alike, script } from '../support/player-script.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 
 test('some scenarios are told in the page as they are in Node', (t) =>
-  alike(t, 'proposal', loadScenarios().filter(({ scenario: { id } }) => ['barrier/six-steps', 'holes/h2', 'holes/h3'].includes(id))));
+  alike(t, 'proposal', loadScenarios().filter(({ scenario: { id } }) => ['barrier/six-steps', 'cutover/recorded', 'holes/h2', 'holes/h3'].includes(id))));
 
 test('the player has at most 350 kB gzipped, with the scenarios', (t) => {
   const size = gzipSync(script, { level: 9 }).length;

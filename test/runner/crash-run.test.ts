@@ -60,8 +60,8 @@ test('what a crash leaves is judged under proposal too, by a check of its own, a
   ]);
   const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
   t.regex(text, /FAIL crashes\/before-or-after {3}base\/applied-index\n/);
-  t.regex(text, /^ {6}1\. In this case, n1 is made to crash at "fsm" during step 4 /m);
-  t.regex(text, /fails on n1 in extra\/toy\/one@(virtual:)?fsm#1\n {7}expected a store as before or after/);
+  t.regex(text.replace(/\s+/g, ' '), /In this case, n1 is made to crash at "fsm" during step 4, and restarts\. 1/);
+  t.regex(text, /fails on n1 in extra\/toy\/one@(virtual:)?fsm#1, at step 4\n {7}expected a store as before or after/);
   t.is(report.causes?.[0]?.step?.number, 4);
   t.regex(text, /crashes at 1 point: 0 of 10 survived .*\nnot survived: extra\/toy\/one@.*fsm#1, .* and 7 more\n/);
 });

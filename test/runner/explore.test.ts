@@ -13,8 +13,6 @@ import { Player } from '../../conformance/runner/explore/player.js';
 import { isSound } from '../../conformance/runner/explore/written.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { HelloReply } from '../../conformance/protocol/messages.js';
-import { DRAWN, type EventOf } from '../../conformance/driver/events.js';
-import { again } from '../../conformance/runner/report/report-json.js';
 import type { StartAdapter } from '../../conformance/driver/process/process.js';
 import { invariantChecks, scenarioChecks } from '../../conformance/suite/scenarios/library.js';
 import { readScenario } from '../../conformance/suite/scenarios/load.js';
@@ -144,13 +142,6 @@ test('the command says what is wrong with its arguments, and ends with 5 where t
   t.regex(behind?.stderr ?? '', /put the command of an adapter after "--"/);
   t.is(none?.code, 5, none?.stderr);
   t.is(gone?.code, 4, gone?.stderr);
-});
-
-test('a history that fails a check of a run is played again by its seed', (t) => {
-  const run = { again: { options: ['--seed', 'ab', '--profile', 'proposal', '--slow', '3'], command: ['./my node'] },
-    selection: { run: [] as string[] } } as EventOf<'run'>;
-  t.is(again(run, 'invariants/i2-no-halt', `${DRAWN}3`), "cutcheck explore --seed 3 --histories 1 --profile proposal --slow 3 -- './my node'");
-  t.is(again(run, 'invariants/i2-no-halt', 'holes/h2'), "cutcheck run --run invariants/i2-no-halt --seed ab --profile proposal --slow 3 -- './my node'");
 });
 
 test('a replica without a leader side is explored too', async (t) => {

@@ -109,9 +109,9 @@ test('a pattern that matches nothing is an error that names it', (t) => {
   const fails = (runs: string[], skips: string[], message: RegExp, type: typeof UsageError | typeof InputError = UsageError): void => {
     t.regex(t.throws(() => selectIds(ids, runs, skips), { instanceOf: type })?.message ?? '', message);
   };
-  fails(['sidcar'], [], /--run: the pattern "sidcar" matches no check \(`cutcheck list` shows them all\); nearest: sidecar,/);
+  fails(['sidcar'], [], /--run: the pattern "sidcar" matches no check \(`cutcheck list` shows them all\); nearest: sidecar(,|$)/);
   t.throws(() => selectIds(['extra/mine/one/holds'], ['mine/**'], []), { instanceOf: UsageError, message: '--run: the pattern "mine/**" matches no check (the ids of what you added begin with "extra/": "extra/mine/**" matches)' });
-  fails(['sidecar/raed/*'], [], /"sidecar\/raed\/\*".*nearest: sidecar\/read,/);
+  fails(['sidecar/raed/*'], [], /"sidecar\/raed\/\*".*nearest: sidecar\/read(,|$)/);
   fails([], ['!sidecar/**'], /--skip: the pattern "!sidecar\/\*\*"/);
   fails([''], [], /--run: a pattern is empty/);
   fails([`@${file}`], [], /stale\.txt, line 2: the pattern "gone\/\*\*"/);

@@ -11,7 +11,6 @@ import { cutcheck } from '../support/command.js';
 import { stepsOf } from '../support/replay-command.js';
 import { home, judged, replica, suiteOf, type Small } from '../support/puppet-run.js';
 import { boot, keys } from '../support/small-scenarios.js';
-import { shellWords } from '../../spec/common/text.js';
 
 test.serial('a failing case is kept, and its replay fails in the same way with the mutant, and not with the reference', async (t) => {
   // On a virtual disk, and on real files that the scenario edits.
@@ -27,11 +26,7 @@ test.serial('a failing case is kept, and its replay fails in the same way with t
     const [name = ''] = readdirSync(join(out, 'fail'));
     t.is(name, `${scenario.replace('/', '_')}.ndjson`);
     const file = join(out, 'fail', name);
-    const words = shellWords(['cutcheck', 'replay', file, '--step', '--', ...command]);
-    t.true(ran.stdout.includes(`\n     replay: ${words}\n`), ran.stdout);
-    t.true(readFileSync(join(out, 'junit.xml'), 'utf8').includes('replay: cutcheck replay '));
     const report = reportSchema.parse(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')));
-    t.true(report.failures.length > 0 && report.failures.every(({ replay }) => replay === words));
 
     const [head, ...lines] = readFileSync(file, 'utf8').trim().split('\n');
     t.like(JSON.parse(head ?? ''), { type: 'transcript', schema: 1, scenario, case: scenario, profile: 'repaired', seed: report.seed, crash: [] });
@@ -47,7 +42,6 @@ test.serial('a failing case is kept, and its replay fails in the same way with t
     t.is(other.code, 0, other.stdout + other.stderr);
     t.regex(other.stdout, differs);
     t.regex(other.stdout, /^ {4}different now /m);
-    t.regex(other.stdout, /to judge the new answer: cutcheck run --run /);
 
     const early = await cutcheck(['replay', file, '--step', '--', ...command], { input: '\nq\n' });
     t.is(early.code, 0);

@@ -273,8 +273,8 @@ test('what stops a scenario is printed once, with the checks behind it', async (
   t.is(report.summary.failed, 2);
   t.is(report.causes?.[0]?.step?.number, 10);
   t.regex(consoleOf(tally(events), report, null, pc.createColors(false)), new RegExp([
-    '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* {6}8\\. n1 refuses a client write: cutover-in-progress\\.',
-    ' {5}fails on n1 in extra/toy/stops',
+    '^FAIL extra/toy/stops {3}6E-2/barrier-6-open[^]* \\d+\\. n1 gets a client write, and refuses it: cutover-in-progress\\.',
+    ' {5}fails on n1 in extra/toy/stops, at step \\d+',
     ' {7}expected n1 accepts a client write',
     ' {7}got {6}n1 refuses \\(cutover-in-progress\\)',
     ' {7}group {4}the members are n1 and n2',

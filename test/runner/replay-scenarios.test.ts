@@ -84,7 +84,7 @@ test.serial('what cannot be replayed is one sentence', async (t) => {
     return file;
   };
   const table: [args: string[], code: number, sentence: RegExp][] = [
-    [['no/such'], 2, /^cutcheck: expected a scenario file, the transcript of a failing case or the id of a scenario, got "no\/such", which is none of them; nearest: /],
+    [['no/such'], 2, /^cutcheck: expected a scenario file, the transcript of a failing case or the id of a scenario, got "no\/such", which is none of them$/m],
     [[home], 2, /expected a file that can be read, got a directory$/m],
     [[place('torn.json', '{')], 2, /line 1: expected JSON, got the end/],
     [[place('other.json', '{}')], 2, /other\.json: /],

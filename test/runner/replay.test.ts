@@ -8,7 +8,7 @@ import test from 'ava';
 import { InputError } from '../../spec/common/errors.js';
 import type { RunEvent } from '../../conformance/driver/events.js';
 import { readTranscript, Transcripts } from '../../conformance/driver/transcripts.js';
-import { changes } from '../../conformance/runner/replay/changes.js';
+import { changes } from '../../conformance/shared/changes.js';
 import { cutcheck } from '../support/command.js';
 import { stepsOf } from '../support/replay-command.js';
 import { home } from '../support/puppet-run.js';
@@ -19,7 +19,7 @@ test.serial('a scenario of the suite is shown step by step: requests, answers, w
   const { code, stdout, stderr } = await cutcheck(['replay', 'start/applies-nothing']);
   t.deepEqual([code, stderr], [0, '']);
   t.regex(stdout, /^scenario start\/applies-nothing\n.+\ncutcheck reference .* · profile repaired · disk dir · seed [0-9a-f]{16}\n/);
-  t.regex(stdout, /^step 3 · n1 commit to last\n {4}→ n1 commit \{to: "5"\}\n {4}← ok \{\} [\d.]+ ms\n {4}~ n1 log\.commit "0" → "5"$/m);
+  t.regex(stdout, /^step 3 · n1 learns the commit index\.\n {4}→ n1 commit \{to: "5"\}\n {4}← ok \{\} [\d.]+ ms\n {4}~ n1 log\.commit "0" → "5"$/m);
   t.regex(stdout, /^ {4}passed start\/applies-nothing\/nothing-applied · base\/start$/m);
   t.regex(stdout, /^nothing failed · 3 checks: 3 passed · invariants: 7 kept$/m);
   t.notRegex(stdout, /reset|\u001b/);

@@ -16,7 +16,7 @@ import { LogBook } from '../../conformance/suite/scenarios/log-book.js';
 import { matchPattern } from '../../conformance/suite/scenarios/match.js';
 import { scenario as shape, type Scenario } from '../../conformance/suite/scenarios/schema.js';
 import { messageOf, readings } from '../../conformance/suite/scenarios/standing.js';
-import { stepWords } from '../../conformance/suite/scenarios/step-words.js';
+import { actionsOf } from '../../conformance/runner/diagnosis/story.js';
 import { goodLeaderScenario as good, goodScenario, type Json } from '../support/good-scenario.js';
 import { runs } from '../long.js';
 
@@ -327,13 +327,15 @@ test('the cutover of a log is that of the first entry that names the active key,
 // ── In words ────────────────────────────────────────────────────────────────────────────────────────────────
 
 test('steps of level L2 in one line each', (t) => {
-  const words = parsed(changed(before(15,
+  const words = actionsOf(parsed(changed(before(15,
     { on: 'n1', op: 'cutover.expire', call: 'call' }, { on: 'n1', op: 'transfer', to: 'n2' }, { on: 'n1', op: 'tick', ms: 500 }, { on: 'n1', op: 'role', is: 'follower', term: '3' },
-  ))).steps.map(stepWords);
+  ))));
   t.deepEqual(words, [
-    'n1, n2, n3 open', 'n1 become leader: entry term-1', 'n1 propose as bootstrap bootstrap: ticket t-boot', 'n1 admit t-boot: entry boot', 'n2, n3 copy the log of n1, and commit it',
-    'n1 commit to boot', 'n1, n2, n3 apply', 'n1 propose as client-write text "one": ticket t-one (may be ok or refused)', 'n1 admit t-one: entry one, if there is t-one',
-    'n1 cutover.begin: call call', 'n1 cutover.step of call until proposed: entry cut', 'n2 copy the log of n1 up to cut, commit and apply it', 'n1, n2 state',
-    'n2 snapshot.take: image', 'n3 snapshot.install image', 'n1 cutover.expire of call', 'n1 transfer to n2', 'n1 tick 500 ms', 'n1 become follower in term 3',
+    'n1, n2 and n3 start.', 'n1 becomes leader.', 'n1 gets a key bootstrap.', 'n1 appends the key bootstrap.',
+    'n2 and n3 receive the log of n1.', 'n1 learns the commit index.', 'n1, n2 and n3 apply entries.',
+    'n1 gets a client write.', 'n1 appends the client write.', 'The operator sends the cutover call to n1.',
+    'The cutover call continues.', 'n2 receives the log of n1.', 'n1 and n2 report their state.',
+    'n2 takes a snapshot.', "n3 installs n2's snapshot.", 'The operator cancels the cutover call.',
+    'The operator asks n1 to transfer the leadership to n2.', '0.5 seconds pass on n1.', 'n1 loses the leadership.',
   ]);
 });

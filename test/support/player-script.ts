@@ -7,6 +7,8 @@ import { beatsOf } from '../../conformance/runner/diagnosis/narration.js';
 import type { play } from '../../docs/book/player/engine.js';
 import { framesOf } from '../../docs/book/player/frames.js';
 import { runsOf, type Run } from '../../docs/book/player/play.js';
+import { recordedRun } from '../../docs/book/player/report.js';
+import { recordingOf, type Recording } from '../../conformance/runner/scenarios/recording.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import type { LoadedScenario } from '../../conformance/suite/scenarios/load.js';
 import { startsInProcess } from '../../conformance/driver/process/in-process.js';
@@ -40,5 +42,15 @@ export async function alike(t: ExecutionContext, composition: Composition, scena
     if (run === undefined) throw new Error(`${scenario.id} was not played`);
     t.deepEqual(told(await inPage(scenario, { as: composition, without: null })), told(run), scenario.id);
     t.true(framesOf(run).every(({ says, lanes }) => says !== '' && lanes.length > 0), `${scenario.id}: each frame has a sentence`);
+    t.deepEqual(pictures(fromItsRecording(run)), pictures(run), `${scenario.id} and its own recording`);
+    t.false(framesOf(fromItsRecording(run)).some(({ verdicts }) => verdicts.some(({ held }) => held)));
   }
+}
+
+const pictures = (run: Run) => framesOf(run).map(({ says, lanes }) => ({ says, lanes }));
+
+/** As a report has it, but without verdicts. */
+function fromItsRecording({ scenario, steps, stopped }: Run): Run {
+  const played = { moments: steps.flatMap(({ moments }) => moments), stopped, verdicts: new Map(), over: null };
+  return recordedRun(JSON.parse(JSON.stringify(recordingOf(scenario, played, []))) as Recording);
 }

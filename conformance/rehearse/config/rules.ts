@@ -54,7 +54,10 @@ function wrongPlaceholder(nodes: number, entry: string, word: string): string | 
   const [, numbered, port = ''] = NUMBERED.exec(word) ?? [];
   const name = numbered?.replace(/^(n\d)_$/, '$1') ?? word;
   const [, node] = /^n([1-9])$/.exec(name) ?? [];
-  if (node === undefined && !KNOWN.includes(name)) return `there is no placeholder {${word}}; did you mean {${nearest(word, KNOWN)[0]}}?`;
+  if (node === undefined && !KNOWN.includes(name)) {
+    const [like] = nearest(word, KNOWN);
+    return `there is no placeholder {${word}}${like === undefined ? '' : `; did you mean {${like}}?`}`;
+  }
   if (node !== undefined && Number(node) > nodes) return `there is no node for {${word}}: the cluster has ${nodes}`;
   // The text of a node becomes a part of "start".
   const allowed = [...entry === 'peer' ? ['here'] : OF_ALL, ...OWN[entry] ?? []];

@@ -5,6 +5,7 @@
  * An interrupted step is looked at entry by entry: the uncrashed run that is compared with applied one at a time.
  */
 import type { StateMessage } from '../../protocol/operations.js';
+import { changes, type Change } from '../../shared/changes.js';
 
 /** Where two states part. */
 export interface Difference { readonly expected: string; readonly got: string }
@@ -17,19 +18,20 @@ const storeOf = ({ applied, chain, registry }: StateMessage): Part => ({ applied
 const sidecarOf = ({ sidecar, keys }: StateMessage): Part =>
   ({ sidecar, keys: keys?.map(({ id, purpose, active }) => ({ id, purpose, active })) });
 
-const same = (left: Part, right: Part): boolean => firstDifference(left, right) === null;
+const same = (left: Part, right: Part): boolean => differences(left, right).length === 0;
 
-/** The first member in which two parts differ, where both say it. */
-function firstDifference(left: Part, right: Part): string | null {
-  return Object.keys(left).find((name) => left[name] !== undefined && right[name] !== undefined && JSON.stringify(left[name]) !== JSON.stringify(right[name])) ?? null;
+/** The innermost values in which two parts differ, among the members that both report. */
+function differences(left: Part, right: Part): Change[] {
+  return Object.keys(left).filter((name) => left[name] !== undefined && right[name] !== undefined)
+    .flatMap((name) => changes(left[name], right[name], name));
 }
 
 /** Null: the node is one that the crash may have left. `passed`: the states of the uncrashed run from before the step to after it. */
 export function afterCrash(passed: readonly StateMessage[], found: StateMessage): Difference | null {
   const stores = passed.flatMap((state, at) => same(storeOf(state), storeOf(found)) ? [at] : []);
   const sidecars = passed.flatMap((state, at) => same(sidecarOf(state), sidecarOf(found)) ? [at] : []);
-  if (stores.length === 0) return { expected: `a store as before or after an entry of the step: ${options(passed, storeOf, found)}`, got: said(storeOf(found)) };
-  if (sidecars.length === 0) return { expected: `a sidecar as before or after an entry of the step: ${options(passed, sidecarOf, found)}`, got: said(sidecarOf(found)) };
+  if (stores.length === 0) return fromNearest('store', passed.map(storeOf), storeOf(found));
+  if (sidecars.length === 0) return fromNearest('sidecar', passed.map(sidecarOf), sidecarOf(found));
   // The sidecar is written first, and one entry at a time.
   const fits = stores.some((store) => sidecars.some((sidecar) => sidecar === store || sidecar === store + 1));
   return fits ? null : {
@@ -53,8 +55,9 @@ export function sameState(uncrashed: StateMessage, found: StateMessage, switchTo
     log: log && { first: log.first, last: log.last },
   });
   for (const part of [storeOf, sidecarOf, rest]) {
-    const name = firstDifference(part(uncrashed), part(found));
-    if (name !== null) return { expected: `${name} as without the crash: ${short(part(uncrashed)[name])}`, got: short(part(found)[name]) };
+    const [first] = differences(part(uncrashed), part(found));
+    if (first === undefined) continue;
+    return { expected: `${first.member} as without the crash: ${short(first.before)}`, got: short(first.after) };
   }
   return null;
 }
@@ -72,14 +75,18 @@ export function epochsAside(found: StateMessage, uncrashed: StateMessage): State
   };
 }
 
-function options(passed: readonly StateMessage[], part: (state: StateMessage) => Part, found: StateMessage): string {
-  const names = new Set(passed.map((state) => firstDifference(part(state), part(found))).filter((name) => name !== null));
-  return [...names].map((name) => `${name} ${[...new Set(passed.map((state) => short(part(state)[name])))].slice(0, 3).join(' or ')}`).join(', ');
+/** How a part differs from the most similar one that the crash may have left. */
+function fromNearest(name: string, allowed: readonly Part[], found: Part): Difference {
+  const [nearest = []] = allowed.map((part) => differences(part, found))
+    .sort((left, right) => left.length - right.length);
+  const values = (side: 'before' | 'after'): string =>
+    nearest.slice(0, 3).map((change) => `${change.member} ${short(change[side])}`).join(', ');
+  return { expected: `a ${name} as before or after an entry of the step: ${values('before')}`, got: values('after') };
 }
 
 const said = (part: Part): string => Object.entries(part).filter(([, value]) => value !== undefined).map(([name, value]) => `${name} ${short(value)}`).join(', ');
 
 function short(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
-  return text.length <= 80 ? text : `${text.slice(0, 76)}…`;
+  return text.length <= 120 ? text : `${text.slice(0, 116)}…`;
 }

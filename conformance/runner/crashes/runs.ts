@@ -300,10 +300,11 @@ class Enumeration {
     this.#options.context.emit({ type: 'crash', scenario: scenario.id, node, point: printable(point), nth, disk: this.#disk, power: death !== 'node', survived, case: id, ...(again !== null && { twice: true }) });
     this.#work.crashed();
     this.#work.flush(!survived);
-    const where = recovery.at === null ? '' : ` during step ${recovery.at.number} of the scenario`;
+    const where = recovery.at === null ? '' : ` during step ${recovery.at.number}`;
     const crash = `In this case, ${node} is made to crash at "${printable(point)}"${where}, and restarts.`;
     for (const event of survived ? [] : this.#options.context.record?.(id, scenario, played, verdicts) ?? []) {
-      this.#options.context.emit(event.type === 'diagnosis' ? { ...event, story: [crash, ...event.story] } : event);
+      this.#options.context.emit(event.type === 'diagnosis'
+        ? { ...event, title: `${event.title.replace(/\.$/, '')}. ${crash}` } : event);
     }
     this.#options.context.ledger.settle(asked, verdicts);
     // A dead adapter must not cost hours.

@@ -20,7 +20,7 @@ export function plannedRerun({ failures, run }: Rerun, library: Judged): Rerun {
 
   /** Empty if nothing selects it. */
   const patternsOf = ({ check, case: id }: EarlierFailure): readonly string[] => {
-    // The trace does not say which scenario lacked the fsync.
+    // The report does not say which scenario lacked the fsync.
     if (SYNCED_ROLES.has(check)) return run;
     if (!checks.has(check) && !isAdapterCheck(check)) return [];
     if (!isByCase(check) || id === '') return isAdapterCheck(check) ? [] : withItsScenario(check);

@@ -12,7 +12,7 @@ import type { EventOf } from '../../driver/events.js';
 import type { Exchange, Transcript, TranscriptHead } from '../../driver/transcripts.js';
 import { readScenario } from '../../suite/scenarios/load.js';
 import { stepShapes } from '../../suite/scenarios/schema.js';
-import { changes, type Change } from './changes.js';
+import { changes, type Change } from '../../shared/changes.js';
 import type { Answer } from '../../driver/process/client.js';
 import { Nodes } from '../cluster/nodes.js';
 import type { Asked } from '../../driver/process/current-case.js';

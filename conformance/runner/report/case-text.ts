@@ -1,4 +1,5 @@
 /** The words for one failed case. The console, report.html and junit.xml only lay them out. Pure. */
+import { rangeLabel } from '../../shared/step-range.js';
 import type { Cause } from './causes.js';
 import { causeReport } from './report-json.js';
 import type { Tally } from './tally.js';
@@ -9,9 +10,9 @@ export interface CaseText {
   /** What the store has violated: the sentence of the check, or else the opening of the clause. */
   readonly rule: string | undefined;
   readonly title: string | undefined;
-  /** Every output numbers these sentences from 1. */
-  readonly story: readonly string[];
-  /** The node that is to blame, and the scenario. */
+  /** Each sentence is labelled with its steps in the scenario. */
+  readonly story: readonly Labelled[];
+  /** The node that is to blame, the scenario, and the step. */
   readonly place: string;
   /** `expected`, `got`, what the store said or threw, the schedule in which it threw, and the members of its group. */
   readonly difference: readonly Labelled[];
@@ -28,18 +29,17 @@ const present = (rows: Readonly<Record<string, string | undefined>>): Labelled[]
 export function caseText(cause: Cause, tallied: Tally): CaseText {
   const {
     case: id, title, story = [], step, expected, got, message, group, exception, finding, repair, note, again,
-    replay, schedule, rule, name,
+    replay, schedule, rule, name, story_steps: ranges = [],
   } = causeReport(cause, tallied);
-  // The story sums up steps, so the scenario's own number would contradict its numbers.
-  const scenario = step === undefined || story.length > 0 ? id : `step ${step.number} of ${id}`;
   const isFlaky = cause.shown.checks.some(({ cases }) =>
     cases.some((one) => one.id === id && one.failure?.order_dependent === true));
   // A check that was never reached, or that a refusal in the set-up happened to hit, names no broken rule.
   const hasRule = name === undefined && cause.symptom?.source !== 'unreached';
   return {
     rule: hasRule ? cause.symptom?.says ?? rule : undefined,
-    title, story, again, replay,
-    place: step === undefined ? `fails in ${scenario}` : `fails on ${step.node} in ${scenario}`,
+    title, again, replay,
+    story: story.map((sentence, at) => [rangeLabel(ranges[at] ?? { from: at + 1, to: at + 1 }), sentence]),
+    place: step === undefined ? `fails in ${id}` : `fails on ${step.node} in ${id}, at step ${step.number}`,
     difference: [
       ...present({ expected, got: isFlaky ? `${got} (passes in a fresh process)` : got, message, group, schedule }),
       ...exception?.stack.map((frame): Labelled => ['at', frame]) ?? [],

@@ -2,8 +2,9 @@
 import { count } from '../../../spec/common/text.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
 import { causesOf, type Cause } from './causes.js';
-import { isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
-import { againAlone, caseWords, replay } from './report-json.js';
+import { commandsFor } from './commands.js';
+import type { Failure, PlannedCheck } from '../../driver/events.js';
+import { caseWords } from './report-json.js';
 import { surplusNote, symptomOf } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
@@ -12,27 +13,28 @@ const CASES_WITH_STORY = 3;
 
 /** @returns a function that gives the text for each of the failing checks */
 export function failureTexts(failing: readonly TalliedCheck[], tallied: Tally): (each: TalliedCheck) => string {
-  const { run, kept } = tallied;
   const byCase = new Map<string, Cause[]>();
   for (const cause of causesOf(failing, tallied)) {
     for (const one of cause.cases) byCase.set(one.id, [...byCase.get(one.id) ?? [], shownIn(cause, one)]);
   }
   return ({ check, cases }) => {
     const failed = cases.flatMap(({ id, failure }) => failure === undefined ? [] : [{ id, failure }]);
+    if (failed.length === 0) return `${check.clause}: not run\nagain: ${commandsFor(tallied, check).again}`;
     const lines = failed.flatMap(({ id, failure }, at) => {
       const cause = check.kind === undefined ? undefined
         : byCase.get(id)?.find(({ shown }) => shown.dataRace === failure.data_race?.name
           && shown.checks.some((each) => each.check.id === check.id));
-      const file = kept.get(id);
+      const { again, replay } = commandsFor(tallied, check, id);
+      // The vectors of a check share their command.
+      const hasCommand = check.kind !== undefined || at === failed.length - 1;
       return [
         ...cause === undefined ? [vectorLine(id, failure)]
           : scenarioLines(cause, { check, failure }, tallied, at < CASES_WITH_STORY),
-        ...file === undefined ? [] : [`replay: ${replay(run, file)}`],
+        ...replay === undefined ? [] : [`replay: ${replay}`],
+        ...hasCommand ? [`again: ${again}`] : [],
       ];
     });
-    const share = failed.length === 0 ? 'not run' : `${count(failed.length, 'case')} of ${cases.length}`;
-    const command = againAlone(tallied, check.id, isAdapterCheck(check.id) ? failed[0]?.id : undefined);
-    return [`${check.clause}: ${share}`, ...lines, `again: ${command}`].join('\n');
+    return [`${check.clause}: ${count(failed.length, 'case')} of ${cases.length}`, ...lines].join('\n');
   };
 }
 
@@ -48,7 +50,7 @@ function scenarioLines(cause: Cause, { check, failure }: FailedCheck, tallied: T
   const own = cause.shown.symptoms.find((symptom) => symptom.check === check.id);
   const { rule, title, story, place, difference, remarks } =
     caseText({ ...cause, symptom: own ?? cause.symptom }, tallied);
-  const steps = story.map((sentence, at) => `${String(at + 1).padStart(3)}. ${sentence}`);
+  const steps = story.map(([range, sentence]) => `${range.padStart(5)}. ${sentence}`);
   const isExplained = own !== undefined || cause.symptom === undefined || cause.shown.exception !== undefined;
   return [
     ...withStory && title !== undefined ? [title, ...steps] : [],

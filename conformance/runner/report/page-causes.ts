@@ -1,7 +1,7 @@
 /** Parts of report.html: a section for each cause, and the verdict by milestone. All text is escaped. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { sentence, text } from '../../shared/html.js';
-import { caseText, shownIn } from './case-text.js';
+import { caseText, shownIn, type Labelled } from './case-text.js';
 import type { Cause } from './causes.js';
 import type { FailedCase } from './failed-cases.js';
 import { matchedFinding } from './findings.js';
@@ -83,7 +83,7 @@ function caseArticle(cause: Cause, tallied: Tally, ruleAbove: string | undefined
     group === undefined ? '' : `<p>Its Raft group: ${text(group)}.</p>`,
     trace.length === 0 ? '' : `<pre>${trace.map((line) => text(line)).join('\n')}</pre>`,
     ...remarks.map(([label, remark]) => `<p>${text(label.endsWith('repair') ? `${label}: ${remark}` : remark)}</p>`),
-    story.length === 0 ? '' : `<ol>${story.map((sentence) => `<li>${text(sentence)}</li>`).join('')}</ol>`,
+    story.length === 0 ? '' : `<ol>${story.map(storyItem).join('')}</ol>`,
     ...isVector ? failures : [
       `<details><summary>${count(failures.length, 'failed check')} in this case</summary>`, ...failures, '</details>',
     ],
@@ -92,6 +92,8 @@ function caseArticle(cause: Cause, tallied: Tally, ruleAbove: string | undefined
     '</div></article>',
   ].join('');
 }
+
+const storyItem = ([steps, words]: Labelled): string => `<li data-steps="${steps}">${text(words)}</li>`;
 
 /** Each failure of the case, with the remark that a list of known failures has for its check. */
 function failuresOf({ id, checks }: FailedCase, { run }: Tally, isVector: boolean): string[] {
@@ -120,11 +122,13 @@ export const CAUSES_STYLE = `
 .milestones :is(th:first-child, .facts) { text-align: left } .milestones .facts { padding-top: 0 }
 .milestones b { color: var(--bad) }
 .cause summary { cursor: pointer } .cause h2 { display: inline; margin-right: .6rem; overflow-wrap: anywhere }
-.cause .harm { color: var(--bad); white-space: nowrap }
+.cause .harm { color: var(--bad); display: inline-block }
 .cause .finding { display: block; margin-left: 1.1rem; color: var(--soft) }
 .cause h3 { margin: 0; font-size: 1.1rem } .cause li { padding: .1rem 0; overflow-wrap: anywhere }
 .cause > details > article { margin: 1rem 0 } .cause pre { white-space: pre-wrap }
 .cause header p { margin: .2rem 0 0 } .cause cut-run { margin-top: .6rem } cut-run + div li { cursor: pointer }
+.cause ol { padding: 0 } .cause ol li { display: grid; grid-template-columns: 3.4em minmax(0, 1fr); gap: .5em }
+.cause ol li::before { content: attr(data-steps) "."; text-align: right; color: var(--soft) }
 .cause li[aria-current=step] { background: light-dark(#fdf0d2, #443818) }
 @media (min-width: 75rem) {
   .cause article:has(> cut-run) { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 0 2rem }

@@ -12,7 +12,7 @@ const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
 export const GATE_LEFT_CLOSED = 'gate left closed';
 
 /** The adapter threw, exited or broke the protocol. */
-export const lacksValidAnswer = ({ kind }: Failure): boolean =>
+export const lacksValidAnswer = ({ kind }: Pick<Failure, 'kind'>): boolean =>
   kind === 'fault' || isDeath(kind) || kind in PROTOCOL_ERRORS;
 
 export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {

@@ -10,7 +10,12 @@ import { shelfOf, type CheckVerdict, type Tally, type TalliedCheck } from './tal
 import { count, visible } from '../../../spec/common/text.js';
 
 /** A scenario as the page needs it, and what its checks demand. */
-export interface ShownScenario { readonly title: string; readonly checks: ReadonlyMap<string, { readonly says: string; readonly step: number }> }
+export interface ShownScenario {
+  readonly title: string;
+  readonly checks: ReadonlyMap<string, { readonly says: string; readonly step: number }>;
+  /** The player plays no race, and a cell only from its recording. */
+  readonly isPlayable: boolean;
+}
 
 /** What is known of the scenarios of a run, by their ids. */
 export type Scenarios = ReadonlyMap<string, ShownScenario>;
@@ -28,7 +33,8 @@ export function testedPart(tallied: Tally, report: Report, scenarios: Scenarios,
   const others = new Map([...scenarios].filter(([id]) => !selected.has(id)));
   const by = new Map<string, TalliedCheck[]>();
   for (const each of checks) by.set(each.check.clause, [...by.get(each.check.clause) ?? [], each]);
-  const link = (words: string, scenario: string, step?: number): string => plays ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
+  const link = (words: string, scenario: string, step?: number): string =>
+    plays && scenarios.get(scenario)?.isPlayable === true ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
   return [
     '<section class="tested">', '<h2>What was tested</h2>', totals(report, tallied), ...untested(checks),
     plays ? `<p>Open a page of the spec to see its clauses and their checks. Each link plays a scenario at the step of the check${scenarios.has(FIRST) ? `: begin with ${link('the six steps of the cutover', FIRST)}` : ''}.</p>`

@@ -5,6 +5,7 @@ import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.j
 import { groupOf, type Payload } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import type { Moment, Played } from '../cluster/played.js';
+import { lacksValidAnswer } from '../report/symptoms.js';
 
 /** One step as it went on one node. */
 export interface Went {
@@ -14,13 +15,15 @@ export interface Went {
   /** The index of an earlier entry with the same key and nonce as the one that it appended; null if there is none. */
   readonly nonceOf: string | null;
   readonly name: LabelWords;
-  /** The node was the leader before this step. */
-  readonly led: boolean;
+  /** The adapter threw, exited or broke the protocol in this step. */
+  readonly isUnanswered: boolean;
   readonly isRunning: (node: string) => boolean;
   /** The members whose capabilities the step's call was waiting for. */
   readonly asked: readonly string[];
   /** The step that made the snapshot or the copy that this one uses. */
   readonly origin: Moment | undefined;
+  /** The node of that step. */
+  readonly owner: string | undefined;
   /** The payloads that earlier steps have proposed. */
   readonly proposed: readonly Payload[];
 }
@@ -29,7 +32,7 @@ export interface Went {
 export interface Run { readonly steps: readonly Went[] }
 
 /** Each step with what was seen of it, on each of its nodes. */
-export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] {
+export function wentBy(steps: readonly Followed[], { moments, stopped }: Pick<Played, 'moments' | 'stopped'>): Went[] {
   const wrapped = new Map<string, string>();
   const name = labelWords(steps.map(({ step }) => step));
   return steps.map((followed) => {
@@ -50,7 +53,8 @@ export function wentBy(steps: readonly Followed[], { moments }: Played): Went[] 
     };
     return {
       followed, moments: own, nonceOf, name, isRunning,
-      led: (last(followed.step.on, 'role', 'open')?.made ?? null) !== null,
+      isUnanswered: stopped?.step === followed.number && stopped.node === followed.step.on && lacksValidAnswer(stopped),
+      owner: source?.step.on,
       origin: moments.find(({ step }) => step === source?.number),
       proposed: steps.flatMap(({ step, number }) => number < followed.number && 'payload' in step ? step.payload ?? [] : []),
       asked: askedBefore(followed.step, steps, earlier),

@@ -48,26 +48,26 @@ export function reportWords({ says }: Op<'capability'>, isRunning: boolean): str
   return `reports ${fields.join(' and ') || 'its capabilities'}`;
 }
 
-/** A sentence, and a note for a diagram. @param owner the node from which a restored copy was taken */
+/** A sentence without its full stop, and a note for a diagram. @param owner the node from which a restored copy was taken */
 export function editWords(
   { on, file, edit }: Extract<Step, { file: unknown }>, name: LabelWords, owner: string = on,
 ): [string, string] {
   const what = FILES[file];
   // Only one of several backups has a letter.
   const letterOf = (backup: string): string | undefined => / ([A-Z]|\d+)$/.exec(name(backupLabel(backup)))?.[1];
-  if ('remove' in edit) return [`${on} loses its ${what}.`, `loses its ${what}`];
+  if ('remove' in edit) return [`${on} loses its ${what}`, `loses its ${what}`];
   if ('keep' in edit) {
     const letter = letterOf(edit.keep);
     const as = letter === undefined ? '' : ` as backup ${letter}`;
-    return [`The operator backs up the ${what} of ${on}${as}.`, `its ${what} is backed up${as}`];
+    return [`The operator backs up the ${what} of ${on}${as}`, `its ${what} is backed up${as}`];
   }
   if ('restore' in edit) {
     const letter = letterOf(edit.restore);
     const only = owner === on ? 'its backup' : `the backup of ${owner}`;
     const backup = letter === undefined ? only : `backup ${letter}${owner === on ? '' : ` of ${owner}`}`;
-    return [`The operator restores the ${what} of ${on} from ${backup}.`, `its ${what} is restored from ${backup}`];
+    return [`The operator restores the ${what} of ${on} from ${backup}`, `its ${what} is restored from ${backup}`];
   }
-  return [`${damageWords(edit, `the ${what} of ${on}`)}.`, `its ${what} is changed`];
+  return [`${damageWords(edit, `the ${what} of ${on}`)}`, `its ${what} is changed`];
 }
 
 /** A piece of JSON on one line, without the closing braces that only locate it. */

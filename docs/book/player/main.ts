@@ -1,5 +1,6 @@
 /// <reference lib="dom" />
 /** The script of the player: defines the element, and gives a test the engine. */
+import { content } from './content.js';
 import { play } from './engine.js';
 import { CutRun } from './element.js';
 import { startPage } from './page.js';
@@ -11,4 +12,4 @@ Object.assign(globalThis, { cutcheck: { play } });
 const place = document.getElementById('cutcheck-player');
 if (place !== null) startPage(place);
 const report = document.getElementById('cutcheck-report');
-if (report !== null) startReport(report.textContent);
+if (report !== null) startReport(report.textContent, content.scenarios);

@@ -33,9 +33,12 @@ export function picture({ lanes, cutover }: Frame, style: string, scheme: Scheme
     `${write((left(from) + left(to) + COLUMN) / 2, 16, words, colour('ink'), ' text-anchor="middle" font-weight="600"')}<path d="M${left(from)} 24H${left(to) + COLUMN}" stroke="${fill}" stroke-width="4"/>`;
   const cell = (top: number, { index, entry, form, reached }: Cell): string => {
     const bad = reached === 'halts' || reached === 'lost';
-    const fill = bad ? colour('bad-paper') : form === 'empty' ? 'none' : colour(form === 'other' ? 'plain' : form);
-    const ink = bad ? colour('bad') : form === 'sealed' ? '#fff' : form === 'cutover' ? '#201600' : colour('ink');
-    const border = bad ? colour('bad') : form === 'empty' ? colour('line') : fill;
+    const isHollow = reached === 'appended' || reached === 'committed';
+    const ofForm = colour(form === 'empty' ? 'line' : form === 'other' ? 'plain' : form);
+    const onFill = form === 'sealed' ? '#fff' : form === 'cutover' ? '#201600' : colour('ink');
+    const fill = bad ? colour('bad-paper') : isHollow ? 'none' : ofForm;
+    const ink = bad ? colour('bad') : isHollow ? colour('ink') : onFill;
+    const border = bad ? colour('bad') : ofForm;
     return `<rect x="${left(index) + 1}" y="${top + 4}" width="${COLUMN - 2}" height="${ROW - 8}" rx="7" fill="${fill}" stroke="${border}" stroke-width="2"/>`
       + centred(index, top + 25, entry, ink, ' font-weight="600"') + centred(index, top + 43, reached === 'lost' ? reached : FORMS[form][0], ink, ' font-size="15"');
   };

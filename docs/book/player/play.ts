@@ -31,8 +31,8 @@ export interface Run {
   readonly broken: BrokenInvariants;
   /** The slugs of the checks that failed by an answer. */
   readonly failed: readonly string[];
-  /** By slug; absent in a recording. */
-  readonly verdicts?: Played['verdicts'];
+  /** By slug. */
+  readonly verdicts: Played['verdicts'];
   readonly stopped: Played['stopped'];
 }
 
@@ -59,10 +59,13 @@ export async function runsOf(composition: Composition, scenarios: readonly Pick<
   }
 }
 
+export const wrongAnswers = (verdicts: Played['verdicts']): string[] =>
+  [...verdicts].flatMap(([check, failure]) => failure?.kind === 'answer' ? [check] : []);
+
 /** What is told of a scenario that was played, by whomever. */
 export const runBy = (scenario: Scenario, composition: Composition, followed: readonly Followed[], played: Played): Run => ({
   scenario, composition, stopped: played.stopped, verdicts: played.verdicts,
   broken: new Map([...brokenInvariants(followed, played)].filter(([name]) => !scenario.suspends.includes(name))),
-  failed: [...played.verdicts].flatMap(([check, failure]) => failure?.kind === 'answer' ? [check] : []),
+  failed: wrongAnswers(played.verdicts),
   steps: wentBy(followed, played),
 });

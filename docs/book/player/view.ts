@@ -67,7 +67,7 @@ export const barrierSteps = (barrier: Barrier | null): string => {
 };
 
 /** A step that could not be taken says nothing about the cluster. */
-const ended = (got: string): string => `<li><b>The run ends here:</b> the next step needs something that did not happen. <span class="facts">${text(got)}.</span></li>`;
+const ended = (got: string): string => `<li><b>The run ends here:</b> <span class="facts">${text(got)}.</span></li>`;
 
 export const verdict = ({ id, clause, says, held, node, expected, got }: Verdict, link: (clause: string) => string): string => id === 'stopped' ? ended(got ?? '') :
   `<li class="${held ? 'held' : 'broken'}"><b>${held ? 'Holds' : 'Does not hold'}${node === null ? '' : ` on ${text(node)}`}:</b> ${text(says.charAt(0).toUpperCase() + says.slice(1))}${/[.!?]$/.test(says) ? '' : '.'}`

@@ -10,7 +10,7 @@ const EVIDENCE: Readonly<Record<Finding['damage'], RegExp>> = {
   'Writes are lost silently': /^- I13 |^\d+\. .*but skipped/m,
   'Plaintext leaks': /^\d+\. .*with the key and nonce of/m,
   'A client gets a wrong answer': /Got: .* as acknowledged/,
-  'Writes are refused': /^\d+\. .*refuses [^.]*(write|lease renewal)/m,
+  'Writes are refused': /^\d+\. .*(write|lease renewal)[^.]*, and refuses it/m,
 };
 
 /** Some scenarios end at the wrong decision, such as a start that had to be refused. Their page says what follows. */

@@ -13,7 +13,8 @@
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { beatsOf, broughtUp, cameTo, listed, setUp } from '../../../conformance/runner/diagnosis/narration.js';
+import { listed } from '../../../conformance/runner/diagnosis/actions.js';
+import { beatsOf, broughtUp, cameTo, setUp } from '../../../conformance/runner/diagnosis/narration.js';
 import { storySteps, type StoryStep } from '../../../conformance/runner/diagnosis/story.js';
 import { runsOf, type Run } from '../../../docs/book/player/play.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
@@ -135,7 +136,7 @@ function brokenBy({ scenario, composition, broken, failed, verdicts }: Run, item
     return `- ${name} (${linkTo(INVARIANTS[name].clause)}): ${INVARIANTS[name].says}. In step ${numberOf(step, items)}, on ${node}: expected ${expected}, got ${got}.`;
   });
   const checks = scenario.steps.flatMap((step) => checksOf(step)).filter(({ check }) => failed.includes(check))
-    .map(({ check, says, clause }) => `- The check \`${scenario.id}/${check}\` (${linkTo(clause)}): ${says} Got: ${verdicts?.get(check)?.wording?.got ?? 'another answer'}.`);
+    .map(({ check, says, clause }) => `- The check \`${scenario.id}/${check}\` (${linkTo(clause)}): ${says} Got: ${verdicts.get(check)?.wording?.got ?? 'another answer'}.`);
   if (told.length + checks.length === 0) throw new Error(`${scenario.id} shows nothing on ${composition}`);
   return [
     'What this breaks:', '', ...told, ...checks,
