@@ -85,6 +85,7 @@ export const FULL_ONLY: TestFiles = {
   'alternatives': 'each alternative that the spec permits passes, and one store with all compatible ones a whole run',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
+  'failure-kinds': 'each kind of failure can be repeated, looked up, and opened in a browser',
   'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass the fixed selection',
   'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',
   'page-commands': 'the commands on the pages, as they stand there',

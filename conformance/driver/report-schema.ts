@@ -5,7 +5,7 @@ import { level, profile } from '../protocol/messages.js';
 import { vectorClass } from '../protocol/formats/format.js';
 import {
   cellCounts, earlierFailure, exception, excused, failureKind, raceProblemName, REPORT_SCHEMA, ROWS, scheduleCounts,
-  unjudgedGroup, type EventOf,
+  storySteps, unjudgedGroup, type EventOf,
 } from './events.js';
 
 export { events } from './events.js';
@@ -68,6 +68,7 @@ const cause = z.object({
   case: z.string().describe('The shortest case that shows it. The other fields are about this case.'),
   title: z.string().optional(),
   story: z.array(z.string()).optional().describe('The steps that led to it, as sentences.'),
+  story_steps: storySteps,
   step: reportFailure.shape.step,
   check: z.string().optional().describe('The check that shows it. Absent: a step went wrong before any check.'),
   says: z.string().optional().describe('What that check demands.'),

@@ -59,7 +59,7 @@ test('book finds a page by its name, and all pages by a part of it', (t) => {
   t.deepEqual(placesOf('barrier', book), pages);
   t.deepEqual(placesOf('spec/6E-2/quiescence-barrier.md', book), ['spec/6E-2/quiescence-barrier.html']);
   for (const name of ['nowhere', '-']) t.throws(() => placesOf(name, book), { message: /expected a clause/ });
-  t.throws(() => placesOf('quiescence-barier', book), { message: /nearest: quiescence-barrier,/ });
+  t.throws(() => placesOf('quiescence-barier', book), { message: /nearest: quiescence-barrier/ });
 });
 
 test('the help has an example of the profile safety', (t) => {

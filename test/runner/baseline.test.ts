@@ -95,7 +95,7 @@ test('the page of the report sets known failures aside, with the remarks as text
 
 test('the page shows the title of a scenario that a user has added as text, and ours as Markdown', (t) => {
   const tallied = ran('', [['a/b/one', '1', 'answer']]);
-  const titled = (id: string, title: string): string => reportPage(tallied, reportOf(tallied), new Map(), new Map([[id, { title, checks: new Map() }]]));
+  const titled = (id: string, title: string): string => reportPage(tallied, reportOf(tallied), new Map(), new Map([[id, { title, checks: new Map(), isPlayable: true }]]));
   t.true(titled('extra/mine/one', '**b** `c` \u202egnp').includes('>**b** `c` \\x202egnp<'));
   t.true(titled('mine/one', '**b** `c`').includes('><strong>b</strong> <code>c</code><'));
 });

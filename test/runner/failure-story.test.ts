@@ -27,8 +27,8 @@ test('all three outputs blame the same node at the same step', async (t) => {
     t.true(text.includes('n2 wraps every proposal after the cutover entry at 3'), text);
     t.notRegex(text, /halted: expected|step \d+, n1/);
   }
-  for (const text of [printed, junit]) t.true(text.includes(`${story.length}. n1, n2 and n3 halt at entry 5`), text);
-  t.is(html.match(/<li>/g)?.length, story.length);
+  for (const text of [printed, junit]) t.true(text.includes(`${report.causes?.[0]?.story_steps?.at(-1)?.from}. n1, n2 and n3 halt at entry 5`), text);
+  t.is(html.match(/<li /g)?.length, story.length);
 });
 
 test('the console names the finding of one scenario once, and only --figures adds the excuses', async (t) => {
@@ -48,7 +48,8 @@ test('the console names the finding of one scenario once, and only --figures add
 
 test('report.html folds what the selection left out into one line, and lists no capabilities in its head', async (t) => {
   const { report, tallied } = await asProposed('holes/h1/*');
-  const scenarios = new Map(['holes/h1', 'holes/h2'].map((id) => [id, { title: `about ${id}`, checks: new Map() }]));
+  const scenarios = new Map(['holes/h1', 'holes/h2']
+    .map((id) => [id, { title: `about ${id}`, checks: new Map(), isPlayable: true }]));
   const [open = '', folded = ''] = reportPage(tallied, report, new Map(), scenarios).split('<details class="left-out">');
   t.regex(report.headline, /all \d+ formats/);
   t.notRegex(open, /\d formats|not selected|left out|does not declare|about holes\/h2|base\/raft-aad/);

@@ -3,7 +3,7 @@ import type { HelloReply } from '../../protocol/messages.js';
 import type { EventOf, PlannedCheck } from '../events.js';
 import type { TracedSyncs } from './traced-syncs.js';
 
-const CHECKS = [
+export const SYNC_CHECKS = [
   {
     role: 'log', id: 'syncs/before-the-answer', clause: 'base/log-append',
     expected: 'the log synced before each answer that entries are in it',
@@ -15,7 +15,7 @@ const CHECKS = [
 ] as const;
 
 /** By the id of each such check, the role of the files that it watches. */
-export const SYNCED_ROLES: ReadonlyMap<string, string> = new Map(CHECKS.map(({ id, role }) => [id, role]));
+export const SYNCED_ROLES: ReadonlyMap<string, string> = new Map(SYNC_CHECKS.map(({ id, role }) => [id, role]));
 
 const hasRealFiles = ({ caps, files }: HelloReply, role: string): boolean =>
   caps.includes('disk.dir') && files[role] !== undefined;
@@ -23,23 +23,23 @@ const hasRealFiles = ({ caps, files }: HelloReply, role: string): boolean =>
 /** The checks that this adapter can take, and a note for each of the others. */
 export function planSyncChecks(hello: HelloReply): { checks: PlannedCheck[]; notes: string[] } {
   return {
-    checks: CHECKS.filter(({ role }) => hasRealFiles(hello, role)).map(({ id, clause }) =>
+    checks: SYNC_CHECKS.filter(({ role }) => hasRealFiles(hello, role)).map(({ id, clause }) =>
       ({ id, clause, kind: 'invariant', cases: 1, required: true, run: 'sent', row: 'base' })),
-    notes: CHECKS.filter(({ role }) => !hasRealFiles(hello, role))
+    notes: SYNC_CHECKS.filter(({ role }) => !hasRealFiles(hello, role))
       .map(({ role }) => `--strace cannot watch the ${role}: the adapter declares no real files of that role`),
   };
 }
 
 /** Call it once the processes of the adapter have ended. A check that has seen no write gets no verdict. */
 export function syncVerdicts(traced: TracedSyncs, hello: HelloReply): EventOf<'verdict'>[] {
-  return CHECKS.flatMap(({ role, id, expected }): EventOf<'verdict'>[] => {
+  return SYNC_CHECKS.flatMap(({ role, id, expected }): EventOf<'verdict'>[] => {
     if (!hasRealFiles(hello, role)) return [];
-    const { answers, early } = traced.seen(hello.files[role] ?? '', role);
+    const { answers, early, scenario } = traced.seen(hello.files[role] ?? '', role);
     if (answers === 0) return [];
     const event = { type: 'verdict', check: id, case: 'strace' } as const;
     if (early.length === 0) return [{ ...event, verdict: 'passed' }];
     const got = `${early.length} of ${answers} answers came earlier; ${early[0]}`;
     const answer = { result: 'broken', reasons: [] };
-    return [{ ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer } }];
+    return [{ ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario } }];
   });
 }

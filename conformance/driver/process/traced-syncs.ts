@@ -5,6 +5,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { RunEvent } from '../events.js';
 import { AdapterProcess, type StartAdapter } from './process.js';
 import { requireStrace, underStrace } from './strace.js';
 import { SYNC_RULES, type SyncedRole } from './sync-rules.js';
@@ -19,6 +20,8 @@ export interface SyncsSeen {
   readonly answers: number;
   /** Those among them that came before those were synced, in words. */
   readonly early: readonly string[];
+  /** The case of the first of those. */
+  readonly scenario?: string;
 }
 
 /**
@@ -54,6 +57,8 @@ function callsIn(seconds: ReadonlyMap<number, readonly SystemCall[]>, { from, to
 export class TracedSyncs {
   readonly #directory: string;
   readonly #processes: { readonly file: string; readonly windows: Window[] }[] = [];
+  /** By the directory of a node. */
+  readonly #cases = new Map<unknown, string | undefined>();
 
   /** @throws UsageError if `strace` is missing, or the system does not let it trace */
   constructor() {
@@ -92,10 +97,16 @@ export class TracedSyncs {
     };
   };
 
+  /** Notes the case in which each node is opened. */
+  see(event: RunEvent): void {
+    if (event.type === 'request' && event.op === 'open') this.#cases.set(event.args['directory'], event.case);
+  }
+
   /** What was seen, once the processes have ended. @param files the path or pattern of the role, from the handshake */
   seen(files: string, role: SyncedRole = 'log'): SyncsSeen {
     const { operations, judge } = SYNC_RULES[role];
     let answers = 0;
+    let scenario: string | undefined;
     const early: string[] = [];
     for (const { file, windows } of this.#processes) {
       const all = windows.length > 0 && existsSync(file) ? systemCallsIn(readFileSync(file, 'latin1')) : [];
@@ -107,9 +118,10 @@ export class TracedSyncs {
         if (missing === null) continue;
         answers += 1;
         early.push(...missing.slice(0, 1));
+        if (missing.length > 0) scenario ??= this.#cases.get(window.directory);
       }
     }
-    return { answers, early };
+    return { answers, early, ...scenario !== undefined && { scenario } };
   }
 
   end(): void {

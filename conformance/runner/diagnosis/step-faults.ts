@@ -17,7 +17,8 @@ import { clauseOf } from '../explore/clauses.js';
 import { effectiveLogOf } from '../invariants/effective-log.js';
 import { kindOf, reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
-import { CALLERS, listed } from './narration.js';
+import { listed } from './actions.js';
+import { CALLERS } from './narration.js';
 
 export interface StepFault {
   /** Undefined if the step alone does not show which rule is broken. */

@@ -1,18 +1,17 @@
 /** The steps that led to a failure, as sentences of plain text. Pure. */
 import { printable } from '../../../spec/common/text.js';
 import { isReason } from '../../../spec/reasons.js';
-import type { Followed } from '../../suite/scenarios/follow.js';
-import type { Failure } from '../../driver/events.js';
-import { lacksValidAnswer } from '../report/symptoms.js';
+import { follow, type Followed } from '../../suite/scenarios/follow.js';
+import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
 import { wentBy, type Run } from '../scenarios/step-context.js';
-import { beatsOf, broughtUp, setUp, type Beat } from './narration.js';
+import { actionAt, beatsOf, broughtUp, setUp, type Beat } from './narration.js';
 
-/** A numbered step of a story, in Markdown, and the steps of the scenario that it sums up. */
+/** A sentence of a story, in Markdown, and the steps of the scenario that it sums up. */
 export type StoryStep = Pick<Beat, 'from' | 'to' | 'says'>;
 
 /**
- * The steps as the console, the report and the findings number them. The set-up is one, and so is each run of
+ * The steps as the console, the report and the findings tell them. The set-up is one, and so is each run of
  * replication steps.
  *
  * @param failing a step of the scenario that is told by itself, even if it belongs to the set-up
@@ -35,22 +34,21 @@ export function storySteps(run: Run, failing?: number): StoryStep[] {
 
 /** A commit goes without saying if the same nodes then apply those entries. */
 const IMPLIED_COMMIT =
-  /(?<=^|\. )([^.]+) learns? that entries up to (\d+) are committed\. (?=\1 ha(?:s|ve) applied entries up to \2\b)/g;
+  /(?<=^|\. )([^.]+) learns? the commit index (\d+)\. (?=\1 appl(?:y|ies) entries up to \2\b)/g;
 
 export const joinSentences = (first: string, second: string): string =>
   `${first} ${second}`.trim().replace(IMPLIED_COMMIT, '');
 
 /** @param last the last step of the scenario to tell */
-export function storyOf(followed: readonly Followed[], played: Played, last: number): string[] {
+export function storyOf(followed: readonly Followed[], played: Played, last: number): StoryStep[] {
   return storySteps({ steps: wentBy(followed, played) }, last)
-    .filter(({ from }) => from <= last).map(({ says }) => printable(plainText(says), 600));
+    .filter(({ from }) => from <= last).map((step) => ({ ...step, says: printable(plainText(step.says), 600) }));
 }
 
-/** A step without a valid answer has no outcome to narrate. This is its sentence; other failures need none. */
-export function unansweredStep(failure: Failure): string[] {
-  const { step } = failure;
-  if (step === undefined || !lacksValidAnswer(failure)) return [];
-  return [printable(`${step.node} gives no valid answer in the step "${step.op}".`)];
+/** The action of each step, as `show`, `replay` and transcripts have it. */
+export function actionsOf(scenario: Scenario): string[] {
+  const steps = wentBy(follow(scenario), { moments: [], stopped: null });
+  return scenario.steps.map((_, at) => plainText(actionAt({ steps }, at + 1)));
 }
 
 /** Names and answers get quotation marks in place of their Markdown; reasons get none. */

@@ -1,11 +1,11 @@
 /** The content of report.json, made from the events of a run. Pure. */
 import { clauses, type ClauseId } from '../../../spec/clauses.js';
 import { isReason, reasons } from '../../../spec/reasons.js';
-import { isCell } from '../../suite/scenarios/library.js';
 import { comparedWith, listNotes } from './baseline.js';
 import { exitCodeOf } from '../../driver/known-failures.js';
 import { newCauses, type Cause } from './causes.js';
-import { DEATHS_CHECK, DRAWN, isAdapterCheck, NO_CLAUSE, type EventOf, type Failure, type PlannedCheck } from '../../driver/events.js';
+import { commandsFor } from './commands.js';
+import { NO_CLAUSE, type Failure } from '../../driver/events.js';
 import { excusedIn } from './excused.js';
 import { exposedFindings, findingFields } from './findings.js';
 import { harmFields } from './harms.js';
@@ -17,12 +17,12 @@ import { notRepeated, repeatedChecks } from './rerun.js';
 import { invocationOf, type CauseReport, type Report, type Verdict } from '../../driver/report-schema.js';
 import { surplusNote } from './symptoms.js';
 import { isOfCrashes, type Tally, type TalliedCheck } from './tally.js';
-import { failedSchedule, raceOf } from './failed-races.js';
+import { failedSchedule } from './failed-races.js';
 import { totalSchedules } from './schedules.js';
-import { count, printable, shellWords } from '../../../spec/common/text.js';
+import { count, printable } from '../../../spec/common/text.js';
 
 export function reportOf(tallied: Tally): Report {
-  const { run, hello, plan, end, checks, slowAnswers, scenarios, crashes, explored, kept } = tallied;
+  const { run, hello, plan, end, checks, slowAnswers, scenarios, crashes, explored } = tallied;
   const required = checks.filter(({ check }) => check.required);
   const others = checks.filter(({ check }) => !check.required);
   const counted = (of: readonly TalliedCheck[], ...verdicts: readonly TalliedCheck['verdict'][]): number => of.filter(({ verdict }) => verdicts.includes(verdict)).length;
@@ -96,7 +96,7 @@ export function reportOf(tallied: Tally): Report {
       ...(failure.order_dependent === true && { order_dependent: true }),
       ...(failure.step !== undefined && { step: failure.step }),
       ...(failure.data_race !== undefined && { data_race: failure.data_race.name }),
-      again: againAlone(tallied, check.id, id), ...replayed(run, check, id, kept.get(id)),
+      ...commandsFor(tallied, check, id),
     }])),
     ...(left.length > 0 && { not_repeated: left }),
     ...(excused.length > 0 && { excused }),
@@ -125,12 +125,12 @@ const DEVIATION = 'Only the profile proposal requires this, and the profile repa
 /** A cause as report.json, the console and the page show it. */
 export function causeReport(cause: Cause, tallied: Tally): CauseReport {
   const { shown, symptom, checks } = cause;
-  const { run, kept } = tallied;
   const { id, diagnosis } = shown;
   // The command runs a check that has failed in this run: the blamed one may not have been selected.
   const { check, cases } = shown.checks.find((each) => each.check.id === symptom?.check) ?? shown.checks[0] as TalliedCheck;
   const clause = symptom?.clause ?? check.clause;
   const firstCase = check.kind === undefined ? cases.find(({ failure }) => failure !== undefined)?.id ?? id : id;
+  const { again, replay } = commandsFor(tallied, check, firstCase);
   return {
     clause,
     ...(Object.hasOwn(clauses, clause) && { rule: plainSentence(clauses[clause as ClauseId].text) }),
@@ -145,6 +145,7 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     checks: checks.map((each) => each.check.id),
     case: id,
     ...(diagnosis !== undefined && { title: diagnosis.title, story: diagnosis.story }),
+    ...(diagnosis?.story_steps !== undefined && { story_steps: diagnosis.story_steps }),
     ...(symptom?.step !== undefined && { step: symptom.step }),
     ...(symptom?.check !== undefined && { check: symptom.check }),
     ...(symptom?.says !== undefined && symptom.source === 'check' && { says: symptom.says }),
@@ -152,8 +153,8 @@ export function causeReport(cause: Cause, tallied: Tally): CauseReport {
     got: symptom?.got ?? 'not run',
     ...findingFields(cause, tallied),
     ...(cause.isDeviation && { note: DEVIATION }),
-    again: againAlone(tallied, narrowestPattern(check, shown, tallied), id),
-    ...symptom === undefined ? {} : replayed(run, check, id, kept.get(firstCase)),
+    again,
+    ...(symptom !== undefined && replay !== undefined && { replay }),
   };
 }
 
@@ -161,20 +162,6 @@ function exceptionFields({ isExit, ...exception }: NonNullable<Cause['shown']['e
   const [place] = exception.stack;
   if (place !== undefined) return { name: `exception at ${place}`, exception };
   return { name: isExit ? 'exit of the adapter' : 'error in the store or adapter', exception };
-}
-
-/** Some checks span the whole suite. Their failure also shows in its scenario alone. */
-function narrowestPattern(check: PlannedCheck, { id }: { readonly id: string }, { checks, scenarios }: Tally): string {
-  if (check.kind !== 'invariant') return check.id;
-  const [scenario = ''] = id.split('@');
-  const own = checks.filter((each) => each.check.scenario === scenario);
-  if (own.length > 0 && (check.id === DEATHS_CHECK || isOfCrashes(check))) return `${scenario}/*`;
-  if (isOfCrashes(check) && id.includes('@')) return `${scenario}/**`;
-  // Without a required check, the scenario alone would end in `nothing-ran` once the store is repaired.
-  const isEnough = own.some((each) => each.check.required) || isAdapterCheck(check.id) || !check.required;
-  if (isEnough && scenarios.some((one) => one.scenario === scenario)) return `${scenario}/**`;
-  const vectors = checks.find((each) => each.check.kind === undefined && each.cases.some((one) => one.id === id));
-  return vectors?.check.id ?? check.id;
 }
 
 /** The Markdown of a clause without its links and emphasis. */
@@ -206,50 +193,6 @@ export function stage6EExitCode(report: Report): number {
 }
 
 const named = (member: string | undefined, value: string): string => member === undefined ? value : `${member}: ${value}`;
-
-/** The command that runs one check again, or the history that failed it. */
-export function again({ again: { options, command }, selection }: EventOf<'run'>, check: string, id = ''): string {
-  if (id.startsWith(DRAWN)) return shellWords(['cutcheck', 'explore', '--seed', id.slice(DRAWN.length), '--histories', '1', ...taken(options, ['--profile', '--slow']), ...(command === null ? [] : ['--', ...command])]);
-  // Only --last-failed can select a history.
-  const patterns = selection.run.filter((one) => !one.startsWith(DRAWN));
-  // These checks cannot be selected. A death may depend on all that ran before it.
-  const selected = SYNCED_ROLES.has(check) ? [] : !isAdapterCheck(check) ? ['--run', check]
-    : [...patterns.flatMap((one) => ['--run', one]), ...selection.skip.flatMap((one) => ['--skip', one])];
-  // An invariant alone plays only the default subset of the cells.
-  if (check.startsWith('invariants/') && isCell(id)) selected.push('--run', `${id}/*`);
-  return shellWords(['cutcheck', 'run', ...selected, ...options, ...(command === null ? [] : ['--', ...command])]);
-}
-
-/** As `again`, but a race runs alone, at every yield point: a fix can change the points that a default run chooses. */
-export function againAlone(tallied: Tally, check: string, id?: string): string {
-  const { run } = tallied;
-  const race = raceOf(tallied, check, id);
-  if (race === undefined) return again(run, patternOfDataRace(tallied, check, id) ?? check, id);
-  const { options: given } = run.again;
-  const options = given.includes('--cells') ? given : ['--cells', 'all', ...given];
-  return again({ ...run, again: { ...run.again, options } }, isAdapterCheck(check) ? `${race}/*` : check);
-}
-
-/** A data race needs only the case during which it was reported. */
-function patternOfDataRace(tallied: Tally, check: string, id = ''): string | undefined {
-  const each = check === DEATHS_CHECK ? tallied.checks.find((one) => one.check.id === check) : undefined;
-  if (each?.cases.some((one) => one.id === id && one.failure?.data_race !== undefined) !== true) return undefined;
-  return narrowestPattern(each.check, { id }, tallied);
-}
-
-/** Some of the options, each with its value. */
-const taken = (options: readonly string[], names: readonly string[]): string[] => options.flatMap((word, at) => names.includes(word) ? [word, options[at + 1] ?? ''] : []);
-
-/** The command that replays a case of which a transcript was kept, or the whole scenario by its id. */
-export function replay({ again: { options, command } }: EventOf<'run'>, what: string, more: readonly string[] = []): string {
-  return shellWords(['cutcheck', 'replay', what, '--step', ...taken(options, ['--aead', '--composition', ...more]), ...(command === null ? [] : ['--', ...command])]);
-}
-
-/** Of more failures than transcripts are kept the scenario itself is played. A crash is not made again by that, and added scenarios go by their files. */
-function replayed(run: EventOf<'run'>, { kind, id: check }: PlannedCheck, id: string, file: string | undefined): { replay?: string } {
-  if (file !== undefined) return { replay: replay(run, file) };
-  return kind === undefined || check === DEATHS_CHECK || SYNCED_ROLES.has(check) || id.includes('@') || id.startsWith('extra/') || id.startsWith(DRAWN) ? {} : { replay: replay(run, id, ['--profile']) };
-}
 
 /** A case, and where in its scenario it failed. */
 export const caseWords = (id: string, { member, step }: Failure): string =>
