@@ -99,7 +99,7 @@ test(`in conformance/, each of ${LAYERS.join(' → ')} imports only from its lef
 const FOLDERS = {
   runner: [
     'plan', 'report', 'vectors', 'cluster', 'invariants', 'excuses', 'audit', 'scenarios', 'crashes', 'explore',
-    'diagnosis', 'replay',
+    'diagnosis', 'replay', 'output',
   ],
   safety: ['suite', 'adapter', 'oracle', 'cluster', 'cases', 'crash', 'report', 'failures'],
 };

@@ -1,7 +1,7 @@
 /** Scenarios whose node dies on the way, at every point that it has: what is counted, what is judged, and by which check. */
 import test from 'ava';
 import pc from 'picocolors';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import type { Small } from '../support/puppet-run.js';
 import { begin, DISKS, entries, keys, ofLeaders, one, run, still, unopenable } from '../support/small-scenarios.js';

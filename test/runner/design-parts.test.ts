@@ -7,7 +7,7 @@ import { serve, type OperationHandlers } from '../../conformance/adapters/serve.
 import { canExpose, withAbsentEpochs } from '../../conformance/runner/report/design-parts.js';
 import { glance } from '../../conformance/runner/explore/explore.js';
 import { startsServed } from '../../conformance/driver/process/in-process.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
 import { designOf } from '../../src/node/design.js';

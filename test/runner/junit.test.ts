@@ -9,7 +9,7 @@ import { writeJunit } from '../../conformance/cli/check.js';
 import { runSuite } from '../../conformance/index.js';
 import type { TlcResult } from '../../conformance/models/tlc/result.js';
 import { writeReports } from '../../conformance/rehearse/report/report.js';
-import { junitOf } from '../../conformance/runner/report/junit.js';
+import { junitOf } from '../../conformance/runner/output/junit.js';
 import { safetyJunit } from '../../conformance/safety/report/page.js';
 import { newJunit } from '../../conformance/shared/junit-builder.js';
 import { reportText } from '../../conformance/shared/report-text.js';

@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import pc from 'picocolors';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import type { RunOptions } from '../../conformance/runner/run.js';
 import type { ScenarioCheckSpec, ScenarioFile } from '../../conformance/suite/scenarios/schema.js';

@@ -4,7 +4,7 @@ import pc from 'picocolors';
 import { helloReply } from '../../conformance/protocol/messages.js';
 import { selectIds } from '../../conformance/driver/patterns.js';
 import { checkIds, libraryUpTo, planFor } from '../../conformance/runner/plan/plan.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { reportOf, stage6EExitCode } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { runSuite } from '../../conformance/index.js';

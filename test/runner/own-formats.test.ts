@@ -2,7 +2,7 @@
 import test from 'ava';
 import pc from 'picocolors';
 import { serve, type AdapterHandlers } from '../../conformance/adapters/serve.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { isTranscript, type RunEvent } from '../../conformance/driver/events.js';
 import type { Report } from '../../conformance/driver/report-schema.js';
 import { tally } from '../../conformance/runner/report/tally.js';

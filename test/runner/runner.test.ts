@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { InputError } from '../../spec/common/errors.js';
 import { events as eventSchema } from '../../conformance/driver/events.js';
-import { junitOf } from '../../conformance/runner/report/junit.js';
+import { junitOf } from '../../conformance/runner/output/junit.js';
 import { reportOf } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { STDERR_LIMIT } from '../../conformance/driver/process/limits.js';

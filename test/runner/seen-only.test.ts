@@ -2,7 +2,7 @@
 import test from 'ava';
 import pc from 'picocolors';
 import { Client } from '../../conformance/driver/process/client.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { harmsOfRace } from '../../conformance/runner/report/harms.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';

@@ -2,7 +2,7 @@
 import test from 'ava';
 import pc from 'picocolors';
 import { startsServed } from '../../conformance/driver/process/in-process.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import type { RunOptions } from '../../conformance/runner/run.js';

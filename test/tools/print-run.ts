@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import pc from 'picocolors';
 import type { Composition } from '../../spec/rules.js';
 import { profile as profiles } from '../../conformance/protocol/messages.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { isTranscript, type RunEvent } from '../../conformance/driver/events.js';
 import { tally } from '../../conformance/runner/report/tally.js';
 import { run, type RunOptions } from '../../conformance/runner/run.js';

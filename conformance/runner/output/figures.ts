@@ -1,12 +1,12 @@
 /** What `--figures` adds to the summary: how to close each gap, and the detailed counts. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { excusedList } from './excused.js';
-import { hasBasicBug } from './basic-bug.js';
-import { failedFindings } from './findings.js';
-import { gapsOf } from './gaps.js';
-import { declarationLine } from './headline.js';
+import { excusedList } from './excuse-text.js';
+import { hasBasicBug } from '../report/basic-bug.js';
+import { failedFindings } from '../report/findings.js';
+import { gapsOf } from '../report/gaps.js';
+import { declarationLine } from '../report/headline.js';
 import type { Report } from '../../driver/report-schema.js';
-import { isFailing, type Tally } from './tally.js';
+import { isFailing, type Tally } from '../report/tally.js';
 import { labelled } from './wrap.js';
 
 const SHOWN_CASES = 3;

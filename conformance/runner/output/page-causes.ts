@@ -2,16 +2,16 @@
 import { count } from '../../../spec/common/text.js';
 import { sentence, text } from '../../shared/html.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
-import type { Cause } from './causes.js';
-import type { FailedCase } from './failed-cases.js';
-import { matchedFinding } from './findings.js';
-import { gapsOf } from './gaps.js';
-import { HARM_WORDS } from './harms.js';
-import { remarksOn } from './milestones.js';
-import { causeReport } from './report-json.js';
+import type { Cause } from '../report/causes.js';
+import type { FailedCase } from '../report/failed-cases.js';
+import { matchedFinding } from '../report/findings.js';
+import { gapsOf } from '../report/gaps.js';
+import { HARM_WORDS } from '../report/harms.js';
+import { remarksOn } from '../report/milestones.js';
+import { causeReport } from '../report/report-json.js';
 import type { MilestoneRow } from '../../driver/report-schema.js';
-import { symptomOf } from './symptoms.js';
-import type { Tally } from './tally.js';
+import { symptomOf } from '../report/symptoms.js';
+import type { Tally } from '../report/tally.js';
 
 /** Later causes are collapsed. */
 const OPEN_CAUSES = 3;

@@ -4,8 +4,8 @@ import { isCell } from '../../suite/scenarios/library.js';
 import { hasRace } from '../../suite/scenarios/made-names.js';
 import { actionsOf } from '../diagnosis/story.js';
 import type { Judged } from '../plan/plan.js';
-import { newCauses } from './causes.js';
-import type { Tally } from './tally.js';
+import { newCauses } from '../report/causes.js';
+import type { Tally } from '../report/tally.js';
 import type { Recording } from '../scenarios/recording.js';
 import type { Scenarios } from './tested.js';
 

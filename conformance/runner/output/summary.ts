@@ -1,21 +1,21 @@
 /** The summary of a run on the console: verdict, counts, gaps and warnings, in about ten lines. Pure. */
 import { count, printable, shellWords } from '../../../spec/common/text.js';
 import type { Palette } from '../../shared/print.js';
-import { ageSentence, listNotes } from './baseline.js';
+import { ageSentence, listNotes } from '../report/baseline.js';
 import { comparedLines, hasNews } from '../../driver/known-failures.js';
 import type { Excused } from '../../driver/events.js';
-import { errorLines, excusedSentence } from './excused.js';
+import { errorLines, excusedSentence } from './excuse-text.js';
 import { figureLines } from './figures.js';
 import { flawSentence } from './flaw-text.js';
-import { gapsOf } from './gaps.js';
-import { levelLimit } from './headline.js';
-import { milestoneTable, selectedChecks } from './milestones.js';
-import { repairSentences } from './missing-repairs.js';
-import { searchNotes } from './report-json.js';
+import { gapsOf } from '../report/gaps.js';
+import { levelLimit } from '../report/headline.js';
+import { milestoneTable, selectedChecks } from '../report/milestones.js';
+import { repairSentences } from '../report/missing-repairs.js';
+import { searchNotes } from '../report/report-json.js';
 import type { Report } from '../../driver/report-schema.js';
-import { notRepeatedLines, rerunSentence } from './rerun.js';
-import { isFailing, type Tally } from './tally.js';
-import { scheduleSentence } from './schedules.js';
+import { notRepeatedLines, rerunSentence } from '../report/rerun.js';
+import { isFailing, type Tally } from '../report/tally.js';
+import { scheduleSentence } from '../report/schedules.js';
 import { wrap } from './wrap.js';
 
 export const SUMMARY_COLUMNS = 100;

@@ -1,9 +1,9 @@
 /** junit.xml, made from the events of a run: a suite a format or a folder of scenarios, a test case a check. Pure. */
-import { knownBy, newsOf, noLongerRun } from './baseline.js';
-import { isGuarded } from './guarded.js';
+import { knownBy, newsOf, noLongerRun } from '../report/baseline.js';
+import { isGuarded } from '../report/guarded.js';
 import { newJunit } from '../../shared/junit-builder.js';
 import { failureTexts } from './junit-failure.js';
-import { shelfOf, type Tally, type TalliedCheck } from './tally.js';
+import { shelfOf, type Tally, type TalliedCheck } from '../report/tally.js';
 
 export function junitOf(tallied: Tally): string {
   const { run, end, checks } = tallied;

@@ -1,8 +1,8 @@
 /** The words for one failed case. The console, report.html and junit.xml only lay them out. Pure. */
 import { rangeLabel } from '../../shared/step-range.js';
-import type { Cause } from './causes.js';
-import { causeReport } from './report-json.js';
-import type { Tally } from './tally.js';
+import type { Cause } from '../report/causes.js';
+import { causeReport } from '../report/report-json.js';
+import type { Tally } from '../report/tally.js';
 
 export type Labelled = readonly [label: string, text: string];
 

@@ -6,7 +6,7 @@ import { chapters, clauses } from '../../../spec/clauses.js';
 import type { Clause } from '../../../spec/registry.js';
 import { sentence, text } from '../../shared/html.js';
 import type { Report } from '../../driver/report-schema.js';
-import { shelfOf, type CheckVerdict, type Tally, type TalliedCheck } from './tally.js';
+import { shelfOf, type CheckVerdict, type Tally, type TalliedCheck } from '../report/tally.js';
 import { count, visible } from '../../../spec/common/text.js';
 
 /** A scenario as the page needs it, and what its checks demand. */

@@ -3,11 +3,11 @@ import { count } from '../../../spec/common/text.js';
 import { COLUMNS, fitLine } from '../../shared/fit-line.js';
 import type { Palette } from '../../shared/print.js';
 import { caseText, type Labelled } from './case-text.js';
-import type { Cause } from './causes.js';
-import { HARM_WORDS, harmIn } from './harms.js';
-import { caseWords, causeReport } from './report-json.js';
-import { surplusNote } from './symptoms.js';
-import type { Tally } from './tally.js';
+import type { Cause } from '../report/causes.js';
+import { HARM_WORDS, harmIn } from '../report/harms.js';
+import { caseWords, causeReport } from '../report/report-json.js';
+import { surplusNote } from '../report/symptoms.js';
+import type { Tally } from '../report/tally.js';
 import { labelled } from './wrap.js';
 
 const IN_FULL = 3;

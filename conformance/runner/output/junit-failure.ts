@@ -1,12 +1,12 @@
 /** The text of a failed test in junit.xml. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
-import { causesOf, type Cause } from './causes.js';
-import { commandsFor } from './commands.js';
+import { causesOf, type Cause } from '../report/causes.js';
+import { commandsFor } from '../report/commands.js';
 import type { Failure, PlannedCheck } from '../../driver/events.js';
-import { caseWords } from './report-json.js';
-import { surplusNote, symptomOf } from './symptoms.js';
-import type { TalliedCheck, Tally } from './tally.js';
+import { caseWords } from '../report/report-json.js';
+import { surplusNote, symptomOf } from '../report/symptoms.js';
+import type { TalliedCheck, Tally } from '../report/tally.js';
 
 /** An invariant can fail in hundreds of cases. The later ones get no story. */
 const CASES_WITH_STORY = 3;

@@ -2,10 +2,10 @@
 import { count } from '../../../spec/common/text.js';
 import { causeHarm, type CauseHarm, type Report } from '../../driver/report-schema.js';
 import { findingPage } from '../../shared/finding-pages.js';
-import { hasBasicBug, passesBasicScenarios, scenarioOfBasicBug } from './basic-bug.js';
-import { excusedRacesWith, failedFindings, harmsIn, hasOtherSuspect, repairOf, worstFinding } from './findings.js';
-import { HARM_WORDS } from './harms.js';
-import type { Tally } from './tally.js';
+import { hasBasicBug, passesBasicScenarios, scenarioOfBasicBug } from '../report/basic-bug.js';
+import { excusedRacesWith, failedFindings, harmsIn, hasOtherSuspect, repairOf, worstFinding } from '../report/findings.js';
+import { HARM_WORDS } from '../report/harms.js';
+import type { Tally } from '../report/tally.js';
 
 /**
  * For the summary: the known flaws, and the harm that excused races did. Empty if there is nothing to say.

@@ -1,12 +1,12 @@
 /** The text on the console, made from the events of a run: a block for each cause of failures, then the summary. Pure. */
 import type { Palette } from '../../shared/print.js';
-import { causesOf, printedFailures, type Cause } from './causes.js';
+import { causesOf, printedFailures, type Cause } from '../report/causes.js';
 import { causeBlocks } from './failure-text.js';
 import { harmSentence } from './flaw-text.js';
-import { answersOf, looksLike, type KnownFault } from './likeness.js';
+import { answersOf, looksLike, type KnownFault } from '../report/likeness.js';
 import type { Report } from '../../driver/report-schema.js';
 import { SUMMARY_COLUMNS, summaryLines } from './summary.js';
-import type { Tally } from './tally.js';
+import type { Tally } from '../report/tally.js';
 import { labelled, wrap } from './wrap.js';
 import { count } from '../../../spec/common/text.js';
 
