@@ -9,10 +9,10 @@ import { baselineText, knownIn, parseBaseline, readBaseline } from '../../confor
 import { packageRoot } from '../../spec/common/package-root.js';
 import { comparedWith, howItFails } from '../../conformance/runner/report/baseline.js';
 import { comparedLines, recordedWords } from '../../conformance/driver/known-failures.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { failureKind, type Failure, type RunEvent } from '../../conformance/driver/events.js';
-import { junitOf } from '../../conformance/runner/report/junit.js';
-import { reportPage } from '../../conformance/runner/report/page.js';
+import { junitOf } from '../../conformance/runner/output/junit.js';
+import { reportPage } from '../../conformance/runner/output/page.js';
 import { reportOf } from '../../conformance/runner/report/report-json.js';
 import { exitCodeOf } from '../../conformance/driver/known-failures.js';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';

@@ -2,9 +2,9 @@
 import test from 'ava';
 import pc from 'picocolors';
 import { knownFaults } from '../../conformance/cli/known-faults.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { answersOf } from '../../conformance/runner/report/likeness.js';
-import { causeSections } from '../../conformance/runner/report/page-causes.js';
+import { causeSections } from '../../conformance/runner/output/page-causes.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { newsOf } from '../../conformance/runner/report/baseline.js';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';

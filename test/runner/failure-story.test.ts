@@ -2,12 +2,12 @@
 import test from 'ava';
 import pc from 'picocolors';
 import type { Symptom } from '../../conformance/driver/events.js';
-import { caseText } from '../../conformance/runner/report/case-text.js';
+import { caseText } from '../../conformance/runner/output/case-text.js';
 import { newCauses } from '../../conformance/runner/report/causes.js';
-import { consoleOf } from '../../conformance/runner/report/console.js';
-import { junitOf } from '../../conformance/runner/report/junit.js';
-import { causeSections } from '../../conformance/runner/report/page-causes.js';
-import { reportPage } from '../../conformance/runner/report/page.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
+import { junitOf } from '../../conformance/runner/output/junit.js';
+import { causeSections } from '../../conformance/runner/output/page-causes.js';
+import { reportPage } from '../../conformance/runner/output/page.js';
 import { allCells, idOf, withCells } from '../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../support/reference-run.js';
 

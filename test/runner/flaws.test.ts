@@ -1,7 +1,7 @@
 /** What a run says about the known flaws of the design: whom it blames, and which repair it names. */
 import test from 'ava';
 import pc from 'picocolors';
-import { consoleOf } from '../../conformance/runner/report/console.js';
+import { consoleOf } from '../../conformance/runner/output/console.js';
 import { ownFindings } from '../../conformance/runner/scenarios/harm.js';
 import { FINDING_REPAIRS } from '../../spec/finding-repairs.js';
 import { suiteOf } from '../support/puppet-run.js';

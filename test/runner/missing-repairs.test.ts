@@ -3,7 +3,7 @@ import test from 'ava';
 import pc from 'picocolors';
 import { compositions } from '../../conformance/adapters/reference/designs/compositions.js';
 import { stageOf } from '../../conformance/runner/report/missing-repairs.js';
-import { summaryLines } from '../../conformance/runner/report/summary.js';
+import { summaryLines } from '../../conformance/runner/output/summary.js';
 import { clauses } from '../../spec/clauses.js';
 import { REPAIR_STAGES } from '../../spec/repair-order.js';
 import { runReference } from '../support/reference-run.js';
