@@ -11,7 +11,7 @@ import { checkSidecarActive, checkSidecarEntries, SIDECAR_VERSIONS, type Sidecar
  * The text of a sidecar file, to be encoded as UTF-8. The version of the state is not looked at: 2 is written.
  *
  * @main base/sidecar-written-version base/sidecar-write-checks
- * @clause base/sidecar-text
+ * @clause base/sidecar-text base/no-unwrapped-key
  * @throws Refusal as reading does, from the entries on
  */
 export function serialiseSidecar(state: SidecarState): string {

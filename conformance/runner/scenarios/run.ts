@@ -20,6 +20,7 @@ import type { ScenarioLedger } from './ledger.js';
 import { throwIfOversized } from './line-limit.js';
 import { diskOf, playOnce, prepared, type Once, type Prepared } from './play-once.js';
 import { mainSteps } from './repair-steps.js';
+import { withStepVersion } from './step-version.js';
 
 export interface ScenarioContext extends FurtherPlays {
   readonly kek: Uint8Array;
@@ -70,7 +71,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   emit(scenarioEvent(ready, played, account, { disk: once.disk, sync: once.sync, ms }));
   const hasFailed = account.verdicts.some(({ failure }) => failure !== null);
   if (hasFailed) context.record?.(id, ready.scenario, played, account.verdicts).forEach((event) => emit(event));
-  ledger.settle(asked, account.verdicts);
+  ledger.settle(asked, account.verdicts.map((verdict) => withStepVersion(verdict, ready.scenario)));
 }
 
 interface Setup {

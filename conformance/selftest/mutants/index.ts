@@ -24,6 +24,7 @@ import { fsmEntriesMutants } from './fsm-entries.js';
 import { gateMutants } from './gate.js';
 import { groupMutants } from './groups.js';
 import { incidentMutants } from './incidents.js';
+import { overlookedCaseMutants } from './overlooked-cases.js';
 import { intakeMutants } from './intake.js';
 import { keyEntryMutants } from './key-entries.js';
 import { kekWrapMutants } from './kek-wrap.js';
@@ -108,6 +109,7 @@ export const mutants: readonly (Mutant | EditedMutant)[] = distinct([
   ...adminCallMutants,
   ...keyEntryMutants,
   ...incidentMutants,
+  ...overlookedCaseMutants,
   ...storeMistakeMutants,
   ...boundaryMutants,
   ...groupMutants,
