@@ -79,8 +79,8 @@ export interface Played {
   readonly over: number | null;
   /** So many indexes the logs of the nodes leave out before the first entry. */
   readonly before?: bigint;
-  /** The result of the search for plaintext on the disks; absent: there was nothing to search for. */
-  readonly searched?: Searched;
+  /** The results of the searches on the disks; null or absent: nothing was searched. */
+  readonly searched?: Readonly<Partial<Record<Invariant, Searched | null>>>;
   /** The profile of the run, whichever the adapter claims. */
   readonly profile?: Profile;
   /** The name of the adapter's kit. */

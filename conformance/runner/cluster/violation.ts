@@ -26,5 +26,8 @@ export interface Broken {
 /** A violation that shows in no answer to `open` or `apply`: on a node of the audit, or behind a refusal. */
 export interface Violation { readonly invariant: Invariant; readonly expected: string; readonly got: string }
 
-/** The result of the search. If no text of a scenario has to be encrypted, its disks are not searched, and there is no result. */
+/** The invariants that only a search of the disks can judge. */
+export const SEARCHED_INVARIANTS: readonly Invariant[] = ['I15', 'I23'];
+
+/** The result of such a search. A play in which no file was searched has none. */
 export interface Searched { readonly broken: Broken | null }

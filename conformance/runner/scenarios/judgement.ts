@@ -4,7 +4,7 @@ import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
-import type { Broken } from '../cluster/violation.js';
+import { SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
@@ -54,7 +54,8 @@ export function verdictsOn(
       return [{ check: id, failure }];
     }
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
-    return played.stopped === null && (invariant !== 'I15' || played.searched !== undefined) ? [{ check: id, failure: null }] : [];
+    const isUnsearched = SEARCHED_INVARIANTS.includes(invariant) && !played.searched?.[invariant];
+    return played.stopped === null && !isUnsearched ? [{ check: id, failure: null }] : [];
   });
   return [...ofChecks, ...ofInvariants].map((verdict) => withKitVersion(verdict, played));
 }

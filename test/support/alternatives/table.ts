@@ -209,7 +209,11 @@ export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<str
     // A snapshot never takes keys or a cutover away, so no store can do without this.
     'ahead-of-snapshot': REFERENCE,
   },
-  'repair/log-decides': { 'stops': REFERENCE, 'recovers': { edits: [CORRECTS_SIDECAR], run: 'damage/**' } },
+  'repair/log-decides': {
+    'stops': REFERENCE,
+    'recovers': { edits: [CORRECTS_SIDECAR], run: 'damage/**' },
+    'names-that-entry': inGoStore('repair_log_decides.go'),
+  },
   'repair/foreign-keys': { 'replaces-foreign-key': { edits: [REPLACES_FOREIGN_KEY], run: 'identity/foreign-*/*' } },
   'repair/damaged-header-halts': { 'halts': REFERENCE, 'skips': NEVER_HALTS },
   'repair/stray-envelope-halts': { 'halts': REFERENCE, 'applies': NEVER_HALTS },
