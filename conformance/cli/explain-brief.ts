@@ -16,13 +16,18 @@ import { symbolsOf, type SourceSymbol } from './source-symbols.js';
 const MOST_SYMBOLS = 3;
 const MOST_LIST_LINES = 12;
 
+/** The paragraphs of a clause's section in Markdown, from its rule on. */
+export function sectionOf(id: ClauseId): string[] {
+  const page = readFileSync(pagePath(`spec/${clauses[id].page}`), 'utf8').replaceAll('\r\n', '\n');
+  const section = page.split(/^#{2,3} /m).find((part) => part.startsWith(`\`${id}\``)) ?? '';
+  // The heading and the metadata come first, and a page ends with the addresses of its links.
+  return section.trim().split('\n\n').slice(2).filter((text) => !/^\[.*\]: /.test(text));
+}
+
 /** The paragraph after the rule, if it stands alone: it is no list or table, and introduces none. */
 function commentaryOf(id: ClauseId): string | undefined {
-  const page = readFileSync(pagePath(`spec/${clauses[id].page}`), 'utf8');
-  const section = page.split(/^#+ /m).find((part) => part.startsWith(`\`${id}\``)) ?? '';
-  // The heading, the metadata and the rule come first.
-  const [next] = section.trim().split(/\r?\n\r?\n/).slice(3);
-  return next === undefined || /^(\d+\. |- |\||```|\[.*\]: )|:$/.test(next) ? undefined : next;
+  const [, next] = sectionOf(id);
+  return next === undefined || /^(\d+\. |- |\||```|#)|:$/.test(next) ? undefined : next;
 }
 
 /** The design's own argument, or else what the spec says, or else a mistake that the clause rules out. */
@@ -59,12 +64,12 @@ function ruleLines(id: ClauseId, symbols: readonly SourceSymbol[], command: stri
 /** @param command runs the clause's checks; null if it has none */
 export const briefClause = (id: ClauseId, symbols: readonly SourceSymbol[], command: string | null): string[] => [
   id, '', ...ruleLines(id, symbols, command),
-  '', `--all lists ${id.startsWith('safety/') ? 'its cases and findings' : 'its code, models, checks and mutants'}.`,
+  '', `--all has the whole clause, and ${id.startsWith('safety/') ? 'its cases and findings' : 'its code, models, checks and mutants'}.`,
 ];
 
 export const briefCheck = (id: string, clause: ClauseId, command: string): string[] => [
   `check ${id}, which tests ${clause}`, '', ...ruleLines(clause, symbolsOf(clause), command),
-  '', '--all shows what the check does.',
+  '', '--all shows what the check does, and its whole clause.',
 ];
 
 export const briefMilestone = ({ id, title, sections, clauses: own }: MilestoneSummary): string[] => [

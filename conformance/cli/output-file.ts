@@ -14,6 +14,6 @@ export function checkOutputFile(flag: string, path: string | undefined): void {
     accessSync(there === undefined ? dirname(path) : path, constants.W_OK);
   } catch (error) {
     if (error instanceof InputError) throw error;
-    throw new InputError(`${flag}: expected a file that can be written, and ${path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''})`);
+    throw new InputError(`${flag}: cannot write ${path} (${(error as NodeJS.ErrnoException).code ?? ''})`);
   }
 }

@@ -78,7 +78,7 @@ function write(path: string, bytes: Uint8Array): void {
 
 /** The golden vectors that a run judges by. @throws UsageError in an installed package, whose vectors must not change */
 function goldenOfCheckout(): string {
-  if (packageRoot().split(sep).includes('node_modules')) throw new UsageError('--into: expected a directory, because the vectors of an installed package cannot change');
+  if (packageRoot().split(sep).includes('node_modules')) throw new UsageError('the vectors of an installed package cannot be changed; choose a directory with --into DIR');
   return join(vectorsDirectory(), 'golden');
 }
 

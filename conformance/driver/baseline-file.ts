@@ -297,7 +297,7 @@ export function writeBaselineText(file: BaselineFile, text: string): void {
     renameSync(part, target);
   } catch (error) {
     if (existsSync(part)) rmSync(part);
-    throw new InputError(`--baseline: expected a file that can be written, and ${file.path} cannot be (${(error as NodeJS.ErrnoException).code ?? ''}); it is as it was`);
+    throw new InputError(`--baseline: cannot write ${file.path} (${(error as NodeJS.ErrnoException).code ?? ''}); the file is unchanged`);
   }
   if (target === path) return;
   throw new InputError(`--record: ${file.path} has changed during the run, so it is left as it is. `

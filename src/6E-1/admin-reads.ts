@@ -82,7 +82,7 @@ export async function* resyncSidecar(node: AdminNode, { callerFullNodeId }: Admi
   for (const { id } of keys) {
     const { row } = findRow(node.rows, { dekId: id, fullNodeId: caller });
     if (row !== null && row.fullNodeId !== caller) {
-      refuse('node-id16-taken', { clause: CLAUSE, field: 'caller_full_node_id', expected: `${row.fullNodeId}, whose row it is`, got: `${caller}` });
+      refuse('node-id16-taken', { clause: CLAUSE, field: 'caller_full_node_id', expected: `${row.fullNodeId}, the owner of the registry row`, got: `${caller}` });
     }
   }
   const { active, storageEnvelopeActive, storageEnvelopeCutover, raftEnvelopeCutover } = sidecar;

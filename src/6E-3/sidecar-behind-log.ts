@@ -32,7 +32,7 @@ export async function checkSidecarLag({ seen, applied, scan }: SidecarLag): Prom
     expected: 'no change of keys', got,
   });
   // If the log cannot be read, the gap may hide a key change.
-  if (scan === null) return refuseStart('nobody to look for one');
+  if (scan === null) return refuseStart('a log that cannot be read, and may hide one');
   const found = await scan({ after: seen, through: applied });
   if (found !== null) refuseStart(`one at ${found}`);
 }

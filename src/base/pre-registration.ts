@@ -43,6 +43,6 @@ function* missingRow(rows: Pick<RegistryRows, 'get'>, dekId: KeyId, fullNodeId: 
   if (row === null) yield { dekId, fullNodeId, localEpoch: 0 as LocalEpoch };
   else if (row.fullNodeId !== fullNodeId) {
     refuse('node-id16-taken',
-      { clause: 'base/pre-registration', field: 'full_node_id', expected: `${row.fullNodeId}, whose row it is`, got: `${fullNodeId}` });
+      { clause: 'base/pre-registration', field: 'full_node_id', expected: `${row.fullNodeId}, the owner of the registry row`, got: `${fullNodeId}` });
   }
 }

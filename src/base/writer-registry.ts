@@ -104,7 +104,7 @@ export function decideRegistration(row: RegistryValue | null, { fullNodeId, loca
   if (row === null) return { effect: 'insert', row: { fullNodeId, firstSeen: localEpoch, lastSeen: localEpoch } };
   // Case 4. The row belongs to another node with the same 16 bits. This is checked before the epoch.
   if (row.fullNodeId !== fullNodeId) {
-    refuse('apply-refused', { clause, field: 'full_node_id', expected: `${row.fullNodeId}, whose row it is`, got: `${fullNodeId}` });
+    refuse('apply-refused', { clause, field: 'full_node_id', expected: `${row.fullNodeId}, the owner of the registry row`, got: `${fullNodeId}` });
   }
   // Case 2. A later epoch: the first epoch of the row stays.
   if (localEpoch > row.lastSeen) return { effect: 'raise', row: { ...row, lastSeen: localEpoch } };

@@ -51,7 +51,7 @@ export class LogTerms {
     for (const { index, term } of [after, ...entries()]) {
       const here = index <= commit ? this.#termAt(index) : null;
       if (here === null || here === term) continue;
-      return new Refusal('state-differs', { clause: 'base/log-append', field: `term of the entry at ${index}`, expected: `${term}, as ${leader} has, which leads`, got: `${here}` });
+      return new Refusal('state-differs', { clause: 'base/log-append', field: `term of the entry at ${index}`, expected: `${term}, as on the leader ${leader}`, got: `${here}` });
     }
     return null;
   }

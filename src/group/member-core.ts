@@ -43,7 +43,10 @@ export class CoreLogEnd implements LogEnd {
   place(data: Uint8Array, term: bigint): LogEntry {
     const { role, term: now } = this.#core.status;
     const index = role === 'leader' && now === term ? this.#core.propose(data) : null;
-    if (index === null) return refuse('not-leader', { clause: 'base/leader-role', field: 'term', expected: 'the one that it leads', got: 'another, or one that it hands over' });
+    if (index === null) {
+      const got = role === 'leader' && now === term ? 'leader during a leadership transfer' : `${role} in term ${now}`;
+      refuse('not-leader', { clause: 'base/leader-role', field: 'role', expected: `leader in term ${term}`, got });
+    }
     return { index: index as RaftIndex, term, type: 'normal', data };
   }
 

@@ -56,7 +56,7 @@ export const encodePut = ({ key, value }: KeyValue): Uint8Array => concat(Uint8A
 export function decodePut(payload: Uint8Array): KeyValue {
   const end = payload.length < KEY_AT ? Infinity : KEY_AT + view(payload).getUint32(1);
   if (payload[0] !== SINGLE_REQUEST || end > payload.length) {
-    refuse('request-protobuf', { clause: 'base/first-byte-dispatch', field: 'request', expected: 'a put', got: `${payload.length} bytes that are none` });
+    refuse('request-protobuf', { clause: 'base/first-byte-dispatch', field: 'request', expected: 'a put', got: `${payload.length} bytes that do not decode as a put` });
   }
   return { key: payload.subarray(KEY_AT, end), value: payload.subarray(end) };
 }

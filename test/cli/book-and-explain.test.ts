@@ -40,6 +40,13 @@ test('a clause has the model with its action first, or no model', (t) => {
   t.is(clauseNamed('6e-2/Dispatch-Is-Strict'), '6E-2/dispatch-is-strict');
 });
 
+test('explain --all prints the whole section of a clause, also for its check', async (t) => {
+  const ids = ['repair/members-keep-starting', 'admin/row-of-a-former-member/admitted-member-starts'];
+  for (const { stdout } of await manyCommands(ids.map((id) => ['explain', id, '--all']), elsewhere)) {
+    t.regex(stdout, /^2\. `RotateDEK` names a key[^]*the leader refuses the join with `node-id16-taken`/m);
+  }
+});
+
 test('explain knows milestones and models, help is grouped, and the pages that they name exist', async (t) => {
   const [milestone, json, clause, finding, help, unknown] = await manyCommands([
     ['explain', '6e-2', '--all'], ['explain', '6E-3', '--json'], ['explain', '6E-2/dispatch-is-strict', '--all'],

@@ -151,3 +151,28 @@ test('a cause has the title of a finding whose own check fails in it, but not if
   t.is(titleWith('guards/flag-and-kek/off-beside-a-sidecar', {}), undefined, 'H15 cites it, but it tests a guard');
   t.is(titleWith('intake/own-entry/y', {}), undefined, 'it may fail as a consequence of an unrelated flaw');
 });
+
+test.serial('a harm is named only if the play shows it', async (t) => {
+  const harms = [
+    ['cancel-does-nothing', 'intake/what-callers-are-told', undefined],
+    ['members-compared-before-the-queue', 'admin/members-change-before-the-append', undefined],
+    ['begins-never', 'holes/h9', undefined],
+    ['starts-empty-after-a-gap', 'compaction/lost-plaintext-state', 'lost-write'],
+    ['snapshot-drops-every-tail', 'snapshot/tail', 'wrong-log'],
+    ['without-resolved-by-own-entry', 'intake/own-entry', 'wrong-answer'],
+    ['plain-writes-from-the-second-term-on', 'keys/ids-before-the-cutovers', 'plaintext'],
+    ['starts-with-the-index-of-another-group', 'groups/one-after-the-other', 'wrong-cutover-index'],
+  ] as const;
+  for (const [mutant, scenario, harm] of harms) {
+    const { report } = await runReference(['--mutant', mutant], { run: [`${scenario}/**`] });
+    t.deepEqual(report.causes?.map((cause) => cause.harm ?? cause.latent_harm), [harm], mutant);
+  }
+});
+
+test.serial('neither an invariant nor a refusal for another reason names a finding', async (t) => {
+  const runs = { 'large-envelope-cut': 'wrap/large-values', 'cuts-over-without-all': 'admin/what-a-yes-is-worth' };
+  for (const [mutant, scenario] of Object.entries(runs)) {
+    const { report } = await runReference(['--mutant', mutant], { run: [`${scenario}/**`] });
+    t.deepEqual(report.causes?.map(({ finding }) => finding), [undefined], mutant);
+  }
+});

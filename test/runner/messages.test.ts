@@ -6,10 +6,12 @@ import { startsInProcess } from '../../conformance/driver/process/in-process.js'
 import { snapshotHeader } from '../../conformance/suite/oracle/chain.js';
 import { expandScenario } from '../../conformance/suite/scenarios/expand.js';
 import { follow } from '../../conformance/suite/scenarios/follow.js';
+import { checksOf } from '../../conformance/suite/scenarios/lint.js';
 import type { Outcome } from '../../conformance/suite/scenarios/match.js';
 import { mismatchWords } from '../../conformance/suite/scenarios/mismatch.js';
 import type { Expected, Scenario } from '../../conformance/suite/scenarios/schema.js';
 import { written } from '../../conformance/suite/scenarios/standing.js';
+import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runsOf } from '../../docs/book/player/play.js';
 import { suite } from '../support/reference-run.js';
 import { checkSteps } from '../tools/findings/evidence.js';
@@ -51,6 +53,21 @@ test('no check of the suite shows a raw matcher or a protocol path when it fails
       t.notRegex(expected, /\$[a-z]|\[object|[a-z]\.[a-z]|\bis is\b|^success/, id);
     }
   }
+});
+
+test('a failed write is described by what the operation had to do', (t) => {
+  const id = 'tables/writes/cutover/sidecar-1/goes-on';
+  const { scenarios } = suiteOfRun(suite, { run: [`${id}/*`] }).library;
+  const scenario = scenarios.find((one) => one.scenario.id === id)?.scenario as Scenario;
+  const expanded = expandScenario(scenario, { kek: new Uint8Array(32) });
+  const context = { expanded, names: new Map(), saved: new Map() };
+  const wordsAt = (op: string, name: string, ok: object) => follow(scenario).map(({ step }) => step)
+    .filter((step) => 'op' in step && step.op === op)
+    .flatMap((step) => checksOf(step).filter(({ check }) => check === name)
+      .map((part) => Object.values(mismatchWords(part, { ok }, context, step))))[0];
+  t.deepEqual(wordsAt('disk.heal', 'answered', { failed: 1 }),
+    ['the operation fails, since one of its writes has failed', 'the operation reports success']);
+  t.deepEqual(wordsAt('apply', 'halts', {}), ['a refusal or a halt', 'the node applies the entries']);
 });
 
 test('a call is described as a whole', (t) => {

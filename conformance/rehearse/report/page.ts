@@ -76,7 +76,7 @@ const failureOf = (round: Round): readonly string[] => [
 const causes = ({ verdict, finding, refusals = [], configurations, without_cutover: without }: Round): readonly string[] => verdict === 'conformant' ? [] : [
   ...configurations === undefined ? [] : [`<p>In the end, ${text(configurations)}.</p>`],
   ...without === undefined ? [] : [`<p>Without the cutover ${without.failed} of ${without.runs} runs failed.</p>`],
-  ...finding === undefined ? [] : [`<p>This fault is made for a finding: <code>${text(finding)}</code></p>`],
+  ...finding === undefined ? [] : [`<p>This fault tests for a known flaw: <code>${text(finding)}</code></p>`],
   ...refusals.length === 0 ? [] : ['<p>The most frequent errors of calls:</p>', list(refusals.map(({ what, times }) => `${count(times, 'time')}: ${what}`))],
 ];
 

@@ -14,7 +14,7 @@ export function linesOf(round: Round, file: Restarted = {}): readonly string[] {
     ...verdict === 'conformant' ? [] : refusals.map(({ what, times }) => `  ${`${times} times`.padEnd(11)}a call failed: ${what}`),
     ...verdict === 'conformant' || configurations === undefined ? [] : [`  In the end, ${configurations}.`],
     ...verdict === 'conformant' || slowness === undefined ? [] : [`  ${slownessText(slowness)}`],
-    ...verdict === 'nonconformant' && finding !== undefined ? [`  This fault is made for a finding: ${finding}`] : [],
+    ...verdict === 'nonconformant' && finding !== undefined ? [`  This fault tests for a known flaw: ${finding}`] : [],
     ...verdict === 'nonconformant' ? lastLines(round, file) : [],
   ];
 }

@@ -108,7 +108,7 @@ export function reportOf(tallied: Tally): Report {
 
 const syncNotes = ({ checks }: Tally): string[] => checks.filter(({ cases }) => cases.length === 0)
   .flatMap(({ check }) => SYNCED_ROLES.get(check.id) ?? [])
-  .map((role) => `--strace saw no answer after a write to the ${role}, so its syncs were not judged`
+  .map((role) => `the fsyncs of the ${role} were not tested: --strace saw no acknowledged write to it`
     + (role === 'log' ? '; the role log must also match temporary files' : ''));
 
 /** A guard that is missing looks like one that runs too late, if a later guard refuses with the same reason. */

@@ -56,13 +56,13 @@ function hasWrongCutover(state: StateMessage, cutover: bigint | null): boolean {
     .some((reported) => reported !== undefined && (reported === '0' ? isApplied : BigInt(reported) !== cutover));
 }
 
-/** A proposal is acknowledged, and its own entry is not committed. @param moments those of one node */
+/** A proposal is acknowledged, and its own entry is not applied. @param moments those of one node */
 function hasFalseAcknowledgement(state: StateMessage, moments: readonly Moment[]): boolean {
-  const { log, commit = 0n } = moments.at(-1) ?? {};
+  const { log } = moments.at(-1) ?? {};
   const sinceStart = moments.slice(moments.findLastIndex(({ op }) => op === 'open') + 1);
   return sinceStart.some(({ ticket, made }) => {
     const isAcknowledged = state.tickets?.some((one) => one.ticket === ticket && one.state === 'done');
-    const isCommitted = log?.some(({ entry, index }) => entry === made?.entry && index <= commit);
-    return made !== null && isAcknowledged === true && isCommitted !== true;
+    const isApplied = log?.some(({ entry, index }) => entry === made?.entry && index <= BigInt(state.applied));
+    return made !== null && isAcknowledged === true && isApplied !== true;
   });
 }

@@ -162,7 +162,8 @@ export class AnswerWords {
 
   #negation(operand: Pattern, path: string): string {
     const excluded = isFields(operand) ? this.#idiom(path, operand) : undefined;
-    return excluded === undefined ? `not ${this.#value(operand, path)}` : `anything but this: ${excluded}`;
+    if (excluded !== undefined) return `anything but this: ${excluded}`;
+    return `not ${this.#value(operand, path)}`.replace(/^not above/, 'at most');
   }
 
   #link(link: Pattern): string {

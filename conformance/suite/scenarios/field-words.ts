@@ -33,6 +33,7 @@ export const SUBJECTS = table({
   'log.last': "the log's last index",
   'log.commit': 'the commit index',
   'last': "the log's last index",
+  'failed': 'the number of failed writes',
   'through': 'the last compacted index',
   'sidecar.index': "the sidecar's applied index",
   'sidecar.cutover': "the sidecar's cutover index",

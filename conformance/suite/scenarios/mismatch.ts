@@ -7,19 +7,24 @@ import { AnswerWords, isFields, isRecord, itemsIn, listWords, pathTo, type Field
 import { IDENTIFIERS, SUCCESSES } from './field-words.js';
 import { kindExpected } from './follow.js';
 import { judgeExpected, matchPattern, waitOf, type MatchContext, type Outcome } from './match.js';
-import type { Expected, Pattern, ScenarioCheckSpec } from './schema.js';
+import type { Expected, Pattern, ScenarioCheckSpec, Step } from './schema.js';
 import { operator } from './words.js';
 
 export interface Wording { readonly expected: string; readonly got: string }
 
-export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, context: MatchContext): Wording {
-  const success = successAt(check, context);
+/** @param step the one at which the check has failed: a check can have parts at several */
+export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, context: MatchContext, step?: Step): Wording {
+  const op = step !== undefined && 'op' in step ? step.op : '';
+  if (op === 'disk.heal' && isFields(outcome['ok']) && check.any_of !== undefined) return failedWrites(outcome['ok']);
+  const success = SUCCESSES.get(op) ?? 'the node accepts the request';
   const words = new Mismatch(context, success);
   const isMet = (expect: Expected): boolean =>
     judgeExpected({ check: check.check, clause: check.clause, says: check.says, expect }, outcome, context) === null;
   const forbidden = check.never?.find(isMet);
   if (forbidden !== undefined) {
-    return { expected: `anything but this: ${words.expectation(forbidden)}`, got: words.outcome(outcome, forbidden) };
+    const what = words.expectation(forbidden);
+    const expected = what === success ? 'a refusal or a halt' : `this does not happen: ${what}`;
+    return { expected, got: words.outcome(outcome, forbidden) };
   }
   const alternatives = (check.expect === undefined ? check.any_of ?? [] : [check.expect])
     .map((expected) => words.outcomeDifference(expected, outcome));
@@ -31,11 +36,11 @@ export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, contex
   };
 }
 
-/** What it means that the step of this check succeeds. */
-function successAt({ check }: ScenarioCheckSpec, { expanded }: MatchContext): string {
-  const step = expanded.scenario.steps
-    .find((one) => 'checks' in one && one.checks?.some((other) => other.check === check));
-  return SUCCESSES.get(step !== undefined && 'op' in step ? step.op : '') ?? 'the node accepts the request';
+/** `tables/writes` compares the count of failed writes with the answer to the operation. That answer is the fault. */
+function failedWrites({ failed }: Fields): Wording {
+  return failed === 0
+    ? { expected: 'the operation succeeds, since none of its writes has failed', got: 'the operation fails' }
+    : { expected: 'the operation fails, since one of its writes has failed', got: 'the operation reports success' };
 }
 
 /** These fields say together how a call stands, so a difference in one of them shows them all. */

@@ -40,7 +40,7 @@ async function comesBack(t: ExecutionContext, group: TestGroup): Promise<void> {
   for (const key of ['a', 'b', 'c']) void group.node(leader).put({ key: Buffer.from(key), value: Buffer.from('v') }).then(() => { confirmed.push(key); }, () => {});
   const why = await Promise.race([group.during(back.halted), group.until(() => confirmed.length > 0).then(() => null)]);
   t.deepEqual(confirmed, [], 'only the leader has these');
-  t.regex(why?.message ?? '', /^state-differs: term of the entry at \d+: expected \d+, as n[23] has, which leads, got \d+ .*Replace this member/);
+  t.regex(why?.message ?? '', /^state-differs: term of the entry at \d+: expected \d+, as on the leader n[23], got \d+ .*Replace this member/);
 }
 
 for (const [title, compacts] of [['', false], [', also when it has cut them off', true]] as const) {
