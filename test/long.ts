@@ -38,6 +38,7 @@ export const PRESUBMIT: TestFiles = {
   'allowances': 'a claimed profile, a missing kit or a crash run earns a faulty store no allowance',
   'sweep': 'an injected fault fails the run, or has a named excuse, in each kind of play',
   'safety-sweep': 'under the profile safety, an injected fault fails the run, or has a named excuse',
+  'true-explanations': 'a planted failure is told as it is, and a dropped rule gets only its own findings',
   'seen-only': 'a report says only what was seen, and a correct store is not accused',
   'transient-faults': 'a fault that occurs only once fails the run',
   'excuses': 'what the profile proposal requires of a store with flaws of its own',

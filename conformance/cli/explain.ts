@@ -13,7 +13,7 @@ import { UsageError } from '../../spec/common/errors.js';
 import { shellWords } from '../../spec/common/text.js';
 import { didYouMean } from '../shared/nearest.js';
 import { exampleSymbolsOf, type ExampleSymbol } from './example-code.js';
-import { abridged, briefCheck, briefClause, briefMilestone } from './explain-brief.js';
+import { abridged, briefCheck, briefClause, briefMilestone, sectionOf } from './explain-brief.js';
 import { casesOfClause, explainedCase, propertyLines, safetyCaseIds, type PropertyCases } from './explain-safety.js';
 import { knownTerms } from './glossary.js';
 import { knownFaults } from './known-faults.js';
@@ -101,10 +101,25 @@ function suiteIds(id: string): string[] {
 const isInSuite = (id: string): boolean =>
   !Object.hasOwn(clauses, id) && (suiteIds(id).includes(scenarioOf(id)) || vectorsNamed(id, loadSuite()).length > 0);
 
+function checkNamed(id: string) {
+  const { checks, scenarioChecks, invariantChecks } = withCellsFor(id, loadSuite());
+  return [...checks, ...scenarioChecks, ...invariantChecks].find((one) => one.id === id);
+}
+
+/** Lists and tables keep their lines. A link keeps only its text. */
+const sectionLines = (id: ClauseId): string[] =>
+  sectionOf(id).flatMap((text) => ['', ...text.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1').split('\n')]);
+
+/** What a check or a scenario does, and then the whole clause of a check. */
+function showWithClause(id: string): void {
+  show(id, false);
+  const clause = checkNamed(id)?.clause;
+  if (clause !== undefined) printLines(['', `The clause ${clause}`, ...sectionLines(clause)]);
+}
+
 /** Null if the id is not that of a check. */
 function checkLines(id: string): string[] | null {
-  const { checks, scenarioChecks, invariantChecks } = withCellsFor(id, loadSuite());
-  const check = [...checks, ...scenarioChecks, ...invariantChecks].find((one) => one.id === id);
+  const check = checkNamed(id);
   if (check === undefined) return null;
   const crash = check.kind === 'invariant' && check.crashes ? ['--crash', 'all'] : [];
   const profile = 'profile' in check && check.profile === 'proposal' ? ['--profile', 'proposal'] : [];
@@ -116,7 +131,7 @@ export function register(program: Command): void {
     + 'a term of the glossary such as wrap switch, '
     + 'a name of the design such as wrapOnPropose, a case or property of the profile safety, '
     + 'or a check, finding, invariant, reason, rule, mutant, short model or TLA+ property')
-    .option('--all', 'also print the long lists: code, TLA+ models, reasons, checks and mutants')
+    .option('--all', 'also print the whole clause, and the long lists: code, TLA+ models, reasons, checks and mutants')
     .option('--json', 'print all of it as JSON')
     .description('explain a milestone, a term, or a name that a run printed; for a clause: the rule, its reason, its code, and the command that tests it')
     .action((words: string[], { json = false, all = false }: { json?: boolean; all?: boolean }) => {
@@ -132,7 +147,7 @@ export function register(program: Command): void {
       if (ofSafety !== null) return json ? printJson(ofSafety.json) : printLines(ofSafety.lines);
       const ofCheck = all || json ? null : checkLines(id);
       if (ofCheck !== null) return printLines(ofCheck);
-      if (isInSuite(id)) return show(id, json);
+      if (isInSuite(id)) return json ? show(id, json) : showWithClause(id);
       const found = explained(id);
       if (json) printJson(found);
       else printLines(all ? page(found) : briefClause(found.id, found.symbols, testCommand(found)));
@@ -155,7 +170,7 @@ function page(found: Explained): string[] {
     ['', lines.length === 0 ? `${title}: ${none}` : title, ...lines.map((line) => `  ${line}`)];
   const head = [
     `${found.id} · ${found.keyword} · ${found.level ?? 'no level'} · ${found.source}`,
-    pagePath(`spec/${found.page}`), ...found.links, '', found.text,
+    pagePath(`spec/${found.page}`), ...found.links, ...sectionLines(found.id),
   ];
   const { cases, findings = [] } = found;
   if (cases !== undefined) return [...head, ...propertyLines({ cases, findings })];

@@ -143,7 +143,7 @@ function store(out: string, kind: Kind): void {
     makeDirectory(dirname(file));
     writeFileSync(file, kind.scenario);
   } catch (error) {
-    throw new InputError(`--out: expected a directory that can be written, and ${file} cannot be (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
+    throw new InputError(`--out: cannot write ${file} (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
   }
 }
 

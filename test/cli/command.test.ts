@@ -203,7 +203,7 @@ test.serial('usage and input errors are one sentence and exit code 2', async (t)
     [['run', '--vectors', join(home, 'no-such-dir')], /^cutcheck: .*no-such-dir/],
     [['run', '--out', ''], /^cutcheck: --out: expected a directory, got nothing/],
     [['run', '--baseline', ''], /^cutcheck: --baseline: expected a file, got nothing/],
-    [['run', '--record'], /^cutcheck: --record: expected --baseline FILE too/],
+    [['run', '--record'], /^cutcheck: --record needs --baseline FILE/],
     [['run', '--baseline', 'x', '--fail-fast'], /^cutcheck: --baseline: leave out --fail-fast/],
     [['run', '--out', join(fileURLToPath(import.meta.url), 'x')], /^cutcheck: --out: expected a writable directory/],
     [['run', './my-node'], /^cutcheck: "\.\/my-node" was not expected here; put the command of an adapter after "--"/],

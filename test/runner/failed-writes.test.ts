@@ -120,6 +120,7 @@ test.serial('an adapter that counts no writes is told what remains untested', as
   for (const fault of [withoutCount, () => {}]) {
     const { tallied } = await runReference([], { start: filtered(fault), run: ['disk/writes-that-fail/*'] });
     t.is(gapsOf(tallied).some(({ what }) => what.includes('ignored write errors')), fault === withoutCount);
+    t.notRegex(JSON.stringify(gapsOf(tallied)), /init --update/, 'it has no kit');
   }
 });
 

@@ -123,7 +123,7 @@ function scenarioEvent(
 }
 
 const UNCOUNTED_WRITES: Gap = {
-  what: 'some ignored write errors (run cutcheck init --update)',
+  what: 'some ignored write errors',
   remedy: 'answer "disk.heal" with the count "failed", as the kits do from 0.14.0 on',
 };
 

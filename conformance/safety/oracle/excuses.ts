@@ -7,9 +7,9 @@ export const EXCUSES = {
   'refusal-after-restore': 'a refused start or write after all nodes went back to a backup',
   'first-start': 'a failed start of a node that crashed before it had its first entry',
   'install-order': 'a crash in a snapshot install that fails only if the library saves the snapshot first',
-  'log-before-snapshot': 'applied entries that a log lacks after a crash in the call that returns the snapshot',
+  'log-before-snapshot': 'entries lost in a crash after the store compacted its log, before Raft had the snapshot',
   'strace': 'a hang or a lack of progress while strace slows the adapter down',
-  'skip': 'a halt, a hang or an exit in the control runs, or a failure of a crash case, which --skip names',
+  'skip': 'a failure in a control run or a crash case that --skip excludes',
   'known': 'a halt in other words, while a known halt was repeated or shrunk',
 } as const;
 export type Excuse = keyof typeof EXCUSES;

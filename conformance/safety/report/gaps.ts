@@ -62,7 +62,8 @@ const BEYOND_THE_PROFILE = [
   'the strength of the cipher and its keys',
   'a reused key stream of less than 1 KiB in snapshots and files',
   'a key of all zeros in snapshots and files, unless it is for AES',
-  'unwrapped data keys that are derived, compressed, deep in large data, or not for AES in GCM, CTR or CBC',
+  'a leaked data key that is derived, compressed or in the middle of a large file',
+  'a leaked data key of a cipher other than AES-GCM, AES-CTR and AES-CBC',
   'races with background work that ends before the node is idle',
   'outages of a key service', 'I/O errors', 'downgrades', 'restores into another cluster',
   'switching encryption off', 'restarts of a part of a node',
@@ -198,7 +199,7 @@ function plaintextGaps(evidence: Evidence): string[] {
   const links = of('foreignLinks');
   const reasons = [
     [unseen.filter((source) => control.largeFiles.has(source)), 'found no value there (compressed?)'],
-    [unseen.filter((source) => !control.largeFiles.has(source)), 'never made the store fill such a file'],
+    [unseen.filter((source) => !control.largeFiles.has(source)), 'wrote too little to such a file to test the search'],
   ] as const;
   for (const [sources, reason] of control.visible.has('files') ? reasons : []) {
     if (sources.length > 0) gaps.push(`plaintext in files named ${listOf(sources)}: the positive control ${reason}`);

@@ -16,7 +16,7 @@ const NAMES = ['scenario', 'own', 'as', 'without', 'step'] as const;
 /** Of the list, for a run of one's own. */
 const OWN = 'own';
 
-const FOLDERS: Readonly<Record<string, string>> = { 'barrier': 'The six steps of the cutover', 'holes': 'Findings: what is wrong with the design document', 'from-models': 'Without one rule: the shortest run that shows it' };
+const FOLDERS: Readonly<Record<string, string>> = { 'barrier': 'The six steps of the cutover', 'holes': 'Findings: what is wrong with the design document', 'from-models': 'Shortest failure when one rule is removed' };
 const DESIGNS: Readonly<Record<string, string>> = { repaired: 'with all rules', proposal: 'as published', upstream: 'as our imitation of elastickv' };
 
 const option = (value: string, words: string): string => `<option value="${text(value)}">${text(words)}</option>`;
@@ -59,8 +59,8 @@ function save({ file }: OwnRun): void {
 }
 
 export function startPage(place: HTMLElement): void {
-  place.innerHTML = `<form class="choose"><label>What happens<select name="scenario">${option(OWN, 'A run of your own: write, cut over, elect, stop')}${scenarioOptions()}</select></label>
-    <label>How the nodes are built<select name="design">${Object.entries(DESIGNS).map(([id, words]) => option(id, words)).join('')}<optgroup label="Without one rule">${ruleOptions()}</optgroup></select></label></form>
+  place.innerHTML = `<form class="choose"><label>Scenario<select name="scenario">${option(OWN, 'A run of your own: write, cut over, elect, stop')}${scenarioOptions()}</select></label>
+    <label>Design<select name="design">${Object.entries(DESIGNS).map(([id, words]) => option(id, words)).join('')}<optgroup label="Without one rule">${ruleOptions()}</optgroup></select></label></form>
     <h1></h1><cut-run><div class="acts" hidden></div></cut-run>`;
   const run = place.querySelector('cut-run') as CutRun;
   const acts = place.querySelector('.acts') as HTMLElement;
