@@ -2,11 +2,9 @@
 import test from 'ava';
 import { differences } from '../../conformance/runner/explore/differences.js';
 import { findingOf } from '../../conformance/runner/explore/findings.js';
-import { ROWS, VARIANTS } from '../support/alternatives/table.js';
+import { VARIANTS } from '../support/alternatives/table.js';
 import { playHistory, runVariants } from '../support/alternatives/variant.js';
-import { failuresOf, judge } from '../support/judge.js';
-import { goStore } from '../support/stores.js';
-import { withGo } from '../support/with-go.js';
+import { failuresOf } from '../support/judge.js';
 
 test.serial('the reference repeats its replies, so a difference comes from the variant', async (t) => {
   const run = ['admin/whole-cutover/*', 'disk/sidecar-damaged/*', 'snapshot/refused/*'];
@@ -36,13 +34,6 @@ for (const variant of VARIANTS) {
     });
   }
 }
-
-withGo('the variants of the Go store pass', async (t) => {
-  const rows = ROWS.flatMap((row) => 'goEdits' in row ? row : []);
-  const report = await judge(goStore, rows.flatMap(({ goEdits }) => goEdits), rows.map(({ run }) => run));
-  t.deepEqual(failuresOf(report), []);
-  t.is(report.verdict, 'conformant');
-});
 
 test.serial('one store with all compatible variants passes a whole run', async (t) => {
   const { report, events } = await runVariants(VARIANTS.filter(({ apart }) => apart === undefined), []);

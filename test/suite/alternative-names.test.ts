@@ -1,5 +1,5 @@
 /** Each permission of the spec has a name, and each name has a row in the table of alternatives. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { clauses } from '../../spec/clauses.js';
@@ -24,9 +24,21 @@ test('the table of alternatives has exactly the names of the spec', (t) => {
 });
 
 test('each alternative names code that exists, and each variant a case that shows it', (t) => {
-  for (const row of ROWS) if ('store' in row) t.true(existsSync(join(packageRoot(), row.store)), row.id);
   for (const { id, edits = [], run, history } of VARIANTS) {
     t.truthy(run ?? history, id);
     for (const [file, text] of edits) t.is(read('dist/src', file).split(text ?? '').length - 1, 1, `${id}: ${text}`);
   }
+});
+
+test('each row shows its alternative, or says that it is unobserved', (t) => {
+  for (const { id, clause, kits, oppositeOf, unobserved } of ROWS) {
+    const shownBy = oppositeOf === undefined ? id : `${clause} ${oppositeOf}`;
+    t.truthy(kits ?? unobserved ?? VARIANTS.find((variant) => variant.id === shownBy), id);
+  }
+});
+
+test('each permission about callers, waits or halts is played on the kits, or says why not', (t) => {
+  const subjects = /^6E-2\/|leader-role|follower-call|\/gate|outcomes|halt|wait/;
+  const unplayed = ROWS.filter(({ id, kits, unobserved }) => subjects.test(id) && (kits ?? unobserved) === undefined);
+  t.deepEqual(unplayed.map(({ id }) => id), []);
 });

@@ -5,6 +5,7 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import { opOf, type Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
+import { haltsAtDamagedSidecar } from './damaged-sidecar.js';
 import { followsFailedWrite } from './failed-write.js';
 
 export function violationsUnderProfile(followed: readonly Followed[], played: Played): Violations {
@@ -51,8 +52,10 @@ export const firstUnexcused = (violations: Violations, played: Played): BrokenIn
   firstOfEach(violations.filter(([invariant, where]) => !followsFailedWrite(invariant, where, played)));
 
 /** The same for a scenario. That includes an invariant that it suspends: the caller decides. */
-export const brokenInvariants = (followed: readonly Followed[], played: Played): BrokenInvariants =>
-  firstUnexcused(violationsUnderProfile(followed, played), played);
+export function brokenInvariants(followed: readonly Followed[], played: Played): BrokenInvariants {
+  const violations = violationsUnderProfile(followed, played);
+  return firstUnexcused(violations.filter(([, where]) => !haltsAtDamagedSidecar(where, followed, played)), played);
+}
 
 /** The same for a play whose violations may be known already, or joined from several plays. */
 export const brokenIn = ({ followed }: { readonly followed: readonly Followed[] }, played: Played): BrokenInvariants =>

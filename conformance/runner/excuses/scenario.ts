@@ -22,7 +22,8 @@ import { isGuarded, type KnownList } from '../report/guarded.js';
 import type { Stop } from '../cluster/nodes.js';
 import { opOf, type Played } from '../cluster/played.js';
 import type { Selection } from '../plan/selection.js';
-import { firstOfEach, violationsIn } from '../invariants/index.js';
+import { firstOfEach, violationsIn, type Violations } from '../invariants/index.js';
+import { haltsAtDamagedSidecar } from './damaged-sidecar.js';
 import { followsFailedWrite } from './failed-write.js';
 import { brokenIn } from './published-design.js';
 
@@ -68,7 +69,7 @@ export class VerdictRule {
     const play = { ...ready, played };
     const verdicts = selected.filter((verdict) => !this.#isLateRefusal(verdict, play));
     const excused = [...this.#checksLeftOut(play), ...this.#invariantsLeftOut(play, verdicts)];
-    excused.push(...this.#afterFailedWrites(play));
+    excused.push(...this.#afterDamage(play));
     for (const stop of [played.stopped ?? [], played.failedReset ?? []].flat()) {
       // The tally counts the deaths, since a process can also die between two scenarios.
       if (isDeath(stop.kind) || this.#isReported(stop, verdicts)) continue;
@@ -132,16 +133,24 @@ export class VerdictRule {
   }
 
   /** `brokenIn` leaves these out. */
-  #afterFailedWrites({ scenario, followed, played }: Play): Excused[] {
-    if (!played.moments.some(({ op }) => op === 'disk.fail')) return [];
-    const violations = violationsIn(followed, played).filter(([name, one]) => followsFailedWrite(name, one, played));
+  #afterDamage({ scenario, followed, played }: Play): Excused[] {
+    if (!played.moments.some(({ op }) => op === 'disk.fail' || op === 'edit sidecar')) return [];
+    const all = violationsIn(followed, played);
+    const ofWrites = all.filter(([name, one]) => followsFailedWrite(name, one, played));
+    const ofSidecar = all.filter(([, one]) => haltsAtDamagedSidecar(one, followed, played));
+    // Released schemas allow no further value of `excuse` or `damage`.
+    return [
+      ...this.#asDamage(ofWrites, scenario, { damage: 'failed-write' }),
+      ...this.#asDamage(ofSidecar, scenario, { name: 'damaged-sidecar' }),
+    ];
+  }
+
+  #asDamage(violations: Violations, scenario: Scenario, named: Pick<Excused, 'damage' | 'name'>): Excused[] {
     return [...firstOfEach(violations)].flatMap(([name, { got, step: number, node, op }]): Excused[] => {
       const check = this.#scope.invariants.find(({ invariant }) => invariant === name)?.id;
       const place = { case: scenario.id, step: { number, node, op } };
       if (check === undefined) return [];
-      // Released schemas allow no further value of `excuse`.
-      const excuse = { excuse: 'damage', damage: 'failed-write' } as const;
-      return [{ ...place, what: 'invariant', check, ...excuse, kind: 'answer', got: printable(got) }];
+      return [{ ...place, what: 'invariant', check, excuse: 'damage', ...named, kind: 'answer', got: printable(got) }];
     });
   }
 

@@ -7,6 +7,7 @@ import type { StateMessage } from '../../protocol/operations.js';
 import { entryKind } from '../../suite/scenarios/entry-names.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import { outcomeText } from '../cluster/nodes.js';
+import type { Moment } from '../cluster/played.js';
 import type { Chains } from './chain.js';
 import { Places } from './places.js';
 import { isDuplicate, resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';
@@ -26,6 +27,8 @@ export class ResultWatch implements Watcher {
   /** By node and id, the tickets of its present start, with their entries once they are appended. */
   readonly #tickets = new Map<string, { readonly name: string; entry: Standing | null }>();
   readonly #acknowledged: Acknowledged[] = [];
+  /** By node, its registry at its last compaction or install. */
+  readonly #rowsAtCut = new Map<string, StateMessage['registry']>();
   readonly #places = new Places();
   readonly #chains: Chains;
 
@@ -41,6 +44,8 @@ export class ResultWatch implements Watcher {
       if (this.#handled.has(this.#places.place(log, at))) found('I10', `index ${at}, which was applied before, to be applied again`, outcomeText(outcome), 'halt');
     }
     if (log !== null) for (const { index } of resultsOf(moment)) this.#handled.add(this.#places.place(log, BigInt(index)));
+    const cutsLog = (op === 'compact' || op === 'snapshot.install') && 'ok' in outcome;
+    if (cutsLog) this.#rowsAtCut.set(node, moment.states.at(-1)?.registry);
     this.#gap(seen);
     this.#follow(seen);
     let highest = watched.applied;
@@ -56,18 +61,30 @@ export class ResultWatch implements Watcher {
     const { restored } = watched;
     if (restored === null) return;
     const wrong = (got: string): void => found('I13', `nothing applied above ${restored}, where the restored state ends: the log lacks the next entry`, got);
-    for (const { applied, log } of moment.op === 'open' ? moment.states : []) {
+    for (const state of moment.op === 'open' ? moment.states : []) {
+      const { applied, log } = state;
       if (BigInt(applied) <= restored) continue;
       const lacksNext = log === undefined ? watched.compacted > restored || watched.installed > restored
         : BigInt(log.first) > restored + 1n;
-      if (lacksNext) wrong(`the applied index ${applied}`);
-      // A store may replay its log while it starts.
+      if (lacksNext && !this.#hasRecovered(state, moment, watched)) wrong(`the applied index ${applied}`);
+      // A store may replay its log, or restore its own snapshot, while it starts.
       else watched.restored = BigInt(applied);
     }
     const next = resultsOf(moment).find((result) => !isDuplicate(result));
     if (next === undefined) return;
     if (BigInt(next.index) > restored + 1n) wrong(`the entry at ${next.index}`);
     watched.restored = null;
+  }
+
+  /**
+   * Does a state have all entries up to its applied index? A chain that a kit keeps is right whatever the store has
+   * lost, so the state must also have each row that the node had when it cut its log.
+   */
+  #hasRecovered({ applied, chain, registry }: StateMessage, { node, log }: Moment, { outcomes }: Watched): boolean {
+    if (log === null || registry === undefined) return false;
+    const hasAllRows = (this.#rowsAtCut.get(node) ?? []).every((row) =>
+      registry.some((own) => own.dek_id === row.dek_id && own.full_node_id === row.full_node_id));
+    return hasAllRows && chain === this.#chains.at(log, BigInt(applied), outcomes);
   }
 
   #state(node: string, state: StateMessage, watched: Watched, highest: bigint, log: readonly Standing[] | null, found: Found): void {

@@ -30,12 +30,16 @@ export function refusalOfCall(outcome: Outcome): Outcome | null {
 /** A call of the service, as far as it has come. */
 interface Call { readonly id: string; readonly node: string; asked: readonly string[]; response: AdminResponseMessage | null }
 
+const OUTLIVES_ITS_CALLER = 'its situation did not arise: a cancellation does not end the wait for another cutover';
+
 export class Administering {
   readonly #cluster: Cluster;
   readonly #names: Names;
   readonly #calls = new Map<string, Call>();
   /** The calls of `members.add`. Each asks only the node that joins, and the scenario answers for that one. */
   readonly #joins = new Set<string>();
+  /** The cutover RPCs that have only waited so far, as for a lock. */
+  readonly #queued = new Set<string>();
   /** By Raft group, the configuration that was told last. */
   readonly #configurations = new Map<string, { readonly index: number; readonly members: string }>();
 
@@ -47,8 +51,13 @@ export class Administering {
   /** @throws NotDriven, Interrupted */
   async perform(step: AdminStep): Promise<Performed> {
     const before = this.#cluster.book.log(step.on).entries;
+    const cancelsQueued = step.op === 'admin.expire' && this.#queued.has(step.call);
     const told = await this.#answerOwnProbe(step, await this.#do(step));
-    return 'outcome' in told ? { outcome: told.outcome, parts: [this.#cluster.part(step.on, step.op, told.outcome, before)] } : told;
+    if (!('outcome' in told)) return told;
+    const next = okOf(told)?.['next'] as AdminNextMessage | undefined;
+    const isUnanswered = cancelsQueued && next?.is === 'answer' && next.outcome === 'unknown';
+    const parts = [this.#cluster.part(step.on, step.op, told.outcome, before)];
+    return { outcome: told.outcome, parts, ...isUnanswered && { unjudged: OUTLIVES_ITS_CALLER } };
   }
 
   async #do(step: AdminStep): Promise<Told> {
@@ -59,6 +68,7 @@ export class Administering {
       case 'admin': {
         const written = this.#written(step.request ?? {}, on);
         if ('stop' in written) return written;
+        if (step.rpc === 'EnableRaftEnvelope') this.#queued.add(step.call);
         return this.#took(step, await ask('admin', { rpc: step.rpc, request: written.message, ...(step.forwarded === true && { forwarded: true }) }));
       }
       case 'members.add': return this.#took(step, await ask('members.add', { node: step.member, learner: step.learner === true }));
@@ -118,6 +128,7 @@ export class Administering {
   #goesOn(name: string, call: Call, told: Told): Told {
     const next = okOf(told)?.['next'] as AdminNextMessage | undefined;
     if (next === undefined) return told;
+    if (next.is !== 'waits' || next.cutover !== undefined) this.#queued.delete(name);
     call.asked = next.is === 'probes' ? next.members : [];
     if (next.is === 'answer') call.response = next.response ?? null;
     if (next.is === 'ticket') this.#names.ticket({ name, node: call.node, id: next.ticket, proposed: null });

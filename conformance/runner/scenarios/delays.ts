@@ -14,10 +14,11 @@ import { isAdminOp } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Acting } from './acting.js';
 import { refusalOfCall } from './administering.js';
+import { isUser } from '../cluster/callers.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { reasonsOf, type Told } from '../cluster/nodes.js';
 import { opOf, type Delay, type Done, type Performed } from '../cluster/played.js';
-import { IN_ORDER, isQueued, isUser } from './waits.js';
+import { IN_ORDER, isQueued } from './waits.js';
 
 const NO_OP_STAYS_UNCOMMITTED = 'its situation did not arise: the store waits for a no-op that is never committed';
 

@@ -4,7 +4,7 @@ import type { Ticket } from '../../suite/scenarios/log-book.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { stopUnlessOk, type Told } from '../cluster/nodes.js';
 import type { Violation } from '../cluster/violation.js';
-import { TICKS_MS } from './waiting-callers.js';
+import { FIRST_TICKS, TICKS_MS } from './waiting-callers.js';
 
 const HANGS: Violation = {
   invariant: 'I20',
@@ -21,9 +21,10 @@ export async function admitAfterDrop(cluster: Cluster, ticket: Ticket): Promise<
     const state = await cluster.nodes.state(ticket.node);
     if ('kind' in state) return { stop: state };
     const own = state.tickets?.find((one) => one.ticket === ticket.id);
-    const hasOnlyExpired = at > 0 && own?.state === 'cancelled';
+    const hasOnlyExpired = at > 0 && (own?.state === 'cancelled' || own?.state === 'unknown');
     if (hasOnlyExpired) break;
-    if (own?.state !== 'accepted' || !isOtherwiseIdle(state, ticket, cluster)) return told;
+    const mayTick = at < FIRST_TICKS || isOtherwiseIdle(state, ticket, cluster);
+    if (own?.state !== 'accepted' || !mayTick) return told;
     const stop = stopUnlessOk('tick', await cluster.answered(ticket.node, 'tick', { ms }));
     if (stop !== null) return { stop };
     told = await admit();

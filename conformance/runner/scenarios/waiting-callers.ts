@@ -3,8 +3,11 @@ import type { StateMessage } from '../../protocol/operations.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { stopUnlessOk, type Stop, type Told } from '../cluster/nodes.js';
 
+/** The ticks of the first second: enough for a back-off, and too few for a caller to expire. */
+export const FIRST_TICKS = 10;
+
 /** One minute in all. The ticks are short, so that a caller that goes on does not expire before the next request. */
-export const TICKS_MS = [...Array<number>(10).fill(100), ...Array<number>(59).fill(1000)];
+export const TICKS_MS = [...Array<number>(FIRST_TICKS).fill(100), ...Array<number>(59).fill(1000)];
 
 /**
  * Advances the node's clock until the caller has passed the gate or returned, since a store may poll its gate. A gate
@@ -23,11 +26,12 @@ export async function tickUntilAwake(
   return null;
 }
 
-/** Takes a step of a cutover call. While its drain waits on an idle leader, advances the clock and asks again. */
+/** Takes a step of a cutover call. While it drains or backs off on an idle leader, advances the clock and asks again. */
 export async function stepPastPolling(cluster: Cluster, node: string, step: () => Promise<Told>): Promise<Told> {
   let told = await step();
-  for (const ms of TICKS_MS) {
-    if (!isDraining(told)) break;
+  for (const [at, ms] of TICKS_MS.entries()) {
+    const mayBackOff = at < FIRST_TICKS && waitsIn('drained', told);
+    if (!waitsIn('gated', told) && !mayBackOff) break;
     const state = await cluster.nodes.state(node);
     if ('kind' in state) return { stop: state };
     const hasProposal = (state.in_flight ?? 0) > 0 || state.tickets?.some((ticket) => ticket.state === 'accepted');
@@ -39,8 +43,8 @@ export async function stepPastPolling(cluster: Cluster, node: string, step: () =
   return told;
 }
 
-function isDraining(told: Told): boolean {
+function waitsIn(expected: 'gated' | 'drained', told: Told): boolean {
   if (!('outcome' in told)) return false;
   const { phase, waits, answer } = (told.outcome['ok'] ?? {}) as Readonly<Record<string, unknown>>;
-  return phase === 'gated' && waits !== undefined && answer === undefined;
+  return phase === expected && waits !== undefined && answer === undefined;
 }

@@ -1,5 +1,5 @@
 /** What a scenario makes of a call that waits in the store: at a gate, for a lock, or in a queue. */
-import { QUEUED, type Caller } from '../../protocol/leader-operations.js';
+import { QUEUED } from '../../protocol/leader-operations.js';
 import type { HelloReply } from '../../protocol/messages.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
@@ -13,9 +13,6 @@ const ADVICE: ReadonlyMap<string | undefined, string> = new Map([
   ['TypeScript kit', 'raise "graceMs" or "quietMs"'],
   ['Go kit', 'raise "Polls"'],
 ]);
-
-export const isUser = (caller: Caller): boolean =>
-  caller === 'client-write' || caller === 'forwarded-write' || caller === 'lease-renewal';
 
 export function isQueued(outcome: Outcome): boolean {
   const ok = outcome['ok'] as { readonly waits?: string } | undefined;

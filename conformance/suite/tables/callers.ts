@@ -24,13 +24,15 @@ function overdueTicket({ callers, steps }: Script): Pattern {
 }
 
 /** The invariant I13 verifies each `done`, and I20 each `lost`. */
-export function trueTicket({ name, mayFail, entry }: Caller): Pattern {
+export function trueTicket({ name, source, mayFail, mayHaveLeft, entry }: Caller): Pattern {
   const ticket = { $saved: `${name}.ticket` };
   if (!mayFail) return { ticket, state: 'done' };
   if (entry === 'committed') return { ticket, state: { $oneOf: ['done', 'unknown'] } };
   if (entry === 'truncated') return { ticket, state: { $oneOf: ['lost', 'unknown', 'admitted'] } };
   const notAppended = { ticket, state: { $oneOf: ['refused', 'cancelled', 'lost'] }, index: { $absent: true } };
-  return { $oneOf: [{ ticket, state: 'done' }, notAppended] };
+  // A key change may outlive its caller. A write that is appended after it has returned escapes the drain.
+  const unknown = { ticket, state: 'unknown', ...source === 'client-write' && { index: { $absent: true } } };
+  return { $oneOf: [{ ticket, state: 'done' }, notAppended, ...mayHaveLeft ? [unknown] : []] };
 }
 
 /** The invariants I11 and I12 verify each `applied` and `not-appended`, also those of the other calls in the cell. */

@@ -47,17 +47,19 @@ export class Barrier<Result extends CutoverResult = CutoverResult> {
   async waitForStep(isAskingMembers = (): boolean => false): Promise<void> {
     if (isAskingMembers()) return;
     const expected = `the cutover to ${this.hasBegun ? `go on from the phase "${this.#phase}"` : 'begin or to throw'}`;
-    await this.#core.waitFor(this.invocation, expected, (obstacles) => isAskingMembers() || this.#mayWait(obstacles));
+    const begun = performance.now();
+    await this.#core.waitFor(this.invocation, expected, (obstacles) =>
+      isAskingMembers() || this.#mayWait(obstacles, performance.now() - begun));
   }
 
-  #mayWait(obstacles: Obstacles): boolean {
+  #mayWait(obstacles: Obstacles, waitedMs: number): boolean {
     if (this.#runsFreely) return true;
     // A store may back off on the suite's clock before it proposes again.
     if (this.invocation.wasDropped && this.invocation.entry === null) return true;
     if (!this.hasBegun) return delaysAdmin(obstacles);
+    if (this.invocation.entry !== null) return obstacles.hasUnapplied;
     // The call has closed the gate for users itself, so that explains nothing.
-    if (this.invocation.entry === null) return delaysAdmin({ ...obstacles, isGated: false });
-    return obstacles.hasUnapplied;
+    return delaysAdmin({ ...obstacles, isGated: false }) || this.#core.waitsForTimer(waitedMs);
   }
 
   /** The reply to `cutover.begin`. */

@@ -317,8 +317,9 @@ export class Replica<Of extends Store> {
         if (result !== null) results.push(result);
       }
     } catch (error) {
-      if (error instanceof Halted && this.#halted !== null) throw new Refused(error.reasons);
-      if (error instanceof Halted) this.#halted = error.reasons;
+      if (!(error instanceof Halted)) throw error;
+      if (this.#halted !== null && error.reasons.includes('replica-halted')) throw new Refused(error.reasons);
+      this.#halted ??= error.reasons;
       throw error;
     }
     const { applied } = await this.store.state();

@@ -1,0 +1,41 @@
+/** Which failures the version that recorded a list could not have found. Pure. */
+import type { Failure, PlannedCheck } from '../../driver/events.js';
+import { compareVersions, isOlder } from '../../shared/versions.js';
+import type { KnownList } from './guarded.js';
+import { listedRaces, PROBLEMS_SINCE, unknownProblems } from './known-races.js';
+import { stricterSince } from './revised-scenarios.js';
+import type { Tally, TalliedCase } from './tally.js';
+
+/** The last version that recorded lists without naming itself. */
+export const UNSTAMPED = '0.8.0';
+
+/** The version that added a check, if the list is older. */
+export const newSince = ({ since }: Pick<PlannedCheck, 'since'>, list: KnownList): string | undefined =>
+  since !== undefined && isOlder(list?.version ?? UNSTAMPED, since) ? since : undefined;
+
+/** The version that could first find the failure of a case, if the list is older. */
+type FailureAge = (check: PlannedCheck, failed: TalliedCase) => string | undefined;
+
+/** A failure is newer than the list if its check is, or its scenario, its step, or each unlisted problem of its race. */
+export function failureAges({ run: { baseline }, plan }: Tally): FailureAge {
+  const planned = plan?.checks ?? [];
+  const known = new Map(baseline?.known.map((one) => [one.check, one]));
+  // A scenario is as old as its oldest check.
+  const newestFirst = planned.toSorted(({ since: left = '' }, { since: right = '' }) => compareVersions(right, left));
+  const ofScenarios = new Map(newestFirst.map(({ scenario, since }) => [scenario, since]));
+  const isNewer = (since: string | undefined): boolean => newSince({ since }, baseline) !== undefined;
+
+  function ofProblems(check: PlannedCheck, failure: Failure): string | undefined {
+    const lines = check.race === true ? listedRaces(check, planned, known) : [];
+    const versions = unknownProblems(check, failure, lines)
+      .map((name) => failure.race?.since?.[name] ?? PROBLEMS_SINCE[name]);
+    return versions.every(isNewer) ? versions[0] : undefined;
+  }
+
+  return (check, { id, failure }) => {
+    if (failure === undefined) return undefined;
+    const scenario = id.replace(/@.*/, '');
+    const versions = [check.since, ofScenarios.get(scenario), failure.since, stricterSince(check.id, scenario)];
+    return versions.find(isNewer) ?? ofProblems(check, failure);
+  };
+}

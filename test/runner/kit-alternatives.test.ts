@@ -1,0 +1,51 @@
+/** Stores on both kits pass with each permission about callers, waits and halts, and their faulty twins fail. */
+import test from 'ava';
+import type { Report } from '../../conformance/driver/report-schema.js';
+import { HALTS_IN_MEMORY } from '../support/alternatives/kit-halts.js';
+import { judgeOnKit, KITS, type Kit } from '../support/alternatives/kit-stores.js';
+import type { KitVariant } from '../support/alternatives/kit-variant.js';
+import { ROWS } from '../support/alternatives/table.js';
+import { TWINS } from '../support/alternatives/twins.js';
+import { withGo } from '../support/with-go.js';
+
+const testOn: Record<Kit, typeof withGo> = { go: withGo, typescript: test.serial };
+
+/** The example lacks the repairs, so its variants may fail what it fails itself. */
+async function ownFailures(kit: Kit, variant: KitVariant, report: Report): Promise<string[]> {
+  const failures = report.failures.filter(({ required }) => required || report.profile === 'proposal');
+  const inherited = kit === 'go' || failures.length === 0 ? [] : (await judgeOnKit(kit, [], variant)).report.failures;
+  return failures
+    .filter((one) => !inherited.some((other) => other.check === one.check && other.case === one.case))
+    .map((one) => `${one.check} in ${one.case}: ${one.got}`);
+}
+
+const titles = new Map(ROWS.flatMap(({ id, kits = [] }) =>
+  kits.map((variant, at) => [variant, at === 0 ? id : `${id} (${at + 1})`] as const)));
+
+for (const [variant, title] of titles) {
+  for (const kit of KITS) {
+    const edits = variant[kit];
+    if (typeof edits === 'string') continue;
+    testOn[kit](`${title} passes on the ${kit} kit`, async (t) => {
+      const { report, paths } = await judgeOnKit(kit, edits, variant);
+      t.deepEqual(await ownFailures(kit, variant, report), []);
+      t.deepEqual(variant.paths.filter((path) => !paths.includes(path)), [], 'the run has not taken these paths');
+      t.not(report.summary.passed, 0);
+      if (variant.notRun === undefined) return;
+      t.regex(report.not_run?.find(({ check }) => check === variant.notRun)?.why ?? '', /^its situation did not arise/);
+    });
+  }
+}
+
+withGo('the report names the excuse of a halt at a damaged sidecar', async (t) => {
+  const { report } = await judgeOnKit('go', HALTS_IN_MEMORY.go, HALTS_IN_MEMORY);
+  t.like(report.excused?.[0], { check: 'invariants/i10-replay-total', excuse: 'damage', name: 'damaged-sidecar' });
+});
+
+for (const [title, [kit, edits, fails, more = []]] of Object.entries(TWINS)) {
+  testOn[kit](`${title} fails`, async (t) => {
+    const run = fails.filter((check) => !check.startsWith('invariants/')).concat(more);
+    const { report } = await judgeOnKit(kit, edits, { run });
+    t.deepEqual(fails.filter((id) => !report.failures.some(({ check }) => check === id)), []);
+  });
+}
