@@ -111,6 +111,12 @@ func (c *suiteClock) hasTimers() bool {
 	return len(c.timers) > 0
 }
 
+func (c *suiteClock) isDueWithin(limit time.Duration) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.timers) > 0 && c.timers[0].due-c.now <= limit
+}
+
 // advance moves the clock to the next timer, or to the end if that comes first. With skip it moves to the end in any
 // case. It returns the timers that are due then.
 func (c *suiteClock) advance(end time.Duration, skip bool) (due []*timer) {

@@ -103,14 +103,25 @@ func (s *server) awaitTurn(n *node, t *caller) error {
 
 // awaitStep waits until a cutover has paused, proposed, asked a member or returned, or has a reason to wait.
 func (s *server) awaitStep(n *node, c *call, probes map[string]chan *CapabilityReport) {
+	begun := time.Now()
 	paused := func() bool { return c.stop != "" || c.free || len(probes) > 0 }
 	s.await(n, &c.caller, fmt.Sprintf("the cutover to go on from the phase %q", c.phase), paused, func(o obstacles) bool {
 		if c.entry != nil {
 			return o.unapplied
 		}
 		o.gated = o.gated && c.wasGated // a gate that the call has closed itself explains nothing
-		return o.delayAdmin()
+		return o.delayAdmin() || c.phase != CutoverPhaseIdle && s.waitsForTimer(n, begun)
 	})
+}
+
+// waitsForTimer says whether a barrier polls or backs off on the suite's clock. The first such wait also gets real
+// time, since the timer may be unrelated.
+func (s *server) waitsForTimer(n *node, begun time.Time) bool {
+	if !n.clock.isDueWithin(longestPoll) {
+		return false
+	}
+	s.hasWaitedForTimer = s.hasWaitedForTimer || time.Since(begun) > patience/2
+	return s.hasWaitedForTimer
 }
 
 func (s *server) await(n *node, c *caller, expected string, paused func() bool, explained func(obstacles) bool) {

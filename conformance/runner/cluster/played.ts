@@ -85,6 +85,8 @@ export interface Played {
   readonly profile?: Profile;
   /** The name of the adapter's kit. */
   readonly kit?: string | undefined;
+  /** The published reason for each of the store's own names. */
+  readonly reasons?: Readonly<Record<string, string>>;
   /** The broken invariants, once they are known. They may come from several plays. */
   readonly broken?: ReadonlyMap<Invariant, Broken>;
 }

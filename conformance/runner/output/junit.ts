@@ -23,6 +23,7 @@ export function junitOf(tallied: Tally): string {
       if (lost !== undefined) testCase.failure(`no longer run: ${lost.why ?? ''}`, each.verdict);
       else if (each.verdict === 'deselected' || each.verdict === 'not-declared' || (!required && each.verdict !== 'passed')) testCase.skipped();
       else if (isKnown(each)) testCase.skipped().standardOutput(`known failure: ${run.baseline?.known.find(({ check }) => check === each.check.id)?.remark || `see ${run.baseline?.file}`}`);
+      else if (each.verdict !== 'passed' && !news.has(each.check)) testCase.skipped();
       else if (each.verdict !== 'passed') {
         const text = failureText(news.get(each.check) ?? each);
         // Some CI systems show the attribute, and some the content of the element.

@@ -1,5 +1,5 @@
 /** What went wrong in a run and does not fail it, each with its excuse. Pure. */
-import { newsOf } from './baseline.js';
+import { newerRepairs, newsOf } from './baseline.js';
 import { isGuarded } from './guarded.js';
 import { isAdapterCheck, type Excused } from '../../driver/events.js';
 import { isFailing, type Tally } from './tally.js';
@@ -8,6 +8,7 @@ import { isFailing, type Tally } from './tally.js';
 export function excusedIn(tallied: Tally): Excused[] {
   const newChecks = newsOf(tallied);
   const news = new Set(newChecks.flatMap(({ cases }) => cases));
+  const newer = newerRepairs(tallied);
   // A scenario can require an invariant through a second check of the same clause.
   const failsAnyway = (clause: string, id: string): boolean => newChecks.some(({ check, cases }) =>
     check.kind === 'invariant' && check.clause === clause && cases.some((one) => one.id === id && one.failure));
@@ -17,7 +18,7 @@ export function excusedIn(tallied: Tally): Excused[] {
     if (one.failure === undefined || news.has(one)) return [];
     const what = check.id.startsWith('invariants/') ? 'invariant' : 'check';
     if (what === 'invariant' && failsAnyway(check.clause, one.id)) return [];
-    const excuse = isGuarded(check, tallied.run.baseline) ? 'known' : 'profile';
+    const excuse = isGuarded(check, tallied.run.baseline) && !newer.has(one) ? 'known' : 'profile';
     return [{ case: one.id, what, check: check.id, excuse, kind: one.failure.kind, got: one.failure.got }];
   }));
   // A stop can fail several checks. If one of them fails the run, the stop has no excuse.
