@@ -1,11 +1,15 @@
 /** Halts, and callers after a step-down: a store may leave them to the Go kit, which hides no false answer. */
-import {
-  KEEPS_CALLERS_WAITING, LEAVES_HALTS_TO_THE_KIT, NO_KEPT_CALLERS, RELIES_ON_CANCELLATION,
-} from '../support/go-kit-defaults.js';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { cutcheck } from '../support/command.js';
+import { editFile } from '../support/example-project.js';
+import { shell } from '../support/go-etcd-raft.js';
+import { KEEPS_CALLERS_WAITING, LEAVES_HALTS_TO_THE_KIT, RELIES_ON_CANCELLATION } from '../support/go-kit-defaults.js';
 import { before } from '../support/go-races.js';
 import { goVariants } from '../support/go-variants.js';
 import { emptyListOf, failuresOf, judge, runCommand } from '../support/judge.js';
-import { goStore } from '../support/stores.js';
+import { goStore, home, program } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
 
 const variant = goVariants([...LEAVES_HALTS_TO_THE_KIT, ...KEEPS_CALLERS_WAITING]);
@@ -53,9 +57,18 @@ withGo('it fails if it acknowledges an overwritten write, which is new to a list
   t.is((await acknowledgesAtInstall(STEP_DOWNS)).verdict, 'nonconformant');
 });
 
-withGo("a store that relies on the kit's cancellation passes only without KeepsCallers, which is named", async (t) => {
-  const { code, stdout } = await runCommand(goStore, [...RELIES_ON_CANCELLATION, NO_KEPT_CALLERS], STEP_DOWNS);
+withGo("a store of 0.14.0 that relies on the kit's cancellation passes after init --update", async (t) => {
+  const project = mkdtempSync(join(home, 'released-'));
+  shell(t, project, `tar -xzf '${packageRoot()}/test/released/etcdkit-79508d9.tar.gz' --strip-components 1
+    mv go-store/*.go . && mv go-kit cutcheck && sed -i 's,adapters/go-kit,adapters/cutcheck,' *.go`);
+  for (const [file, text, replacement] of RELIES_ON_CANCELLATION) editFile(join(project, file), text, replacement);
+  t.like(await cutcheck(['init', '--update'], { cwd: project }), { code: 0 });
+  shell(t, project, 'go build -o adapter .');
+  const { code, stdout } = await runCommand(program(join(project, 'adapter')), [], STEP_DOWNS);
   t.is(code, 0, stdout);
   t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*answers after a step-down \(set KeepsCallers\)/);
+});
+
+withGo('with KeepsCallers, such a store leaves its callers unanswered, and fails', async (t) => {
   t.is((await judge(goStore, RELIES_ON_CANCELLATION, STEP_DOWNS)).verdict, 'nonconformant');
 });

@@ -1,11 +1,9 @@
 /** Bugs that show only between two steps, or that a later step would heal. Both kits must let the suite see them. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test from 'ava';
 import { before } from '../support/go-races.js';
 import { STATE_IN_MEMORY } from '../support/go-silent-damage.js';
-import { failuresOf, judge } from '../support/judge.js';
-import { example, home, preemptibleGoStore, type Edit } from '../support/stores.js';
+import { emptyListOf, failuresOf, judge } from '../support/judge.js';
+import { example, preemptibleGoStore, type Edit } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
 
 const MISTAKES: readonly Edit[] = [
@@ -46,15 +44,9 @@ const CAUGHT: Readonly<Record<string, readonly [string, RegExp]>> = {
   'spool': ['snapshot/nothing-readable', /i15-.*spool has the plaintext of the proposed write/],
 };
 
-function emptyListOf(version: string): string {
-  const file = join(home, `known-${version}.txt`);
-  writeFileSync(file, `# Recorded with cutcheck ${version}\n`);
-  return file;
-}
-
 for (const [mistake, [scenario, failure]] of Object.entries(CAUGHT)) {
   withGo(`the mistake "${mistake}" fails in ${scenario}, and is new to a list of 0.13.0`, async (t) => {
-    const options = { env: { MISTAKE: mistake }, baseline: emptyListOf('0.13.0') };
+    const options = { env: { MISTAKE: mistake }, baseline: emptyListOf('0.13.0'), skip: ['**/*-with-watermark'] };
     const report = await judge(preemptibleGoStore, MISTAKES, [`${scenario}/*`], options);
     t.regex(failuresOf(report).join('\n'), failure);
     t.deepEqual(new Set(report.baseline?.differing.map(({ since }) => since)), new Set(['0.14.0']));

@@ -17,7 +17,7 @@ export const RELIES_ON_CANCELLATION: readonly Edit[] = [
   ['6e2_intake.go', 'return n.awaitResult(ctx, p)', 'return n.awaitResult(ofCaller, p)'],
 ];
 
-export const NO_KEPT_CALLERS: Edit = ['main.go', 'KeepsCallers: true,', ''];
+const NO_KEPT_CALLERS: Edit = ['main.go', 'KeepsCallers: true,', ''];
 
 /** It decides nothing, and reports neither its chain nor a halt. So it goes on after a failed compaction. */
 export const LEAVES_ALL_TO_THE_KIT: readonly Edit[] = [

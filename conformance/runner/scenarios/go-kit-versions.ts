@@ -10,12 +10,12 @@ const FILE_POINT = 'the file operation ';
 
 export const isFilePoint = (point: string): boolean => point.startsWith(FILE_POINT);
 
-/** The version of the Go kit without which the play would not have got to this step in this way, if any. */
+/** A failure at this step is new if the adapter broke at a file operation, or a caller has outlived its term. */
 export function goKitSince({ kit, moments, stopped }: Played, step: number): string | undefined {
   if (kit !== 'Go kit') return undefined;
   if (stopped?.step === step && stopped.schedule?.includes(FILE_POINT) === true) return FILE_POINTS_SINCE;
-  const endsOfTerms = moments.filter(({ op }) => op === 'role' || op === 'snapshot.install');
-  const hasKeptCaller = endsOfTerms.some((end) => end.step <= step && 'ok' in end.outcome && end.states.some(hasCaller));
+  const endsOfTerms = moments.filter(({ op, outcome }) => 'ok' in outcome && ['role', 'snapshot.install'].includes(op));
+  const hasKeptCaller = endsOfTerms.some((end) => end.step <= step && end.states.some(hasCaller));
   return hasKeptCaller ? KEPT_CALLERS_SINCE : undefined;
 }
 

@@ -10,15 +10,15 @@ const MOST_POINTS = { named: 64, cell: 16 };
 /** A point is bookkeeping if each line of its stack is in the stacks of so many points: many locks, many callers. */
 const COMMON = 4;
 
-/** So many points at file operations come on top. A parked compaction gets more, since all its work is on files. */
-const MOST_FILE_POINTS = { compaction: 16, other: 1 };
+/** So many points at file operations come on top. A parked compaction counts as named, since it works on files. */
+const MOST_FILE_POINTS = { named: 16, cell: 1 };
 
 interface Point { readonly name: string; readonly stack: readonly string[] }
 
 /** Points at file operations are chosen apart, so that they displace no point at which a known failure shows. */
 export function choosePoints(race: string, names: readonly string[], parked?: PreemptEvent): string[] {
   const most = isRaceCell(race) ? MOST_POINTS.cell : MOST_POINTS.named;
-  const mostAtFiles = parked === 'compaction' ? MOST_FILE_POINTS.compaction : MOST_FILE_POINTS.other;
+  const mostAtFiles = isRaceCell(race) && parked !== 'compaction' ? MOST_FILE_POINTS.cell : MOST_FILE_POINTS.named;
   return [
     ...sample(race, names.filter((name) => !isFilePoint(name)), most),
     ...sample(race, names.filter(isFilePoint), mostAtFiles),
