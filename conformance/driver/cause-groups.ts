@@ -36,16 +36,16 @@ const LONGEST_SUMMARY = 300;
 /** The summary of the failures for want of one repair. */
 export const missingRepair = (clause: string, rule: string): string => `a missing repair: ${clause}. ${rule}`;
 
-/** The title of a finding, with the repair that the store lacks if the run shows that. */
-export const withRepair = (title: string, clause?: string): string =>
-  clause === undefined ? title : `${title} (${clause})`;
+/** The titles of findings, each with the repair that the store lacks if the run shows that. */
+export const findingSummary = (repairs: ReadonlyMap<string, string | undefined>): string =>
+  [...repairs].map(([title, clause]) => clause === undefined ? title : `${title} (${clause})`).join('. Also ');
 
 /**
- * A missing repair goes by its clause, since another recording may word the rest otherwise. A finding goes by its
- * title, since older lists name no repair.
+ * A missing repair goes by its clause, since another recording may word the rest otherwise. Findings go by the first
+ * title, since older lists name nothing else.
  */
-const identityOf = (summary: string): string =>
-  /^a missing repair: \S+\.(?= |$)/.exec(summary)?.[0] ?? summary.replace(/ \(repair\/[a-z-]+\)$/, '');
+const identityOf = (summary: string): string => /^a missing repair: \S+\.(?= |$)/.exec(summary)?.[0]
+  ?? summary.replace(/(\b[HN]\d+[a-z]?: .*?)( \(repair\/|\. Also ).*/, '$1');
 
 /** A heading that gains the lines of another finding gains its title too. */
 function withFindingOf(summary: string, line: string): string {

@@ -138,6 +138,12 @@ test.serial('a list files H2 under its title and its repair, and merges it into 
   }
 });
 
+test.serial('findings that share a cause are all named in its heading', async (t) => {
+  const { read, run } = listIn('shared.txt', 'repaired');
+  await run('--run', 'holes/h2', '--run', 'holes/h7', '--record');
+  t.regex(read(), /^# Cause .* H[27]: .* \(repair\/append-rule\)\. Also H[27]: .* \(repair\/append-rule\)$/m);
+});
+
 test.serial('the example of the manual records and prints what the page shows', async (t) => {
   const blocks = blocksOf('docs/ci.md');
   const at = blocks.findIndex(({ text }) => text.startsWith('npx cutcheck run'));

@@ -1,6 +1,5 @@
-/** The repairs that a store lacks, judged by the scenarios of known flaws, and the order in which to ship them. Pure. */
-import { count } from '../../../spec/common/text.js';
-import { halfWords, ORDER_PAGE, REPAIR_STAGES, type Repair } from '../../../spec/repair-order.js';
+/** The repairs that a store lacks, judged by the scenarios of known flaws, and their stages. Pure. */
+import { REPAIR_STAGES } from '../../../spec/repair-order.js';
 import { findingPage } from '../../shared/finding-pages.js';
 import { hasBasicBug } from './basic-bug.js';
 import { exposedFindings } from './findings.js';
@@ -39,25 +38,3 @@ export const stageOf = (clause: string): number =>
 
 export const findingsOfRepair = (clause: string, missing: readonly MissingRepair[]): string[] =>
   [...new Set(missing.filter((one) => one.clause === clause).map(({ finding }) => finding))];
-
-/** For the summary: the missing repairs of the earliest two stages, the page, and the causes. Empty without any. */
-export function repairSentences(tallied: Tally, causes: number): string[] {
-  const missing = missingRepairs(tallied);
-  const withFindings = (repair: Repair): string[] => {
-    const findings = findingsOfRepair(repair.clause, missing);
-    return findings.length === 0 ? [] : [`${repair.clause}${halfWords(repair)} (${findings.join(', ')})`];
-  };
-  const [first, second] = REPAIR_STAGES.flatMap(({ repairs }, at) => {
-    const named = repairs.filter(({ clause }) => stageOf(clause) === at + 1).flatMap(withFindings);
-    return named.length === 0 ? [] : `in stage ${at + 1}: ${named.join(', ')}.`;
-  });
-  if (first === undefined) return [];
-  return [
-    `Repair first, ${first}`,
-    ...second === undefined ? [] : [`Then, ${second}`],
-    `Some repairs do harm alone. For their order, see "cutcheck book ${ORDER_PAGE}".`,
-    ...causes === 0 ? [] : [`This run requires a fix for the ${count(causes, 'cause')} above. ${AFTER_A_REPAIR}`],
-  ];
-}
-
-const AFTER_A_REPAIR = 'After each repair, run --last-failed.';
