@@ -10,7 +10,7 @@ import { flawSentence } from './flaw-text.js';
 import { gapsOf } from '../report/gaps.js';
 import { levelLimit } from '../report/headline.js';
 import { milestoneTable, selectedChecks } from '../report/milestones.js';
-import { repairSentences } from '../report/missing-repairs.js';
+import { repairSentences } from './repair-text.js';
 import { searchNotes } from '../report/report-json.js';
 import type { Report } from '../../driver/report-schema.js';
 import { notRepeatedLines, rerunSentence } from '../report/rerun.js';
