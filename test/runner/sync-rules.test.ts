@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
+import { failsEarlierVersions, SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
 import { systemCallsIn } from '../../conformance/driver/process/system-calls.js';
 import { WatchedRequests } from '../../conformance/driver/process/watched-requests.js';
 
@@ -21,6 +21,8 @@ const OPEN_SYNCHRONOUS = [
   'openat(AT_FDCWD</>, "/n1/keys/new", O_WRONLY|O_CREAT|O_SYNC, 0600 <unfinished ...>',
   '<... openat resumed>) = 3</n1/keys/new>',
 ];
+const mmap = (path: string) => `mmap(NULL, 8192, PROT_READ|PROT_WRITE, MAP_SHARED, 6</n1/${path}>, 0) = 0x7f0000`;
+const MSYNC = 'msync(0x7f1000, 4096, MS_SYNC) = 0';
 
 for (const [title, lines, expected] of [
   ['the steps of the spec', [write('new'), fsync('new'), RENAME, SYNC_DIRECTORY], /^$/],
@@ -34,12 +36,53 @@ for (const [title, lines, expected] of [
   ['an fsync of the directory too early', [write('new'), fsync('new'), SYNC_DIRECTORY, RENAME], /its directory/],
   ['an fsync of the file too late', [write('new'), RENAME, fsync('ring'), SYNC_DIRECTORY], /before the file/],
   ['a flush after the fsync', [write('new'), fsync('new'), write('new'), RENAME, SYNC_DIRECTORY], /before the file/],
+  ['an msync in place of the directory', [mmap('keys/new'), write('new'), MSYNC, RENAME, MSYNC], /^[^,]*, before its/],
   ['an unsynced write in place', [write('ring')], /before keys\/ring was synced$/],
 ] as const) {
   test(`the sidecar under strace: ${title}`, (t) => {
     t.regex(judged(lines), expected);
   });
 }
+
+const open = (name: string, flags: string, descriptor = 3) =>
+  `openat(AT_FDCWD</>, "/n1/keys/${name}", ${flags}) = ${descriptor}</n1/keys/${name}>`;
+const REPLACE = [write('new'), fsync('new'), RENAME];
+const APPEND = [write('ring'), fsync('ring')];
+const UNSYNCED = /before keys\/ring was synced$/;
+const DIRECTORY = /rename to keys\/ring, before its directory was synced$/;
+
+for (const [title, earlier, lines, expected] of [
+  ['a durable rename', [], [...REPLACE, SYNC_DIRECTORY], /^$/],
+  ['an fsync under the new name', [], [write('new'), RENAME, fsync('ring'), SYNC_DIRECTORY], /^$/],
+  ['a rename without the directory', [...REPLACE, SYNC_DIRECTORY], REPLACE, DIRECTORY],
+  ['an append after such a rename', REPLACE, APPEND, DIRECTORY],
+  ['an append after a durable rename', [...REPLACE, SYNC_DIRECTORY], APPEND, /^$/],
+  ['a full segment is renamed', APPEND, [...APPEND, 'rename("/n1/keys/ring", "/n1/keys/closed") = 0'], /^$/],
+  ['reopened without O_SYNC', [open('ring', 'O_SYNC'), open('ring', 'O_WRONLY')], [write('ring')], UNSYNCED],
+  ['a reader beside O_SYNC', [open('ring', 'O_DSYNC'), open('ring', 'O_RDONLY', 5)], [write('ring')], /^$/],
+  ['O_SYNC across a rename', [open('new', 'O_SYNC'), RENAME, SYNC_DIRECTORY], [write('ring')], /^$/],
+  ['a duplicate with O_SYNC', [open('ring', 'O_SYNC', 5), 'fcntl(5</n1/keys/ring>, F_DUPFD, 3) = 3</n1/keys/ring>'],
+    [write('ring')], /^$/],
+  ['its msync', [mmap('keys/ring')], [write('ring'), MSYNC], /^$/],
+  ['its msync after moves', [mmap('old/ring'), 'rename("/n1/old", "/n1/keys") = 0',
+    'mremap(0x7f0000, 8192, 16384, MREMAP_MAYMOVE) = 0x8f0000'], [write('ring'), MSYNC.replace('7f1', '8f3')], /^$/],
+  ['the msync of another file', [mmap('keys/ring'), mmap('state')], [write('ring'), MSYNC], UNSYNCED],
+  ['MS_ASYNC', [mmap('keys/ring')], [write('ring'), MSYNC.replace('MS_', 'MS_A')], UNSYNCED],
+] as const) {
+  test(`the log under strace: ${title}`, (t) => {
+    const calls = callsIn([...earlier, ...lines]).slice(callsIn(earlier).length);
+    const request = { op: 'append', directory: '/n1', calls };
+    for (const files of ['keys/*', 'keys/ring']) {
+      const missing = SYNC_RULES.log.judge(request, files)?.join() ?? 'not judged';
+      t.regex(missing, expected);
+      if (missing !== '') t.false(failsEarlierVersions('log', request, files));
+    }
+  });
+}
+
+test('a log without any fsync is no news to an older list', (t) => {
+  t.true(failsEarlierVersions('log', { op: 'append', directory: '/n1', calls: callsIn([write('ring')]) }, 'keys/*'));
+});
 
 test('a lock file that matches the pattern of the sidecar needs no fsync', (t) => {
   t.is(judged([write('lock'), write('new'), fsync('new'), RENAME, SYNC_DIRECTORY], 'keys/*'), '');
@@ -79,7 +122,8 @@ test('an entry that is acknowledged before any write fails, unless strace may ha
   t.deepEqual(judge(), ['append was answered before its entry was written to the log (log/1)']);
   t.is(judge({ addsEntries: false }), null);
   t.is(judge({ written: new Set(['/n1/state']) }), null);
-  t.is(judge({ calls: callsIn(['msync(0x7f00, 4096, MS_SYNC) = 0']) }), null);
+  t.is(judge({ calls: callsIn([mmap('log/1'), MSYNC]) }), null);
+  t.deepEqual(judge({ calls: callsIn([mmap('state'), MSYNC]) }), judge());
   t.is(judge({ calls: callsIn(['io_uring_enter(5<anon_inode:[io_uring]>, 2, 2, 1, NULL, 0) = 2']) }), null);
 });
 

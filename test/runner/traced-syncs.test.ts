@@ -7,6 +7,8 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { run } from '../../conformance/runner/run.js';
 import { TracedSyncs } from '../../conformance/driver/process/traced-syncs.js';
 import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { runCommand } from '../support/judge.js';
+import { program } from '../support/stores.js';
 import { withStrace } from '../support/strace.js';
 import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
 
@@ -77,4 +79,11 @@ withStrace('every operation with a rule fails without its fsyncs, and passes wit
   }
   t.deepEqual(await accusedOperations(), Object.values(SYNC_RULES).map(({ operations }) => operations.toSorted()));
   t.deepEqual(await accusedOperations('--sync'), [[], []]);
+});
+
+withStrace('"Not tested" names a file of the log that is never synced, if another one is', async (t) => {
+  const store = program(process.execPath, adapter, '--sync', '--side-file');
+  const { code, stdout } = await runCommand(store, [], ['cutover/recorded/*'], '--strace');
+  t.is(code, 0);
+  t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*log files that were written and never synced \(.*log\/side\)/);
 });

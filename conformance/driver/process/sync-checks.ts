@@ -30,16 +30,19 @@ export function planSyncChecks(hello: HelloReply): { checks: PlannedCheck[]; not
   };
 }
 
+interface SyncResults { readonly verdicts: EventOf<'verdict'>[]; readonly unsyncedFiles: string[] }
+
 /** Call it once the processes of the adapter have ended. A check that has seen no write gets no verdict. */
-export function syncVerdicts(traced: TracedSyncs, hello: HelloReply): EventOf<'verdict'>[] {
-  return SYNC_CHECKS.flatMap(({ role, id, expected }): EventOf<'verdict'>[] => {
-    if (!hasRealFiles(hello, role)) return [];
-    const { answers, early, scenario } = traced.seen(hello.files[role] ?? '', role);
-    if (answers === 0) return [];
+export function syncResults(traced: TracedSyncs, hello: HelloReply): SyncResults {
+  const seen = SYNC_CHECKS.filter(({ role }) => hasRealFiles(hello, role))
+    .map((check) => ({ ...check, ...traced.seen(hello.files[check.role] ?? '', check.role) }))
+    .filter(({ answers }) => answers > 0);
+  const verdicts = seen.map(({ id, expected, answers, early, scenario, since }): EventOf<'verdict'> => {
     const event = { type: 'verdict', check: id, case: 'strace' } as const;
-    if (early.length === 0) return [{ ...event, verdict: 'passed' }];
+    if (early.length === 0) return { ...event, verdict: 'passed' };
     const got = `${early.length} of ${answers} answers came earlier; ${early[0]}`;
     const answer = { result: 'broken', reasons: [] };
-    return [{ ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario } }];
+    return { ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario, since } };
   });
+  return { verdicts, unsyncedFiles: seen.flatMap(({ unsynced }) => unsynced) };
 }

@@ -30,25 +30,60 @@ function matcher(directory: string, files: string): (path: string) => boolean {
   return (path) => path.startsWith(`${directory}/`) && matches(relative(directory, path));
 }
 
-const hasSync = (calls: readonly SystemCall[], file: string): boolean =>
-  calls.some(({ does, path }) => does === 'sync' && (path === file || path === ''));
+const isSyncOf = (file: string, { does, path }: SystemCall): boolean =>
+  (does === 'sync' || does === 'msync') && (path === file || path === '');
 
-/** base/log-append. A store may have files beside its log that need no fsync, so one synced file is enough. */
+const hasSync = (calls: readonly SystemCall[], file: string): boolean => calls.some((call) => isSyncOf(file, call));
+
+/** base/log-append. A store may have files beside its log that need no fsync, so one durable file is enough. */
 function judgeLog(request: TracedRequest, files: string): string[] | null {
-  const { op, directory, calls } = request;
+  const { op, directory } = request;
+  const writes = logWritesIn(request, files);
+  if (writes.some(({ isSynced, hasDurableName }) => isSynced && hasDurableName)) return [];
+  const write = writes.find(({ isSynced }) => isSynced) ?? writes[0];
+  if (write === undefined) return judgeMissingWrite(request, matcher(directory, files));
+  const name = relative(directory, write.path);
+  return [write.isSynced ? unsyncedDirectory(op, name) : `${op} was answered before ${name} was synced`];
+}
+
+const unsyncedDirectory = (op: string, name: string): string =>
+  `${op} was answered after the rename to ${name}, before its directory was synced`;
+
+/** A write as it stands at the reply. */
+interface WriteAtReply { readonly path: string; readonly isSynced: boolean; readonly hasDurableName: boolean }
+
+/** The writes to files of the log, and to files that the request then renames into it. */
+export function logWritesIn({ directory, calls }: TracedRequest, files: string): WriteAtReply[] {
   const isLog = matcher(directory, files);
-  const writes = calls.filter(({ does, path }) => does === 'write' && isLog(path));
-  const [first] = writes;
-  if (first === undefined) return judgeMissingWrite(request, isLog);
-  if (writes.some((write) => hasSync(calls.slice(calls.indexOf(write)), write.path))) return [];
-  return [`${op} was answered before ${relative(directory, first.path)} was synced`];
+  return calls.flatMap((call, at) => {
+    if (call.does !== 'write') return [];
+    const isNewFile = calls.some(({ path, isFirst }) => path === call.path && isFirst);
+    const write = followWrite(call, calls.slice(at + 1), isNewFile || !isLog(call.path));
+    return isLog(call.path) || isLog(write.path) ? write : [];
+  });
+}
+
+/** @param isTemporary a restart finds the data only under a new name. It finds a closed segment under either */
+function followWrite(write: SystemCall, later: readonly SystemCall[], isTemporary: boolean): WriteAtReply {
+  let { path } = write;
+  let isSynced = false;
+  let hasDurableName = write.hasUnsyncedName !== true;
+  for (const call of later) {
+    if (isSyncOf(path, call)) isSynced = true;
+    if (isSyncOf(dirname(path), call)) hasDurableName = true;
+    if (call.oldPath !== path) continue;
+    path = call.path;
+    if (isTemporary) hasDurableName = false;
+  }
+  return { path, isSynced, hasDurableName };
 }
 
 /** A log that strace sees written at other times, but not for a new entry, has acknowledged the entry from memory. */
 function judgeMissingWrite(
   { op, directory, calls, addsEntries = false, written = new Set() }: TracedRequest, isLog: (path: string) => boolean,
 ): string[] | null {
-  const mayHaveWrittenUnseen = calls.some(({ does }) => does === 'sync' || does === 'ring');
+  const mayHaveWrittenUnseen = calls.some(({ does, path }) =>
+    does === 'sync' || does === 'ring' || (does === 'msync' && isLog(path)));
   if (!addsEntries || mayHaveWrittenUnseen) return null;
   const file = [...written].find(isLog);
   if (file === undefined) return null;
@@ -75,9 +110,7 @@ function judgeSidecar({ op, directory, calls }: TracedRequest, files: string): s
     if (!hasSync(calls.slice(lastWrite, at), oldPath)) {
       missing.push(`${op} renamed ${relative(directory, oldPath)} to ${name} before the file was synced`);
     }
-    if (!hasSync(calls.slice(at), dirname(path))) {
-      missing.push(`${op} was answered after the rename to ${name}, before its directory was synced`);
-    }
+    if (!hasSync(calls.slice(at), dirname(path))) missing.push(unsyncedDirectory(op, name));
   }
   return sawWrite ? missing : null;
 }
@@ -87,3 +120,13 @@ export const SYNC_RULES = {
   sidecar: { operations: ['open', 'apply', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar },
 } satisfies Record<string, SyncRule>;
 export type SyncedRole = keyof typeof SYNC_RULES;
+
+/** The version that first followed descriptors, memory maps and the renames of a log. */
+export const FILES_FOLLOWED_SINCE = '0.15.0';
+
+/** Would an earlier version have failed this request too? */
+export function failsEarlierVersions(role: SyncedRole, request: TracedRequest, files: string): boolean {
+  const calls = request.calls.filter(({ does }) => role === 'sidecar' || does !== 'rename')
+    .map((call) => ({ ...call, does: call.does === 'apparent-sync' ? 'sync' : call.does, hasUnsyncedName: false }));
+  return (SYNC_RULES[role].judge({ ...request, calls }, files) ?? []).length > 0;
+}

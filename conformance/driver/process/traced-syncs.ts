@@ -4,11 +4,13 @@
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import type { RunEvent } from '../events.js';
 import { AdapterProcess, type StartAdapter } from './process.js';
 import { requireStrace, underStrace } from './strace.js';
-import { SYNC_RULES, type SyncedRole } from './sync-rules.js';
+import {
+  failsEarlierVersions, FILES_FOLLOWED_SINCE, logWritesIn, SYNC_RULES, type SyncedRole, type TracedRequest,
+} from './sync-rules.js';
 import { realPath, STRACE_FLAGS, systemCallsIn, type SystemCall } from './system-calls.js';
 import { WatchedRequests, type WatchedRequest } from './watched-requests.js';
 
@@ -20,6 +22,10 @@ export interface SyncsSeen {
   readonly answers: number;
   /** Those among them that came before those were synced, in words. */
   readonly early: readonly string[];
+  /** The version that first finds any of them, if the check is older. */
+  readonly since?: string;
+  /** The files of the log that were written before an accepted answer, and were never synced before one. */
+  readonly unsynced: readonly string[];
   /** The case of the first of those. */
   readonly scenario?: string;
 }
@@ -52,6 +58,14 @@ function callsIn(seconds: ReadonlyMap<number, readonly SystemCall[]>, { from, to
     .flatMap(([, calls]) => calls.filter(({ at }) => at >= from && at <= to));
   const reply = within.findIndex(({ does }) => does === 'reply');
   return reply === -1 ? within : within.slice(0, reply);
+}
+
+/** @param everSynced by the name of each written file of the log, whether it was synced before any answer */
+function noteLogWrites(everSynced: Map<string, boolean>, request: TracedRequest, files: string): void {
+  for (const { path, isSynced } of logWritesIn(request, files)) {
+    const name = relative(request.directory, path);
+    everSynced.set(name, isSynced || everSynced.get(name) === true);
+  }
 }
 
 export class TracedSyncs {
@@ -108,20 +122,28 @@ export class TracedSyncs {
     let answers = 0;
     let scenario: string | undefined;
     const early: string[] = [];
+    let isOldFailure = false;
+    const everSynced = new Map<string, boolean>();
     for (const { file, windows } of this.#processes) {
       const all = windows.length > 0 && existsSync(file) ? systemCallsIn(readFileSync(file, 'latin1')) : [];
       const seconds = bySecond(all);
       const written = new Set(all.filter(({ does }) => does === 'write' || does === 'rename').map(({ path }) => path));
       for (const window of windows.filter(({ op }) => operations.includes(op))) {
         const calls = callsIn(seconds, window);
-        const missing = judge({ ...window, directory: realPath(window.directory), calls, written }, files);
+        const request = { ...window, directory: realPath(window.directory), calls, written };
+        const missing = judge(request, files);
         if (missing === null) continue;
         answers += 1;
         early.push(...missing.slice(0, 1));
-        if (missing.length > 0) scenario ??= this.#cases.get(window.directory);
+        if (missing.length > 0) {
+          scenario ??= this.#cases.get(window.directory);
+          isOldFailure ||= failsEarlierVersions(role, request, files);
+        } else if (role === 'log') noteLogWrites(everSynced, request, files);
       }
     }
-    return { answers, early, ...scenario !== undefined && { scenario } };
+    const unsynced = [...everSynced.keys()].filter((name) => !everSynced.get(name)).sort();
+    const version = !isOldFailure && { since: FILES_FOLLOWED_SINCE };
+    return { answers, early, unsynced, ...version, ...scenario !== undefined && { scenario } };
   }
 
   end(): void {
