@@ -36,7 +36,7 @@ test.serial('a halt at another entry comes before the difference of its reasons'
   t.regex(cause?.got ?? '', /^n1 halts at entry \d, the cutover entry \(.*raft-unwrap-failed\)$/);
   const printed = consoleOf(tallied, report, null, pc.createColors(false), { known: knownFaults });
   t.regex(printed, /^FAIL \S+ {3}6E-2\/dispatch-is-strict\n {5}rule: \S/);
-  t.regex(printed, /^ {6}1\. .*\n[^]* {7}expected n1 applies entry \d, the cutover entry\n[^]* {5}replay: cutcheck /m);
+  t.regex(printed, /^ +1(-\d+)?\. .*\n[^]* {7}expected n1 applies entry \d, the cutover entry\n[^]* {5}replay: cutcheck /m);
 
   const twin = { id: 'twin', wrong: 'unwraps too early', clause: 'base/start', caught: answersOf(newsOf(tallied)) };
   const hinted = consoleOf(tallied, report, null, pc.createColors(false), { known: () => [twin] });

@@ -11,7 +11,7 @@ const LAST_STEPS = 3;
 export function excerptOf({ command, output, expectedClause }: TutorialRun): string {
   const failure = new RegExp(`^FAIL .* ${expectedClause}\\n(?: .*\\n)+`, 'm').exec(output)?.[0] ?? '';
   // A long item continues on lines that are indented further.
-  const steps = failure.match(/^ +\d+\. .*\n(?: {9,}.*\n)*/gm) ?? [];
+  const steps = failure.match(/^ *\d+(?:-\d+)?\. .*\n(?: {9,}.*\n)*/gm) ?? [];
   const comparison = /^( +)expected [^]*?^\1got .*\n(?:\1 .*\n)*/m.exec(failure)?.[0];
   if (comparison === undefined) throw new Error(`${command}: expected a failure of ${expectedClause}, got:\n${output}`);
   const rule = /^ +rule: .*\n(?: {11}.*\n)*/m.exec(failure)?.[0] ?? '';
