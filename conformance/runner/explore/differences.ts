@@ -30,6 +30,8 @@ export interface Difference {
   readonly starting?: true;
   /** In a later term of one run, only one of the two has raised its raft epoch, and both may. */
   readonly raised?: true;
+  /** The reference has just halted, because it could not write its raised epoch. */
+  readonly haltedAtEpoch?: boolean;
   /** The step is about a call that was still open when its node applied the cutover. */
   readonly afterCutover?: true;
   /** The reference finds a member not capable, while its sidecar's applied index is above its last key change. */
@@ -134,7 +136,9 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       }
       if ('call' in step && okIn(one)['phase'] === 'drained') drained.add(step.call);
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
+      const haltedAtEpoch = past.hasHaltedAtEpoch;
       const context = {
+        haltedAtEpoch,
         ...isBootstrap && repeatedBootstrap(one.latest),
         epoch: there.latest?.epochs?.raft ?? one.latest?.epochs?.raft ?? 0,
         inRepairedBarrier: due.hello.profile === 'repaired' && one.latest?.gate?.users === 'closed',
@@ -163,7 +167,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       }
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
       for (const found of differing(one.state, there.state)) {
-        yield { ...place, of: 'state', kind: 'ok', ...found, repaired: isRepaired(found) };
+        yield { ...place, haltedAtEpoch, of: 'state', kind: 'ok', ...found, repaired: isRepaired(found) };
       }
     }
     const [more] = mine.length === 0 ? other : [];

@@ -18,10 +18,13 @@ export class NodePast {
   #hasRaisedOverRotationRow = false;
   #applied = 0n;
   #cutoverEntry: CutoverEntry = 'none';
+  #leads = false;
+  #hasHaltedAtEpoch = false;
 
   take(moment: Moment): void {
     this.#followRotations(moment);
     this.#followCutoverEntry(moment);
+    this.#followHalt(moment);
     const { op, outcome, states } = moment;
     const state = states.at(-1);
     if (op === 'open') this.#termsLed = 0;
@@ -52,6 +55,18 @@ export class NodePast {
     const index = log?.findLast(({ form }) => form === 'cutover')?.index ?? 0n;
     if (index > this.#applied) this.#cutoverEntry = 'pending';
     else this.#cutoverEntry = op === 'apply' && index > before ? 'just-applied' : 'none';
+  }
+
+  #followHalt({ states }: Moment): void {
+    const state = states.at(-1);
+    // A write that fails for an entry has the reason `apply-refused` or `store-failure`.
+    this.#hasHaltedAtEpoch = this.#leads && state?.halted?.join() === 'write-failed';
+    if (state !== undefined) this.#leads = state.role?.is === 'leader';
+  }
+
+  /** It has just halted as a leader that cannot write its raised epoch. */
+  get hasHaltedAtEpoch(): boolean {
+    return this.#hasHaltedAtEpoch;
   }
 
   /** This run has rotated to the active raft key, and its registry row under that key has its epoch. */
