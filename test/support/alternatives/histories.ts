@@ -45,6 +45,12 @@ export const HALT: Step[] = [
   { on, op: 'apply', may: ['halted', 'refused'] }, { on, op: 'admin', rpc: 'GetCapability', call },
 ];
 
+export const UNWRITTEN_EPOCH: Step[] = [
+  ...start, elect('first'), { on, op: 'commit', to: 'last' },
+  { on, op: 'disk.fail', what: 'sidecar', from: 1 }, { on, op: 'apply', may: ['ok', 'halted'] },
+  ...append('registration'), { on, op: 'disk.heal' }, { on, op: 'close' }, { on, op: 'open' }, ...sync(),
+];
+
 export const REPEATED_BOOTSTRAP: Step[] = [...start, ...lead, ...propose('bootstrap', bootstrap)];
 
 export const REPEATED_BOOTSTRAP_RPC: Step[] = [

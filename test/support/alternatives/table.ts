@@ -204,7 +204,7 @@ export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<str
     'keep-equal-epoch': { oppositeOf: 'raise-again' },
     'keeps-refusing': {
       edits: [['repair/fresh-epoch.js', 'this.#parts.halt?.(failure);', ';']],
-      run: 'tables/writes/raised-epoch/sidecar-1/**',
+      run: 'tables/writes/raised-epoch/sidecar-1/**', history: histories.UNWRITTEN_EPOCH,
     },
     'counts-rotation': {
       edits: [REGISTERS_AFTER_ROTATION], run: '{keys/*,catch-up/ten-*,admin/rotation-*}/*',
