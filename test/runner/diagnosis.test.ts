@@ -121,3 +121,11 @@ test.serial("a node's own entry that does not decrypt is not called plaintext", 
   t.true(report.failures.some(({ got }) => got.includes('an envelope that does not decrypt')));
   t.false(report.causes?.some(({ harm, got }) => harm === 'plaintext' || got.includes('plaintext')));
 });
+
+test.serial('a correct halt is told by what the node lacks, and a repeated error by its first step', async (t) => {
+  const causeOf = async (mutant: string, id: string) => (await runMutant(mutant, `${id}/**`)).report.causes?.[0];
+  t.regex((await causeOf('cut-takes-the-rest', 'keys/complete-through'))?.expected ?? '', /^n1 has not lost entry 3/);
+  t.regex((await causeOf('without-snap-carries-cutover', 'snapshot/at-the-cutover'))?.expected ?? '',
+    /^n3 has recorded the cutover before entry 4/);
+  t.regex((await causeOf('refused-rotation-keeps-its-id', 'admin/term-lost'))?.got ?? '', /had failed at step \d+$/);
+});

@@ -206,7 +206,7 @@ export class Nodes {
   /** Encryption is on where the run has a KEK, and where it is not said otherwise. */
   #startedAs({ encryption, kek: which, members = [], groups = 1 }: StartOptions = {}): Omit<ReplicaOptions, 'directory'> {
     const { aead, kek } = this.#setting;
-    const found = which === 'none' ? null : which === 'other' ? new Kek(aead, 'of another run', new Uint8Array(KEK_LENGTH)) : kek;
+    const found = which === 'none' ? null : which === 'other' ? new Kek(aead, 'the KEK of another run', new Uint8Array(KEK_LENGTH)) : kek;
     return { kek: found, encryption: encryption ?? kek !== null, members, groups };
   }
 

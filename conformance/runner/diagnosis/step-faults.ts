@@ -58,7 +58,7 @@ export function wrongHalt(moment: Moment, why: readonly string[]): StepFault {
     ...clause === '6E-2/decode-first' && { says: 'A replica unwraps a valid envelope after the proposal header.' },
     isOfReason: !unwraps,
     unexpected: `halt (${why.join(', ')})`,
-    expected: `${node} ${missingForUnwrap(moment, entry, why) ?? dueAction(entry, unwraps)} ${name}`,
+    expected: `${node} ${missingForApply(moment, entry, why) ?? dueAction(entry, unwraps)} ${name}`,
     got: `${node} halts at ${name} (${why.join(', ')})`,
     signature: `halt ${clause ?? entry?.form ?? ''} ${unwraps && clause !== undefined ? '' : why.join()}`,
   };
@@ -86,8 +86,10 @@ export function missedHalt(halt: Moment, step: Step | undefined): StepFault | nu
 export const namesEntry = (at: unknown, { index, entry }: Standing): boolean =>
   at === `${index}` || JSON.stringify(at ?? null).includes(`"${entry}"`);
 
-/** A replica must halt at a wrapped entry if it lacks the key or the cutover index. Its fault is that it lacks them. */
-function missingForUnwrap({ states }: Moment, entry: Standing | undefined, why: readonly string[]): string | undefined {
+/** A replica must halt if it lacks the entry, its key or the cutover index. Its fault is that it lacks them. */
+function missingForApply({ states }: Moment, entry: Standing | undefined, why: readonly string[]): string | undefined {
+  const last = states.at(-1)?.log?.last;
+  if (entry !== undefined && last !== undefined && BigInt(last) < entry.index) return 'has not lost';
   if (entry?.sealed !== true) return undefined;
   if (why.includes('key-not-loaded')) return 'has loaded the key of';
   return states.at(-1)?.cutover === '0' ? 'has recorded the cutover before' : undefined;

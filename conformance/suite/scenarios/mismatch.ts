@@ -16,6 +16,7 @@ export interface Wording { readonly expected: string; readonly got: string }
 export function mismatchWords(check: ScenarioCheckSpec, outcome: Outcome, context: MatchContext, step?: Step): Wording {
   const op = step !== undefined && 'op' in step ? step.op : '';
   if (op === 'disk.heal' && isFields(outcome['ok']) && check.any_of !== undefined) return failedWrites(outcome['ok']);
+  if (step !== undefined && 'find' in step && isFields(outcome['ok'])) return search(step.find.text, outcome['ok']);
   const success = SUCCESSES.get(op) ?? 'the node accepts the request';
   const words = new Mismatch(context, success);
   const isMet = (expect: Expected): boolean =>
@@ -41,6 +42,11 @@ function failedWrites({ failed }: Fields): Wording {
   return failed === 0
     ? { expected: 'the operation succeeds, since none of its writes has failed', got: 'the operation fails' }
     : { expected: 'the operation fails, since one of its writes has failed', got: 'the operation reports success' };
+}
+
+function search(text: string, { found }: Fields): Wording {
+  const words = (isFound: boolean): string => `the text "${text}" is ${isFound ? 'in' : 'not in'} the node's files`;
+  return { expected: words(found !== true), got: words(found === true) };
 }
 
 /** These fields say together how a call stands, so a difference in one of them shows them all. */
