@@ -30,7 +30,7 @@ function summaryOf({ tallied, report }: Awaited<ReturnType<typeof runReference>>
 
 test.serial('the summary names the missing repairs of the earliest two stages, and then the causes', async (t) => {
   const run = ['h13a', 'h2', 'h6-time-out', 'n6'].map((name) => `holes/${name}/*`);
-  const played = await runReference(PUBLISHED, { run });
+  const played = await runReference(PUBLISHED, { run: ['barrier/six-steps/*', 'cutover/recorded/*', ...run] });
   t.deepEqual(summaryOf(played).split('\n').slice(-5, -1), [
     'Repair first, in stage 1: repair/append-rule (H2), repair/copies-apart (N6).',
     'Then, in stage 2: repair/watermark (H13a).',
@@ -41,7 +41,8 @@ test.serial('the summary names the missing repairs of the earliest two stages, a
 
 test.serial('a single stage is named too, but not by a green run without a selection', async (t) => {
   const played = await runReference(PUBLISHED, { profile: 'proposal', run: ['cutover/recorded/*', 'holes/h13e/*'] });
-  t.regex(summaryOf(played), /^Repair first, in stage 7: repair\/sidecar-in-place \(H13e\)\.\nSome .*\nNo report/m);
+  t.regex(summaryOf(played),
+    /^The failed scenarios test these repairs, in stage 7: repair\/sidecar-in-place \(H13e\)\.\nSome .*\nNo report/m);
   const run = { ...played.tallied.run, selection: { run: [], skip: [], fail_fast: false } };
   t.notRegex(summaryOf({ ...played, tallied: { ...played.tallied, run } }), /Repair first|Some repairs/);
 });

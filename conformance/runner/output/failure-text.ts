@@ -89,7 +89,7 @@ function differenceLines([label, text]: Labelled): string[] {
 function numbered(story: readonly Labelled[]): string[] {
   const items = story.map(([steps, sentence]) => labelled(` ${steps.padStart(6)}. `, sentence));
   const left = items.length - SHOWN_SENTENCES;
-  if (left > 1) items.splice(1, left, [`         (report.html has the steps between)`]);
+  if (left > 1) items.splice(1, left, ['         (steps left out; the command after "replay:" shows them)']);
   return items.flat();
 }
 

@@ -1,6 +1,7 @@
 /** What the summary says to repair next. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { halfWords, ORDER_PAGE, REPAIR_STAGES, type Repair } from '../../../spec/repair-order.js';
+import { passesBasicScenarios } from '../report/basic-bug.js';
 import { findingsOfRepair, missingRepairs, stageOf } from '../report/missing-repairs.js';
 import type { Tally } from '../report/tally.js';
 
@@ -17,7 +18,7 @@ export function repairSentences(tallied: Tally, causes: number): string[] {
   });
   if (first === undefined) return [];
   return [
-    `Repair first, ${first}`,
+    `${passesBasicScenarios(tallied) ? 'Repair first' : 'The failed scenarios test these repairs'}, ${first}`,
     ...second === undefined ? [] : [`Then, ${second}`],
     `Some repairs do harm alone. For their order, see "cutcheck book ${ORDER_PAGE}".`,
     ...causes === 0 ? [] : [`This run requires a fix for the ${count(causes, 'cause')} above. ${AFTER_A_REPAIR}`],
