@@ -61,7 +61,7 @@ export const overlookedCaseMutants: readonly EditedMutant[] = [
   ]),
   // Without a gate, a new leader accepts a batch while the cutover entry is unapplied.
   ...edited({ format, base: 'base-b' }, [
-    ['append-rule-reads-the-header', 'repair/append-rule', 'tells a wrapped proposal by its header, which a batch has too',
+    ['append-rule-reads-the-header', 'repair/append-rule', 'takes a batch for a wrapped proposal',
       ['6E-2/intake', 'tag, proposal, key, data:', `tag, proposal, key: key ?? (${LOOKS_WRAPPED} ? -1 : null), data:`],
       ['repair/append-rule', 'key === null : key === raftKey', 'key === null : key === raftKey || key === -1']],
   ]),
