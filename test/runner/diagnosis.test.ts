@@ -96,7 +96,7 @@ test.serial('the page opens the player at the failing step, and keeps the text o
   if (cause?.symptom === undefined) return t.fail('no cause');
   const html = causeSections([{ ...cause, symptom: { ...cause.symptom, got: '<script>' } }], tallied).join('');
   t.true(html.includes(`data-case="leader/after-the-cutover" data-step="${cause.symptom.step?.number}"`));
-  t.regex(html, /<ol><li>Set-up: n1, n2 and n3 run/);
+  t.regex(html, /<li data-steps="1-\d+">Set-up: n1, n2 and n3 run/);
   t.false(html.includes('<script>'));
 });
 
