@@ -42,6 +42,14 @@ test('files with random names leave room for a frequent system call', (t) => {
   t.true(taken([...temporary, ...repeated({ after: 'the write to log' }, 500)]).some((at) => at >= 500));
 });
 
+test('a rare kind of power loss gets a turn, although its system call is frequent', (t) => {
+  const losses = [...TABLES, ...repeated({ after: 'the write to log' }, 500)]
+    .map((state) => ({ ...state, kind: 'power-loss' as const }));
+  for (const loss of [{ kind: 'torn-append' }, { kind: 'power-loss', afterWriteback: true }] as const) {
+    t.true(taken([...losses, { after: 'the write to log', ...loss }]).includes(losses.length));
+  }
+});
+
 test('first starts get a tenth of the budget, and one place even if plaintext could fill it', (t) => {
   const firstStarts = (others: readonly Partial<CrashState>[]): number =>
     taken([...repeated({ isFirstStart: true }, 500), ...others]).filter((at) => at < 500).length;

@@ -74,6 +74,8 @@ interface Candidate {
   readonly leaks: boolean;
   /** The case of the report. All first starts take their turns as one. */
   readonly group: string;
+  readonly kind: string;
+  readonly afterWriteback: boolean;
   /** The call that leaves this state. */
   readonly systemCall: string;
   /** The call that turns it into the next state of its request, or else `systemCall`. */
@@ -97,13 +99,14 @@ export class Selection {
   /** @param states those of one request and kind in the order of their system calls */
   add(states: readonly CrashState[]): void {
     for (const [at, state] of states.entries()) {
-      const { shape, leak } = state;
+      const { shape, leak, kind, afterWriteback } = state;
       const systemCall = systemCallOf(state);
       const next = states[at + 1] ?? state;
-      const isSuccessor = next.kind === state.kind && next.request.number === state.request.number;
+      const isSuccessor = next.kind === kind && next.request.number === state.request.number;
       this.#candidates.push({
         state, shape, number: this.found, lot: hashOf(`${this.found}`), leaks: leak !== undefined,
-        group: groupOf(state), systemCall, nextCall: isSuccessor ? systemCallOf(next) : systemCall,
+        group: groupOf(state), kind, afterWriteback, systemCall,
+        nextCall: isSuccessor ? systemCallOf(next) : systemCall,
       });
       this.#frequencies.set(systemCall, (this.#frequencies.get(systemCall) ?? 0) + 1);
       this.shapes.add(shape);
@@ -134,7 +137,9 @@ export class Selection {
     }
     const isNewShape = (one: Candidate): boolean => firstOfShape.get(one.shape) === one;
     const drawn = this.#candidates.sort((one, other) => takenFirst(one, other) || (one.lot < other.lot ? -1 : 1));
-    const duplicates = spread(drawn.filter((one) => !isNewShape(one)));
+    // A run that reaches all shapes can call a known failure repaired, so every version must take the same duplicates.
+    const duplicates = inTurns(drawn.filter((one) => !isNewShape(one)),
+      ({ group }) => group, ({ systemCall }) => systemCall, ({ shape }) => shape);
     return [...this.#rankShapes(drawn.filter(isNewShape)), ...duplicates].sort(takenFirst).slice(0, this.#budget);
   }
 
@@ -159,6 +164,12 @@ export class Selection {
 const takenFirst = (one: Candidate, other: Candidate): number =>
   Number(other.state === null) - Number(one.state === null);
 
-/** Operations take turns, or the many states of an engine's start would use up the budget. So do their system calls. */
-const spread = (candidates: readonly Candidate[]): Candidate[] =>
-  inTurns(candidates, ({ group }) => group, ({ systemCall }) => systemCall, ({ shape }) => shape);
+/**
+ * Operations take turns, or the many states of an engine's start would use up the budget. Power losses of only the
+ * request's own changes get every other turn, since older damage cannot mask their failures. Then the kinds of loss
+ * take turns, and then the system calls.
+ */
+const spread = (candidates: readonly Candidate[]): Candidate[] => inTurns(
+  candidates,
+  ({ group }) => group, ({ afterWriteback }) => `${afterWriteback}`, ({ kind }) => kind, ({ systemCall }) => systemCall,
+);
