@@ -1,4 +1,4 @@
-/** Lines on a corrected scenario in an older list of known failures. */
+/** An older list of known failures, beside the checks that have been added, tightened or relaxed since. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,4 +39,41 @@ test.serial('the imitation of elastickv still has H12, and the published design 
   };
   t.deepEqual(await exposed('upstream'), ['H12']);
   t.deepEqual(await exposed('proposal'), []);
+});
+
+async function runWith(version: string, lines: readonly string[], ...options: string[]) {
+  writeFileSync(list, [`# Recorded with cutcheck ${version}`, '#repairs', ...lines, ''].join('\n'));
+  return cutcheck(['run', '--run', 'disk/log/*', '--baseline', list, '--out', 'out', ...options], { cwd: home });
+}
+
+test.serial('a relaxed check may pass, unlike another check of its scenario', async (t) => {
+  const codeOf = async (version: string, check: string) =>
+    (await runWith(version, [`admin/codes/${check} answer`], '--run', 'admin/codes/*')).code;
+  t.is(await codeOf('0.14.0', 'worth-a-retry'), 0);
+  t.is(await codeOf('0.15.0', 'worth-a-retry'), 3);
+  t.is(await codeOf('0.14.0', 'wrong-request'), 3);
+});
+
+test.serial('a failure that is newer than the list fails the job only if it is required', async (t) => {
+  const ofVersion14 = ['--composition', 'proposal', '--run', 'append/malformed-key-entries/*', '--profile'];
+  const { code, stdout } = await runWith('0.13.0', [], ...ofVersion14, 'proposal');
+  t.is(code, 0);
+  t.regex(stdout, /is older than \d+ failures? that the profile allows; the same command with --record/);
+  t.notRegex(stdout, /FAIL|new failure/);
+  t.notRegex(readFileSync(join(home, 'out/junit.xml'), 'utf8'), /<failure/);
+
+  t.is((await runWith('0.13.0', [], ...ofVersion14, 'repaired')).code, 1);
+  t.is((await runWith('0.14.0', [], ...ofVersion14, 'proposal')).code, 1);
+  t.is((await runWith('0.13.0', [], ...ofVersion14, 'proposal', '--run', 'holes/h2/*')).code, 1);
+
+  await runWith('0.13.0', [], ...ofVersion14, 'proposal', '--record');
+  t.regex(readFileSync(list, 'utf8'), /^append\/malformed-key-entries\//m);
+});
+
+test.serial('a stricter invariant hides no regression in the rest of its scenario', async (t) => {
+  const options = ['--composition', 'proposal', '--profile', 'proposal', '--run', 'snapshot/disk-fails-on-the-way/*'];
+  const { stdout } = await runWith('0.13.0', [], ...options);
+  t.regex(stdout, /^new failure: snapshot\/disk-fails-on-the-way\/goes-on/m);
+  t.notRegex(stdout, /^new failure: invariants\/i2-/m);
+  t.regex((await runWith('0.14.0', [], ...options)).stdout, /^new failure: invariants\/i2-/m);
 });

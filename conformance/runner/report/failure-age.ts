@@ -16,7 +16,7 @@ export const newSince = ({ since }: Pick<PlannedCheck, 'since'>, list: KnownList
 /** The version that could first find the failure of a case, if the list is older. */
 type FailureAge = (check: PlannedCheck, failed: TalliedCase) => string | undefined;
 
-/** A failure is newer than the list if its check is, or its scenario, its step, or each unlisted problem of its race. */
+/** A failure is newer than the list if its check is, its scenario, its step, or each unlisted problem of its race. */
 export function failureAges({ run: { baseline }, plan }: Tally): FailureAge {
   const planned = plan?.checks ?? [];
   const known = new Map(baseline?.known.map((one) => [one.check, one]));

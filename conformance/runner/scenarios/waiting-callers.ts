@@ -26,7 +26,7 @@ export async function tickUntilAwake(
   return null;
 }
 
-/** Takes a step of a cutover call. While it drains or backs off on an idle leader, advances the clock and asks again. */
+/** Steps a cutover call. While it drains or backs off on an idle leader, advances the clock and asks again. */
 export async function stepPastPolling(cluster: Cluster, node: string, step: () => Promise<Told>): Promise<Told> {
   let told = await step();
   for (const [at, ms] of TICKS_MS.entries()) {

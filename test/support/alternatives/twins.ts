@@ -19,7 +19,8 @@ export const TWINS: Readonly<Record<string, Twin>> = {
   'a waiting RPC that appends a second cutover entry': ['typescript', [
     TS.cutover(`if (this.node.coordinator.gate.isClosed) {
       while (this.node.coordinator.gate.isClosed) await nextChange(this.node, call.signal, 'admin');
-      return { index: await this.proposeCutover(cutoverEntry(this.node, proposer), call), wasAlreadyActive: false }; }`),
+      const index = await this.proposeCutover(cutoverEntry(this.node, proposer), call);
+      return { index, wasAlreadyActive: false }; }`),
   ], ['admin/waiting-call/returns', 'admin/cutover-while-asking/looks-again-after-waiting']],
 
   'a waiting RPC that nobody wakes': ['go', [

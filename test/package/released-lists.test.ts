@@ -1,0 +1,23 @@
+/** An unchanged store meets the list of known failures that an earlier release has recorded for it. */
+import { join } from 'node:path';
+import test from 'ava';
+import { report } from '../../conformance/driver/report-schema.js';
+import { cutcheck, home, json } from '../support/released-files.js';
+import { exampleOf } from '../support/released-kits.js';
+
+/** The lists were recorded with the same options. */
+const OPTIONS = ['--profile', 'proposal', '--skip', 'preempt/**', '--skip', 'race/**', '--seed', '01', '--slow', '10'];
+
+for (const [release, store] of [['ef697f3', 'example'], ['79508d9', 'example'], ['79508d9', 'upstream']] as const) {
+  test.serial(`${store} meets its list of ${release}, and one line counts the newer failures`, async (t) => {
+    const list = join(home, release, `lists/${store}.txt`);
+    const adapter = store === 'example' ? ['--', ...exampleOf(release).build(false)] : ['--composition', store];
+    const { stdout } = await cutcheck('run', ...OPTIONS, '--jobs', '1', '--baseline', list, '--out', 'out', ...adapter);
+    const { baseline, failures } = report.parse(json('out/report.json'));
+    const required = new Set(failures.filter((one) => one.required).map(({ check }) => check));
+    // The example conforms. A new required check may find another fault of upstream.
+    t.is(required.size > 0, store === 'upstream');
+    t.deepEqual(baseline?.differing.filter(({ check, since }) => since === undefined || !required.has(check)), []);
+    t.regex(stdout, /^note: .* is older than \d+ failures? that the profile allows; .*--record/m);
+  });
+}
