@@ -84,6 +84,7 @@ export const FULL_ONLY: TestFiles = {
   'go-etcd-raft-whole': 'the Go store behind a Ready loop passes a whole run',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
   'alternatives': 'each alternative that the spec permits passes, and one store with all compatible ones a whole run',
+  'released-lists': 'the example and upstream meet the lists of known failures that earlier releases have recorded',
   'kit-alternatives': 'each permission about callers, waits and halts passes on both kits, and each faulty twin fails',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',

@@ -66,7 +66,7 @@ test('a closed gate has the title of H12 only after a call was cancelled after i
   // Here the cancelled call ends early, and its gate is open.
   const endsEarly = 'barrier/caller-goes-behind-the-append/*';
   const closedGate = changing('n1', 'state', (state) => { state['gate'] = { users: 'closed', admins: 'open' }; });
-  t.deepEqual(await signsIn('proposal', endsEarly), [undefined]);
+  t.deepEqual(await signsIn('proposal', endsEarly), []);
   t.deepEqual(await signsIn('proposal', endsEarly, closedGate), ['H12']);
 });
 

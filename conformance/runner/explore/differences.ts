@@ -46,6 +46,10 @@ export interface Difference {
   readonly neverAppended?: boolean;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
+  /** The step is about a call whose caller has cancelled. */
+  readonly cancelled?: boolean;
+  /** The difference is in the ticket of an admin who has cancelled. */
+  readonly outlivesCaller?: boolean;
   /** The reference has halted. */
   readonly halted?: boolean;
   /** Under `repaired`, the reference's gate is closed for users. */
@@ -87,6 +91,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   const changes = new Set(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'propose' && CHANGES_KEYS.has(step.source) ? [step.ticket] : []));
   const bootstraps = new Set<string>();
   const drained = new Set<string>();
+  /** The calls, and the tickets of key changes, whose callers have left. */
+  const cancelled = new Set<string>();
   const appended = new Set(due.played.moments.map(({ made }) => made?.by));
   for (const { number, step } of due.followed) {
     // The store cannot be brought into this situation, so it was not asked for the rest.
@@ -95,6 +101,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
     const [mine, other] = [expected.at(number, on), got.at(number, on)];
     copies.take(step, mine);
     if ('op' in step && step.op === 'propose' && step.source === 'bootstrap') bootstraps.add(step.ticket);
+    if ('call' in step && step.op.endsWith('.expire')) cancelled.add(step.call);
+    if ('op' in step && step.op === 'cancel' && changes.has(step.ticket)) cancelled.add(step.ticket);
     const isBootstrap = 'ticket' in step && bootstraps.has(step.ticket ?? '');
     const past = pasts.get(on) ?? new NodePast();
     pasts.set(on, past);
@@ -147,6 +155,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         refusal: refusalIn(there),
         neverAppended: 'source' in step && isKeyEntry(step.payload) && !appended.has(step.ticket),
         afterDrain: 'call' in step && drained.has(step.call),
+        cancelled: 'call' in step && cancelled.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,
       };
       if (context.delayed && there.moment.op !== op) {
@@ -167,7 +176,9 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       }
       if (one.state === null || there.state === null || (starting.has(on) && isBehind(one.state, there.state))) continue;
       for (const found of differing(one.state, there.state)) {
-        yield { ...place, haltedAtEpoch, of: 'state', kind: 'ok', ...found, repaired: isRepaired(found) };
+        const outlivesCaller = found.path[0] === 'tickets' && cancelled.has(found.path[1] ?? '');
+        const repaired = isRepaired(found);
+        yield { ...place, haltedAtEpoch, of: 'state', kind: 'ok', ...found, outlivesCaller, repaired };
       }
     }
     const [more] = mine.length === 0 ? other : [];
