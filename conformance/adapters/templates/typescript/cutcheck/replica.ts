@@ -322,8 +322,7 @@ export class Replica<Of extends Store> {
       this.#halted ??= error.reasons;
       throw error;
     }
-    const { applied } = await this.store.state();
-    return { applied, results };
+    return { applied: (await this.store.state()).applied, results };
   }
 
   /** What a snapshot stands for is not applied. */
