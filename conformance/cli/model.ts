@@ -116,7 +116,9 @@ function checkArguments(args: readonly string[], { config = false, list: lists =
     const command = commandForFile(file, module ?? (isUserFile(name) ? name : bundled));
     throw new UsageError(`--config prints a configuration, and takes no file. To run ${file}: ${command}`);
   }
-  const userFile = args.length === 0 ? module : args.find(isUserFile);
+  // TLC also takes the path of a module without its extension.
+  const unknown = args.filter((one) => nameIn(NAMES, one) === undefined && !shortConfigurationNamed(one));
+  const userFile = args.length === 0 ? module : [...args, ...unknown.map((one) => `${one}.tla`)].find(isUserFile);
   if (userFile !== undefined && args.length <= 1 && !lists) {
     throw new UsageError(`a question needs the name of a model, got only the file ${userFile}. `
       + `To check that file: ${commandForFile(userFile, module)}`);

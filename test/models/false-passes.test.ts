@@ -165,6 +165,8 @@ withTlc('advice names the copy of a model, and the bundled one does not run in i
     'model NoExemption --module Mine.tla': /check Mine\.tla --config \S+\/tla\/NoExemption\.cfg/,
     'model Barrier.tla --config my.cfg': /check Barrier\.tla --config my\.cfg --lib/,
     'model ./Barrier.tla': /model barrier --module \.\/Barrier\.tla/,
+    'model ./QuiescenceBarrier': /check \.\/QuiescenceBarrier\.tla --config/,
+    'model QuiescenceBarrier --config': /^INVARIANT/m,
     'model --module Barrier.tla': /model barrier --module Barrier\.tla/,
     'check Barrier.tla --config LeaderChange.cfg': /cutcheck's module Invariants, add --lib /,
   };
