@@ -3,7 +3,7 @@
  * docs/adapter-guide.md explains it. You write `write`, and `read` too from level L2 on.
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { keysIn } from './key-entries.ts';
 
@@ -41,7 +41,8 @@ export class Translator {
 
   constructor(format: OwnFormat, kek: Uint8Array, dataRoot: string) {
     [this.#format, this.#kek, this.#file] = [format, kek, join(dataRoot, '.keys-of-entries')];
-    for (const line of existsSync(this.#file) ? readFileSync(this.#file, 'utf8').split('\n') : []) {
+    const exists = statSync(this.#file, { throwIfNoEntry: false }) !== undefined;
+    for (const line of exists ? readFileSync(this.#file, 'utf8').split('\n') : []) {
       const [id, wrapped] = line.split(' ');
       if (wrapped !== undefined) this.#learn(Number(id), Buffer.from(wrapped, 'hex'));
     }

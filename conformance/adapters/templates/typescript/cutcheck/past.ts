@@ -3,7 +3,7 @@
  * process has ended, and when an older copy of the store was put back.
  */
 import { createHash } from 'node:crypto';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const EMPTY = '00'.repeat(32);
@@ -16,7 +16,8 @@ export class Past {
 
   constructor(file: string) {
     this.#file = file;
-    for (const line of existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []) {
+    const exists = statSync(file, { throwIfNoEntry: false }) !== undefined;
+    for (const line of exists ? readFileSync(file, 'utf8').split('\n') : []) {
       const [what = '', index = '', value] = line.split(' ');
       if (value !== undefined) this.#known.set(`${what} ${index}`, value);
     }
