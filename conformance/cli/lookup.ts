@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { symptomsOf } from '../../spec/finding-symptoms.js';
 import { reasons, type Reason } from '../../spec/reasons.js';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { DRAWN, NO_CLAUSE, raceProblemName } from '../driver/events.js';
+import { DRAWN, failureKind, NO_CLAUSE, raceProblemName } from '../driver/events.js';
 import { ONCE_MORE } from '../driver/transcripts.js';
 import { CAPABILITIES } from '../protocol/operations.js';
 import { isHistory } from '../runner/plan/rerun.js';
@@ -18,7 +18,9 @@ import { knownFaults } from './known-faults.js';
 /** Null: it is none of them. */
 export function meaningOf(name: string): readonly string[] | null {
   const meaning = hole(name) ?? invariant(name) ?? reason(name) ?? fault(name);
-  if (meaning === null) return designMeaningOf(name) ?? driverMeaningOf(name) ?? raceProblem(name);
+  if (meaning === null) {
+    return designMeaningOf(name) ?? driverMeaningOf(name) ?? raceProblem(name) ?? kind(name) ?? crashPoint(name);
+  }
   // A rule may have the name of a reason or a mutant.
   const rule = ruleLines(name);
   return rule === null ? meaning : [...meaning, '', ...rule];
@@ -34,6 +36,7 @@ export function termLines(name: string): string[] {
 export const meanings = (): readonly string[] => [
   ...[...findings(), ...DRIVER_CHECKS].map(({ id }) => id),
   ...[INVARIANTS, reasons, CAPABILITIES].flatMap((table) => Object.keys(table)), ...designMeanings(),
+  ...raceProblemName.options, ...failureKind.options, ...BUNDLED_CRASH_POINTS,
 ];
 
 /** The checks and cases that a run adds to those of the suite, and the names of the protocol. Null for any other. */
@@ -49,7 +52,7 @@ export function driverMeaningOf(name: string): readonly string[] | null {
       `Shrink it to a scenario: cutcheck explore --seed ${name.slice(DRAWN.length)} --histories 1 -- COMMAND`,
     ];
   }
-  const about = Object.entries({ ...CAPABILITIES, [NO_CLAUSE]: ABOUT_NO_CLAUSE, raceProblemName }).find(([id]) => id === name)?.[1];
+  const about = Object.entries({ ...CAPABILITIES, [NO_CLAUSE]: ABOUT_NO_CLAUSE }).find(([id]) => id === name)?.[1];
   if (about === undefined) return null;
   return [...paragraph(plain(`${name}: ${about}`)), '', `The adapter protocol: ${pagePath('docs/protocol.md')}`];
 }
@@ -110,12 +113,41 @@ const remedyLines = (remedy: string): string[] => !OF_THE_SERVER.test(remedy) ? 
   'If your own store gave this reason in a failed check, read the clause below instead.',
 ];
 
-/** The manual has a row for each. */
 function raceProblem(name: string): readonly string[] | null {
   if (!raceProblemName.safeParse(name).success) return null;
-  const rows = readFileSync(join(packageRoot(), 'docs/kits.md'), 'utf8').split('\n').map((line) => line.split('|'));
-  const [, , meaning = ''] = rows.find(([, names]) => names?.includes(`\`${name}\``)) ?? [];
-  return [...paragraph(`${name}, in a race: ${plain(meaning).trim()}`), '', `Races: ${pagePath('docs/kits.md')}`];
+  const [meaning = ''] = manualRow('docs/kits.md', name);
+  return [...paragraph(`${name}, in a race: ${meaning}`), '', `Races: ${pagePath('docs/kits.md')}`];
+}
+
+function kind(name: string): readonly string[] | null {
+  if (!failureKind.safeParse(name).success) return null;
+  const [, advice = ''] = manualRow('docs/debugging.md', name);
+  return [...paragraph(`${name}, as a kind of failure: ${advice}.`), '', `All kinds: ${pagePath('docs/debugging.md')}`];
+}
+
+/** The other cells of the table row whose first cell has the name. */
+function manualRow(page: string, name: string): string[] {
+  const rows = readFileSync(join(packageRoot(), page), 'utf8').split('\n').map((line) => line.split('|'));
+  const [, , ...cells] = rows.find(([, names]) => names?.includes(`\`${name}\``)) ?? [];
+  return cells.map((cell) => plain(cell).trim());
+}
+
+/** Those of the example stores and of the reference, which the suite must not import. */
+const BUNDLED_CRASH_POINTS: readonly string[] = [
+  'log.written', 'fsm.written', 'sidecar.written',
+  'sidecar.tmp-created', 'sidecar.tmp-written', 'sidecar.tmp-synced', 'sidecar.renamed', 'sidecar.dir-synced',
+  'identity.tmp-synced', 'identity.renamed', 'identity.written',
+  'log.identity-written', 'log.appended', 'log.cut', 'fsm.batch-written',
+];
+
+function crashPoint(name: string): readonly string[] | null {
+  const point = name.replace(/[#+].*/, '');
+  if (!BUNDLED_CRASH_POINTS.includes(point)) return null;
+  return [
+    ...paragraph(`${point} is a crash point: a place right after a write, fsync or rename, at which the suite can `
+      + `crash the node. Each adapter names its own. To crash only there, run with --crash ${point}.`),
+    '', `Crash points: ${pagePath('docs/protocol.md')}`,
+  ];
 }
 
 let faults: ReturnType<typeof knownFaults> | undefined;

@@ -5,10 +5,12 @@ import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
+import { CRASH_POINTS } from '../../conformance/adapters/reference/crash-points.js';
 import { clauseNamed } from '../../conformance/cli/explain.js';
 import { SUMMARIES } from '../../conformance/cli/help.js';
 import { meaningOf, plain, termLines } from '../../conformance/cli/lookup.js';
 import { milestoneSummary } from '../../conformance/cli/milestone.js';
+import { failureKind } from '../../conformance/driver/events.js';
 import { modelsOf } from '../../conformance/models/clause-models.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { MILESTONES, milestones } from '../../spec/milestones.js';
@@ -38,6 +40,15 @@ test('a clause has the model with its action first, or no model', (t) => {
   t.like(modelsOf('6E-2/barrier-2-drain'), [{ module: 'tla/Barrier.tla', definitions: ['DrainStep'] }]);
   t.deepEqual(modelsOf('base/big-endian'), []);
   t.is(clauseNamed('6e-2/Dispatch-Is-Strict'), '6E-2/dispatch-is-strict');
+});
+
+test('explain knows the kinds of failure and the crash points', (t) => {
+  const text = (name: string): string => meaningOf(name)?.join(' ') ?? '';
+  for (const kind of failureKind.options) t.regex(text(kind), /as a kind of failure: [A-Z]/, kind);
+  t.regex(text('timed-out'), /--slow N/);
+  t.regex(text('sidecar.renamed#2+power'), /--crash sidecar\.renamed\./);
+  for (const point of [...CRASH_POINTS, 'sidecar.written']) t.regex(text(point), /is a crash point/, point);
+  t.throws(() => clauseNamed('sidecar.renamd'), { message: /sidecar\.renamed/ });
 });
 
 test('explain --all prints the whole section of a clause, also for its check', async (t) => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { stage6EExitCode } from '../../conformance/runner/report/report-json.js';
 import { judgeAdapter } from '../../conformance/run-suite.js';
+import { cutcheck } from '../support/command.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-repairs-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -24,6 +25,18 @@ test('a store that loses a repair fails against a new list', async (t) => {
   const lost = await judge(list, 'proposal', 'h2');
   t.like(lost, { verdict: 'conformant', code: 1, causes: [{ case: 'holes/h2' }] });
   t.truthy(lost.causes?.[0]?.story);
+});
+
+test('the command after "again:" fails for a lost repair, and passes once it is back', async (t) => {
+  writeFileSync(join(home, 'again.txt'), '#repairs\n');
+  const run = (line: string) => cutcheck(line.replaceAll("'", '').split(' '), { cwd: home });
+  const { stdout } = await run('run --profile proposal --composition proposal --baseline again.txt --slow 10 '
+    + '--run cutover/first-wins/index-stays --run holes/h2/*');
+  const again = /again: cutcheck (.*)/.exec(stdout)?.[1] ?? '';
+  const lost = await run(again);
+  t.is(lost.code, 1, again + lost.stdout);
+  const repaired = await run(again.replace('--composition proposal', '--composition repaired'));
+  t.is(repaired.code, 0, again + repaired.stdout);
 });
 
 test('an older list gets a note, and then covers only the repairs that were recorded', async (t) => {

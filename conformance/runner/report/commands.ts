@@ -32,8 +32,8 @@ function againArguments(tallied: Tally, check: PlannedCheck, id: string): string
   const cells = isRace && !options.includes('--cells') ? ['--cells', 'all'] : [];
   // Only its list makes an unrequired check fail a run.
   const needsList = baseline !== undefined && !check.required && isGuarded(check, baseline);
-  const list = needsList ? ['--baseline', baseline.file] : [];
-  return ['run', ...selectionFor(tallied, check, id), ...cells, ...options, ...list];
+  const list = needsList ? [...repeated('--run', passingCheck(tallied)), '--baseline', baseline.file] : [];
+  return ['run', ...selectionFor(tallied, check, id), ...list, ...cells, ...options];
 }
 
 /** Some checks span the whole suite. Their failure also shows in its scenario or vector alone. */
@@ -58,11 +58,15 @@ function scenarioPatterns(tallied: Tally, check: PlannedCheck, scenario: string)
   const needsOnlyChecks = own.length > 0 && (check.id === DEATHS_CHECK || isOfCrashes(check));
   const pattern = `${scenario}/${needsOnlyChecks ? '*' : '**'}`;
   if (own.some(({ required }) => required) || !check.required) return [pattern];
-  // Without a required check, the run would end in `nothing-ran` once the store is repaired. So it gets one.
+  return [pattern, ...passingCheck(tallied)];
+}
+
+/** A required check to add to a selection without one, which would end in `nothing-ran` once the store is repaired. */
+function passingCheck(tallied: Tally): string[] {
   const required = tallied.checks.filter((each) => each.check.required && each.check.kind !== 'invariant');
   const other = required.find(({ verdict }) => verdict === 'passed')
     ?? required.find((each) => each.verdict === 'deselected' && each.check.scenario === BASIC_SCENARIO);
-  return other === undefined ? [pattern] : [pattern, other.check.id];
+  return other === undefined ? [] : [other.check.id];
 }
 
 /** Every adapter that plays scenarios can play it. */
