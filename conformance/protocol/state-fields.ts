@@ -37,6 +37,10 @@ export const STATE_FIELDS: Readonly<Record<StateField, StateFieldRow>> = {
     subject: 'the hash of the applied payloads', clause: null,
     explore: 'never', audit: 'whole', survivesCrash: true,
   },
+  chain_by_kit: {
+    subject: 'whether the kit keeps the chain', clause: null,
+    explore: 'never', audit: 'never', survivesCrash: true,
+  },
   cutover: {
     subject: 'the cutover index', clause: 'repair/cutover-write-once',
     explore: 'whole', audit: 'custom', survivesCrash: true, milestone: '6E-1',

@@ -25,7 +25,9 @@ const RAISES_IN_THE_FILE: readonly Edit[] = [
         draft, _ := os.CreateTemp(n.disk.root, "")
         _, _ = draft.Write(text)
         _ = draft.Close()
+        cutover := n.sidecar.Cutover
         _ = os.Rename(draft.Name(), path)
+        if has("hangs") && n.sidecar.Cutover != cutover { select {} }
       }
       if has("unlocked") { n.unlocked(raise) } else { raise() }
       n.sidecar = readFile(path)
@@ -53,3 +55,10 @@ for (const [habits, check, call] of [
     t.deepEqual([...new Set(baseline?.differing.map(({ since }) => since))], ['0.15.0']);
   });
 }
+
+withGo("a hang after a file operation is new to that list, also if only the adapter's check reports it", async (t) => {
+  const options = { env: { RAISE: 'unlocked, always, hangs' }, baseline: emptyListOf('0.14.0') };
+  const { baseline } = await judge(preemptibleGoStore, RAISES_IN_THE_FILE, [`${RACE}/restarts*`],
+    { ...options, profile: 'proposal' });
+  t.like(baseline?.differing, [{ check: 'adapter/finishes-scenarios', since: '0.15.0' }]);
+});

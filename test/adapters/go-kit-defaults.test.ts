@@ -17,6 +17,8 @@ const correct = variant(before('waiters.go', 'if w.isLost {', ''));
 const reportsNoHalt = variant(before('main.go', 'if n.diskFailed {', 'n.diskFailed = false'));
 const ignoresFailedWrite = variant(before('base_snapshot.go', 'if *err != nil {', '*err = nil'));
 const answersByIndex = variant(before('waiters.go', 'if w.isLost {', 'w.isLost = false'));
+const losesPayloads = variant(before('main.go', 's.InFlight =',
+  'if n.leader == nil && len(n.waiters) > 0 { s.Chain = make([]byte, 32) }'));
 const acknowledgesAtInstall = variant(before('waiters.go', 'return cutcheck.ErrUnknown',
   'if ctx.Err() == nil { return nil }'));
 
@@ -48,6 +50,12 @@ const STEP_DOWNS = [
 
 withGo('a deposed leader may keep its callers waiting', async (t) => {
   t.like(await correct(STEP_DOWNS), { verdict: 'conformant', failures: [] });
+});
+
+withGo('a kept caller does not make an unrelated failure new', async (t) => {
+  const { baseline } = await losesPayloads(['intake/what-callers-are-told/*'], { baseline: emptyListOf('0.14.0') });
+  const ofChain = baseline?.differing.filter(({ check }) => check === 'invariants/i13-no-sealed-bytes');
+  t.deepEqual(ofChain?.map(({ since }) => since), [undefined]);
 });
 
 withGo('it fails if it acknowledges an overwritten write, which is new to a list of 0.14.0', async (t) => {

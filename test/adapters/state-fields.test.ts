@@ -54,7 +54,7 @@ test("the TypeScript kit's State has each field of the schema that the kit does 
   const [declaration = ''] = /^export interface State \{[^]*?^\}/m.exec(template('typescript/cutcheck/state.ts')) ?? [];
   const declared = [...declaration.matchAll(/^ {2}readonly (\w+)\??:/gm)].map(([, name]) => name);
   // The kit is the Raft core, and makes `log` from `first` and `last`.
-  const [byKit, ofLog] = [['log', 'role', 'tickets'], ['first', 'last']];
+  const [byKit, ofLog] = [['log', 'role', 'tickets', 'chain_by_kit'], ['first', 'last']];
   const byStore = Object.keys(stateReply.shape).filter((name) => !byKit.includes(name));
   t.deepEqual(declared.sort(), [...byStore, ...ofLog].sort());
 });

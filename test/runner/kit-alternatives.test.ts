@@ -1,11 +1,12 @@
 /** Stores on both kits pass with each permission about callers, waits and halts, and their faulty twins fail. */
 import test from 'ava';
 import type { Report } from '../../conformance/driver/report-schema.js';
-import { HALTS_IN_MEMORY } from '../support/alternatives/kit-halts.js';
-import { judgeOnKit, KITS, type Kit } from '../support/alternatives/kit-stores.js';
+import { HALTS_IN_MEMORY, restoresSnapshot } from '../support/alternatives/kit-halts.js';
+import { GO, judgeOnKit, KITS, type Kit } from '../support/alternatives/kit-stores.js';
 import type { KitVariant } from '../support/alternatives/kit-variant.js';
 import { ROWS } from '../support/alternatives/table.js';
 import { TWINS } from '../support/alternatives/twins.js';
+import type { Edit } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
 
 const testOn: Record<Kit, typeof withGo> = { go: withGo, typescript: test.serial };
@@ -41,6 +42,28 @@ withGo('the report names the excuse of a halt at a damaged sidecar', async (t) =
   const { report } = await judgeOnKit('go', HALTS_IN_MEMORY.go, HALTS_IN_MEMORY);
   t.like(report.excused?.[0], { check: 'invariants/i10-replay-total', excuse: 'damage', name: 'damaged-sidecar' });
 });
+
+const RESTORES = restoresSnapshot();
+const LOSES_WRITES = restoresSnapshot('state.Chain = n.state.Chain', 'state.chain = this.fsm.state.chain;');
+const NO_CHAIN: Record<Kit, Edit> =
+  { go: GO.stateReport('s.Chain = nil'), typescript: ['base/node.js', 'chain: fsm.state.chain,', ''] };
+const NO_REGISTRY: Record<Kit, Edit> =
+  { go: GO.stateReport('return s'), typescript: ['base/node.js', 'registry:', 'unused:'] };
+const NO_GAP = ['lost-plaintext-state', 'lost-state', 'older-state'].map((name) => `compaction/${name}/no-gap`);
+
+for (const kit of KITS) {
+  testOn[kit](`a restore is not judged by the chain of the ${kit} kit`, async (t) => {
+    const { report } = await judgeOnKit(kit, [...LOSES_WRITES[kit], NO_CHAIN[kit]], { run: NO_GAP });
+    t.deepEqual(report.not_run?.map(({ check }) => check).sort(), NO_GAP);
+    t.regex(report.not_run?.[0]?.why ?? '', /the content of a restored state.*keep the chain in your state machine/);
+  });
+
+  testOn[kit](`a restore with its own chain needs no registry on the ${kit} kit`, async (t) => {
+    const { report } = await judgeOnKit(kit, [...RESTORES[kit], NO_REGISTRY[kit]], { run: NO_GAP });
+    t.deepEqual(report.failures.filter(({ check }) => /no-gap|no-sealed-bytes/.test(check)), []);
+    t.deepEqual(report.not_run ?? [], []);
+  });
+}
 
 for (const [title, [kit, edits, fails, more = []]] of Object.entries(TWINS)) {
   testOn[kit](`${title} fails`, async (t) => {

@@ -3,8 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
+import { ADAPTER_CHECKS } from '../../conformance/driver/events.js';
 import { report } from '../../conformance/driver/report-schema.js';
+import { failureAges } from '../../conformance/runner/report/failure-age.js';
 import { cutcheck } from '../support/command.js';
+import { runReference } from '../support/reference-run.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-revised-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -25,6 +28,18 @@ test.serial('lines on holes/h12 that pass fail the job only if the list knows th
   t.is(await exitCode('0.11.0', OF_H12), 0);
   t.is(await exitCode('0.12.0', OF_H12), 3);
   t.is(await exitCode('0.11.0', [...OF_H12, `#case ${INVARIANT} holes/h14 answer`]), 3);
+});
+
+test.serial('halts that the Go kit of 0.14.0 missed may pass, unlike an ignored write error', async (t) => {
+  const [install, compaction] = ['install', 'compaction'].map((name) => `tables/writes/${name}/log-1/goes-on`);
+  const run = ['--run', `${install}/*`, '--run', `${compaction}/*`];
+  const lines = [
+    `${install}/halts answer`, `${install}/same-state setup`,
+    'invariants/i2-no-halt answer', `#case invariants/i2-no-halt ${compaction} answer`,
+  ];
+  t.is(await exitCode('0.14.0', lines, ...run), 0);
+  t.is(await exitCode('0.15.0', lines, ...run), 3);
+  t.is(await exitCode('0.14.0', [`${install}/answered answer`], ...run), 3);
 });
 
 test.serial('a recording removes the lines on holes/h12 that pass', async (t) => {
@@ -76,4 +91,16 @@ test.serial('a stricter invariant hides no regression in the rest of its scenari
   t.regex(stdout, /^new failure: snapshot\/disk-fails-on-the-way\/goes-on/m);
   t.notRegex(stdout, /^new failure: invariants\/i2-/m);
   t.regex((await runWith('0.14.0', [], ...options)).stdout, /^new failure: invariants\/i2-/m);
+});
+
+test.serial("a panic in the adapter's checks is new to a list of 0.14.0 only at a file operation", async (t) => {
+  const baseline = { file: 'known.txt', version: '0.14.0', known: [] };
+  const { tallied } = await runReference([], { run: ['holes/h14/*'], baseline });
+  const panic = { id: 'holes/h14', verdict: 'failed', failure: { kind: 'fault', expected: '', got: 'panic' } } as const;
+  const agesAt = (point: string) => {
+    const scenarios = tallied.scenarios.map((one) => ({ ...one, last_schedule: `It is preempted before ${point}.` }));
+    return ADAPTER_CHECKS.map((check) => failureAges({ ...tallied, scenarios })(check, panic));
+  };
+  t.deepEqual(agesAt('the file operation os.Rename'), ['0.15.0', '0.15.0']);
+  t.deepEqual(agesAt('n.mu.Lock'), [undefined, undefined]);
 });

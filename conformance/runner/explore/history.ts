@@ -34,7 +34,7 @@ export async function runHistory(seed: number, able: Able, reference: Player, te
 
   // 5. Report.
   const violations = firstViolations(due, counted)
-    .map((violation) => ({ ...violation, since: goKitSince(came.played, violation.step) ?? violation.since }));
+    .map((one) => ({ ...one, since: goKitSince(one.invariant, one, came.played) ?? one.since }));
   return { seed, due, came, violations, excused: withoutRepeats(excused), finding: findingOf(due, came, counted) };
 }
 

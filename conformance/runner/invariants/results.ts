@@ -78,10 +78,12 @@ export class ResultWatch implements Watcher {
 
   /**
    * Does a state have all entries up to its applied index? A chain that a kit keeps is right whatever the store has
-   * lost, so the state must also have each row that the node had when it cut its log.
+   * lost, so the state must also have each row that the node reported when it cut its log.
    */
-  #hasRecovered({ applied, chain, registry }: StateMessage, { node, log }: Moment, { outcomes }: Watched): boolean {
-    if (log === null || registry === undefined) return false;
+  #hasRecovered(
+    { applied, chain, registry = [] }: StateMessage, { node, log }: Moment, { outcomes }: Watched,
+  ): boolean {
+    if (log === null) return false;
     const hasAllRows = (this.#rowsAtCut.get(node) ?? []).every((row) =>
       registry.some((own) => own.dek_id === row.dek_id && own.full_node_id === row.full_node_id));
     return hasAllRows && chain === this.#chains.at(log, BigInt(applied), outcomes);
@@ -151,7 +153,9 @@ export class ResultWatch implements Watcher {
     for (const { entry, node: by } of this.#acknowledged) {
       if (BigInt(applied) < entry.index) continue;
       const there = log.find(({ index }) => index === entry.index);
-      if (there !== undefined && there.entry !== entry.entry) found('I13', `${entryKind(entry)} at ${entry.index}, which ${by} acknowledged`, `another entry there: ${entryKind(there)}`);
+      if (there === undefined || there.entry === entry.entry) continue;
+      const expected = `${entryKind(entry)} at ${entry.index}, which ${by} acknowledged`;
+      found('I13', expected, `another entry there: ${entryKind(there)}`, 'acknowledgement');
     }
   }
 }

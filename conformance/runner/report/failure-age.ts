@@ -1,6 +1,7 @@
 /** Which failures the version that recorded a list could not have found. Pure. */
-import type { Failure, PlannedCheck } from '../../driver/events.js';
+import { ADAPTER_CHECKS, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { compareVersions, isOlder } from '../../shared/versions.js';
+import { filePointSince } from './file-points.js';
 import type { KnownList } from './guarded.js';
 import { listedRaces, PROBLEMS_SINCE, unknownProblems } from './known-races.js';
 import { stricterSince } from './revised-scenarios.js';
@@ -17,7 +18,7 @@ export const newSince = ({ since }: Pick<PlannedCheck, 'since'>, list: KnownList
 type FailureAge = (check: PlannedCheck, failed: TalliedCase) => string | undefined;
 
 /** A failure is newer than the list if its check is, its scenario, its step, or each unlisted problem of its race. */
-export function failureAges({ run: { baseline }, plan }: Tally): FailureAge {
+export function failureAges({ run: { baseline }, plan, scenarios }: Tally): FailureAge {
   const planned = plan?.checks ?? [];
   const known = new Map(baseline?.known.map((one) => [one.check, one]));
   // A scenario is as old as its oldest check.
@@ -32,10 +33,16 @@ export function failureAges({ run: { baseline }, plan }: Tally): FailureAge {
     return versions.every(isNewer) ? versions[0] : undefined;
   }
 
+  /** A hang names its schedule. That of a panic or a timeout is the last of its scenario. */
+  function ofAdapterError(check: PlannedCheck, id: string, { kind, got }: Failure): string | undefined {
+    if (!ADAPTER_CHECKS.some((one) => one.id === check.id)) return undefined;
+    return filePointSince(kind === 'answer' ? got : scenarios.find(({ scenario }) => scenario === id)?.last_schedule);
+  }
+
   return (check, { id, failure }) => {
     if (failure === undefined) return undefined;
     const scenario = id.replace(/@.*/, '');
     const versions = [check.since, ofScenarios.get(scenario), failure.since, stricterSince(check.id, scenario)];
-    return versions.find(isNewer) ?? ofProblems(check, failure);
+    return [...versions, ofAdapterError(check, id, failure)].find(isNewer) ?? ofProblems(check, failure);
   };
 }

@@ -1,22 +1,35 @@
 /** What only a newer Go kit exposes. Such a failure is marked as new against an older list of known failures. Pure. */
+import type { Failure } from '../../driver/events.js';
 import type { StateMessage } from '../../protocol/operations.js';
+import type { Invariant } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
+import type { Broken } from '../cluster/violation.js';
+import { filePointSince } from '../report/file-points.js';
 
-export const FILE_POINTS_SINCE = '0.15.0';
 const KEPT_CALLERS_SINCE = '0.15.0';
 
-/** How `overlay.go` begins the name of such a yield point. */
-const FILE_POINT = 'the file operation ';
+/** A check's failure is new if the adapter broke at a file operation, or if it is about callers and one was kept. */
+export function withKitVersion(failure: Failure, played: Played): Failure {
+  const { kind, member, expected } = failure;
+  const step = failure.step?.number ?? played.stopped?.step ?? 0;
+  const ofStop = played.stopped?.step === step ? filePointSince(played.stopped.schedule) : undefined;
+  // A failure of `never` or `any_of` has no member, and quotes its patterns.
+  const isAboutCallers = kind === 'answer' && /\b(tickets|in_flight)\b/.test(member ?? expected);
+  const since = isAboutCallers && hasKeptCaller(played, step) ? KEPT_CALLERS_SINCE : ofStop;
+  return since === undefined ? failure : { ...failure, since };
+}
 
-export const isFilePoint = (point: string): boolean => point.startsWith(FILE_POINT);
+/** A violation is new if it is about the answer to a caller, and one was kept. */
+export function goKitSince(invariant: Invariant, { step, about }: Broken, played: Played): string | undefined {
+  const isAboutCallers = invariant === 'I20' || about === 'acknowledgement';
+  return isAboutCallers && hasKeptCaller(played, step) ? KEPT_CALLERS_SINCE : undefined;
+}
 
-/** A failure at this step is new if the adapter broke at a file operation, or a caller has outlived its term. */
-export function goKitSince({ kit, moments, stopped }: Played, step: number): string | undefined {
-  if (kit !== 'Go kit') return undefined;
-  if (stopped?.step === step && stopped.schedule?.includes(FILE_POINT) === true) return FILE_POINTS_SINCE;
+/** Has a caller outlived its term by this step? */
+function hasKeptCaller({ kit, moments }: Played, step: number): boolean {
+  if (kit !== 'Go kit') return false;
   const endsOfTerms = moments.filter(({ op, outcome }) => 'ok' in outcome && ['role', 'snapshot.install'].includes(op));
-  const hasKeptCaller = endsOfTerms.some((end) => end.step <= step && end.states.some(hasCaller));
-  return hasKeptCaller ? KEPT_CALLERS_SINCE : undefined;
+  return endsOfTerms.some((end) => end.step <= step && end.states.some(hasCaller));
 }
 
 const hasCaller = ({ tickets = [] }: StateMessage): boolean => tickets.some(({ state }) => state === 'admitted');

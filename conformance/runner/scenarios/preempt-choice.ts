@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { PreemptEvent } from '../../protocol/preempt-operations.js';
 import { isRaceCell } from '../../suite/tables/race-scenarios.js';
-import { isFilePoint } from './go-kit-versions.js';
+import { isFilePoint } from '../report/file-points.js';
 
 /** The cells of a row pass the same points, and draw different ones. So each needs fewer than a named race. */
 const MOST_POINTS = { named: 64, cell: 16 };

@@ -49,6 +49,12 @@ export const TWINS: Readonly<Record<string, Twin>> = {
       return engine.whileLeading(applied, signal).catch(() => { throw new Unknown('cancelled'); });`),
   ], ['intake/what-callers-are-told/cancelled-is-never-appended', 'tables/waits/write-accepted/cancel/settled']],
 
+  'a write that times out as "unknown", and is appended later': ['typescript', [
+    TS.submit(`const timeout = new Promise((_, reject) =>
+        this.node.place.timeout(2000).addEventListener('abort', () => reject(new Unknown('timeout'))));
+      return (await Promise.race([engine.propose(body, signal), timeout])).applied(signal);`),
+  ], ['gate/bounded-wait/never-appended']],
+
   'a write that answers "unknown", and stays in flight': ['go', [
     GO.accept(`before := n.log.lastIndex()
       defer func() { if n.log.lastIndex() == before { l.pending[0] = &proposal{} } }()`),

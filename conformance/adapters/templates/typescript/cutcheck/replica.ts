@@ -377,7 +377,7 @@ export class Replica<Of extends Store> {
   async state(): Promise<object> {
     const { applied, last, first = 1n, ...more } = await this.store.state();
     return {
-      applied, halted: this.#halted, chain: this.#past.chain(applied),
+      applied, halted: this.#halted, chain: this.#past.chain(applied), chain_by_kit: more.chain === undefined,
       log: { first: last === 0n ? 0n : first, last, commit: this.#commit }, ...more,
     };
   }
