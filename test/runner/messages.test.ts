@@ -26,6 +26,15 @@ function wordsFor(expect: Expected, outcome: Outcome): string[] {
   return [expected, got];
 }
 
+test('alternatives for a proposal are worded, and its state is shown', (t) => {
+  const ticket = { $oneOf: [{ ticket: 't', state: 'done' }, { ticket: 't', index: { $absent: true } }] };
+  const tickets = [{ ticket: 't', state: 'unknown', index: '3' }];
+  t.deepEqual(wordsFor({ ok: { tickets: { $has: [ticket] } } }, { ok: { tickets } }), [
+    'the node reports the proposal as acknowledged, or the proposal as not in the log',
+    'the node reports the proposal as of unknown outcome, at index 3',
+  ]);
+});
+
 test('matchers are resolved, and only the differing field or item is shown', (t) => {
   const cut = { $index: 'cut' };
   t.deepEqual(wordsFor({ ok: { halted: null } }, { ok: { halted: ['log-gap'] } }),

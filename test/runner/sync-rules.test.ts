@@ -54,6 +54,8 @@ const DIRECTORY = /rename to keys\/ring, before its directory was synced$/;
 for (const [title, earlier, lines, expected] of [
   ['a durable rename', [], [...REPLACE, SYNC_DIRECTORY], /^$/],
   ['an fsync under the new name', [], [write('new'), RENAME, fsync('ring'), SYNC_DIRECTORY], /^$/],
+  ['a flush after the fsync', [], [write('new'), fsync('new'), write('new'), RENAME, SYNC_DIRECTORY], UNSYNCED],
+  ['an fsync after each write', APPEND, [write('new'), fsync('new'), ...REPLACE, SYNC_DIRECTORY], /^$/],
   ['a rename without the directory', [...REPLACE, SYNC_DIRECTORY], REPLACE, DIRECTORY],
   ['an append after such a rename', REPLACE, APPEND, DIRECTORY],
   ['an append after a durable rename', [...REPLACE, SYNC_DIRECTORY], APPEND, /^$/],
@@ -71,7 +73,7 @@ for (const [title, earlier, lines, expected] of [
 ] as const) {
   test(`the log under strace: ${title}`, (t) => {
     const calls = callsIn([...earlier, ...lines]).slice(callsIn(earlier).length);
-    const request = { op: 'append', directory: '/n1', calls };
+    const request = { op: 'append', directory: '/n1', calls, addsEntries: true };
     for (const files of ['keys/*', 'keys/ring']) {
       const missing = SYNC_RULES.log.judge(request, files)?.join() ?? 'not judged';
       t.regex(missing, expected);
@@ -79,6 +81,23 @@ for (const [title, earlier, lines, expected] of [
     }
   });
 }
+
+test('a file that replaces the log is synced before its rename', (t) => {
+  const calls = callsIn([...APPEND, write('new'), RENAME, fsync('ring'), SYNC_DIRECTORY]).slice(APPEND.length);
+  const request = { op: 'append', directory: '/n1', calls, addsEntries: true };
+  t.deepEqual(SYNC_RULES.log.judge(request, 'keys/ring'),
+    ['append replaced keys/ring by a rename before the new file was synced']);
+  t.false(failsEarlierVersions('log', request, 'keys/ring'));
+});
+
+test('a renamed file vouches for the log beside a hint, and not beside unsynced entries', (t) => {
+  const beside = (name: string, bytes: number) => {
+    const calls = callsIn([write(name).replaceAll('683', `${bytes}`), ...REPLACE, SYNC_DIRECTORY]);
+    return SYNC_RULES.log.judge({ op: 'append', directory: '/n1', calls }, 'keys/{ring,wal,hint}');
+  };
+  t.deepEqual(beside('hint', 8), []);
+  t.deepEqual(beside('wal', 683), ['append was answered before keys/wal was synced']);
+});
 
 test('a log without any fsync is no news to an older list', (t) => {
   t.true(failsEarlierVersions('log', { op: 'append', directory: '/n1', calls: callsIn([write('ring')]) }, 'keys/*'));

@@ -37,20 +37,48 @@ const hasSync = (calls: readonly SystemCall[], file: string): boolean => calls.s
 
 /** base/log-append. A store may have files beside its log that need no fsync, so one durable file is enough. */
 function judgeLog(request: TracedRequest, files: string): string[] | null {
-  const { op, directory } = request;
-  const writes = logWritesIn(request, files);
-  if (writes.some(({ isSynced, hasDurableName }) => isSynced && hasDurableName)) return [];
+  const { op, directory, addsEntries = false } = request;
+  const writes = withoutMetadata(logWritesIn(request, files));
+  // A truncation may replace a file whose entries it discards anyway.
+  const risksOldEntries = ({ replacesEarly }: WriteAtReply): boolean => replacesEarly && addsEntries;
+  if (writes.some((one) => one.isSynced && one.hasDurableName && !risksOldEntries(one))) return [];
   const write = writes.find(({ isSynced }) => isSynced) ?? writes[0];
   if (write === undefined) return judgeMissingWrite(request, matcher(directory, files));
   const name = relative(directory, write.path);
-  return [write.isSynced ? unsyncedDirectory(op, name) : `${op} was answered before ${name} was synced`];
+  if (!write.isSynced) return [`${op} was answered before ${name} was synced`];
+  if (!write.hasDurableName) return [unsyncedDirectory(op, name)];
+  return [`${op} replaced ${name} by a rename before the new file was synced`];
+}
+
+/**
+ * A file that is renamed into the log may be metadata beside an unsynced log, or the log beside an unsynced hint.
+ * Only the sizes tell these apart, so it counts if it has got more bytes than each file that was written directly.
+ */
+function withoutMetadata(writes: readonly WriteAtReply[]): WriteAtReply[] {
+  const sizes = new Map<string, number>();
+  for (const { path, bytes } of writes) sizes.set(path, (sizes.get(path) ?? 0) + bytes);
+  const sizeOf = ({ path }: WriteAtReply): number => sizes.get(path) ?? 0;
+  const direct = writes.filter(({ isDirect }) => isDirect);
+  return writes.filter((write) => write.isDirect || direct.every((other) => sizeOf(write) > sizeOf(other)));
 }
 
 const unsyncedDirectory = (op: string, name: string): string =>
   `${op} was answered after the rename to ${name}, before its directory was synced`;
 
 /** A write as it stands at the reply. */
-interface WriteAtReply { readonly path: string; readonly isSynced: boolean; readonly hasDurableName: boolean }
+interface WriteAtReply extends Durability {
+  readonly bytes: number;
+  /** The file belonged to the log when it was written. */
+  readonly isDirect: boolean;
+}
+
+interface Durability {
+  readonly path: string;
+  readonly isSynced: boolean;
+  readonly hasDurableName: boolean;
+  /** The file replaced another before it was synced, so a power loss could have left neither. */
+  readonly replacesEarly: boolean;
+}
 
 /** The writes to files of the log, and to files that the request then renames into it. */
 export function logWritesIn({ directory, calls }: TracedRequest, files: string): WriteAtReply[] {
@@ -58,24 +86,32 @@ export function logWritesIn({ directory, calls }: TracedRequest, files: string):
   return calls.flatMap((call, at) => {
     if (call.does !== 'write') return [];
     const isNewFile = calls.some(({ path, isFirst }) => path === call.path && isFirst);
-    const write = followWrite(call, calls.slice(at + 1), isNewFile || !isLog(call.path));
-    return isLog(call.path) || isLog(write.path) ? write : [];
+    const isDirect = isLog(call.path);
+    const write = followWrite(call, calls.slice(at + 1), isNewFile || !isDirect);
+    return isDirect || isLog(write.path) ? { ...write, bytes: call.bytes ?? 0, isDirect } : [];
   });
 }
 
 /** @param isTemporary a restart finds the data only under a new name. It finds a closed segment under either */
-function followWrite(write: SystemCall, later: readonly SystemCall[], isTemporary: boolean): WriteAtReply {
+function followWrite(write: SystemCall, later: readonly SystemCall[], isTemporary: boolean): Durability {
   let { path } = write;
   let isSynced = false;
   let hasDurableName = write.hasUnsyncedName !== true;
+  let isWholeFileSynced = false;
+  let replacesEarly = false;
   for (const call of later) {
-    if (isSyncOf(path, call)) isSynced = true;
+    if (call.does === 'write' && call.path === path) isWholeFileSynced = false;
+    if (isSyncOf(path, call)) isWholeFileSynced = true;
+    isSynced ||= isWholeFileSynced;
     if (isSyncOf(dirname(path), call)) hasDurableName = true;
     if (call.oldPath !== path) continue;
     path = call.path;
-    if (isTemporary) hasDurableName = false;
+    if (!isTemporary) continue;
+    hasDurableName = false;
+    isSynced = isWholeFileSynced;
+    replacesEarly ||= call.replaces === true && !isSynced;
   }
-  return { path, isSynced, hasDurableName };
+  return { path, isSynced, hasDurableName, replacesEarly };
 }
 
 /** A log that strace sees written at other times, but not for a new entry, has acknowledged the entry from memory. */

@@ -21,6 +21,10 @@ export interface SystemCall {
   /** For a rename, the new name. Empty for a sync that may cover any file. */
   readonly path: string;
   readonly oldPath?: string;
+  /** Of a rename: the trace has a write to an earlier file with the new name. */
+  readonly replaces?: boolean;
+  /** The length of a write. */
+  readonly bytes?: number;
   /** Of a write: the trace has no earlier one to this file. */
   readonly isFirst?: boolean;
   /** Of a write: the file has its name from a rename, and its directory has not been synced since. */
@@ -87,8 +91,9 @@ function effectsOf(call: string, files: TracedFiles): Effect[] {
   if (name.startsWith('rename')) {
     const [oldPath, newPath] = [...call.matchAll(PATH_ARGUMENT)].map(absolutePath);
     if (oldPath === undefined || newPath === undefined) return [];
+    const replaces = files.wasWritten(newPath);
     files.rename(oldPath, newPath);
-    return [{ does: 'rename', path: newPath, oldPath }];
+    return [{ does: 'rename', path: newPath, oldPath, replaces }];
   }
   const path = name === 'syncfs' ? '' : descriptor.path;
   if (name.includes('sync')) {
@@ -96,7 +101,8 @@ function effectsOf(call: string, files: TracedFiles): Effect[] {
     return [{ does: 'sync', path }];
   }
   if (!isAbsolute(path)) return [];
-  const write: Effect = { does: 'write', path, ...files.write(path) };
+  const bytes = Number(/= (\d+)$/.exec(call)?.[1] ?? 0);
+  const write: Effect = { does: 'write', path, bytes, ...files.write(path) };
   if (files.isSynchronous(descriptor) || /\bRWF_D?SYNC\b/.test(call)) return [write, { does: 'sync', path }];
   return files.wasEverSynchronous(path) ? [write, { does: 'apparent-sync', path }] : [write];
 }

@@ -40,6 +40,10 @@ export class TracedFiles {
     return this.#mappings.findLast(({ start, end }) => start <= address && address < end)?.path;
   }
 
+  wasWritten(path: string): boolean {
+    return this.#written.has(path);
+  }
+
   write(path: string): { readonly isFirst: boolean; readonly hasUnsyncedName: boolean } {
     const isFirst = !this.#written.has(path);
     this.#written.add(path);

@@ -13,8 +13,9 @@ export interface Broken {
    * `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended.
    * `halt`: a halt at an entry that was applied before. `second-call`: a leader that has reported the cutover,
    * and is not writable while another cutover call is still in progress. `plaintext`: above the cutover.
+   * `acknowledgement`: of a write that another entry has replaced.
    */
-  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext';
+  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext' | 'acknowledgement';
   /** Of a wrong chain: the state machine has got every payload, but one twice or too early. */
   readonly isLossless?: boolean;
   /** Of a registry that differs: the earlier state at the same index. */

@@ -8,7 +8,7 @@ import { SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
-import { goKitSince } from './go-kit-versions.js';
+import { goKitSince, withKitVersion } from './go-kit-versions.js';
 import { harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
 
@@ -35,7 +35,8 @@ export function verdictsOn(
     if (failure === undefined && played.stopped === null) return [];
     const found: Failure = failure ?? { kind: played.stopped?.kind ?? 'not-run', expected: says, got: played.stopped?.got ?? 'not run' };
     const told = isAboutChain(found) ? explained(found) : { ...found, ...harmAtCheck(found, played) };
-    return [{ check: id, failure: { ...withHoles(told, scenario), ...(orderDependent && { order_dependent: true }) } }];
+    const marked = withKitVersion(withHoles(told, scenario), played);
+    return [{ check: id, failure: { ...marked, ...(orderDependent && { order_dependent: true }) } }];
   });
   const broken = brokenIn({ followed }, played);
   const ofInvariants = batch.invariants.flatMap(({ id, invariant, until }): ScenarioVerdict[] => {
@@ -49,7 +50,7 @@ export function verdictsOn(
     if (found !== undefined) {
       const since = end === undefined ? found.since : requiredSince(scenario.id, invariant);
       const words = found.about === 'chain' ? chainExplanation(plays, found.node, found.step) : null;
-      const violation = { ...found, ...words, since };
+      const violation = { ...found, ...words, since: goKitSince(invariant, found, played) ?? since };
       const failure = { ...brokenFailure(violation, scenario), ...harmOfViolation(invariant, violation) };
       return [{ check: id, failure }];
     }
@@ -57,14 +58,7 @@ export function verdictsOn(
     const isUnsearched = SEARCHED_INVARIANTS.includes(invariant) && !played.searched?.[invariant];
     return played.stopped === null && !isUnsearched ? [{ check: id, failure: null }] : [];
   });
-  return [...ofChecks, ...ofInvariants].map((verdict) => withKitVersion(verdict, played));
-}
-
-function withKitVersion(verdict: ScenarioVerdict, played: Played): ScenarioVerdict {
-  const { failure } = verdict;
-  if (failure === null) return verdict;
-  const since = goKitSince(played, failure.step?.number ?? played.stopped?.step ?? 0);
-  return since === undefined ? verdict : { ...verdict, failure: { ...failure, since } };
+  return [...ofChecks, ...ofInvariants];
 }
 
 /** A broken invariant as the failure of its check. */

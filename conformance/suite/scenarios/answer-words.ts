@@ -13,6 +13,9 @@ export const isFields = (value: unknown): value is Fields =>
 /** An object that is not a matcher or a lookup. */
 export const isRecord = (value: unknown): value is Fields => isFields(value) && operator(value as Pattern) === null;
 export const itemsIn = (value: unknown): readonly Pattern[] => Array.isArray(value) ? value as Pattern[] : [];
+/** The patterns of a `$oneOf`; any other pattern is its only alternative. */
+export const alternativesOf = (pattern: Pattern): readonly Pattern[] =>
+  isFields(pattern) && '$oneOf' in pattern ? itemsIn(pattern['$oneOf']) : [pattern];
 export const pathTo = (path: string, field: string): string => path === '' ? field : `${path}.${field}`;
 
 const isNumeral = (value: unknown): value is string => typeof value === 'string' && /^\d{1,20}$/.test(value);
@@ -69,6 +72,10 @@ export class AnswerWords {
 
   /** An item of a list: what identifies it, and then its other fields. */
   item(path: string, item: unknown): string {
+    const alternatives = alternativesOf(item as Pattern);
+    if (!isRecord(item) && alternatives.every(isRecord)) {
+      return alternatives.map((one) => this.item(path, one)).join(', or ');
+    }
     if (!isRecord(item)) return this.#value(item, '').replaceAll('"', '');
     const [name, others] = this.#identify(path, item);
     const attributes = Object.entries(others).map(([field, value]) =>

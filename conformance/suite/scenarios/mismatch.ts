@@ -3,7 +3,9 @@
  * only the differing item is shown. It judges nothing; match.ts does that. Pure.
  */
 import { readSnapshotHeader } from '../oracle/chain.js';
-import { AnswerWords, isFields, isRecord, itemsIn, listWords, pathTo, type Fields } from './answer-words.js';
+import {
+  alternativesOf, AnswerWords, isFields, isRecord, itemsIn, listWords, pathTo, type Fields,
+} from './answer-words.js';
 import { IDENTIFIERS, SUCCESSES } from './field-words.js';
 import { kindExpected } from './follow.js';
 import { judgeExpected, matchPattern, waitOf, type MatchContext, type Outcome } from './match.js';
@@ -166,7 +168,7 @@ class Mismatch {
       if (name === '$has' || extra.length === 0) return null;
       return { expected: `no further ${noun}`, got: this.#words.statement(path, extra.slice(0, 1)) };
     }
-    const rival = extra.find((item) => this.#isSameItem(missing, item));
+    const rival = extra.find((item) => alternativesOf(missing).some((one) => this.#isSameItem(one, item)));
     if (rival !== undefined) return this.#both(path, [missing], [this.#relevant(missing, rival)]);
     const present = items.filter(isFields).map((item) => this.#words.item(path, only(item, IDENTIFIERS)));
     const others = present.length > SHOWN_ITEMS ? '' : `, only ${present.join(', ')}`;
