@@ -1,4 +1,4 @@
-/** What a step does, in words that need no answer of the store. narration.ts continues them with the answer. Pure. */
+/** What a step does, in words that need no answer of the store. step-narration.ts adds the answer. Pure. */
 import { count } from '../../../spec/common/text.js';
 import { editWords, FILES, payloadWords, startWords } from '../../suite/scenarios/input-words.js';
 import type { Step } from '../../suite/scenarios/schema.js';

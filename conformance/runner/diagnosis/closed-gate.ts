@@ -8,7 +8,7 @@ import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 import type { Symptom } from '../../driver/events.js';
 import type { Moment } from '../cluster/played.js';
 import { GATE_LEFT_CLOSED } from '../report/symptoms.js';
-import { CALLERS } from './narration.js';
+import { CALLERS } from './step-narration.js';
 
 /** After these, no earlier call of the node is running. */
 const ENDS_ALL_CALLS = ['role', 'open', 'close', 'crash.now'];

@@ -18,7 +18,7 @@ import { effectiveLogOf } from '../invariants/effective-log.js';
 import { kindOf, reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import { listed } from './actions.js';
-import { CALLERS } from './narration.js';
+import { CALLERS } from './step-narration.js';
 
 export interface StepFault {
   /** Undefined if the step alone does not show which rule is broken. */
