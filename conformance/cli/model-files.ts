@@ -10,12 +10,27 @@ import { shortConfigurationNamed } from '../models/short-models.js';
 export const isUserFile = (path: string): boolean =>
   /\.(tla|cfg)$/i.test(path) && existsSync(path) && realpathSync(dirname(path)) !== realpathSync(MODULES);
 
+/** The options of `cutcheck model`, as they can be typed. */
+export const optionWords = (options: object): string[] => Object.entries(options).flatMap(([name, value]) => {
+  const flag = `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`;
+  return value === true ? [flag] : [value as unknown].flat().flatMap((one) => [flag, String(one)]);
+});
+
+/** Advice without an option such as `--drop` would lead to the answer to another question. */
+export function adviceForFile(file: string, { module, ...options }: { readonly module?: string }): string {
+  const words = optionWords(options);
+  const model = MODEL_NAMES.find((one) => basename(models[one].module) === basename(file));
+  if (model !== undefined && (words.length > 0 || !hasOwnConfig(file))) {
+    return `To check that file: ${shellWords(['cutcheck', 'model', model, '--module', module ?? file, ...words])}`;
+  }
+  const without = words.length === 0 ? '' : ` as its configuration says, without ${shellWords(words)}`;
+  return `To check that file${without}: ${commandForFile(file, module)}`;
+}
+
 /** @param module that of `--module` */
 export function commandForFile(file: string, module?: string): string {
   if (/\.cfg$/i.test(file)) return checkCommand(module ?? moduleOfConfig(file), file);
   if (hasOwnConfig(file)) return checkCommand(file);
-  const model = MODEL_NAMES.find((one) => basename(models[one].module) === basename(file));
-  if (model !== undefined) return shellWords(['cutcheck', 'model', model, '--module', file]);
   const bundled = join(MODULES, configBeside(basename(file)));
   return checkCommand(file, existsSync(bundled) ? bundled : 'FILE');
 }

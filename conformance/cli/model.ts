@@ -28,7 +28,7 @@ import { SanyError } from '../models/tlc/sany.js';
 import { simulationResult } from '../models/tlc/simulation.js';
 import { checkerLines } from '../models/tlc/told.js';
 import { BROKEN, checkedLines, counterexampleLines, tellAnswer, type AnswerFormat } from './model-answer.js';
-import { commandForFile, isUserFile } from './model-files.js';
+import { adviceForFile, commandForFile, isUserFile } from './model-files.js';
 import { NAMES, questionOf, type Asked } from './model-question.js';
 import { askShortModel } from './model-short.js';
 import { checkOutputFile } from './output-file.js';
@@ -106,7 +106,8 @@ async function model(given: string | undefined, options: Options, { args }: Comm
 }
 
 /** `check` and TLC take files, as their argument and after `--config`. This command takes none there. */
-function checkArguments(args: readonly string[], { config = false, list: lists = false, module }: Options): void {
+function checkArguments(args: readonly string[], options: Options): void {
+  const { config = false, list: lists = false, module } = options;
   const file = args.find((one) => /\.cfg$/i.test(one) && (args.length > 1 || !shortConfigurationNamed(one)));
   if (config && file !== undefined) {
     const name = args.find((one) => one !== file) ?? '';
@@ -121,7 +122,7 @@ function checkArguments(args: readonly string[], { config = false, list: lists =
   const userFile = args.length === 0 ? module : [...args, ...unknown.map((one) => `${one}.tla`)].find(isUserFile);
   if (userFile !== undefined && args.length <= 1 && !lists) {
     throw new UsageError(`a question needs the name of a model, got only the file ${userFile}. `
-      + `To check that file: ${commandForFile(userFile, module)}`);
+      + adviceForFile(userFile, options));
   }
   if (args.length > 1) throw new UsageError(`expected one name, got ${args.length}: ${args.join(' ')}`);
 }

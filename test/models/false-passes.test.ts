@@ -147,6 +147,13 @@ test('a simulation that is stopped before its first state gives no result', (t) 
   t.is(verdictAfter(2269, 'Computed 10 initial states...'), 'nothing-found');
 });
 
+withTlc('a simulation that is stopped inside its first invariant gives no result', async (t, folder) => {
+  const slow = tla`EXTENDS Naturals VARIABLE x Init == x = 0 Next == x' = x
+Never == \E a, b, c \in 1..100000 : a + b + c = x`;
+  write(folder, { ...moduleOf('Slow', slow), 'Slow.cfg': 'INIT Init NEXT Next INVARIANT Never' });
+  t.regex(await run(folder, 'check Slow.tla --for 3s'), /no result: [^]*exit 6$/);
+});
+
 withTlc('a linked module extends the modules beside the link, and prints to stderr', async (t, folder) => {
   const start = (x: number) => tla`EXTENDS TLC VARIABLE x Init == x = ${x} /\ PrintT(<<x>>) Next == x' = x No == x = 0`;
   write(join(folder, 'shared'), { ...moduleOf('MC', 'EXTENDS Start'), ...moduleOf('Start', start(0)) });
@@ -167,6 +174,7 @@ withTlc('advice names the copy of a model, and the bundled one does not run in i
     'model ./Barrier.tla': /model barrier --module \.\/Barrier\.tla/,
     'model ./QuiescenceBarrier': /check \.\/QuiescenceBarrier\.tla --config/,
     'model QuiescenceBarrier --config': /^INVARIANT/m,
+    'model Barrier.tla --drop drain': /model barrier --module Barrier\.tla --drop drain\n/,
     'model --module Barrier.tla': /model barrier --module Barrier\.tla/,
     'check Barrier.tla --config LeaderChange.cfg': /cutcheck's module Invariants, add --lib /,
   };

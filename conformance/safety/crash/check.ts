@@ -30,7 +30,7 @@ export interface CrashOptions {
   readonly states?: number | undefined;
   /** The crash cases whose states are left out. */
   readonly deselected?: ReadonlySet<string> | undefined;
-  /** Those among them that `--skip` names. A power loss that fails like such a process crash is excused. */
+  /** Those among them that `--skip` names. A power loss that fails with the message of one is excused. */
   readonly skipped?: ReadonlySet<string> | undefined;
   /** Check a share of the budget after each recording, so that a failure comes early. */
   readonly isEager?: boolean | undefined;
@@ -200,11 +200,13 @@ export class CrashCheck {
   async #report(found: CrashState, seen: Restarted, player: CrashPlayer): Promise<void> {
     const first = seen.violation as Violation;
     if (!this.#isNew(found, first)) return;
-    const [state, result] = await this.#confirm(found, seen, player);
-    const violation = result.violation as Violation;
-    if (this.#options.skipped?.has(caseOf(state)) === true) {
-      return this.#listener.onExcused?.(caseOf(state), { excuse: 'skip', got: violation.message });
+    const [weakest, confirmed] = await this.#confirm(found, seen, player);
+    const isSkipped = this.#options.skipped?.has(caseOf(weakest)) === true;
+    if (isSkipped && confirmed.violation?.kind === first.kind) {
+      return this.#listener.onExcused?.(caseOf(weakest), { excuse: 'skip', got: first.message });
     }
+    const [state, result] = isSkipped ? [found, seen] : [weakest, confirmed];
+    const violation = result.violation as Violation;
     const isNew = this.#isNew(state, violation);
     this.#noteReported(state, violation);
     // A power loss that fails like the process crash at its moment must not hide one that fails by itself.
