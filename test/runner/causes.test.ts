@@ -33,9 +33,10 @@ test('checks are grouped by the first step that differed, and the same differenc
   const found = causes(
     ofClause('base/compaction', failed('c/other/alone', 2, 'ok')),
     ofClause('base/lease-entry', failed('a/one/late', 9, 'halted: ["key-not-loaded"]')),
-    failed('a/one/early', 4, 'halted before "4" (envelope-too-short)'),
-    failed('b/two/early', 7, 'halted before "6" (envelope-too-short)'),
-    ofClause('base/start', failed('d/three/early', 3, 'halted before "2" (envelope-too-short)')),
+    failed('a/one/early', 4, 'halted before "4" (envelope-too-short)', { unexpected: 'halted' }),
+    failed('b/two/early', 7, 'halted before "6" (envelope-too-short)', { unexpected: 'halted' }),
+    ofClause('base/start',
+      failed('d/three/early', 3, 'halted before "2" (envelope-too-short)', { unexpected: 'halted' })),
     ofClause('base/lease-entry', failed('b/two/late', 8, 'chain: "00aa"')),
   );
   t.deepEqual(found.map(({ symptom, checks }) => [symptom?.check, checks.length]), [['a/one/early', 5], ['c/other/alone', 1]]);

@@ -49,6 +49,11 @@ test.serial('a check that only reads the state of a wrongly halted node does not
   t.deepEqual(report.causes?.map(({ clause }) => clause), ['6E-2/dispatch-is-strict']);
 });
 
+test.serial('a valid cutover entry that is taken for stale is blamed, not the plaintext after it', async (t) => {
+  const { report } = await runMutant('cutover-by-the-storage-key', 'catch-up/ids-in-any-order/*');
+  t.like(report.causes?.[0], { clause: '6E-1/cutover-recorded', step: { node: 'n1', op: 'cutover.step' } });
+});
+
 test.serial('a halt that the scenario expects is not blamed', async (t) => {
   const { report } = await runMutant('without-decode-first', 'halt/what-does-not-open/flipped-tag');
   t.is(report.causes?.[0]?.clause, '6E-2/unwrap-failure-halts');

@@ -2,12 +2,15 @@
 import test from 'ava';
 import pc from 'picocolors';
 import type { Failure, PlannedCheck } from '../../conformance/driver/events.js';
+import { unexpectedBy } from '../../conformance/runner/cluster/unexpected.js';
 import { causesOf } from '../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../conformance/runner/output/failure-text.js';
 import { matchedFinding } from '../../conformance/runner/report/findings.js';
 import { flawSentence, harmSentence } from '../../conformance/runner/output/flaw-text.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../conformance/runner/report/tally.js';
+import { checksOf } from '../../conformance/suite/scenarios/lint.js';
+import type { Expected } from '../../conformance/suite/scenarios/schema.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { runReference, suite } from '../support/reference-run.js';
 import { changing, filtered, type Fault } from '../support/reply-filter.js';
@@ -27,14 +30,14 @@ function failed(id: string, clause: string, failure: Partial<Failure>, more: Par
 const causes = (...checks: TalliedCheck[]) => causesOf(checks, { checks, diagnoses: new Map(), end: {} });
 const late = (op: string) => ({ step: { number: 40, node: 'n1', op } });
 const deviations = ['a/one/x', 'a/two/x', 'a/three/x'].map((id) => failed(id, 'base/start', { member: 'epoch' }));
-const HALT = failed('b/halt/x', 'repair/replay', { ...late('apply'), got: 'halted (apply-refused)' });
+const HALT = failed('b/halt/x', 'repair/replay', { ...late('apply'), unexpected: 'halted' });
 
 test('each harm comes before a deviation that is more suspect', (t) => {
   const race = (problem: 'plaintext' | 'repeated-nonce') =>
     ({ ...late('race'), race: { clause: 'repair/gate', problems: [problem] } });
   const harmful = [
     HALT,
-    failed('b/start/x', 'repair/replay', { ...late('open'), got: 'refused (log-range)' }),
+    failed('b/start/x', 'repair/replay', { ...late('open'), unexpected: 'refused' }),
     failed('b/lost/x', 'repair/replay', { ...late('state'), harm: 'lost-write' }),
     failed('b/answer/x', 'repair/replay', { ...late('state'), harm: 'wrong-answer' }),
     failed('b/plain/x', 'repair/gate', race('plaintext')),
@@ -43,6 +46,15 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   t.deepEqual(harmful.map((one) => causes(...deviations, one).map(({ harm }) => harm ?? 'none').join()), [
     'halt,none', 'refused-start,none', 'lost-write,none', 'wrong-answer,none', 'plaintext,none', 'repeated-nonce,none',
   ]);
+});
+
+test('a halt is unexpected unless its check expects a halt or a halted replica', (t) => {
+  const [check] = suite.scenarios.flatMap(({ scenario }) => scenario.steps.flatMap(checksOf));
+  const markOf = (expect: Expected) => check && unexpectedBy({ ...check, expect }, { halted: {} }).unexpected;
+  t.is(markOf({ ok: { halted: null } }), 'halted');
+  t.is(markOf({ refused: { exactly: ['log-gap'] } }), 'halted');
+  t.is(markOf({ halted: { reasons: 'any' } }), undefined);
+  t.is(markOf({ refused: { exactly: ['replica-halted'] } }), undefined);
 });
 
 test('a wrong cutover index is a harm, and hides no worse one', (t) => {
@@ -71,9 +83,8 @@ test('a closed gate has the title of H12 only after a call was cancelled after i
 });
 
 test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {
-  const got = 'open returned refused (log-range)';
   const stopped = ['base/start', 'repair/replay'].map((clause, at) =>
-    failed(`b/cell/check-${at}`, clause, { ...late('open'), kind: 'setup', got }));
+    failed(`b/cell/check-${at}`, clause, { ...late('open'), kind: 'setup', unexpected: 'refused' }));
   t.deepEqual(causes(...deviations, ...stopped).map(({ harm }) => harm ?? 'none'), ['refused-start', 'none']);
   // If the halted case also gets that clause wrong, the deviation may be its cause.
   const reached = failed('b/halt/y', 'base/start', { step: { number: 41, node: 'n1', op: 'state' }, member: 'keys' });
@@ -93,7 +104,7 @@ test('an exception, a hang and wrong bytes stay before a halt, and a lenient par
 test('no harm is hidden behind the count of further causes, and that of an excused race is named', async (t) => {
   const { tallied, report } = await runReference([], { run: ['cutover/first-wins/*'] });
   const names = [...'ghijklmnopqrstuvwxyz'];
-  const halts = names.map((name) => failed(`b/${name}/x`, 'repair/replay', { got: `halted (${name})` }));
+  const halts = names.map((name) => failed(`b/${name}/x`, 'repair/replay', { got: name, unexpected: 'halted' }));
   const printed = causeBlocks(causes(...halts, ...deviations), tallied, pc.createColors(false), []).join('\n');
   t.is(printed.match(/harm: a replica halted/g)?.length, names.length);
   t.regex(printed, /and 1 more$/);
@@ -118,7 +129,7 @@ test('a safe deviation, which cannot halt a replica, casts no doubt on the halt 
     flawSentence({ ...tallied, checks: [...tallied.checks, ...others] }, report).includes('may be the cause.');
   t.regex(flawSentence(tallied, report), /^This store has the known flaw H2: [^.]*\. --profile repaired shows it\.$/);
   t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
-  const halt = failed('b/halt/x', 'base/start', { got: 'halted (apply-refused)' });
+  const halt = failed('b/halt/x', 'base/start', { unexpected: 'halted' });
   t.true(doubtWith(halt));
   const flaw = { findings: ['H1', 'H2'], harms: ['halt' as const] };
   const scenarios = tallied.scenarios.map((one) => one.flaw === undefined ? one : { ...one, flaw });

@@ -8,6 +8,8 @@ export interface Stop {
   readonly got: string;
   /** The name of what the step needs, and nothing has brought. */
   readonly lacks?: string;
+  /** The step ended so, and had to end otherwise. */
+  readonly unexpected?: 'refused' | 'halted' | undefined;
   /** Of a start that was refused after a crash: the published names of its reasons. */
   readonly reasons?: readonly string[];
   /** The adapter has marked its fault as one that would end a real process. */

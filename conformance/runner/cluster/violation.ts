@@ -1,9 +1,10 @@
 /** A violated invariant. */
 import type { StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
+import type { Unexpected } from './unexpected.js';
 
 /** Where an invariant is broken, and how. */
-export interface Broken {
+export interface Broken extends Unexpected {
   readonly step: number;
   readonly node: string;
   readonly op: string;

@@ -5,6 +5,7 @@ import type { Broken } from '../cluster/violation.js';
 import type { BrokenInvariants } from '../invariants/index.js';
 import { sameState } from './compare.js';
 import { momentsAt } from './recovery.js';
+import { asUnexpected } from '../cluster/unexpected.js';
 
 /** The run without a crash, and what is broken in it already. */
 export interface Uncrashed { readonly played: Played; readonly broken: BrokenInvariants }
@@ -16,7 +17,8 @@ export function firstDeparture(uncrashed: Uncrashed, played: Played, from: numbe
     const without = momentsAt(uncrashed.played, step, node).find((one) => one.op === op);
     if (step < from || without === undefined) continue;
     if (kindOf(moment.outcome) !== kindOf(without.outcome)) {
-      return { step, node, op, expected: `${outcomeText(without.outcome)}, as without the crash`, got: outcomeText(moment.outcome) };
+      const expected = `${outcomeText(without.outcome)}, as without the crash`;
+      return { step, node, op, expected, got: outcomeText(moment.outcome), ...asUnexpected(moment.outcome) };
     }
     const [is, was] = [moment.states.at(-1), without.states.at(-1)];
     const found = is === undefined || was === undefined ? null : sameState(was, is, !uncrashed.broken.has('I8'));

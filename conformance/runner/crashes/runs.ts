@@ -32,6 +32,7 @@ import type { ScenarioContext } from '../scenarios/run.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
 import type { Sessions } from '../../driver/process/sessions.js';
+import { unexpectedOf } from '../cluster/unexpected.js';
 
 export interface CrashOptions {
   readonly batches: readonly ScenarioBatch[];
@@ -344,8 +345,10 @@ class Enumeration {
     const exposes = found.some(({ check }) => !this.#options.required.has(check)) || (broken !== null && replay !== undefined && !this.#options.required.has(replay.id));
     const held = replay !== undefined && !found.some(({ check }) => check === replay.id) && played.stopped === null ? [{ check: replay.id, failure: null }] : [];
     // What both profiles demand of a crash stands for itself.
-    const stopped: Failure | null = played.stopped === null ? null
-      : { kind: played.stopped.kind, expected: 'a run that continues after its crash and ends as without it', got: played.stopped.got };
+    const stopped: Failure | null = played.stopped === null ? null : {
+      kind: played.stopped.kind, expected: 'a run that continues after its crash and ends as without it',
+      got: played.stopped.got, ...unexpectedOf(played.stopped),
+    };
     const ofCrashes = this.#onCrash({ failure: broken === null ? stopped : brokenFailure(broken, scenario) });
     return [...exposes ? [] : all.filter(({ check }) => ids.has(check)), ...found, ...held, ...ofCrashes];
   }

@@ -15,6 +15,7 @@ import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { clauseOf } from '../explore/clauses.js';
 import { effectiveLogOf } from '../invariants/effective-log.js';
+import { markersOf } from '../invariants/places.js';
 import { kindOf, reasonsOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import { listed } from './actions.js';
@@ -175,6 +176,24 @@ export function missingCutoverEntry({ node, made, outcome, log }: Moment, step: 
   if (clause === undefined) return { clause: '6E-2/barrier-3-propose', isOfSetUp: true, expected, got, signature };
   const unexpected = `refusal (${why.join(', ')})`;
   return { clause, isOfReason: true, isOfSetUp: true, unexpected, expected, got, signature };
+}
+
+/** The call reports a stale key and the node has no cutover, although the call's entry names the active Raft key. */
+export function wrongStaleKey(moment: Moment, step: Step, moments: readonly Moment[]): StepFault | null {
+  const { node, outcome, log } = moment;
+  const { answer } = (outcome['ok'] ?? {}) as CutoverStep;
+  if (!('call' in step) || answer?.is !== 'not-appended' || !answer.reasons.includes('cutover-key-stale')) return null;
+  const state = moments.filter((one) => one.node === node && one.step <= moment.step)
+    .flatMap(({ states }) => states).at(-1);
+  // A rejected rotation changes no key. The call's own entry counts even if it was rejected.
+  const effective = effectiveLogOf(moments)(node, log);
+  const [entry] = markersOf((log ?? []).filter((one) => one.by === step.call || effective.includes(one)));
+  if (entry?.by !== step.call || state?.cutover !== '0' || BigInt(state.applied) < entry.index) return null;
+  return {
+    clause: '6E-1/cutover-recorded', signature: 'cutover taken for stale',
+    expected: `${node} records the cutover at ${entry.index}, since that entry names the active Raft key`,
+    got: `${node} records no cutover, and the call fails (cutover-key-stale)`,
+  };
 }
 
 /** The node refused a step that the scenario needs. @param moments those of the whole play */

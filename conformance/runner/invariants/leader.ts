@@ -5,7 +5,7 @@
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
-import { outcomeText, reasonsOf } from '../cluster/nodes.js';
+import { reasonsOf } from '../cluster/nodes.js';
 import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
 
@@ -56,7 +56,7 @@ export class LeaderWatch implements Watcher {
     const about = told.otherCalls.some((call) => this.#leads.get(node)?.has(call)) ? 'second-call' : undefined;
     if (op === 'propose' && 'refused' in outcome && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
       const expected = `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`;
-      found('I11', expected, outcomeText(outcome), about);
+      found('I11', expected, outcome, about);
     }
     for (const state of moment.states) this.#state(state, told, found, about);
   }

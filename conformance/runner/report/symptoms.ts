@@ -54,8 +54,8 @@ export function surplusNote({ other_reasons: isOfReasons, expected, got }: Failu
 }
 
 /** The store refused or halted, although the check allows no such outcome. */
-export const isUnexpected = (outcome: 'refused' | 'halted', { kind, expected, got }: Failure): boolean =>
-  kind === 'answer' && got.startsWith(outcome) && !expected.includes(outcome);
+export const isUnexpected = (outcome: 'refused' | 'halted', { kind, unexpected }: Failure): boolean =>
+  kind === 'answer' && unexpected === outcome;
 
 /** A text without what differs between two occurrences of one bug: paths, node names and numbers. */
 export const shapeOf = (text: string): string =>
@@ -70,7 +70,7 @@ function signatureOf(check: PlannedCheck, failure: Failure): string {
   if (failure.race?.problems[0] === 'gate-left-closed') return GATE_LEFT_CLOSED;
   if (failure.race !== undefined) return `race ${failure.race.clause} ${failure.race.problems[0] ?? ''}`;
   const subject = `${step?.op ?? check.format ?? ''} ${kind} ${shapeOf(member)}`;
-  if (kind !== 'answer' || isUnexpected('refused', failure) || isUnexpected('halted', failure)) {
+  if (kind !== 'answer' || failure.unexpected !== undefined) {
     return `${subject} ${shapeOf(got)}`;
   }
   if (expected.startsWith('refused (') && got.startsWith('ok')) return `${subject} ${expected}`;

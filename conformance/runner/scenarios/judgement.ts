@@ -11,6 +11,7 @@ import { chainExplanation } from '../invariants/chain.js';
 import { goKitSince, withKitVersion } from './go-kit-versions.js';
 import { harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
+import { unexpectedOf } from '../cluster/unexpected.js';
 
 /**
  * The verdicts on its selected checks, and on the invariants that are watched in it.
@@ -62,10 +63,10 @@ export function verdictsOn(
 }
 
 /** A broken invariant as the failure of its check. */
-export const brokenFailure = ({ step, node, op, expected, got, since }: Broken, scenario: Scenario): Failure =>
+export const brokenFailure = ({ step, node, op, expected, got, since, ...rest }: Broken, scenario: Scenario): Failure =>
   withHoles({
     kind: 'answer', expected, got, step: { number: step, node, op }, answer: { result: 'broken', reasons: [] },
-    ...since !== undefined && { since },
+    ...since !== undefined && { since }, ...unexpectedOf(rest),
   }, scenario);
 
 const withHoles = (failure: Failure, scenario: Scenario): Failure => {
