@@ -26,6 +26,7 @@ import { firstOfEach, violationsIn, type Violations } from '../invariants/index.
 import { haltsAtDamagedSidecar } from './damaged-sidecar.js';
 import { followsFailedWrite } from './failed-write.js';
 import { brokenIn } from './published-design.js';
+import { unexpectedOf } from '../cluster/unexpected.js';
 
 export interface Scope {
   readonly profile: Profile;
@@ -211,5 +212,5 @@ function verdictOnStop(stop: AnyStop, { followed }: Play): ScenarioVerdict {
   const step = at && { step: { number: at.number, node: at.step.on, op: opOf(at.step) } };
   const since = isError(stop) && panic !== true && { since: ERRORS_SINCE };
   const failure = { kind, expected: 'the scenario to reach its end', got: printable(got), ...step, ...since };
-  return { check: panic === true ? DEATHS_CHECK : STEPS_CHECK, failure };
+  return { check: panic === true ? DEATHS_CHECK : STEPS_CHECK, failure: { ...failure, ...unexpectedOf(stop) } };
 }

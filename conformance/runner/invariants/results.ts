@@ -6,7 +6,6 @@
 import type { StateMessage } from '../../protocol/operations.js';
 import { entryKind } from '../../suite/scenarios/entry-names.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
-import { outcomeText } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
 import type { Chains } from './chain.js';
 import { Places } from './places.js';
@@ -41,7 +40,7 @@ export class ResultWatch implements Watcher {
     const { node, op, outcome, log } = moment;
     if (op === 'apply' && 'halted' in outcome && log !== null) {
       const at = BigInt((outcome['halted'] as { readonly index?: string }).index ?? '0');
-      if (this.#handled.has(this.#places.place(log, at))) found('I10', `index ${at}, which was applied before, to be applied again`, outcomeText(outcome), 'halt');
+      if (this.#handled.has(this.#places.place(log, at))) found('I10', `index ${at}, which was applied before, to be applied again`, outcome, 'halt');
     }
     if (log !== null) for (const { index } of resultsOf(moment)) this.#handled.add(this.#places.place(log, BigInt(index)));
     const cutsLog = (op === 'compact' || op === 'snapshot.install') && 'ok' in outcome;
