@@ -66,7 +66,6 @@ const FAULTS: readonly (readonly [string, string, RegExp, RegExp])[] = [
   ['own-log-unsynced', CUTOVER, /^power-loss\/.*no-lost-write/,
     /log lacks an fsync[^]*has lost entry \d from its own log/],
   ['own-torn-tail', CUTOVER, /^power-loss\/append\/no-halt/, /The file log lacks an fsync, and has \d+ of \d+ bytes/],
-  ['own-snapshot-unsynced', OWN_SNAPSHOT, /^power-loss\/.*no-lost-write/, /snapshot lacks[^]*lost its own snapshot/],
   ['own-install-in-two-steps', INSTALL, /^crash\/install\/no-halt/, /installs the snapshot[^]*then refuses to start/],
 ];
 
@@ -77,6 +76,13 @@ for (const [variant, id, check, words] of FAULTS) {
     t.regex(failureLines(failure).join('\n'), words);
   });
 }
+
+// A crash before the reply loses compacted entries instead, and may come first.
+withStrace('a crash state shows the fault own-snapshot-unsynced', async (t) => {
+  const lost = /^safety\/power-loss\/.*no-lost-write.*snapshot lacks.*lost its own snapshot/;
+  const { failures } = await checkStates(store('own-snapshot-unsynced'), [OWN_SNAPSHOT], { states: 200 }, lost);
+  t.regex(failures.at(-1) ?? '', lost);
+});
 
 for (const [variant, id, states, what] of [
   ['lazy', OWN_SNAPSHOT, 20, 'loses what Raft replays'],
