@@ -39,7 +39,8 @@ test('the console names the finding of one scenario once, and only --figures add
   for (const [profile, pattern, finding] of runs) {
     const { report, tallied } = await runReference(['--composition', 'proposal'], { run: [pattern], profile });
     const printed = (figures: boolean): string => consoleOf(tallied, report, null, pc.createColors(false), { figures });
-    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
+    const withoutRepairs = printed(false).replace(/^The failed scenarios test these repairs[^.]*\./m, '');
+    t.deepEqual(withoutRepairs.match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
     t.notRegex(printed(false), /excused|worst/i);
     t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
     t.true(profile === 'repaired' || report.excused !== undefined);
