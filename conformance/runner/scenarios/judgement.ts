@@ -8,6 +8,7 @@ import { SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
+import { UNVERIFIED_RESTORE } from '../report/unverified-restore.js';
 import { goKitSince, withKitVersion } from './go-kit-versions.js';
 import { harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
@@ -57,7 +58,8 @@ export function verdictsOn(
     }
     // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
     const isUnsearched = SEARCHED_INVARIANTS.includes(invariant) && !played.searched?.[invariant];
-    return played.stopped === null && !isUnsearched ? [{ check: id, failure: null }] : [];
+    const isUnverified = invariant === 'I13' && [...played.notRun?.values() ?? []].includes(UNVERIFIED_RESTORE);
+    return played.stopped === null && !isUnsearched && !isUnverified ? [{ check: id, failure: null }] : [];
   });
   return [...ofChecks, ...ofInvariants];
 }
