@@ -7,7 +7,6 @@ import { harmsOfRace } from '../../conformance/runner/report/harms.js';
 import { listedCauses } from '../../conformance/runner/report/listed-causes.js';
 import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { InputError } from '../../spec/common/errors.js';
-import { packageVersion } from '../../spec/common/package-root.js';
 import { APPEND_RULE } from '../../spec/finding-symptoms.js';
 import { suiteOf, type Small } from '../support/puppet-run.js';
 import { runReference, suite } from '../support/reference-run.js';
@@ -37,8 +36,7 @@ test.serial('a cutover entry under a stale key is named, and a halt is claimed o
 test.serial('a list has a check that was never reached under the cause that stopped its scenario', async (t) => {
   const cell = 'tables/last-entry/lease/encrypted/compaction';
   const { tallied, report } = await runReference(PROPOSAL, {
-    ...withCells(`${cell}/**`), profile: 'proposal',
-    baseline: { file: '', known: [], records: true, repairs: 'all', version: packageVersion() },
+    ...withCells(`${cell}/**`), profile: 'proposal', baseline: { file: '', known: [], records: true, repairs: 'all' },
   });
   const unreached = report.failures.filter(({ kind }) => kind === 'setup').map(({ check }) => check);
   const causes = listedCauses(tallied).filter(({ checks }) => checks.some((check) => unreached.includes(check)));
