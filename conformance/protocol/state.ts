@@ -17,7 +17,7 @@ export const stateReply = z.object({
   lease_ms: u64.describe('The lease ceiling: the highest lease that the state machine has seen, in milliseconds.'),
   log: z.object({ first: u64, last: u64, commit: u64 }).describe('The first and last index of the log ("0" if it is empty) and the commit index. After a snapshot `first` is the next index, and `last` is at least the index of the snapshot.'),
   chain: hex.describe('A hash over all payloads that the state machine got. docs/protocol.md defines it.'),
-  chain_by_kit: z.boolean().describe('The store keeps no chain. Default: true on a kit.'),
+  chain_by_kit: z.boolean().describe('The store keeps no chain. If absent, true for an adapter that uses a kit.'),
   ...leaderState,
 }).partial().required({ applied: true }).meta({ id: 'StateReply' });
 export type StateMessage = z.infer<typeof stateReply>;

@@ -90,13 +90,11 @@ test('a file that replaces the log is synced before its rename', (t) => {
   t.false(failsEarlierVersions('log', request, 'keys/ring'));
 });
 
-test('a renamed file vouches for the log beside a hint, and not beside unsynced entries', (t) => {
-  const beside = (name: string, bytes: number) => {
-    const calls = callsIn([write(name).replaceAll('683', `${bytes}`), ...REPLACE, SYNC_DIRECTORY]);
-    return SYNC_RULES.log.judge({ op: 'append', directory: '/n1', calls }, 'keys/{ring,wal,hint}');
-  };
-  t.deepEqual(beside('hint', 8), []);
-  t.deepEqual(beside('wal', 683), ['append was answered before keys/wal was synced']);
+test('a renamed file vouches for no smaller write in place, unless the role leaves that file out', (t) => {
+  const calls = callsIn([write('wal').replaceAll('683', '60'), ...REPLACE, SYNC_DIRECTORY]);
+  const request = { op: 'append', directory: '/n1', calls };
+  t.deepEqual(SYNC_RULES.log.judge(request, 'keys/{ring,wal}'), ['append was answered before keys/wal was synced']);
+  t.deepEqual(SYNC_RULES.log.judge(request, 'keys/ring'), []);
 });
 
 test('a log without any fsync is no news to an older list', (t) => {

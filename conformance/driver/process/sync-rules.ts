@@ -50,16 +50,10 @@ function judgeLog(request: TracedRequest, files: string): string[] | null {
   return [`${op} replaced ${name} by a rename before the new file was synced`];
 }
 
-/**
- * A file that is renamed into the log may be metadata beside an unsynced log, or the log beside an unsynced hint.
- * Only the sizes tell these apart, so it counts if it has got more bytes than each file that was written directly.
- */
-function withoutMetadata(writes: readonly WriteAtReply[]): WriteAtReply[] {
-  const sizes = new Map<string, number>();
-  for (const { path, bytes } of writes) sizes.set(path, (sizes.get(path) ?? 0) + bytes);
-  const sizeOf = ({ path }: WriteAtReply): number => sizes.get(path) ?? 0;
+/** A file that is renamed into the log may be only its metadata, so it does not vouch for files written in place. */
+function withoutMetadata(writes: readonly WriteAtReply[]): readonly WriteAtReply[] {
   const direct = writes.filter(({ isDirect }) => isDirect);
-  return writes.filter((write) => write.isDirect || direct.every((other) => sizeOf(write) > sizeOf(other)));
+  return direct.length > 0 ? direct : writes;
 }
 
 const unsyncedDirectory = (op: string, name: string): string =>
@@ -67,7 +61,6 @@ const unsyncedDirectory = (op: string, name: string): string =>
 
 /** A write as it stands at the reply. */
 interface WriteAtReply extends Durability {
-  readonly bytes: number;
   /** The file belonged to the log when it was written. */
   readonly isDirect: boolean;
 }
@@ -88,7 +81,7 @@ export function logWritesIn({ directory, calls }: TracedRequest, files: string):
     const isNewFile = calls.some(({ path, isFirst }) => path === call.path && isFirst);
     const isDirect = isLog(call.path);
     const write = followWrite(call, calls.slice(at + 1), isNewFile || !isDirect);
-    return isDirect || isLog(write.path) ? { ...write, bytes: call.bytes ?? 0, isDirect } : [];
+    return isDirect || isLog(write.path) ? { ...write, isDirect } : [];
   });
 }
 

@@ -23,8 +23,6 @@ export interface SystemCall {
   readonly oldPath?: string;
   /** Of a rename: the trace has a write to an earlier file with the new name. */
   readonly replaces?: boolean;
-  /** The length of a write. */
-  readonly bytes?: number;
   /** Of a write: the trace has no earlier one to this file. */
   readonly isFirst?: boolean;
   /** Of a write: the file has its name from a rename, and its directory has not been synced since. */
@@ -101,8 +99,7 @@ function effectsOf(call: string, files: TracedFiles): Effect[] {
     return [{ does: 'sync', path }];
   }
   if (!isAbsolute(path)) return [];
-  const bytes = Number(/= (\d+)$/.exec(call)?.[1] ?? 0);
-  const write: Effect = { does: 'write', path, bytes, ...files.write(path) };
+  const write: Effect = { does: 'write', path, ...files.write(path) };
   if (files.isSynchronous(descriptor) || /\bRWF_D?SYNC\b/.test(call)) return [write, { does: 'sync', path }];
   return files.wasEverSynchronous(path) ? [write, { does: 'apparent-sync', path }] : [write];
 }
