@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import test from 'ava';
 import { ADAPTER_CHECKS } from '../../conformance/driver/events.js';
 import { report } from '../../conformance/driver/report-schema.js';
+import { noLongerRun } from '../../conformance/runner/report/baseline.js';
 import { failureAges } from '../../conformance/runner/report/failure-age.js';
 import { cutcheck } from '../support/command.js';
+import { suiteOf } from '../support/puppet-run.js';
 import { runReference } from '../support/reference-run.js';
+import { filtered } from '../support/reply-filter.js';
 
 const home = mkdtempSync(join(tmpdir(), 'cutcheck-revised-'));
 test.after.always(() => rmSync(home, { recursive: true, force: true }));
@@ -103,4 +106,37 @@ test.serial("a panic in the adapter's checks is new to a list of 0.14.0 only at 
   };
   t.deepEqual(agesAt('the file operation os.Rename'), ['0.15.0', '0.15.0']);
   t.deepEqual(agesAt('n.mu.Lock'), [undefined, undefined]);
+});
+
+test.serial('I20 is new to a list of 0.14.0 only for a dropped proposal', async (t) => {
+  const baseline = { file: 'known.txt', version: '0.14.0', known: [] };
+  const { tallied } = await runReference([], { run: ['holes/h14/*'], baseline });
+  const { check } = tallied.checks.find((one) => one.check.id.startsWith('invariants/i20-'))!;
+  const failure = { kind: 'answer', expected: '', got: '' } as const;
+  const ageIn = (id: string) => failureAges(tallied)(check, { id, verdict: 'failed', failure });
+  t.deepEqual(['barrier/dropped-write', 'holes/h14'].map(ageIn), ['0.15.0', undefined]);
+});
+
+test.serial('a restore that only a kit vouches for earns I13 no pass, and fails no list of 0.14.0', async (t) => {
+  const on = 'n1';
+  const check = { check: 'no-gap', clause: 'base/older-state', says: 'It has all.', expect: { ok: { applied: '1' } } };
+  // The state is deleted while it is empty, so the reference ends like a store that has restored its snapshot.
+  const library = suiteOf({
+    id: 'toy/restore', needs: ['compact'], keys: {}, entries: { write: { plain: { text: 'a write' } } },
+    steps: [
+      { on, op: 'open' }, { on, op: 'close' }, { on, file: 'fsm', edit: { remove: true } }, { on, op: 'open' },
+      { on, op: 'append', entries: ['write'] }, { on, op: 'commit', to: 'last' }, { on, op: 'apply' },
+      { on, op: 'compact' }, { on, op: 'state', checks: [check] },
+    ],
+  });
+  const judged = async (isChainOfKit: boolean, version: string) => {
+    const start = filtered(({ op }, ok) => { if (op === 'state') ok['chain_by_kit'] = isChainOfKit; });
+    const baseline = { file: 'known.txt', version, known: [], not_run: [] };
+    const { tallied } = await runReference([], { library, start, baseline, run: ['extra/toy/restore/*'] });
+    const i13 = tallied.checks.find((one) => one.check.id.startsWith('invariants/i13-'));
+    return { passes: i13?.cases.length, lapsed: noLongerRun(tallied).length };
+  };
+  t.deepEqual(await judged(false, '0.15.0'), { passes: 1, lapsed: 0 });
+  t.deepEqual(await judged(true, '0.15.0'), { passes: 0, lapsed: 1 });
+  t.deepEqual(await judged(true, '0.14.0'), { passes: 0, lapsed: 0 });
 });
