@@ -154,6 +154,24 @@ Never == \E a, b, c \in 1..100000 : a + b + c = x`;
   t.regex(await run(folder, 'check Slow.tla --for 3s'), /no result: [^]*exit 6$/);
 });
 
+withTlc('the run that confirms a short simulation is silent, and keeps the limit on sets', async (t, folder) => {
+  // TLC enumerates this set, which is above its default limit of a million elements.
+  const large = tla`EXTENDS Naturals VARIABLE x ASSUME {0 : n \in 0..1000001} = {0} Init == x = 0 Next == x' = x`;
+  write(folder, { ...moduleOf('Large', large), 'Large.cfg': 'INIT Init NEXT Next' });
+  const simulate = async (deadlineMs: number) => {
+    const lines: string[] = [];
+    const { verdict, generated } = await runTlc({
+      module: join(folder, 'Large.tla'), config: join(folder, 'Large.cfg'), onPrinted: (line) => lines.push(line),
+      flags: ['-simulate', '-maxSetSize', '2000000'], endless: true, deadlineMs,
+    });
+    return { verdict, generated, parses: lines.filter((line) => /^Parsing file .*Large\.tla/.test(line)).length };
+  };
+  const short = await simulate(8_000);
+  // A busy machine needs longer to start TLC.
+  const result = short.verdict === 'broken' ? await simulate(50_000) : short;
+  t.deepEqual(result, { verdict: 'nothing-found', generated: null, parses: 1 });
+});
+
 withTlc('a linked module extends the modules beside the link, and prints to stderr', async (t, folder) => {
   const start = (x: number) => tla`EXTENDS TLC VARIABLE x Init == x = ${x} /\ PrintT(<<x>>) Next == x' = x No == x = 0`;
   write(join(folder, 'shared'), { ...moduleOf('MC', 'EXTENDS Start'), ...moduleOf('Start', start(0)) });
