@@ -4,6 +4,7 @@ import type { Report } from '../../conformance/driver/report-schema.js';
 import { HALTS_IN_MEMORY, restoresSnapshot } from '../support/alternatives/kit-halts.js';
 import { GO, judgeOnKit, KITS, type Kit } from '../support/alternatives/kit-stores.js';
 import type { KitVariant } from '../support/alternatives/kit-variant.js';
+import { DELAYS_ADMINS, REFUSES_ADMINS } from '../support/alternatives/kit-waits.js';
 import { ROWS } from '../support/alternatives/table.js';
 import { TWINS } from '../support/alternatives/twins.js';
 import type { Edit } from '../support/stores.js';
@@ -17,7 +18,7 @@ async function ownFailures(kit: Kit, variant: KitVariant, report: Report): Promi
   const inherited = kit === 'go' || failures.length === 0 ? [] : (await judgeOnKit(kit, [], variant)).report.failures;
   return failures
     .filter((one) => !inherited.some((other) => other.check === one.check && other.case === one.case))
-    .filter((one) => kit === 'go' || !isUncoveredH1(one))
+    .filter((one) => kit === 'go' || ![DELAYS_ADMINS, REFUSES_ADMINS].includes(variant) || !isUncoveredH1(one))
     .map((one) => `${one.check} in ${one.case}: ${one.got}`);
 }
 

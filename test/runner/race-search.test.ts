@@ -117,6 +117,8 @@ for (const [what, reply] of Object.entries(BREAKDOWNS)) {
       for (const { again } of [...causes, ...failures]) {
         t.regex(again, new RegExp(`^cutcheck run --run '?${id}/(safe|\\*+)'?${required} --cells all`));
       }
+      const ofAdapter = failures.find(({ check }) => check.startsWith('adapter/'));
+      if (id !== NAMED) t.regex(ofAdapter?.again ?? '', / --run cutover\/recorded\/index-recorded /);
     });
   }
 }
