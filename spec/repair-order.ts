@@ -104,7 +104,7 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     ends: 'halts at conflicting key entries, and of members that cannot decrypt',
     endsEvery: 'halt',
     needs: "stage 2's key ids in the store, and a gate that reopens after a refused cutover entry",
-    format: '**committed key entries get other results**, and capability reports gain fields',
+    format: '**applying a key entry can give a different result**, and capability reports gain fields',
     rollout: 'propose no key entry until every member is upgraded',
   },
   {
@@ -119,7 +119,7 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
       { clause: 'repair/bounded-wait' },
       { clause: 'repair/no-transfer' },
     ],
-    ends: 'blocked writes and wrong replies, which the figures do not count',
+    ends: 'blocked writes and wrong replies, which the table of harms does not count',
     format: 'unchanged',
     rollout: 'upgrade in any order',
   },

@@ -11,10 +11,10 @@ export const orderPage = (): string => readFileSync(pagePath(ORDER_PAGE), 'utf8'
   .replace(/(?<=<!-- generated: stages -->)[^]*?(?=<!-- end -->)/, `\n\n${REPAIR_STAGES.map(section).join('')}`);
 
 function section({ title, repairs, ends, endsEvery, needs, format, rollout }: RepairStage, at: number): string {
-  const measuredEnd = endsEvery === undefined ? '' : ` No ${endsEvery} remains (measured).`;
+  const measuredEnd = endsEvery === undefined ? '' : ` The harm "${endsEvery}" no longer occurs (measured).`;
   const items = [
     `Repairs: ${repairs.map(link).join(', ')}.`,
-    `Ends: ${ends}.${measuredEnd}`,
+    `Prevents: ${ends}.${measuredEnd}`,
     ...needs === undefined ? [] : [`Needs: ${needs}.`],
     ...repairs.flatMap(measuredNeeds),
     `Formats: ${format}.`,
