@@ -13,7 +13,8 @@ import { show } from '../suite/scenarios/words.js';
 const WIDTH = 320;
 const SHOWN_CHANGES = 12;
 const INDENT = '    ';
-const NEW_ANSWERS = 'A replay does not judge new answers. For that, use the command that the run printed after "again:".';
+const NEW_ANSWERS =
+  'A replay does not judge new answers. For that, use the command that the run printed after "again:".';
 
 type Told<T extends ReplayEvent['type']> = Extract<ReplayEvent, { type: T }>;
 

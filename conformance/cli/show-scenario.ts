@@ -86,7 +86,8 @@ export function scenarioPage(shown: ShownScenario): string[] {
 }
 
 /** The action has these fields in words. */
-const IN_ACTION = ['on', 'op', 'checks', 'is', 'source', 'rpc', 'file', 'what', 'ms', 'voters', 'learners', 'member', 'of'];
+const IN_ACTION =
+  ['on', 'op', 'checks', 'is', 'source', 'rpc', 'file', 'what', 'ms', 'voters', 'learners', 'member', 'of'];
 
 /** The other fields of a step, such as its conditions and the labels that checks refer to. */
 function fieldsOf(step: WrittenStep): string {

@@ -34,7 +34,10 @@ export class Directories {
     this.#unlock = unlock;
   }
 
-  /** @throws UsageError when the reports go there too; InputError when the directory is not one of ours, is in use, or cannot be made */
+  /**
+   * @throws UsageError when the reports go there too
+   * @throws InputError when the directory is not one of ours, is in use, or cannot be made
+   */
   static below(data: string | null, out: string | null = null, temporaryRoot = tmpdir()): Directories {
     if (data === null) return new Directories(temporaryDirectory(temporaryRoot), false);
     const root = resolve(data);
@@ -98,7 +101,8 @@ function temporaryDirectory(parent: string): string {
   } catch (error) {
     new DiskSpace(parent).throwIfCauseOf(error);
     const { code } = error as NodeJS.ErrnoException;
-    throw new InputError(`TMPDIR: expected a directory that can be written, got "${parent}" (${code ?? String(error)})`);
+    throw new InputError(
+      `TMPDIR: expected a directory that can be written, got "${parent}" (${code ?? String(error)})`);
   }
 }
 

@@ -112,16 +112,16 @@ export class Transcripts {
     this.#current = null;
     const run = this.#run;
     const scenario = current.case.split('@')[0] ?? '';
-    const about = this.#about(scenario);
     const failures = current.failed.flatMap(({ check, failure: found }) => {
       const { clause = '', required = false } = this.#planned.get(check) ?? {};
       return found === undefined ? [] : [{ check, clause, required, ...found }];
     });
-    if (run === null || about === null || failures.length === 0 || this.#names.size >= MOST) return null;
-    if (!failures.some(({ required }) => required)) {
-      if (this.#notRequired >= MOST_NOT_REQUIRED) return null;
-      this.#notRequired += 1;
-    }
+    if (run === null || failures.length === 0 || this.#names.size >= MOST) return null;
+    const isRequired = failures.some(({ required }) => required);
+    if (!isRequired && this.#notRequired >= MOST_NOT_REQUIRED) return null;
+    const about = this.#about(scenario);
+    if (about === null) return null;
+    if (!isRequired) this.#notRequired += 1;
     const requests = current.lines.flatMap((line) => line.type === 'request' ? [line] : []);
     const opened = requests.find(({ op }) => op === 'open')?.args;
     const { suite, digest, profile: judged, seed, slow } = run;

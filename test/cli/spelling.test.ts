@@ -52,7 +52,8 @@ test.serial('an unknown name or a misplaced option gets the nearest valid spelli
 });
 
 test.serial('a name that resembles none gets no suggestion', async (t) => {
-  const lines = ['version', 'run --colour', 'run --profile strict', 'explain banana', 'show base/banana', 'list banana'];
+  const lines =
+    ['version', 'run --colour', 'run --profile strict', 'explain banana', 'show base/banana', 'list banana'];
   for (const line of lines) {
     const { code, stderr } = await typed(line);
     t.is(code, 2, line);

@@ -65,7 +65,7 @@ test('the repair is that of the failed check', async (t) => {
   t.regex(repairIn('holes/h6-answer'), /unknown outcome.*\(repair\/honest-outcomes\)\.$/);
 });
 
-test('the rule is the sentence of the check, or else of the clause, and none if the check was not reached', async (t) => {
+test('the rule is the sentence of the check, or else of the clause, and none for an unreached check', async (t) => {
   const { tallied, report: { causes: [reported] = [] } } = await asProposed('holes/h13e/*');
   const ruleWith = (change: Partial<Symptom>) => newCauses(tallied)
     .map((cause) => caseText({ ...cause, symptom: cause.symptom && { ...cause.symptom, ...change } }, tallied).rule);

@@ -334,7 +334,8 @@ test('show prints scenarios, their checks and invariants so that they can be rea
     return found === null ? '' : scenarioPage(found).join('\n');
   };
   t.regex(page('a/good'), /^scenario a\/good \(L1\)\nwhat is right\n/);
-  t.regex(page('a/good'), / 2 {2}n1 receives 7 entries\. {2}\[entries: term, boot, write, cut, after, rotate, later\]\n/);
+  t.regex(page('a/good'),
+    / 2 {2}n1 receives 7 entries\. {2}\[entries: term, boot, write, cut, after, rotate, later\]\n/);
   t.regex(page('a/good'), / 7 {2}The operator backs up the sidecar of n1\. {2}\[edit: \{keep: "copy"\}\]\n/);
   t.regex(page('a/good'), /all · 6E-2\/dispatch-is-strict · both\n +all are applied\n +expect {2}ok \{applied: \{\$index: "later"\}\}/);
   t.regex(page('a/good'), /Run it: cutcheck run --run 'a\/good\/\*' -- COMMAND$/);

@@ -26,7 +26,7 @@ export interface SyncsSeen {
   readonly since?: string;
   /** The files of the log that were written before an accepted answer, and were never synced before one. */
   readonly unsynced: readonly string[];
-  /** The case of the first of those. */
+  /** The case of the first early answer. */
   readonly scenario?: string;
 }
 

@@ -26,7 +26,7 @@ export const expectsHaltedReplica = (check: ScenarioCheckSpec): boolean => allow
   return ('exactly' in one.refused ? one.refused.exactly : one.refused.one_of).includes('replica-halted');
 });
 
-const allowedBy = ({ expect, any_of: anyOf = [] }: ScenarioCheckSpec): readonly Expected[] =>
+export const allowedBy = ({ expect, any_of: anyOf = [] }: ScenarioCheckSpec): readonly Expected[] =>
   expect === undefined ? anyOf : [expect];
 
 /** Copies the mark of a stop or a violation. */

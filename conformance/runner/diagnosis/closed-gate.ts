@@ -6,9 +6,9 @@ import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import { follow, type Followed } from '../../suite/scenarios/follow.js';
 import type { Scenario, Step } from '../../suite/scenarios/schema.js';
 import type { Symptom } from '../../driver/events.js';
+import { isUser } from '../cluster/callers.js';
 import type { Moment } from '../cluster/played.js';
 import { GATE_LEFT_CLOSED } from '../report/symptoms.js';
-import { CALLERS } from './step-narration.js';
 
 /** After these, no earlier call of the node is running. */
 const ENDS_ALL_CALLS = ['role', 'open', 'close', 'crash.now'];
@@ -62,7 +62,7 @@ function showsClosedGate({ got }: Symptom, moments: readonly Moment[], step: Ste
   const isRefused = JSON.stringify(moments.at(-1)?.outcome).includes('"cutover-in-progress"');
   if (!isRefused) return isClosed && /\bgate\b/.test(got);
   // Only the gate refuses a user's write for this reason. An admin call may have met another lock.
-  const isOfUser = step !== undefined && 'source' in step && ['client', 'timer'].includes(CALLERS[step.source][0]);
+  const isOfUser = step !== undefined && 'source' in step && isUser(step.source);
   return isOfUser || isClosed;
 }
 

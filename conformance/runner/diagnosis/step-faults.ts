@@ -13,6 +13,8 @@ import { waitOf } from '../../suite/scenarios/match.js';
 import { groupOf } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
+import { isUser } from '../cluster/callers.js';
+import { allowedBy } from '../cluster/unexpected.js';
 import { clauseOf } from '../explore/clauses.js';
 import { effectiveLogOf } from '../invariants/effective-log.js';
 import { markersOf } from '../invariants/places.js';
@@ -70,8 +72,9 @@ export function missedHalt(halt: Moment, step: Step | undefined): StepFault | nu
   const { node, log } = halt;
   const index = haltIndex(halt);
   if (step === undefined || index === null) return null;
-  for (const { clause, says, expect, any_of: anyOf = [] } of checksOf(step)) {
-    const places = (expect === undefined ? anyOf : [expect]).map((one) => 'halted' in one ? one.halted.at : undefined);
+  for (const check of checksOf(step)) {
+    const { clause, says } = check;
+    const places = allowedBy(check).map((one) => 'halted' in one ? one.halted.at : undefined);
     const due = log?.find((entry) => places.length > 0 && places.every((at) => namesEntry(at, entry)));
     if (due === undefined || due.index >= index) continue;
     return {
@@ -221,7 +224,7 @@ function closedGate(step: Step, earlier: readonly Moment[]): Pick<StepFault, 'cl
   const begin = earlier.findLastIndex(({ op }) => op === 'cutover.begin' || op === 'admin');
   if (begin < 0) return undefined;
   const end = earlier.slice(begin).find(({ op }) => op === 'role' || op.endsWith('.expire'))?.op;
-  const isOfAdmin = 'source' in step && ['operator', 'self'].includes(CALLERS[step.source][0]);
+  const isOfAdmin = 'source' in step && !isUser(step.source);
   if (isOfAdmin && end === undefined) return { clause: '6E-2/admin-exempt', signature: 'admin blocked' };
   return { clause: '6E-2/barrier-6-open', signature: 'gate closed' };
 }

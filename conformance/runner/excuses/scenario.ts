@@ -135,7 +135,9 @@ export class VerdictRule {
 
   /** `brokenIn` leaves these out. */
   #afterDamage({ scenario, followed, played }: Play): Excused[] {
-    if (!played.moments.some(({ op }) => op === 'disk.fail' || op === 'edit sidecar')) return [];
+    const has = (op: string): boolean => played.moments.some((one) => one.op === op);
+    const hasHalt = played.moments.some(({ outcome }) => 'halted' in outcome);
+    if (!has('disk.fail') && !(has('edit sidecar') && hasHalt)) return [];
     const all = violationsIn(followed, played);
     const ofWrites = all.filter(([name, one]) => followsFailedWrite(name, one, played));
     const ofSidecar = all.filter(([, one]) => haltsAtDamagedSidecar(one, followed, played));

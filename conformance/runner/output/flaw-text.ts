@@ -3,7 +3,9 @@ import { count } from '../../../spec/common/text.js';
 import { causeHarm, type CauseHarm, type Report } from '../../driver/report-schema.js';
 import { findingPage } from '../../shared/finding-pages.js';
 import { hasBasicBug, passesBasicScenarios, scenarioOfBasicBug } from '../report/basic-bug.js';
-import { excusedRacesWith, failedFindings, harmsIn, hasOtherSuspect, repairOf, worstFinding } from '../report/findings.js';
+import {
+  excusedRacesWith, failedFindings, harmsIn, hasOtherSuspect, repairOf, worstFinding,
+} from '../report/findings.js';
 import { HARM_WORDS } from '../report/harms.js';
 import type { Tally } from '../report/tally.js';
 

@@ -34,7 +34,8 @@ export function testedPart(tallied: Tally, report: Report, scenarios: Scenarios,
   const by = new Map<string, TalliedCheck[]>();
   for (const each of checks) by.set(each.check.clause, [...by.get(each.check.clause) ?? [], each]);
   const link = (words: string, scenario: string, step?: number): string =>
-    plays && scenarios.get(scenario)?.isPlayable === true ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
+    plays && scenarios.get(scenario)?.isPlayable === true
+      ? `<a href="${playLink(text(scenario), step)}">${words}</a>` : words;
   return [
     '<section class="tested">', '<h2>What was tested</h2>', totals(report, tallied), ...untested(checks),
     plays ? `<p>Open a page of the spec to see its clauses and their checks. Each link plays a scenario at the step of the check${scenarios.has(FIRST) ? `: begin with ${link('the six steps of the cutover', FIRST)}` : ''}.</p>`

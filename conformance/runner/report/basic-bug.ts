@@ -8,7 +8,7 @@ import type { Tally } from './tally.js';
 type Run = Pick<Tally, 'checks' | 'scenarios'>;
 
 /** A cutover without faults, on a leader and on a replica. */
-export const BASIC_SCENARIOS: readonly string[] = ['barrier/six-steps', 'cutover/recorded'];
+const BASIC_SCENARIOS: readonly string[] = ['barrier/six-steps', 'cutover/recorded'];
 
 /** In a basic scenario, a node halts, refuses to start, or fails a check outside `repair/`. */
 export const hasBasicBug = (run: Run): boolean => scenarioOfBasicBug(run) !== undefined;

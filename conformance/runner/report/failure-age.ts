@@ -1,6 +1,7 @@
 /** Which failures the version that recorded a list could not have found. Pure. */
-import { ADAPTER_CHECKS, type Failure, type PlannedCheck } from '../../driver/events.js';
+import { isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
 import { compareVersions, isOlder } from '../../shared/versions.js';
+import { scenarioOf } from '../plan/rerun.js';
 import { filePointSince } from './file-points.js';
 import type { KnownList } from './guarded.js';
 import { listedRaces, PROBLEMS_SINCE, unknownProblems } from './known-races.js';
@@ -35,13 +36,13 @@ export function failureAges({ run: { baseline }, plan, scenarios }: Tally): Fail
 
   /** A hang names its schedule. That of a panic or a timeout is the last of its scenario. */
   function ofAdapterError(check: PlannedCheck, id: string, { kind, got }: Failure): string | undefined {
-    if (!ADAPTER_CHECKS.some((one) => one.id === check.id)) return undefined;
+    if (!isAdapterCheck(check.id)) return undefined;
     return filePointSince(kind === 'answer' ? got : scenarios.find(({ scenario }) => scenario === id)?.last_schedule);
   }
 
   return (check, { id, failure }) => {
     if (failure === undefined) return undefined;
-    const scenario = id.replace(/@.*/, '');
+    const scenario = scenarioOf(id);
     const versions = [check.since, ofScenarios.get(scenario), failure.since, stricterSince(check.id, scenario)];
     return [...versions, ofAdapterError(check, id, failure)].find(isNewer) ?? ofProblems(check, failure);
   };

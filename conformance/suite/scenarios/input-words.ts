@@ -48,7 +48,7 @@ export function reportWords({ says }: Op<'capability'>, isRunning: boolean): str
   return `reports ${fields.join(' and ') || 'its capabilities'}`;
 }
 
-/** A sentence without its full stop, and a note for a diagram. @param owner the node from which a restored copy was taken */
+/** A sentence without its full stop, and a note for a diagram. @param owner the node whose copy is restored */
 export function editWords(
   { on, file, edit }: Extract<Step, { file: unknown }>, name: LabelWords, owner: string = on,
 ): [string, string] {
@@ -67,7 +67,7 @@ export function editWords(
     const backup = letter === undefined ? only : `backup ${letter}${owner === on ? '' : ` of ${owner}`}`;
     return [`The operator restores the ${what} of ${on} from ${backup}`, `its ${what} is restored from ${backup}`];
   }
-  return [`${damageWords(edit, `the ${what} of ${on}`)}`, `its ${what} is changed`];
+  return [damageWords(edit, `the ${what} of ${on}`), `its ${what} is changed`];
 }
 
 /** A piece of JSON on one line, without the closing braces that only locate it. */

@@ -62,8 +62,8 @@ export async function runsOf(composition: Composition, scenarios: readonly Pick<
 export const wrongAnswers = (verdicts: Played['verdicts']): string[] =>
   [...verdicts].flatMap(([check, failure]) => failure?.kind === 'answer' ? [check] : []);
 
-/** What is told of a scenario that was played, by whomever. */
-export const runBy = (scenario: Scenario, composition: Composition, followed: readonly Followed[], played: Played): Run => ({
+/** What is told of a scenario that was played. */
+const runBy = (scenario: Scenario, composition: Composition, followed: readonly Followed[], played: Played): Run => ({
   scenario, composition, stopped: played.stopped, verdicts: played.verdicts,
   broken: new Map([...brokenInvariants(followed, played)].filter(([name]) => !scenario.suspends.includes(name))),
   failed: wrongAnswers(played.verdicts),

@@ -58,7 +58,7 @@ const cutHeaderIs = (reason: string): ReferenceVariant => ({
   run: 'snapshot-header/**',
 });
 
-export const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Row>>>>> = {
+const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Row>>>>> = {
   'base/leader-role': {
     'ready-at-once': onKits(waits.READY_AT_ONCE),
     'waits-for-its-no-op': {

@@ -7,7 +7,7 @@ import { suite } from '../../support/reference-run.js';
 import { decisionsThrough } from './decisions.js';
 import { harmsOf, play, REPAIRED, type Outcome } from './plays.js';
 
-export const BASES = ['proposal', 'upstream'] as const;
+const BASES = ['proposal', 'upstream'] as const;
 /** Stage 0 is the base alone. */
 const STAGES = [0, ...REPAIR_STAGES.map((_, at) => at + 1)];
 
