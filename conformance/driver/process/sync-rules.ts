@@ -50,7 +50,7 @@ function judgeLog(request: TracedRequest, files: string): string[] | null {
   return [`${op} replaced ${name} by a rename before the new file was synced`];
 }
 
-/** A file that is renamed into the log may be only its metadata, so it does not vouch for files written in place. */
+/** A file that is renamed from outside the role may be only metadata, so it vouches for no file written inside it. */
 function withoutMetadata(writes: readonly WriteAtReply[]): readonly WriteAtReply[] {
   const direct = writes.filter(({ isDirect }) => isDirect);
   return direct.length > 0 ? direct : writes;
