@@ -44,7 +44,8 @@ withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes g
     'TestVoteSurvivesRestart', 'TestTermSurvivesCompaction', 'TestMembershipEntrySurvivesRestart',
   ]);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');
-  const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', 'halt/again-after-restart/*', ...RACES]);
+  const halts = ['halt/again-after-restart/*', 'tables/writes/raised-epoch/**'];
+  const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', ...halts, ...RACES]);
   t.deepEqual(failuresOf(report), []);
   t.is(report.verdict, 'conformant');
   t.true((report.schedules?.played ?? 0) > 20);

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -169,7 +170,7 @@ func (l *loop) handle(rd raft.Ready) error {
 		}
 		err := apply(e.GetIndex(), l.give)
 		if l.storage.view().halted {
-			return err
+			return cmp.Or(err, errHalted) // a leader can halt after it has applied its no-op
 		}
 		if err != nil {
 			l.refused(err)
