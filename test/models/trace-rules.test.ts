@@ -1,4 +1,5 @@
 /** Traces against the model: what a mutant does that drops a rule of the models is explained by no behaviour of the design, in a scenario that it claims. */
+import test from 'ava';
 import { MODELLED, OF_KEYS, OF_MEMBERS, type ModelledRule } from '../../spec/rule-switches.js';
 import { rules, type Composition } from '../../spec/rules.js';
 import { readRecording, seenIn } from '../../conformance/models/recording.js';
@@ -35,4 +36,12 @@ withTlc('what a node does without a rule of the models is explained by none of t
     t.deepEqual(verified.filter(({ refused }) => refused === null).map(({ scenario }) => scenario), [], design);
     t.is(verified.length, seen.length);
   }
+});
+
+test('a tick leaves the model only if the drained call then goes on', async (t) => {
+  const deadlock = await played(mutantCommand('without-source-exempt', 'base-a'), ['barrier/six-steps']);
+  const whyOutside = (text: string) => seenIn(readRecording('events', text), known).outside.map(({ why }) => why);
+  t.deepEqual(whyOutside(deadlock), []);
+  const backOff = deadlock.replace(/("op":"tick"[^]*?),"waits":"[^"]*"/, '$1');
+  t.deepEqual(whyOutside(backOff), ['time passed']);
 });
