@@ -117,6 +117,18 @@ test.serial('I20 is new to a list of 0.14.0 only for a dropped proposal', async 
   t.deepEqual(['barrier/dropped-write', 'holes/h14'].map(ageIn), ['0.15.0', undefined]);
 });
 
+test.serial('the stricter check of a cutover without its caller is new to a list of 0.14.0', async (t) => {
+  const id = 'barrier/caller-goes-behind-the-append';
+  const baseline = { file: 'known.txt', version: '0.14.0', known: [] };
+  const { tallied } = await runReference([], { run: [`${id}/*`], baseline });
+  const failure = { kind: 'answer', expected: '', got: '' } as const;
+  const ageOf = (name: string) => {
+    const { check } = tallied.checks.find((one) => one.check.id === `${id}/${name}`)!;
+    return failureAges(tallied)(check, { id, verdict: 'failed', failure });
+  };
+  t.deepEqual(['goes-on-without-its-caller', 'fate-unknown'].map(ageOf), ['0.15.0', undefined]);
+});
+
 test.serial('a restore that only a kit vouches for earns I13 no pass, and fails no list of 0.14.0', async (t) => {
   const on = 'n1';
   const check = { check: 'no-gap', clause: 'base/older-state', says: 'It has all.', expect: { ok: { applied: '1' } } };
