@@ -10,7 +10,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { safetyCases } from '../../conformance/safety/cases/cases.js';
 import { runSafety } from '../../conformance/safety/run.js';
 import { stepsOf } from '../../conformance/safety/suite/notation.js';
-import { checkStates } from '../runner/crash-states/check.js';
+import { checkStates } from '../safety/crash-states/check.js';
 import { withStrace } from '../support/strace.js';
 import { testNeeding } from '../support/with-program.js';
 

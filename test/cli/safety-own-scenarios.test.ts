@@ -8,7 +8,7 @@ import { packageRoot } from '../../spec/common/package-root.js';
 import { runSuite, testSafety, type NodeAdapter } from '../../conformance/index.js';
 import { safetyScenarioText } from '../../conformance/safety/suite/files.js';
 import { stepsOf } from '../../conformance/safety/suite/notation.js';
-import { stateFile } from '../runner/crash-states/stores.js';
+import { stateFile } from '../safety/crash-states/stores.js';
 import { byTag } from '../support/safety-designs.js';
 import { withStrace } from '../support/strace.js';
 
@@ -17,7 +17,7 @@ test.after.always(() => rmSync(home, { recursive: true, force: true }));
 
 const built = (file: string): string => join(packageRoot(), 'dist', file);
 const store = (variant: string): string[] =>
-  ['--', process.execPath, built('test/runner/crash-states/serve.js'), 'stateFile', variant];
+  ['--', process.execPath, built('test/safety/crash-states/serve.js'), 'stateFile', variant];
 const run = (args: readonly string[], env = process.env) => spawnSync(process.execPath,
   [built('conformance/cli/main.js'), 'run', '--slow', '10', '--jobs', '1', ...args],
   { cwd: home, env, encoding: 'utf8' });
@@ -54,7 +54,7 @@ test.serial('a scenario with a crash that cannot be played is named, with what i
 
 withStrace('a filtered run says which crash states it lacks', (t) => {
   const { stdout } = run(['--profile', 'safety', '--run', 'safety/leader/change', '--crash', 'all', '--crash-time', '1s',
-    '--out', 'part', '--', process.execPath, built('test/runner/crash-states/serve.js'), 'ownFiles', 'own']);
+    '--out', 'part', '--', process.execPath, built('test/safety/crash-states/serve.js'), 'ownFiles', 'own']);
   t.regex(stdout, /crash states: in part[^]*^ {2}a crash in the operation compaction: no state of it was checked$/m);
 });
 

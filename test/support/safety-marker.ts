@@ -2,7 +2,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeAdapter } from '../../conformance/index.js';
-import { stateFile } from '../runner/crash-states/stores.js';
+import { stateFile } from '../safety/crash-states/stores.js';
 
 const ENGINE = 'example\n';
 

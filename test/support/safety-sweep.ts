@@ -21,7 +21,7 @@ import { stepsOf } from '../../conformance/safety/suite/notation.js';
 import type { Ending } from '../../conformance/safety/suite/scenario.js';
 import { Draws } from '../../conformance/shared/faults/draws.js';
 import { Interrupted } from '../../conformance/shared/processes.js';
-import * as stores from '../runner/crash-states/stores.js';
+import * as stores from '../safety/crash-states/stores.js';
 import { byTag } from './safety-designs.js';
 import { ERRORS, INJECTED, Saboteur, type Injection, type Place } from './safety-saboteur.js';
 import { withTimers } from './safety-timers.js';
@@ -63,7 +63,7 @@ export const own = (steps: string, more: Partial<Script> = {}): Setup['cases'] =
 
 export const withFiles = (name: 'stateFile' | 'ownFiles', variant: string) => ({
   store: stores[name](variant),
-  target: [process.execPath, join(packageRoot(), 'dist/test/runner/crash-states/serve.js'), name, variant],
+  target: [process.execPath, join(packageRoot(), 'dist/test/safety/crash-states/serve.js'), name, variant],
 });
 
 export const ending = (ends: Ending): Setup =>

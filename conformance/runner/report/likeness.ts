@@ -1,7 +1,7 @@
 /**
  * Likeness: a store that fails the same checks with the same answers as a known mutant probably has the same fault. Pure.
  *
- * `test/runner/causes.test.ts` measures how often the guess is right on mutants that the record does not have.
+ * `test/runner/diagnosis/causes.test.ts` measures how often the guess is right on mutants that the record does not have.
  */
 import type { TalliedCheck } from './tally.js';
 

@@ -3,7 +3,7 @@
  * process of its own, so that its peak memory is the runner's. It prints the numbers of scenarios, of states found and
  * of states checked, and the megabytes.
  */
-import { checkStates, pythonStore } from '../../runner/crash-states/check.js';
+import { checkStates, pythonStore } from '../../safety/crash-states/check.js';
 
 const [scenarios, states, ...variants] = process.argv.slice(2);
 const { counts, failures } = await checkStates(pythonStore('preallocated', '64-mib', ...variants),

@@ -19,7 +19,7 @@ const cutcheck = (cwd: string, ...args: readonly string[]): string =>
 function buildStore(home: string): string {
   const folder = join(home, 'bbolt');
   cutcheck(home, 'init', 'go', 'template', '--profile', 'safety');
-  cpSync(join(packageRoot(), 'test/runner/crash-states/bbolt'), folder, { recursive: true });
+  cpSync(join(packageRoot(), 'test/safety/crash-states/bbolt'), folder, { recursive: true });
   cpSync(join(home, 'template/cutcheck'), join(folder, 'cutcheck'), { recursive: true });
   execFileSync('go', ['build', '-buildvcs=false', '-o', 'store', '.'], { cwd: folder, stdio: 'inherit' });
   return join(folder, 'store');

@@ -1,0 +1,189 @@
+/** Causes in the order of their harm, the findings that they match, and their headings in a list of known failures. */
+import test from 'ava';
+import pc from 'picocolors';
+import type { Failure, PlannedCheck } from '../../../conformance/driver/events.js';
+import { unexpectedBy } from '../../../conformance/runner/cluster/unexpected.js';
+import { causesOf } from '../../../conformance/runner/report/causes.js';
+import { causeBlocks } from '../../../conformance/runner/output/failure-text.js';
+import { matchedFinding } from '../../../conformance/runner/report/findings.js';
+import { flawSentence, harmSentence } from '../../../conformance/runner/output/flaw-text.js';
+import { listedCauses } from '../../../conformance/runner/report/listed-causes.js';
+import type { TalliedCheck } from '../../../conformance/runner/report/tally.js';
+import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
+import type { Expected } from '../../../conformance/suite/scenarios/schema.js';
+import { suiteOfRun } from '../../../conformance/suite/tables/subset.js';
+import { runReference, suite } from '../../support/reference-run.js';
+import { changing, filtered, type Fault } from '../../support/reply-filter.js';
+
+function failed(id: string, clause: string, failure: Partial<Failure>, more: Partial<PlannedCheck> = {}): TalliedCheck {
+  const scenario = id.slice(0, id.lastIndexOf('/'));
+  const answer = { result: 'ok', reasons: [] };
+  const step = { number: 3, node: 'n1', op: 'apply' };
+  return {
+    check: { id, clause, kind: 'scenario', scenario, cases: 1, required: true, run: 'sent', row: 'base', ...more },
+    verdict: 'failed', exercised: true,
+    cases: [{ id: scenario, verdict: 'failed',
+      failure: { kind: 'answer', answer, step, expected: 'a', got: 'b', ...failure } }],
+  };
+}
+
+const causes = (...checks: TalliedCheck[]) => causesOf(checks, { checks, diagnoses: new Map(), end: {} });
+const late = (op: string) => ({ step: { number: 40, node: 'n1', op } });
+const deviations = ['a/one/x', 'a/two/x', 'a/three/x'].map((id) => failed(id, 'base/start', { member: 'epoch' }));
+const HALT = failed('b/halt/x', 'repair/replay', { ...late('apply'), unexpected: 'halted' });
+
+test('each harm comes before a deviation that is more suspect', (t) => {
+  const race = (problem: 'plaintext' | 'repeated-nonce') =>
+    ({ ...late('race'), race: { clause: 'repair/gate', problems: [problem] } });
+  const harmful = [
+    HALT,
+    failed('b/start/x', 'repair/replay', { ...late('open'), unexpected: 'refused' }),
+    failed('b/lost/x', 'repair/replay', { ...late('state'), harm: 'lost-write' }),
+    failed('b/answer/x', 'repair/replay', { ...late('state'), harm: 'wrong-answer' }),
+    failed('b/plain/x', 'repair/gate', race('plaintext')),
+    failed('b/nonce/x', 'repair/gate', race('repeated-nonce')),
+  ];
+  t.deepEqual(harmful.map((one) => causes(...deviations, one).map(({ harm }) => harm ?? 'none').join()), [
+    'halt,none', 'refused-start,none', 'lost-write,none', 'wrong-answer,none', 'plaintext,none', 'repeated-nonce,none',
+  ]);
+});
+
+test('a halt is unexpected unless its check expects a halt or a halted replica', (t) => {
+  const [check] = suite.scenarios.flatMap(({ scenario }) => scenario.steps.flatMap(checksOf));
+  const markOf = (expect: Expected) => check && unexpectedBy({ ...check, expect }, { halted: {} }).unexpected;
+  t.is(markOf({ ok: { halted: null } }), 'halted');
+  t.is(markOf({ refused: { exactly: ['log-gap'] } }), 'halted');
+  t.is(markOf({ halted: { reasons: 'any' } }), undefined);
+  t.is(markOf({ refused: { exactly: ['replica-halted'] } }), undefined);
+});
+
+test('a wrong cutover index is a harm, and hides no worse one', (t) => {
+  const wrong = failed('b/state/x', 'repair/replay', { harm: 'wrong-cutover-index' });
+  const harmOf = (...checks: TalliedCheck[]) => causes(...deviations, ...checks)[0]?.harm;
+  t.is(harmOf(wrong), 'wrong-cutover-index');
+  const loss = failed('b/state/y', 'repair/replay', { ...late('state'), harm: 'lost-write' });
+  t.is(harmOf(wrong, loss), 'lost-write');
+});
+
+test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
+  const signsIn = async (profile: 'proposal' | 'repaired', pattern: string, fault: Fault = () => undefined) => {
+    const run = [pattern];
+    const options = { run, profile, library: suiteOfRun(suite, { run }).library, start: filtered(fault), jobs: 1 };
+    const { report } = await runReference(['--composition', 'upstream'], options);
+    return report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
+  };
+  t.deepEqual(await signsIn('repaired', 'tables/waits/call-proposed/cancel/*'), ['H12']);
+  t.deepEqual(await signsIn('proposal', 'gate/ends-with-the-term/*'), [undefined]);
+
+  // Here the cancelled call ends early, and its gate is open.
+  const endsEarly = 'barrier/caller-goes-behind-the-append/*';
+  const closedGate = changing('n1', 'state', (state) => { state['gate'] = { users: 'closed', admins: 'open' }; });
+  t.deepEqual(await signsIn('proposal', endsEarly), []);
+  t.deepEqual(await signsIn('proposal', endsEarly, closedGate), ['H12']);
+});
+
+test('a check that a refused start has kept from running does not put a deviation before that start', (t) => {
+  const stopped = ['base/start', 'repair/replay'].map((clause, at) =>
+    failed(`b/cell/check-${at}`, clause, { ...late('open'), kind: 'setup', unexpected: 'refused' }));
+  t.deepEqual(causes(...deviations, ...stopped).map(({ harm }) => harm ?? 'none'), ['refused-start', 'none']);
+  // If the halted case also gets that clause wrong, the deviation may be its cause.
+  const reached = failed('b/halt/y', 'base/start', { step: { number: 41, node: 'n1', op: 'state' }, member: 'keys' });
+  t.deepEqual(causes(...deviations, HALT, reached).map(({ harm }) => harm ?? 'none'), ['none', 'halt']);
+});
+
+test('an exception, a hang and wrong bytes stay before a halt, and a lenient parser does not', (t) => {
+  const vector = (expected: string) =>
+    failed('toy/wrap/aad', 'base/raft-aad', { expected, step: undefined }, { kind: undefined, format: 'toy' });
+  const firstWith = (other: TalliedCheck) => causes(HALT, other)[0]?.checks[0]?.check.id;
+  t.is(firstWith(failed('a/throws/x', 'base/start', { kind: 'fault', answer: undefined })), 'a/throws/x');
+  t.is(firstWith(failed('a/hangs/x', 'base/start', { kind: 'timed-out', answer: undefined })), 'a/hangs/x');
+  t.is(firstWith(vector('result valid')), 'toy/wrap/aad');
+  t.is(firstWith(vector('result invalid')), 'b/halt/x');
+});
+
+test('no harm is hidden behind the count of further causes, and that of an excused race is named', async (t) => {
+  const { tallied, report } = await runReference([], { run: ['cutover/first-wins/*'] });
+  const names = [...'ghijklmnopqrstuvwxyz'];
+  const halts = names.map((name) => failed(`b/${name}/x`, 'repair/replay', { got: name, unexpected: 'halted' }));
+  const printed = causeBlocks(causes(...halts, ...deviations), tallied, pc.createColors(false), []).join('\n');
+  t.is(printed.match(/harm: a replica halted/g)?.length, names.length);
+  t.regex(printed, /and 1 more$/);
+
+  const race = { race: { clause: 'repair/gate', problems: ['halt' as const] } };
+  const sentence = (required: boolean): string =>
+    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] },
+      report);
+  t.is(sentence(false), 'In excused races, a replica halted (preempt/a).');
+  t.is(sentence(true), '');
+  const flawed = await runReference(['--composition', 'proposal'], { run: ['holes/{h1,h2}/*'], profile: 'proposal' });
+  const lostRace = failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' });
+  const withRace = { ...flawed.tallied, checks: [...flawed.tallied.checks, lostRace] };
+  t.regex(flawSentence(withRace, flawed.report, 'brief'), /a replica halted \(also in 1 race\)/);
+});
+
+test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {
+  const run = ['barrier/six-steps/*', 'cutover/recorded/*', 'holes/h2/*', 'intake/callers-at-a-hold/*'];
+  const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
+  t.true(report.causes?.some(({ note }) => note !== undefined));
+  const doubtWith = (...others: TalliedCheck[]): boolean =>
+    flawSentence({ ...tallied, checks: [...tallied.checks, ...others] }, report).includes('may be the cause.');
+  t.regex(flawSentence(tallied, report), /^This store has the known flaw H2: [^.]*\. --profile repaired shows it\.$/);
+  t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
+  const halt = failed('b/halt/x', 'base/start', { unexpected: 'halted' });
+  t.true(doubtWith(halt));
+  const flaw = { findings: ['H1', 'H2'], harms: ['halt' as const] };
+  const scenarios = tallied.scenarios.map((one) => one.flaw === undefined ? one : { ...one, flaw });
+  t.regex(harmSentence({ ...tallied, scenarios, checks: [...tallied.checks, halt] }),
+    /^In the scenarios of known flaws, a replica halted \(H1, H2\)\. .* may be the cause\.$/);
+});
+
+test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
+  const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
+  t.regex(report.causes?.[0]?.finding ?? '', /^It shows the sign of H13a: After its first log compaction/);
+  t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
+});
+
+test('a cause has the title of a finding whose own check fails in it, but not if that check was never reached', async (t) => {
+  const titleOf = async (mutant: string, pattern: string): Promise<string | undefined> =>
+    (await runReference(['--mutant', mutant], { run: [pattern] })).report.causes?.[0]?.finding;
+  t.regex(await titleOf('without-resolved-by-own-entry', 'intake/own-entry/*') ?? '', /H22: A client gets/);
+  t.regex(await titleOf('without-replay-by-marks', 'replay/bootstrap-after-rotation/*') ?? '', /H10: /);
+  t.regex(await titleOf('without-bootstrap-keeps-epoch', 'replay/bootstrap-and-epochs/*') ?? '', /N1: /);
+
+  const clauseOf = (id: string) => suite.scenarioChecks.find((one) => one.id === id)?.clause ?? 'repair/replay';
+  const titleWith = (id: string, failure: Partial<Failure>): string | undefined => {
+    const later = failed(id, clauseOf(id), { ...late('state'), ...failure });
+    const earlier = failed(id.replace(/[^/]+$/, 'x'), 'base/start', {});
+    return causes(earlier, later).map((cause) => matchedFinding(cause, { checks: [], scenarios: [] })?.id)[0];
+  };
+  const cited = 'intake/own-entry/not-by-the-id-alone';
+  t.is(titleWith(cited, {}), 'h22');
+  t.is(titleWith(cited, { kind: 'setup' }), undefined);
+  t.is(titleWith('guards/flag-and-kek/off-beside-a-sidecar', {}), undefined, 'H15 cites it, but it tests a guard');
+  t.is(titleWith('intake/own-entry/y', {}), undefined, 'it may fail as a consequence of an unrelated flaw');
+});
+
+test.serial('a harm is named only if the play shows it', async (t) => {
+  const harms = [
+    ['cancel-does-nothing', 'intake/what-callers-are-told', undefined],
+    ['members-compared-before-the-queue', 'admin/members-change-before-the-append', undefined],
+    ['begins-never', 'holes/h9', undefined],
+    ['starts-empty-after-a-gap', 'compaction/lost-plaintext-state', 'lost-write'],
+    ['snapshot-drops-every-tail', 'snapshot/tail', 'wrong-log'],
+    ['without-resolved-by-own-entry', 'intake/own-entry', 'wrong-answer'],
+    ['plain-writes-from-the-second-term-on', 'keys/ids-before-the-cutovers', 'plaintext'],
+    ['starts-with-the-index-of-another-group', 'groups/one-after-the-other', 'wrong-cutover-index'],
+  ] as const;
+  for (const [mutant, scenario, harm] of harms) {
+    const { report } = await runReference(['--mutant', mutant], { run: [`${scenario}/**`] });
+    t.deepEqual(report.causes?.map((cause) => cause.harm ?? cause.latent_harm), [harm], mutant);
+  }
+});
+
+test.serial('neither an invariant nor a refusal for another reason names a finding', async (t) => {
+  const runs = { 'large-envelope-cut': 'wrap/large-values', 'cuts-over-without-all': 'admin/what-a-yes-is-worth' };
+  for (const [mutant, scenario] of Object.entries(runs)) {
+    const { report } = await runReference(['--mutant', mutant], { run: [`${scenario}/**`] });
+    t.deepEqual(report.causes?.map(({ finding }) => finding), [undefined], mutant);
+  }
+});
