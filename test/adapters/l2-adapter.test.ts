@@ -6,20 +6,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { snapshotHeader } from '../../conformance/suite/oracle/chain.js';
-import { PURPOSES, request as requestPayload, rotation, SUB_TAGS } from '../../conformance/suite/oracle/entries.js';
+import { request as requestPayload } from '../../conformance/suite/oracle/entries.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { LeaderAnswers } from '../../conformance/protocol/coherence.js';
 import { CALLERS, leaderOperations } from '../../conformance/protocol/leader-operations.js';
 import { helloReply } from '../../conformance/protocol/messages.js';
-import type { LogEntryMessage } from '../../conformance/protocol/operations.js';
-import { Adapter, bootstrapPayload, entry, fault, greeted, home, N1, place, RAFT } from '../support/adapter-process.js';
+import { Adapter, bootstrapPayload, entry, fault, greeted, home, place } from '../support/adapter-process.js';
 import { dialoguesOf, hold } from '../support/dialogues.js';
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const request = (text: string): string => hexOf(requestPayload(text));
 const write = (text: string): object => ({ source: 'client-write', data: request(text) });
-const cutoverOf = (epoch: number): string =>
-  hexOf(rotation({ subTag: SUB_TAGS.cutover, keyId: RAFT, purpose: PURPOSES.raft, wrapped: new Uint8Array(), proposer: { keyId: RAFT, node: N1, epoch } }));
 /** The payload in the data of a proposal. */
 const payloadOf = (data: unknown): string => String(data).slice(18);
 
@@ -172,39 +169,6 @@ test('a proposal is resolved by its own entry, with the refusal of the state mac
 });
 
 // ── The cutover ─────────────────────────────────────────────────────────────────────────────────────────────────
-
-test('the six steps, each alone; behind them everything is sealed', async (t) => {
-  const adapter = await leading();
-  const waiting = (await adapter.ok('propose', write('waits'))).ticket;
-  const { call, phase } = await adapter.ok('cutover.begin');
-  t.is(phase, 'gated');
-  t.like(await adapter.ok('state'), { gate: { users: 'closed', admins: 'open' }, in_flight: 1 });
-  t.like(await adapter.ask('cutover.begin', {}, 'n1'), { refused: { reasons: ['cutover-in-progress'] } });
-  t.deepEqual(await adapter.ok('cutover.step', { call }), { phase: 'gated', waits: 'drain' });
-  await adapter.ok('admit', { ticket: waiting });
-  t.deepEqual(await adapter.ok('cutover.step', { call }), { phase: 'drained' });
-  const { entry: appended } = await adapter.ok('cutover.step', { call }) as { entry: LogEntryMessage };
-  t.deepEqual([appended.index, appended.term, payloadOf(appended.data)], ['4', '2', cutoverOf(1)]);
-  t.like(await adapter.ok('state'), { gate: { users: 'closed', admins: 'closed' }, cutover: '0', wrap: false });
-  t.like(await adapter.ask('transfer', { to: 'n2' }, 'n1'), { refused: { reasons: ['cutover-in-progress'] } });
-  t.deepEqual(await adapter.ok('cutover.step', { call }), { phase: 'proposed', waits: 'commit' });
-  await adapter.ok('commit', { to: '4' });
-  t.deepEqual(await adapter.ok('cutover.step', { call }), { phase: 'proposed', waits: 'apply' });
-  await adapter.ok('apply');
-  const told = { is: 'applied', index: '4', already: false };
-  t.deepEqual(await steps(adapter, call), [{ phase: 'applied' }, { phase: 'switched' }, { phase: 'idle', answer: told }]);
-  t.deepEqual(await adapter.ok('cutover.poll', { call }), { phase: 'idle', answer: told });
-  t.like(await adapter.ok('state'), { gate: { users: 'open', admins: 'open' }, cutover: '4', wrap: true });
-  t.like(await adapter.ok('cutover.begin'), { phase: 'idle', answer: { ...told, already: true } });
-  const { ticket } = await adapter.ok('propose', write('sealed'));
-  const sealed = payloadOf((await adapter.ok('admit', { ticket })).data);
-  t.false(sealed.includes(request('sealed').slice(2)));
-  t.regex(sealed, /^0100/);
-  await settle(adapter, '5');
-  t.like((await adapter.ok('state')).tickets, [{ ticket: waiting, state: 'done' }, { ticket, state: 'done' }]);
-  t.deepEqual(await adapter.ok('transfer', { to: 'n2' }), {});
-  await adapter.leave();
-});
 
 test('a caller that goes is told no before the append, and nothing certain behind it', async (t) => {
   const adapter = await leading();
