@@ -10,7 +10,8 @@ import { findJava } from '../../conformance/models/tlc/java.js';
 import { hasNamespaces } from './only-loopback.js';
 import { testNeeding } from './with-program.js';
 
-const missing = await Promise.all([findJava(), findJar()]).then(() => null, (error: Error) => error.message);
+// Without Java, the jar is not downloaded.
+const missing = await findJava().then(() => findJar()).then(() => null, (error: Error) => error.message);
 
 /** A test that runs TLC, in a folder of its own. */
 export const withTlc = (title: string, work: (t: ExecutionContext, folder: string) => Promise<void>): void => {

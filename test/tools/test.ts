@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
+import { findJava } from '../../conformance/models/tlc/java.js';
 import { COUNTED, FULL_ONLY, LONG, PRESUBMIT, TYPESCRIPT_KIT } from '../long.js';
 import { SMALL } from '../small.js';
 import { SEED } from '../support/seed.js';
@@ -48,7 +49,7 @@ for (const name of [...named, ...Object.keys(LONG), ...SMALL, ...TYPESCRIPT_KIT]
 // Node would read these certificates at each of its many starts, which takes a tenth of a second. Only downloads need
 // them: that of TLC, here, and those of npm.
 if (process.env['NODE_EXTRA_CA_CERTS'] !== undefined) {
-  await findJar().catch(() => undefined);
+  await findJava().then(() => findJar()).catch(() => undefined);
   process.env['CUTCHECK_TEST_CERTS'] = process.env['NODE_EXTRA_CA_CERTS'];
   delete process.env['NODE_EXTRA_CA_CERTS'];
 }
