@@ -9,7 +9,7 @@ import { withProgram } from '../support/with-program.js';
  */
 const HEADER_WHEN_HALTED = 'halt/writes-no-snapshot/no-header-after-a-halt in halt/writes-no-snapshot';
 
-const SELECTION = { fixedAnd: [...KIT_FAULTS, 'halt/writes-no-snapshot/*'] };
+const SELECTION = { fixedAnd: [...KIT_FAULTS, 'catch-up/*/*', 'halt/writes-no-snapshot/*'] };
 
 for (const store of STORES_ON_KITS) {
   const oldest = STORES_ON_KITS.find(({ needs }) => needs === store.needs);

@@ -1,0 +1,48 @@
+/** Whole runs of the Go store, with the commands of its README. */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { report as reportSchema } from '../../conformance/driver/report-schema.js';
+import { packageRoot } from '../../spec/common/package-root.js';
+import { GO_ENV, withGo } from './go-store.js';
+import { blocksOf, isRun } from './page-blocks.js';
+import { keepWholeRun } from '../tools/stores/stage-6e.js';
+
+const root = packageRoot();
+export const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-store-'));
+test.after.always(() => rmSync(home, { recursive: true, force: true }));
+
+/** The commands run in a copy, so that they leave nothing in the repository. */
+for (const part of ['go.mod', 'go-kit', 'go-store']) {
+  cpSync(join(root, 'conformance/adapters', part), join(home, 'conformance/adapters', part), { recursive: true });
+}
+export const env = { ...GO_ENV, CLI: join(root, 'dist/conformance/cli/main.js') };
+export const commands = blocksOf('conformance/adapters/go-store/README.md').filter(isRun).map(({ text }) => text);
+
+export function testWholeRun(profile: (typeof PROFILES)[number]): void {
+  withGo(`the Go store conforms under the profile ${profile}`, (t) => {
+    const { status, stdout, stderr } = runUnder(profile);
+    t.is(status, 0, stdout + stderr);
+    const report = reportSchema.parse(JSON.parse(readFileSync(join(home, profile, 'report.json'), 'utf8')));
+    t.like(report, { verdict: 'conformant', profile, implementation: { name: 'go-store' } });
+    if (profile === 'repaired') t.deepEqual(keepWholeRun('Go store', report), []);
+    t.is(report.partial, null);
+    t.is(report.milestones?.length, 5);
+    t.true(report.milestones?.slice(0, 4).every(({ passed, failed }) => passed > 20 && failed === 0));
+    t.false(report.clauses.missing.includes('6E-1/capability-check'));
+  });
+}
+
+const PROFILES = ['repaired', 'proposal'] as const;
+const runs = new Map<string, SpawnSyncReturns<string>>();
+
+/** Runs the README's command for a profile once. The report is in the folder of that name. */
+export function runUnder(profile: (typeof PROFILES)[number]): SpawnSyncReturns<string> {
+  const command = (commands[PROFILES.indexOf(profile)] ?? '')
+    .replace(/(npx )?cutcheck run/, () => `node "$CLI" run --slow 10 --out ${profile}`);
+  const run = runs.get(profile) ?? spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
+  runs.set(profile, run);
+  return run;
+}
