@@ -4,7 +4,9 @@
  *
  * A member is asked as any caller would ask it, and what it says is handed over as it came, or with what the scenario puts in its place.
  */
-import { adminResponse, type AdminNextMessage, type AdminResponseMessage, type CapabilityReportMessage } from '../../protocol/admin-operations.js';
+import {
+  adminResponse, type AdminNextMessage, type AdminResponseMessage, type AdminRpc, type CapabilityReportMessage,
+} from '../../protocol/admin-operations.js';
 import type { OperationName } from '../../protocol/operations.js';
 import { printable } from '../../../spec/common/text.js';
 import { writtenOut, type Outcome } from '../../suite/scenarios/match.js';
@@ -14,6 +16,7 @@ import { neverCame, type Cluster } from '../cluster/cluster.js';
 import type { Names } from './leading.js';
 import type { Stop, Told } from '../cluster/nodes.js';
 import type { Performed } from '../cluster/played.js';
+import { withZeroValues } from './response-fields.js';
 
 export type AdminStep<Op extends AdminOp = AdminOp> = Extract<Step, { op: Op }>;
 type Members = Readonly<Record<string, unknown>>;
@@ -36,6 +39,7 @@ export class Administering {
   readonly #cluster: Cluster;
   readonly #names: Names;
   readonly #calls = new Map<string, Call>();
+  readonly #rpcs = new Map<string, AdminRpc>();
   /** The calls of `members.add`. Each asks only the node that joins, and the scenario answers for that one. */
   readonly #joins = new Set<string>();
   /** The cutover RPCs that have only waited so far, as for a lock. */
@@ -56,8 +60,10 @@ export class Administering {
     if (!('outcome' in told)) return told;
     const next = okOf(told)?.['next'] as AdminNextMessage | undefined;
     const isUnanswered = cancelsQueued && next?.is === 'answer' && next.outcome === 'unknown';
-    const parts = [this.#cluster.part(step.on, step.op, told.outcome, before)];
-    return { outcome: told.outcome, parts, ...isUnanswered && { unjudged: OUTLIVES_ITS_CALLER } };
+    const rpc = 'call' in step ? this.#rpcs.get(step.call) : undefined;
+    const outcome = next && rpc ? { ok: { ...okOf(told), next: withZeroValues(next, rpc) } } : told.outcome;
+    const parts = [this.#cluster.part(step.on, step.op, outcome, before)];
+    return { outcome, parts, ...isUnanswered && { unjudged: OUTLIVES_ITS_CALLER } };
   }
 
   async #do(step: AdminStep): Promise<Told> {
@@ -68,6 +74,7 @@ export class Administering {
       case 'admin': {
         const written = this.#written(step.request ?? {}, on);
         if ('stop' in written) return written;
+        this.#rpcs.set(step.call, step.rpc);
         if (step.rpc === 'EnableRaftEnvelope') this.#queued.add(step.call);
         return this.#took(step, await ask('admin', { rpc: step.rpc, request: written.message, ...(step.forwarded === true && { forwarded: true }) }));
       }
