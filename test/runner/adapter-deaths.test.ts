@@ -2,10 +2,12 @@
 import test from 'ava';
 import { puppetCase, puppetCheck } from '../../conformance/selftest/puppet/trial-suites.js';
 import { tellFirst } from '../../conformance/runner/explore/first.js';
+import { Client } from '../../conformance/driver/process/client.js';
 import { DeathWatch } from '../../conformance/driver/process/deaths.js';
 import { CRASH_STATUS } from '../../conformance/protocol/limits.js';
 import { report as reportSchema, type Report } from '../../conformance/driver/report-schema.js';
 import { judged, replica, suiteOf } from '../support/puppet-run.js';
+import { runReference } from '../support/reference-run.js';
 import { one, run, still } from '../support/small-scenarios.js';
 
 const blamed = ({ failures }: Report): string[] =>
@@ -67,4 +69,16 @@ test('a planned crash, a declared refusal and a clean exit at bye are no deaths'
     blame(4, 'dir'), blame(3, 'dir', 'apply'), blame(3, 'virtual'), blame(CRASH_STATUS, 'dir', 'apply'),
     blame(CRASH_STATUS, 'dir', 'crash.arm', 'reset', 'apply'), blame(0, 'dir', 'reset'), blame(1, 'dir', 'bye'),
   ]) t.is(death, 'the case');
+});
+
+test.serial('bye has the time of any other operation', async (t) => {
+  const limits = new Map<string, boolean>();
+  const { request } = Client.prototype;
+  t.teardown(() => { Client.prototype.request = request; });
+  Client.prototype.request = function (op, args, limitMs, ...more) {
+    limits.set(op, (limitMs ?? this.limits.hardMs) === this.limits.hardMs);
+    return request.call(this, op, args, limitMs, ...more);
+  };
+  await runReference([], { run: ['disk/log/*'] });
+  t.deepEqual([limits.get('open'), limits.get('bye')], [true, true]);
 });

@@ -6,13 +6,15 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import pc from 'picocolors';
-import { UsageError } from '../../spec/common/errors.js';
+import { InputError, UsageError } from '../../spec/common/errors.js';
 import { consoleOf } from '../../conformance/runner/output/console.js';
 import { events as eventSchema } from '../../conformance/driver/events.js';
 import { junitOf } from '../../conformance/runner/output/junit.js';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { tally } from '../../conformance/runner/report/tally.js';
-import { home, kinds, type Small } from '../support/puppet-run.js';
+import { home, kinds, suiteOf, type Small } from '../support/puppet-run.js';
+import { runReference } from '../support/reference-run.js';
+import { both, filtered, type Fault } from '../support/reply-filter.js';
 import { begin, DISKS, keys, ofLeaders, one, run, still, unopenable } from '../support/small-scenarios.js';
 
 test('a scenario is played step by step, judged, watched, and reported', async (t) => {
@@ -140,4 +142,34 @@ test('one point alone, and one that does not exist', async (t) => {
   t.false(existsSync(out));
   await t.throwsAsync(run('well', [one], { crash: 'wal', data: out }), { instanceOf: UsageError });
   t.false(existsSync(out), 'and no place for nodes is made');
+});
+
+/** Appends each write in a step of its own, and applies them. */
+function writes(...sizes: number[]): Small {
+  const names = sizes.map((_, at) => `write-${at}`);
+  const expect = { ok: { applied: `${sizes.length}` } };
+  const check = { check: 'applies', clause: 'base/applied-index', says: 'It applies.', expect } as const;
+  return {
+    id: 'toy/large', keys: {},
+    entries: Object.fromEntries(sizes.map((size, at) => [names[at], { plain: { text: `${at}`.repeat(size) } }])),
+    steps: [
+      { on: 'n1', op: 'open' }, ...names.map((name) => ({ on: 'n1' as const, op: 'append' as const, entries: [name] })),
+      { on: 'n1', op: 'commit', to: 'last' }, { on: 'n1', op: 'apply' }, { on: 'n1', op: 'state', checks: [check] },
+    ],
+  };
+}
+
+test.serial('a scenario beyond the line limit is an input error, and a long reply to a small one is not', async (t) => {
+  const play = async (scenario: Small, fault: Fault = () => undefined) =>
+    (await runReference([], { library: suiteOf(scenario), start: filtered(fault), jobs: 1 })).report;
+  const refusal = (what: string) => ({ instanceOf: InputError, message: new RegExp(`large.json: step .*${what}`) });
+  const longState: Fault = ({ op }, ok) => op === 'apply' ? { ok: { ...ok, more: 'a'.repeat(1 << 20) } } : undefined;
+  const small: Fault = ({ op }, ok) => {
+    if (op === 'hello') Object.assign(ok, { limits: { maxLine: 1 << 17 } });
+  };
+  await t.throwsAsync(play(writes(600_000)), refusal('request'));
+  await t.throwsAsync(play(writes(600_000), small), refusal('request'));
+  await t.throwsAsync(play(writes(300_000, 300_000), longState), refusal('reply'));
+  t.is((await play(writes(300_000, 300_000))).verdict, 'conformant');
+  t.is((await play(writes(10), both(small, longState))).verdict, 'nonconformant');
 });

@@ -5,6 +5,7 @@ import { consoleOf } from '../../../conformance/runner/output/console.js';
 import { reportPage } from '../../../conformance/runner/output/page.js';
 import { ownFindings } from '../../../conformance/runner/scenarios/harm.js';
 import { FINDING_REPAIRS } from '../../../spec/finding-repairs.js';
+import { APPEND_RULE } from '../../../spec/finding-symptoms.js';
 import { suiteOf } from '../../support/puppet-run.js';
 import { runReference, suite } from '../../support/reference-run.js';
 import { entries, keys } from '../../support/small-scenarios.js';
@@ -99,4 +100,19 @@ test('a cutover after a rejected rotation breaks no invariant', async (t) => {
   });
   const { report } = await runReference([], { library });
   t.deepEqual([report.verdict, report.failures], ['conformant', []]);
+});
+
+test.serial('the console has the composition, the harm of the printed steps, and the whole rule', async (t) => {
+  const printed = async (composition: string, profile: 'proposal' | 'repaired') => {
+    const options = ['--composition', composition];
+    const { tallied, report } =
+      await runReference(options, { run: ['holes/h2/*', 'holes/h3/*'], profile, again: { options, command: null } });
+    return { report, text: consoleOf(tallied, report, null, pc.createColors(false)) };
+  };
+  const { report, text } = await printed('upstream', 'repaired');
+  t.regex(text, /^nonconformant: .*\(profile repaired, composition upstream\)/m);
+  t.notRegex(report.headline, /upstream/);
+  t.like(report.causes, [{ harm: 'halt', repair: `${APPEND_RULE} (repair/append-rule).` }, { harm: 'lost-write' }]);
+  t.regex(text, /accounts for \d+ checks: \S+(, \S+)*, …$/m);
+  t.notRegex((await printed('proposal', 'proposal')).text, /composition proposal\)/);
 });

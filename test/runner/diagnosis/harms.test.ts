@@ -7,6 +7,7 @@ import { causesOf } from '../../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../../conformance/runner/output/failure-text.js';
 import { matchedFinding } from '../../../conformance/runner/report/findings.js';
 import { flawSentence, harmSentence } from '../../../conformance/runner/output/flaw-text.js';
+import { harmsOfRace } from '../../../conformance/runner/report/harms.js';
 import { listedCauses } from '../../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../../conformance/runner/report/tally.js';
 import { checksOf } from '../../../conformance/suite/scenarios/lint.js';
@@ -186,4 +187,49 @@ test.serial('neither an invariant nor a refusal for another reason names a findi
     const { report } = await runReference(['--mutant', mutant], { run: [`${scenario}/**`] });
     t.deepEqual(report.causes?.map(({ finding }) => finding), [undefined], mutant);
   }
+});
+
+const PROPOSAL = ['--composition', 'proposal'];
+
+const withCells = (...run: string[]) => ({ run, library: suiteOfRun(suite, { run }).library });
+
+const refusesStart = (nth: number, reason: string): Fault => ({ op }, _, earlier) => {
+  const starts = earlier.filter((one) => one.op === 'open').length;
+  return op === 'open' && starts === nth ? { refused: { reasons: [reason] } } : undefined;
+};
+
+test.serial('a cutover entry under a stale key is named, and a halt is claimed only if there was one', async (t) => {
+  const race = withCells('race/pairs/rotation/install/plaintext/stepwise/write-first/safe');
+  const [cause] = (await runReference(PROPOSAL, race)).report.causes ?? [];
+  t.like(cause, { clause: 'repair/replicated-verdict', harm: 'lost-write' });
+  t.regex(cause?.got ?? '', /the cutover entry at \d+ has no effect: it names the stale key \d+/);
+
+  for (const problem of ['early-ciphertext', 'second-cutover', 'undecryptable'] as const) {
+    t.false(harmsOfRace({ clause: '', problems: [problem] }).includes('halt'));
+    t.deepEqual(harmsOfRace({ clause: '', problems: [problem], halted: true }), ['halt']);
+  }
+});
+
+test.serial('a list has a check that was never reached under the cause that stopped its scenario', async (t) => {
+  const cell = 'tables/last-entry/lease/encrypted/compaction';
+  const { tallied, report } = await runReference(PROPOSAL, {
+    ...withCells(`${cell}/**`), profile: 'proposal', baseline: { file: '', known: [], records: true, repairs: 'all' },
+  });
+  const unreached = report.failures.filter(({ kind }) => kind === 'setup').map(({ check }) => check);
+  const causes = listedCauses(tallied).filter(({ checks }) => checks.some((check) => unreached.includes(check)));
+  t.true(unreached.length > 1);
+  t.is(causes.length, 1);
+  t.regex(causes[0]?.summary ?? '', /^a node refused to start\. H13a: /);
+  t.true(causes[0]?.cases.includes(cell));
+});
+
+test.serial('a refused start has a title only with the sign of its finding', async (t) => {
+  const titleOf = async (pattern: string, fault: Fault): Promise<string> => {
+    const { tallied } = await runReference([], { ...withCells(pattern), start: filtered(fault), jobs: 1 });
+    return /[HN]\d+[a-z]?(?=: )/.exec(listedCauses(tallied)[0]?.summary ?? '')?.[0] ?? 'none';
+  };
+  t.is(await titleOf('compaction/at-once/*', refusesStart(3, 'scan-failure')), 'H13a');
+  t.is(await titleOf('holes/n1/*', refusesStart(2, 'scan-failure')), 'none');
+  t.is(await titleOf('holes/n1/*', refusesStart(4, 'sidecar-unreadable')), 'N1');
+  t.is(await titleOf('holes/h10/*', refusesStart(3, 'sidecar-unreadable')), 'H10');
 });
