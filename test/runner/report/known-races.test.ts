@@ -1,9 +1,12 @@
-/** A listed race covers only its own problems, and a list that was recorded with preemptions demands them. */
+/**
+ * A listed race covers only its own problems, and a list that was recorded with preemptions demands them. A list
+ * depends neither on the luck of a race, nor on scenarios that are newer than it.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { comparedWith } from '../../../conformance/runner/report/baseline.js';
+import { ageSentence, comparedWith } from '../../../conformance/runner/report/baseline.js';
 import { parseBaseline } from '../../../conformance/driver/baseline-file.js';
 import { listForRun, recordRun } from '../../../conformance/runner/report/baseline-run.js';
 import type { PlannedCheck, RaceProblemName, RunEvent } from '../../../conformance/driver/events.js';
@@ -21,16 +24,26 @@ const RACES = [
 const WITH_OVERLAY = [...RACES, race('preempt/a', { since: '0.10.0' })];
 const WITHOUT_OVERLAY = [...RACES, race('preempt/a', { run: 'unsupported', required: false, lacks: ['preempt'] })];
 
-type Problems = Readonly<Record<string, RaceProblemName[]>>;
+const MIXED = [
+  ...RACES, race('plain/old', { race: undefined, since: '0.8.0' }), race('plain/new', { race: undefined }),
+];
 
-const parsed = (list: string, path = 'known.txt') => parseBaseline(path, list, WITH_OVERLAY.map(({ id }) => id));
+/** By scenario, the problems of a race or another result. The other scenarios pass. */
+type Problems = Readonly<Record<string, RaceProblemName[] | 'answer' | 'fault' | 'not-run'>>;
+
+const IDS = [...WITH_OVERLAY, ...MIXED].map(({ id }) => id);
+const parsed = (list: string, path = 'known.txt') => parseBaseline(path, list, IDS);
 
 function eventsOf(list: string, problems: Problems, checks: PlannedCheck[], records = false): RunEvent[] {
   const verdicts = checks.filter(({ run }) => run === 'sent').map(({ id: check, scenario = '', clause }): RunEvent => {
-    const names = problems[scenario];
-    if (names === undefined) return { type: 'verdict', check, case: scenario, verdict: 'passed' };
-    const failure = { kind: 'answer' as const, expected: 'a', got: 'b', race: { clause, problems: names } };
-    return { type: 'verdict', check, case: scenario, verdict: 'failed', failure };
+    const result = problems[scenario];
+    if (result === undefined) return { type: 'verdict', check, case: scenario, verdict: 'passed' };
+    if (result === 'not-run') {
+      return { type: 'scenario', scenario, disk: 'dir', sync: false, ms: 0, not_run: [{ check, why: 'no luck' }] };
+    }
+    const how = Array.isArray(result) ? { kind: 'answer' as const, race: { clause, problems: result } }
+      : { kind: result };
+    return { type: 'verdict', check, case: scenario, verdict: 'failed', failure: { ...how, expected: 'a', got: 'b' } };
   });
   return [
     {
@@ -117,4 +130,36 @@ test('a list that was recorded with preemptions fails a build without them', (t)
   t.regex(news(list, {}, WITHOUT_OVERLAY)?.join() ?? '', /^preempt\/a\/safe no longer run: .*-overlay/);
   t.is(news(recorded(list, {}, WITHOUT_OVERLAY, true), {}, WITHOUT_OVERLAY)?.length, 1);
   t.deepEqual(news(recorded(list, {}, WITHOUT_OVERLAY), {}, WITHOUT_OVERLAY), []);
+});
+
+const differing = (list: string, results: Problems) =>
+  comparedWith(tally(eventsOf(list, results, MIXED)))?.differing.map(({ is, check }) => `${is} ${check}`);
+const CURRENT = '# Recorded with cutcheck 0.10.0\n#not-run\n';
+
+test('a known race may pass, not occur, or show in another round, and hides no other failure', (t) => {
+  const list = `${CURRENT}race/a/safe answer\n`;
+  t.deepEqual(differing(list, {}), []);
+  t.deepEqual(differing(list, { 'race/a': 'not-run', 'race/calls': 'not-run' }), []);
+  t.deepEqual(differing(list, { 'race/b': 'answer' }), []);
+  t.deepEqual(differing(list, { 'race/b': 'fault', 'race/calls': 'answer', 'plain/old': 'answer' }),
+    ['new race/b/safe', 'new race/calls/safe', 'new plain/old/safe']);
+  t.deepEqual(differing(`${CURRENT}plain/old/safe answer\n`, { 'race/a': 'answer' }),
+    ['new race/a/safe', 'passes plain/old/safe']);
+});
+
+test('a scenario that is newer than the list is never "no longer run"', (t) => {
+  const results = { 'plain/old': 'not-run', 'plain/new': 'not-run' } as const;
+  t.deepEqual(differing('#not-run\n', results), ['new plain/old/safe']);
+  t.deepEqual(differing(CURRENT, results), ['new plain/old/safe', 'new plain/new/safe']);
+});
+
+test('an older list is told that checks have changed, and newer scenarios are marked', (t) => {
+  const results = { 'plain/old': 'answer', 'plain/new': 'answer' } as const;
+  for (const list of ['', '# Recorded with cutcheck 0.8.0\n', CURRENT]) {
+    const tallied = tally(eventsOf(list, results, MIXED));
+    const compared = comparedWith(tallied);
+    const marked = compared && comparedLines(compared).filter((line) => line.includes('new in cutcheck 0.9.0'));
+    t.deepEqual(marked?.map((line) => line.split(' ')[2]), list === CURRENT ? [] : ['plain/new/safe']);
+    t.is(ageSentence(tallied).startsWith('Checks have changed'), list !== CURRENT);
+  }
 });

@@ -3,10 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { ADAPTER_CHECKS } from '../../../conformance/driver/events.js';
+import { ADAPTER_CHECKS, type Failure } from '../../../conformance/driver/events.js';
 import { report } from '../../../conformance/driver/report-schema.js';
-import { noLongerRun } from '../../../conformance/runner/report/baseline.js';
+import { comparedWith, noLongerRun } from '../../../conformance/runner/report/baseline.js';
 import { failureAges } from '../../../conformance/runner/report/failure-age.js';
+import { tally } from '../../../conformance/runner/report/tally.js';
 import { cutcheck } from '../../support/command.js';
 import { suiteOf } from '../../support/puppet-run.js';
 import { runReference } from '../../support/reference-run.js';
@@ -88,6 +89,18 @@ test.serial('a failure that is newer than the list fails the job only if it is r
   t.regex(readFileSync(list, 'utf8'), /^append\/malformed-key-entries\//m);
 });
 
+test.serial('a hang or an exception is a new failure, even in a newer check that is not required', async (t) => {
+  const baseline = { file: 'known.txt', version: '0.13.0', known: [], repairs: 'all' as const };
+  const run = ['append/malformed-key-entries/*'];
+  const { events } = await runReference(['--composition', 'proposal'], { profile: 'proposal', run, baseline });
+  const isNew = (kind: Failure['kind']): boolean => {
+    const failure = { kind, expected: '', got: '' };
+    const changed = events.map((event) => event.type === 'verdict' && event.failure ? { ...event, failure } : event);
+    return comparedWith(tally(changed))?.differing.length !== 0;
+  };
+  t.deepEqual((['answer', 'setup', 'timed-out', 'fault'] as const).filter(isNew), ['timed-out', 'fault']);
+});
+
 test.serial('a stricter invariant hides no regression in the rest of its scenario', async (t) => {
   const options = ['--composition', 'proposal', '--profile', 'proposal', '--run', 'snapshot/disk-fails-on-the-way/*'];
   const { stdout } = await runWith('0.13.0', [], ...options);
@@ -151,4 +164,17 @@ test.serial('a restore that only a kit vouches for earns I13 no pass, and fails 
   t.deepEqual(await judged(false, '0.15.0'), { passes: 1, lapsed: 0 });
   t.deepEqual(await judged(true, '0.15.0'), { passes: 0, lapsed: 1 });
   t.deepEqual(await judged(true, '0.14.0'), { passes: 0, lapsed: 0 });
+});
+
+test.serial('a failure has the version of its step only if that step was appended later', async (t) => {
+  const versionsOfHalt = async (on: string) => {
+    const start = filtered(({ op, node }) =>
+      op === 'apply' && node === on ? { halted: { index: '1', reasons: ['apply-refused'], results: [] } } : undefined);
+    const { tallied } = await runReference([], { start, run: ['identity/adopted/*'] });
+    const cases = tallied.checks.find(({ check }) => check.id === 'invariants/i2-no-halt')?.cases ?? [];
+    return cases.map(({ verdict, failure }) => [verdict, failure?.since]);
+  };
+  // Only the appended steps use n2.
+  t.deepEqual(await versionsOfHalt('n1'), [['failed', undefined]]);
+  t.deepEqual(await versionsOfHalt('n2'), [['failed', '0.15.0']]);
 });
