@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 
-/** Stands for `npm install`, which the test `install` runs. It links this clone, and its faster compiler. */
+/** Stands for `npm install`, which the test `install` runs. It links this clone, and its compiler. */
 export function linkPackages(project: string): void {
   const [root, modules] = [packageRoot(), join(project, 'node_modules')];
   mkdirSync(join(modules, '.bin'), { recursive: true });
