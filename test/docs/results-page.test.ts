@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import test from 'ava';
 import MarkdownIt from 'markdown-it';
 import { z } from 'zod';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { REKEY_BUG } from '../tools/stores/bugs.js';
+import { REKEY_BUG, SQLITE3MC } from '../tools/stores/bugs.js';
 import { readDigest, readReplay, tiedAgain, writeRecord } from '../tools/stores/digest.js';
 import { findingsOf, withoutPaths } from '../tools/stores/findings.js';
 import { readStores, STORES, type Finding, type Impact, type Run, type Store } from '../tools/stores/manifest.js';
@@ -53,10 +53,10 @@ test('a recorded message loses the folders of the machine, and nothing else', (t
 
 test('the page shows a run without a record as such, and the text of a manifest as text', (t) => {
   const cause = `<b>[k1](x)</b> *a* | ${'and - so 1. on # '.repeat(40)}end`;
-  const html = new MarkdownIt({ html: true }).render(resultsPage([storeWith(finding('B1', { cause }))], null));
+  const html = new MarkdownIt({ html: true }).render(runsPage(storeWith(finding('B1', { cause }))));
   t.is(html.match(/<td><strong>not recorded<\/strong>/g)?.length, 3);
   t.true(html.replaceAll('\n', ' ').includes(cause.replaceAll('<', '&lt;').replaceAll('>', '&gt;')));
-  t.notRegex(html, /passes<|conformant|Failures that are not bugs/);
+  t.notRegex(html, /passes<|conformant/);
 });
 
 test('the page has the worst bug first, and each caveat under its claim', (t) => {
@@ -64,10 +64,11 @@ test('the page has the worst bug first, and each caveat under its claim', (t) =>
   const worst = finding('B2', { impact: impact('data-loss'), issue: 'https://example.com/1' });
   const page = resultsPage([{ ...storeWith(mild, worst), caveat: 'One server.' }], null);
   t.true(page.includes([
-    '| [B2](#b2) | B2 | S v1.0.0 | no | a kill | [yes](https://example.com/1) |',
-    '| [B1](#b1) | B1 | S v2.0.0 | no | a kill | yes |', '', '- **S.** One server.',
+    `| [B2](../${STORES}/s/runs.md#b2) | B2 | S v1.0.0 | no | a kill | [yes](https://example.com/1) |`,
+    `| [B1](../${STORES}/s/runs.md#b1) | B1 | S v2.0.0 | no | a kill | yes |`, '', '- **S.** One server.',
   ].join('\n')));
-  t.regex(page, /### B2\n\n.*\n\n### B1\n\n.*\n\n- It is old\./);
+  t.notRegex(page, /Failures that are not bugs/);
+  t.regex(runsPage(storeWith(mild, worst)), /### B1\n\n.*\n\n- It is old\./);
 });
 
 test('the page begins with the rows of Stage 6E, and hides neither a failure nor an answer of the kit', (t) => {
@@ -95,7 +96,7 @@ test('the page does not give one finding a failure whose message fits two', (t) 
     played: { scenarios: 5, schedules: 0, failed: 5 }, properties: {}, reached: {}, not_tested: [], notes: [],
     failures: [{ ...group, cases: 2, findings: ['B1'] }, { ...group, cases: 3, findings: ['B1', 'B2'] }],
   });
-  t.true(resultsPage([store], null).includes('| fails: B1, B1 or B2 | 5 | not tested |'));
+  t.true(runsPage(store).includes('| fails: B1, B1 or B2 | 5 | not tested |'));
   t.true(runsPage(store).includes('5 cases of [first](#first) (3 could also be [B2](#b2))'));
 });
 
@@ -138,7 +139,7 @@ test('the README cites only bugs that are current, and from which the store does
     .filter((one) => one.impact?.severity === 'data-loss' || one.impact?.severity === 'outage')
     .map(({ id }) => id.toLowerCase());
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  const linked = [...readme.matchAll(/\]\(docs\/results\.md#([a-z]+\d+)\)/g)].map(([, id = '']) => id);
+  const linked = [...readme.matchAll(/\/runs\.md#([a-z]+\d+)\)/g)].map(([, id = '']) => id);
   t.true(linked.length > 0);
   t.deepEqual(linked.filter((id) => !lasting.includes(id)), []);
 });
@@ -155,16 +156,16 @@ test('the README counts the current bugs that a restart does not heal as the pag
 });
 
 test('each bug that is not fixed links to its witness, with a command that names it', (t) => {
-  const page = realPage();
-  const open = [...page.matchAll(/^\| \[([A-Z]\d)\](?!.*: fixed \|)/gm)].map(([, id]) => id);
-  t.true(open.includes('Q1') && open.includes('J1'));
-  for (const id of open) {
-    const section = page.split(/^##+ /m).find((text) => text.startsWith(`${id}\n`)) ?? '';
-    const [, file = '', command = ''] = /\[Witness\]\(\.\.\/(\S+)\):\s+`(.*)`/.exec(section) ?? [];
-    const [, goTest] = / -run (\w+)$/.exec(command) ?? [];
-    const [caller, called] = goTest === undefined ? [command, 'node witness.mjs'] : [file, `func ${goTest}(`];
-    t.true(readFileSync(join(root, caller), 'utf8').includes(called), id);
+  const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8');
+  const open = [...realPage().matchAll(/^\| \[([A-Z]\d)\]\(\.\.\/([^#)]+)(?!.*: fixed \|)/gm)];
+  t.true(['Q1', 'J1'].every((bug) => open.some(([, id]) => id === bug)));
+  for (const [, id, page = ''] of open.filter(([, bug]) => bug !== REKEY_BUG.id)) {
+    const section = read(page).split(/^##+ /m).find((text) => text.startsWith(`${id}\n`)) ?? '';
+    const [, file = '', goTest] = /\[Witness\]\((\S+)\):\s+`.* -run (\w+)`/.exec(section) ?? [];
+    t.true(read(dirname(page), file).includes(`func ${goTest}(`), id);
   }
+  t.regex(read(REKEY_BUG.details), /\/confirm\.sh\n[^]*\]\(witness\.mjs\)/);
+  t.true(read(SQLITE3MC, 'confirm.sh').includes('node witness.mjs'));
 });
 
 test("the npm package has the glue for etcd's Raft, and none of the real stores", (t) => {

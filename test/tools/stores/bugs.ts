@@ -1,38 +1,35 @@
-/** The bugs of docs/results.md, each with its counterexample and its witness. */
+/** The bugs of docs/results.md, and where their details and witnesses are. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText } from '../../../conformance/shared/read-text.js';
 import { InputError } from '../../../spec/common/errors.js';
 import { STORES, type Finding, type Impact, type Store } from './manifest.js';
 
-/** A finding as the page shows it. Paths are from the root. */
-export interface Entry extends Pick<Finding, 'id' | 'title' | 'cause' | 'caveats' | 'issue' | 'impact'> {
+/** A finding as the page of results lists it. */
+export interface Entry extends Pick<Finding, 'id' | 'title' | 'issue' | 'impact'> {
   readonly store: Pick<Store, 'title' | 'caveat'>;
   readonly version: string;
-  readonly counterexample: string;
-  /** Only of a bug that is not fixed. */
-  readonly witness?: { readonly file: string; readonly command: string } | undefined;
+  /** The place that has its cause, caveats and witness, as a path from the root. */
+  readonly details: string;
 }
 export interface Bug extends Entry { readonly impact: Impact }
 
 export const runsFile = ({ name }: Store): string => `${STORES}/${name}/runs.md`;
 
 export function entryOf(store: Store, finding: Finding): Entry {
-  const { id, kind, run, witness, impact } = finding;
-  const isOpen = kind === 'bug' && witness !== undefined && impact?.severity !== 'fixed';
-  return {
-    ...finding, store, version: run.version, counterexample: `${runsFile(store)}#${id.toLowerCase()}`,
-    impact: kind === 'bug' ? impact : undefined, witness: isOpen ? witnessOf(store, finding) : undefined,
-  };
+  const { id, kind, run, impact } = finding;
+  const details = `${runsFile(store)}#${id.toLowerCase()}`;
+  return { ...finding, store, version: run.version, details, impact: kind === 'bug' ? impact : undefined };
 }
 
-/** @throws InputError */
-function witnessOf({ name, folder }: Store, { id, run, witness }: Finding): Entry['witness'] {
+/** The witness in Markdown, for runs.md. That of an unfixed bug has its file and its command. @throws InputError */
+export function witnessLine({ name, folder }: Store, { id, kind, run, witness, impact }: Finding): string {
+  if (kind !== 'bug' || impact?.severity === 'fixed') return `Witness: \`${witness}\`.`;
   const tests = join(folder, 'witness');
   const file = readdirSync(tests).find((one) => readText(join(tests, one)).includes(`func ${witness}(`));
   if (file === undefined) throw new InputError(`${tests}: expected the test ${witness} of ${id}, found none`);
   const command = ['go test -C', `${STORES}/${name}`, ...run.goFlags, './witness -run', witness].join(' ');
-  return { file: `${STORES}/${name}/witness/${file}`, command };
+  return `[Witness](witness/${file}): \`${command}\``;
 }
 
 export const SQLITE3MC = `${STORES}/sqlite3mc`;
@@ -43,12 +40,6 @@ export const REKEY_BUG: Bug = {
   title: 'After a kill during a rekey, neither key opens the database',
   store: { title: 'SQLite3 Multiple Ciphers' },
   version: '2.3.5',
-  cause: 'PRAGMA rekey writes a new salt into page 1, but the rollback journal is encrypted under the old salt.',
   impact: { severity: 'repair-by-hand', recovers: 'by hand', takes: 'a kill', known: 'not that we know' },
-  caveats: [
-    'The witness kills a real rekey. It recovers all rows by copying the old salt back from the journal.',
-    'The Raft store is ours. We ran no later version, and only a few cases.',
-  ],
-  counterexample: `${SQLITE3MC}/README.md#counterexample`,
-  witness: { file: `${SQLITE3MC}/witness.mjs`, command: `${SQLITE3MC}/confirm.sh` },
+  details: `${SQLITE3MC}/README.md`,
 };
