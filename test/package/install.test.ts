@@ -193,7 +193,8 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
   const [repository, prefix] = [join(home, 'clone'), join(home, 'global')];
   mkdirSync(join(prefix, 'lib'), { recursive: true });
   const install = blocksOf('README.md').find(({ text }) => text.includes('npm link'))?.text ?? '';
-  const [ci = '', ...rest] = install.split(' && ');
+  const [ci = ''] = install.split(' && ');
+  const link = install.trimEnd().split('\n').at(-1) ?? '';
   const options = { cwd: repository, env: { ...downloads, npm_config_prefix: prefix }, maxBuffer: 1 << 28 };
   await promisify(execFile)('sh', ['-c', ci], options);
 
@@ -210,7 +211,7 @@ withProgram('git', 'the install command of the README makes cutcheck a command, 
   const builtAt = (): number => statSync(join(repository, 'dist/book/index.html')).mtimeMs;
   const first = builtAt();
 
-  await promisify(execFile)('sh', ['-c', rest.join(' && ')], options);
+  await promisify(execFile)('sh', ['-c', link], options);
   t.is(builtAt(), first);
   t.regex(await says(t, home, join(prefix, 'bin/cutcheck'), ['run', '--run', 'proposal-envelope/decode/**']), /^conformant: /m);
 });

@@ -11,7 +11,8 @@ const root = packageRoot();
 const { bin } = z.object({ bin: z.record(z.string(), z.string()) }).parse(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')));
 
 /** The test `install` runs the installs with npm. `.ci/run` installs the packages of apt. */
-const INSTALLS = /^(npm ci --include=dev && npm (run prepare && npm link|start)|npm test( +#.*)?|npm install +#.*|sudo apt-get install .*)$/;
+const INSTALLS =
+  /^((npm ci --include=dev && npm start|npm run prepare && npm link|npm test|npm install) +#|sudo apt-get install )/;
 const NEXT_BLOCK = '<next block>';
 
 /**

@@ -31,14 +31,13 @@ const shapeOf = (line: string): string => line.replace(/ *(6E-\d)| *\d+/g, '$1#'
 
 /** @throws Error for a line of the excerpt that the run does not print */
 export function checkExcerpt(shown: string, output: string, hasTotals = false): void {
+  const compared = (line: string): string => hasTotals ? shapeOf(line) : line;
   let rest = output.split('\n');
   for (const line of shown.split('\n').filter((one) => one !== '' && one.trim() !== '…')) {
     // Seeds and times stay as they are shown.
     const start = /^(.*?)(?: ?…|\(seed \w+, \d+ s\))$/.exec(line)?.[1];
-    const at = rest.findIndex((one) => {
-      if (start !== undefined) return one.startsWith(start);
-      return hasTotals ? shapeOf(one) === shapeOf(line) : one === line;
-    });
+    const at = rest.map(compared)
+      .findIndex((one) => start === undefined ? one === compared(line) : one.startsWith(compared(start)));
     if (at < 0) throw new Error(`a page shows "${line}", but its run prints:\n${output}`);
     rest = rest.slice(at + 1);
   }

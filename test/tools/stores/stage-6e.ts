@@ -23,6 +23,7 @@ const result = z.strictObject({
   profile: reportSchema.shape.profile,
   verdict: reportSchema.shape.verdict,
   milestones: reportSchema.shape.milestones.unwrap(),
+  cells: reportSchema.shape.cells,
 });
 export type Stage6EResult = z.infer<typeof result>;
 
@@ -48,8 +49,8 @@ export const readStage6E = (stores: string): Stage6ERecord | null =>
  * @returns what is wrong with the record
  */
 export function keepWholeRun(name: typeof NAMES[number], report: Report): string[] {
-  const { started, suite: { version, digest }, profile, verdict, milestones = [] } = report;
-  const rows = { name, profile, verdict, milestones };
+  const { started, suite: { version, digest }, profile, verdict, milestones = [], cells } = report;
+  const rows = { name, profile, verdict, milestones, cells };
   const run: Stage6ERecord = { date: started.slice(0, 10), cutcheck: version, digest, results: [rows] };
   mkdirSync(join(root, KEPT_RUNS), { recursive: true });
   writeFileSync(keptFile(name), JSON.stringify(run));
@@ -79,12 +80,14 @@ export function resultFiles(): ReadonlyMap<string, string> {
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** The README with the reference's rows in its table of `npm start`, and the version after "totals of version". */
+/** The README with the reference's totals in its output of `npm start`, and the version after "totals of version". */
 export function withTotals(readme: string, { cutcheck, results: [reference] }: Stage6ERecord): string {
   let text = readme.replace(/(?<=totals\sof\sversion\s)\d+\.\d+\.\d+/, cutcheck);
   for (const { name, passed, failed, not_run: notRun } of reference?.milestones ?? []) {
     text = text.replace(new RegExp(`(?<=^ +${name})( +\\d+)( +\\d+)( +\\d+)$`, 'm'), (_row, ...cells: string[]) =>
       [passed, failed, notRun].map((count, at) => `${count}`.padStart(cells[at]?.length ?? 0)).join(''));
   }
-  return text;
+  const cells = reference?.cells;
+  if (cells === undefined) return text;
+  return text.replace(/(?<=^Generated scenarios: )\d+ of \d+/m, `${cells.played} of ${cells.total}`);
 }
