@@ -121,7 +121,7 @@ function raceProblem(name: string): readonly string[] | null {
 
 function kind(name: string): readonly string[] | null {
   if (!failureKind.safeParse(name).success) return null;
-  const [, advice = ''] = manualRow('docs/debugging.md', name);
+  const [advice = ''] = manualRow('docs/debugging.md', name);
   return [...paragraph(`${name}, as a kind of failure: ${advice}.`), '', `All kinds: ${pagePath('docs/debugging.md')}`];
 }
 
