@@ -9,7 +9,8 @@ import { home } from '../support/stores.js';
 
 withEtcdRaft('the example conforms under the profile repaired, races included', (t) => {
   const clone = copyExample(home);
-  const commands = blocksOf(`${ETCD_RAFT}/README.md`).filter(isRun).map(({ text }) => text).join('')
+  const commands = blocksOf(`${ETCD_RAFT}/README.md`).filter(isRun)
+    .filter(({ before }) => before.includes('## Run the example')).map(({ text }) => text).join('')
     .replace('npx cutcheck run', () => `node '${MAIN}' run --slow 10 --out report`);
   shell(t, clone, commands);
   const report = reportSchema.parse(JSON.parse(readFileSync(join(clone, 'report/report.json'), 'utf8')));

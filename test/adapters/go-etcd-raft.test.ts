@@ -154,7 +154,7 @@ withEtcdRaft('the example of 0.14.0 passes on its own kit and on this one', asyn
   t.notRegex(await passesOnBothKits(t, '79508d9'), /set Loop\.Batches/);
 });
 
-const GUIDE = blocksOf('docs/adapter-guide.md')
+const GUIDE = blocksOf(`${ETCD_RAFT}/README.md`)
   .filter(({ before }) => before.match(/^## .*/gm)?.at(-1) === '## Keep your loop on etcd\'s raft');
 const guideBlocks = (kind: string): string =>
   GUIDE.filter((block) => block.kind === kind).map(({ text }) => text).join('');

@@ -56,8 +56,8 @@ const ticketsOf = async (adapter: Adapter): Promise<unknown> =>
 
 // ── The guide ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** The page ends with those of level L2. */
-const dialogues = dialoguesOf('docs/protocol.md').slice(-5);
+/** The pages end with those of level L2. */
+const dialogues = ['docs/protocol.md', 'conformance/adapters/README.md'].flatMap(dialoguesOf).slice(-5);
 
 test('the dialogues of the guide are held as they stand there', async (t) => {
   const [led, cutOver] = dialogues;

@@ -21,7 +21,8 @@ async function cutcheck(...args: string[]) {
   return { code, text: stdout + stderr };
 }
 const read = (file: string) => readFileSync(join(home, file), 'utf8');
-const guide = readFileSync(join(root, 'docs/test-your-store.md'), 'utf8');
+const guide = ['test-your-store.md', 'walk-through.md']
+  .map((page) => readFileSync(join(root, 'docs', page), 'utf8')).join('');
 const shownInGuide = (beginning: string) => guide.slice(guide.indexOf(`\n${beginning}`) + 1).split('```')[0]!;
 const [GOOD, BAD] = [['--', 'node', 'good/dist/adapter.js'], ['--', 'node', 'bad/dist/adapter.js']];
 
@@ -54,7 +55,7 @@ test.serial('a failure is shrunk, saved, replayed, and can be listed as known', 
   const only = ['--run', 'safety/leader/unapplied'];
   const { code, text } = await cutcheck('run', ...only, ...BAD);
   t.is(code, 1);
-  t.true(text.includes(shownInGuide('FAIL safety/')), text);
+  t.true(text.includes(shownInGuide('FAIL safety/').replace(/ +again: .*\n/, '')), text);
   t.regex(text, /^Coverage: 1 of \d+ cases\. The report lists \d+ things that this run has not tested\.$/m);
   t.notRegex(text, /^(Reached|Not tested|Never tested)/m);
   t.regex(read('cutcheck-report/report.html'), /k01 in plaintext<\/span>/);

@@ -11,5 +11,5 @@ test("the guide's barrier is quoted from the Go store", (t) => {
     .filter(({ before }) => before.match(/^#+ .*/gm)?.at(-1) === '### Let the suite pause the barrier')
     .map(({ text }) => text);
   t.deepEqual(quoted.filter((text) => !source.includes(text)), []);
-  t.regex(quoted.join(''), /1\. Block[^]*errCutoverKeyStale[^]*5\. Switch/);
+  t.regex(quoted.join(''), /4\. Wait[^]*errCutoverKeyStale[^]*5\. Switch/);
 });

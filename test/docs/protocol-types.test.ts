@@ -7,7 +7,7 @@ import { MAX_DEPTH, MAX_LINE, MIN_LINE, PROTOCOL } from '../../conformance/proto
 import { CRASH_STATUS } from '../../conformance/protocol/operations.js';
 import { reasons, type ReasonRow } from '../../spec/reasons.js';
 import { formatsPage, reasonsPage } from '../tools/publish/look-up-pages.js';
-import { protocolPage } from '../tools/publish/protocol-page.js';
+import { protocolPage, racesPage } from '../tools/publish/protocol-page.js';
 
 function undefinedTypes(page: string): string[] {
   const withoutSkeleton = page.replace(/^<!-- in the place of: .*\n```ts$[^]*?^```$/gm, '');
@@ -21,6 +21,7 @@ const protocol = protocolPage();
 test('the pages on the protocol and on the formats define every type that they use', (t) => {
   t.deepEqual(undefinedTypes(protocol), []);
   t.deepEqual(undefinedTypes(protocol + formatsPage()), []);
+  t.deepEqual(undefinedTypes(protocol + racesPage()), ['StateReply'], 'the prose defines this one');
   t.deepEqual(undefinedTypes(protocol.replace('\nAdminNext =', '\n')), ['AdminNext']);
 });
 
@@ -37,7 +38,7 @@ test('the prose on the protocol has the limits of the code', (t) => {
 });
 
 test('a page on the protocol that has lost a generated part is refused', (t) => {
-  t.throws(() => protocolPage(protocol.replace('<!-- generated: races -->', '')), { message: /expected marks for .*races/ });
+  t.throws(() => protocolPage(protocol.replace('<!-- generated: leader -->', '')), { message: /expected marks for .*leader/ });
 });
 
 test('explain gives the remedy of every reason and its error in elastickv, as the page on reasons says', (t) => {

@@ -67,7 +67,7 @@ test('the adapter of the README of 25f217b passes, with the note on a stale writ
 test('without its read barrier, it leaks the value that the guide names', async (t) => {
   const report = await judged(source.replace('await raft.barrier();', ''), 'safety/leader/unapplied');
   const [, violation = 'no violation is shown'] = /Violated "no plaintext": (.+)/
-    .exec(blocksOf('docs/test-your-store.md').map(({ text }) => text).join('')) ?? [];
+    .exec(blocksOf('docs/walk-through.md').map(({ text }) => text).join('')) ?? [];
   t.is(report.verdict, 'nonconformant');
   t.true(JSON.stringify(report).includes(violation), violation);
 });

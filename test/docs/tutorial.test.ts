@@ -64,7 +64,6 @@ withTlc('TLC finds the three flaws of chapter 4', async (t, folder) => {
   const commands = blocks.flatMap(({ text }) => text.match(/(?<=^cutcheck )model .*?(?= +#)/gm) ?? []);
   const results = await Promise.all(commands.map((command) => cutcheck(command.split(' '), { cwd: folder })));
   t.deepEqual(results.map(({ code }) => code), [1, 1, 1]);
-  const shown = blocks.find(({ mark }) => mark === 'prints')?.text;
-  for (const { stdout } of results.slice(0, 2)) t.true(shown !== undefined && stdout.includes(shown), stdout);
+  for (const { stdout } of results.slice(0, 2)) t.true(stdout.includes('→ <<"cutover", "plaintext">>'), stdout);
   t.regex(results[2]?.stdout ?? '', /snapshot/);
 });

@@ -92,7 +92,7 @@ export function contentsOf(root: string): { readonly chapters: readonly Part[]; 
         'conformance/adapters/safety/hashicorp/README.md', 'conformance/adapters/safety/openraft/README.md',
         ...readdirSync(join(root, STORES)).sort().flatMap((store) => markdownIn(root, `${STORES}/${store}`)),
         'conformance/adapters/safety/etcd-raft/README.md', 'conformance/adapters/go-codec/README.md',
-        'conformance/adapters/go-store/README.md'],
+        'conformance/adapters/go-store/README.md', 'conformance/adapters/safety/templates/go/README.md'],
     },
   };
 }

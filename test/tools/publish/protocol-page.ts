@@ -1,4 +1,4 @@
-/** `docs/protocol.md`: its prose is written by hand, and its marked parts are made from the protocol's schemas. */
+/** The two pages on the protocol. Their prose is edited in place, and their marked parts are made from the schemas. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { z } from 'zod';
@@ -11,22 +11,32 @@ import { cell, explainingOnce, schemaOf, typesOf, wrapped, type Node, type TypeB
 
 const MARKED_PART = /^<!-- generated: (.+) -->\n[^]*?^<!-- end -->$/gm;
 
+const PROTOCOL_PAGE = 'docs/protocol.md';
+export const RACES_PAGE = 'conformance/adapters/README.md';
+
+/** A field is explained where it first occurs, so a part is made only when the page reaches it. */
+type Parts = Readonly<Record<string, () => string[]>>;
+
+const read = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
+
+export const protocolPage = (page = read(PROTOCOL_PAGE)): string =>
+  withParts(PROTOCOL_PAGE, page, protocolParts(explainingOnce()));
+export const racesPage = (): string => withParts(RACES_PAGE, read(RACES_PAGE), raceParts(explainingOnce()));
+
 /** The page with fresh parts. @throws Error unless it has a mark for each part, and no other */
-export function protocolPage(page = readFileSync(join(packageRoot(), 'docs/protocol.md'), 'utf8')): string {
-  const parts = partsWith(explainingOnce());
+function withParts(path: string, page: string, parts: Parts): string {
   const expected = Object.keys(parts).sort().join(', ');
   const marked = [...page.matchAll(MARKED_PART)].map(([, name]) => name).sort().join(', ');
-  if (marked !== expected) throw new Error(`docs/protocol.md: expected marks for ${expected}, got ${marked}`);
+  if (marked !== expected) throw new Error(`${path}: expected marks for ${expected}, got ${marked}`);
   return page.replace(MARKED_PART, (_, name: string) =>
     [`<!-- generated: ${name} -->`, ...parts[name]?.() ?? [], '<!-- end -->'].join('\n'));
 }
 
-/** A field is explained where it first occurs, so a part is made only when the page reaches it. */
-const partsWith = (typeBlock: TypeBlock): Readonly<Record<string, () => string[]>> => {
+const protocolParts = (typeBlock: TypeBlock): Parts => {
   const declared = (types: Readonly<Record<string, z.ZodType>>): string[] =>
     typeBlock(Object.entries(types).map(([name, schema]) => [name, schemaOf(schema)]));
-  const operationsOf = (section: Section) => (): string[] => (Object.keys(operations) as OperationName[])
-    .filter((name) => sectionOf(name) === section).flatMap((name) => operationPart(name, typeBlock));
+  const operationsOf = (section: Section) => (): string[] =>
+    namesIn(section).flatMap((name) => operationPart(name, typeBlock));
   return {
     messages: () => declared({ request, ...outcomes }),
     hello: () => declared({ args: helloArgs, ok: helloReply }),
@@ -38,12 +48,26 @@ const partsWith = (typeBlock: TypeBlock): Readonly<Record<string, () => string[]
     leader: operationsOf('leader'),
     operator: operationsOf('operator'),
     crashes: operationsOf('crashes'),
-    races: operationsOf('races'),
     types: () => typeBlock(typesOf(messages)),
   };
 };
 
-type Section = 'replica' | 'leader' | 'operator' | 'crashes' | 'races';
+function raceParts(typeBlock: TypeBlock): Parts {
+  // The protocol's page has `StateReply` as the reply to `state`.
+  const defined = ['StateReply', ...typesOf(messages).map(([name]) => name)];
+  return {
+    races: () => namesIn('races').flatMap((name) => operationPart(name, typeBlock)),
+    raceTypes: () => typeBlock(typesOf(messagesIn('races')).filter(([name]) => !defined.includes(name))),
+  };
+}
+
+const MAIN_SECTIONS = ['replica', 'leader', 'operator', 'crashes'] as const;
+type Section = typeof MAIN_SECTIONS[number] | 'races';
+
+const namesIn = (section: Section): OperationName[] =>
+  (Object.keys(operations) as OperationName[]).filter((name) => sectionOf(name) === section);
+const messagesIn = (section: Section): z.ZodType[] =>
+  namesIn(section).flatMap((name) => [operations[name].args, operations[name].ok]);
 
 function sectionOf(name: OperationName): Section {
   if (/^(crash|disk)\./.test(name)) return 'crashes';
@@ -78,4 +102,6 @@ const nameTable = (first: string, names: Readonly<Record<string, string>>): stri
 /** The same, where the texts are longer than a table can take. */
 const nameList = (names: Readonly<Record<string, string>>): string[] => [...Object.entries(names).flatMap(([name, about]) => wrapped(`\`${name}\`: ${about}`, '- ', '  ')), ''];
 
-const messages: readonly z.ZodType[] = [request, ...Object.values(outcomes), helloArgs, helloReply, vecArgs, vecReply, ...Object.values(operations).flatMap(({ args, ok }) => [args, ok])];
+const messages: readonly z.ZodType[] = [
+  request, ...Object.values(outcomes), helloArgs, helloReply, vecArgs, vecReply, ...MAIN_SECTIONS.flatMap(messagesIn),
+];
