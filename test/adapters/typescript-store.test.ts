@@ -4,6 +4,10 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { placesOf } from '../../conformance/cli/book.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
+import { loadSuite } from '../../conformance/suite/scenarios/library.js';
+import { scenariosOfTest } from '../../spec/design-names.js';
+import { VERIFICATION_ITEMS } from '../../spec/verification.js';
+import { cutcheck } from '../support/command.js';
 import { linkPackages } from '../support/example-project.js';
 import { judge } from '../support/judge.js';
 import { example, home, type Edit } from '../support/stores.js';
@@ -18,6 +22,16 @@ test('the example passes the type checker', (t) => {
   t.is(status, 0, stdout);
 });
 
+test.serial('every TypeScript project of init pins the compiler of these tests', async (t) => {
+  const version = run('tsc', ['--version']).stdout.replace('Version', '').trim();
+  for (const flags of [[], ['--example'], ['--tutorial'], ['--profile', 'safety']]) {
+    const project = mkdtempSync(join(home, 'pinned-'));
+    await cutcheck(['init', 'typescript', project, ...flags]);
+    const manifest: unknown = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+    t.like(manifest, { devDependencies: { typescript: version } }, flags.join(' '));
+  }
+});
+
 /** Runs some checks on a copy of the compiled example with edits, and returns the required clauses that fail. */
 async function failedClauses(t: ExecutionContext, profile: Profile, checks: string[], edits: readonly Edit[] = []) {
   const { summary, failures } = await judge(example, edits, checks, { profile });
@@ -25,6 +39,26 @@ async function failedClauses(t: ExecutionContext, profile: Profile, checks: stri
   t.log(failures.map(({ check, expected, got }) => `${check}: expected ${expected}, got ${got}`).join('\n'));
   return [...new Set(failures.filter(({ required }) => required).map(({ clause }) => clause))];
 }
+
+test.serial("the example plays and passes a scenario of each of the design's 16 tests", async (t) => {
+  const { scenarios } = loadSuite();
+  // The example serves only the cutover RPC, and this scenario calls the others too.
+  const playable = scenarios.filter(({ scenario }) => scenario.id !== 'admin/call-on-a-follower');
+  t.is(VERIFICATION_ITEMS.length, 16);
+  t.deepEqual(VERIFICATION_ITEMS.filter((name) => scenariosOfTest(name, playable).length === 0), []);
+  const ids = [...new Set(VERIFICATION_ITEMS.flatMap((name) => scenariosOfTest(name, playable)))];
+  const report = await judge(example, [], ids, { profile: 'proposal' });
+  t.like(report, { verdict: 'conformant', scenarios: { run: ids.length, passed: ids.length } });
+});
+
+test.serial("a follower that answers the RPC with success fails the design's test of a follower", async (t) => {
+  const selection = scenariosOfTest('TestEnableRaftEnvelope_FollowerForwardsToLeader', loadSuite().scenarios);
+  const method = 'async enableRaftEnvelope(request, call) {';
+  const success: Edit = ['6E-1/enable-raft-envelope.js', method, `${method}
+    try { this.node.engine.checkLeads(); }
+    catch { return { index: 1n, wasAlreadyActive: false, capabilitySummary: [] }; }`];
+  t.true((await failedClauses(t, 'proposal', selection, [success])).includes('6E-1/follower-call'));
+});
 
 const LOST_TERM = 'barrier/term-lost-at-each-phase/lost-when-proposed';
 const TICKETS = 'intake/what-callers-are-told/*';
