@@ -1,53 +1,58 @@
 /**
- * Applied digests: members that have applied the same have the same digest at each index. So a follower finds out that it differs from its leader, which Raft
- * itself does not see: it compares terms and indexes alone. An older copy put back under one member leads to that.
+ * Detects a follower whose state has diverged from its leader's, for example after a restore from an old backup. Raft
+ * cannot see that, because it compares only terms and indexes.
  *
- * Uses the chain of base/applied-index (spec/base/replica.md).
+ * Invariant: all members have the same digest of their applied payloads at each index. A follower that finds a mismatch
+ * must halt.
+ *
+ * The digest is the hash chain of base/applied-index (spec/base/replica.md).
  */
 import { equal, hex } from '../base/bytes.js';
 import { Refusal } from '../base/errors.js';
 import type { RaftIndex } from '../base/ids.js';
 
-/** What a member has applied up to an index. */
+/** The digest of all payloads that a member has applied up to an index. */
 export interface AppliedDigest {
   readonly index: RaftIndex;
   readonly digest: Uint8Array;
 }
 
-/** So many digests are remembered: what a leader says is about as old as a message. */
-const REMEMBERED = 4_096;
-const SHOWN = 8;
+/** How many recent digests are kept. The leader's digest is only about one network delay old. */
+const HISTORY_LENGTH = 4_096;
+const SHOWN_BYTES = 8;
 
 /** @clause base/applied-index */
 export class AppliedDigests {
   readonly #digests = new Map<RaftIndex, Uint8Array>();
-  #last = 0n as RaftIndex;
-  /** What the leader has said of an entry that is not applied here yet. */
-  #open: { readonly from: string; readonly said: AppliedDigest } | null = null;
+  #lastApplied = 0n as RaftIndex;
+  /** A digest from the leader, for an index that this member has not applied yet. */
+  #deferred: { readonly from: string; readonly reported: AppliedDigest } | null = null;
 
-  /** @returns why this member may not go on; null: nothing speaks against it */
+  /** Records this member's digest after an entry. @returns the reason to halt, or null if no mismatch is known */
   applied({ index, digest }: AppliedDigest): Refusal | null {
-    // After a snapshot the indexes go on elsewhere.
-    if (index !== this.#last + 1n) this.#digests.clear();
-    this.#last = index;
+    // A snapshot install skips indexes.
+    if (index !== this.#lastApplied + 1n) this.#digests.clear();
+    this.#lastApplied = index;
     this.#digests.set(index, digest);
-    this.#digests.delete(index - BigInt(REMEMBERED) as RaftIndex);
-    const open = this.#open;
-    if (open === null || open.said.index > index) return null;
-    this.#open = null;
-    return this.heard(open.from, open.said);
+    this.#digests.delete(index - BigInt(HISTORY_LENGTH) as RaftIndex);
+    const deferred = this.#deferred;
+    if (deferred === null || deferred.reported.index > index) return null;
+    this.#deferred = null;
+    return this.heard(deferred.from, deferred.reported);
   }
 
-  /** The leader has applied this. @returns as `applied` */
-  heard(from: string, said: AppliedDigest): Refusal | null {
-    const here = this.#digests.get(said.index);
-    if (here === undefined) {
-      // One question at a time: a member that lags would never come to the newest.
-      if (said.index > this.#last) this.#open ??= { from, said };
+  /** Compares the leader's digest with this member's, now or once that index is applied. @returns as `applied` */
+  heard(from: string, reported: AppliedDigest): Refusal | null {
+    const own = this.#digests.get(reported.index);
+    if (own === undefined) {
+      // Keep the oldest deferred digest: a lagging follower might never reach the newest.
+      if (reported.index > this.#lastApplied) this.#deferred ??= { from, reported };
       return null;
     }
-    return equal(here, said.digest) ? null : new Refusal('state-differs', {
-      clause: 'base/applied-index', field: `digest of all that was applied up to ${said.index}`, expected: `${hex(said.digest.subarray(0, SHOWN))}, as ${from} has, which leads`, got: hex(here.subarray(0, SHOWN)),
+    return equal(own, reported.digest) ? null : new Refusal('state-differs', {
+      clause: 'base/applied-index', field: `digest of all that was applied up to ${reported.index}`,
+      expected: `${hex(reported.digest.subarray(0, SHOWN_BYTES))}, as ${from} has, which leads`,
+      got: hex(own.subarray(0, SHOWN_BYTES)),
     });
   }
 }

@@ -1,7 +1,11 @@
 /**
- * Arriving snapshot: the one that another member sends to this one, part by part. Its head stays here, and its values go aside.
+ * Reassembles an incoming snapshot from its chunks. The head (index, term and metadata) stays in memory, and the values
+ * go to the staging area on disk (node/values-aside.ts).
  *
- * Uses repair/snapshot-adoption (spec/repair/snapshot-adoption.md), step 1: a snapshot is whole before anything of it counts.
+ * Invariant: the staged bytes come from one sender, in order and without gaps. Once the snapshot is complete, no chunk
+ * changes them until its install has finished or was abandoned.
+ *
+ * Uses step 1 of repair/snapshot-adoption (spec/repair/snapshot-adoption.md).
  */
 import { join } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
@@ -9,58 +13,76 @@ import type { Snapshot } from '../node/kept-state.js';
 import { splitSnapshot } from '../node/value-rows.js';
 import type { ValuesAside } from '../node/values-aside.js';
 
-/** Some bytes of a snapshot. */
+/** One chunk of a snapshot. */
 export interface SnapshotPart {
   readonly from: string;
-  /** So many bytes came before. */
+  /** The byte offset of `data` in the encoded snapshot. */
   readonly offset: bigint;
   readonly data: Uint8Array;
 }
 
-const NOTHING = new Uint8Array();
+const EMPTY = new Uint8Array();
 
-/** One at a time. @clause repair/snapshot-adoption */
+/** The one snapshot that a member is receiving. @clause repair/snapshot-adoption */
 export class ArrivingSnapshot {
-  #from = '';
-  #next = 0n;
-  /** The beginning, until all that stands in front of the values is there. */
-  #head: Uint8Array = NOTHING;
+  #sender = '';
+  #nextOffset = 0n;
+  /** Buffers the first bytes, until the head can be decoded. */
+  #head: Uint8Array = EMPTY;
   #snapshot: Snapshot | null = null;
-  /** It was found whole, and is about to be installed: nothing may touch its values. */
-  #isDue = false;
+  #isComplete = false;
 
-  /** @returns false: a part is missing before this one, or another snapshot is being installed @throws Refusal `store-failure` */
-  async take(aside: ValuesAside, { from, offset, data }: SnapshotPart): Promise<boolean> {
-    if (this.#isDue) return false;
+  /**
+   * Stages a chunk. Offset 0 begins a new snapshot, and discards an incomplete one.
+   *
+   * @returns false if the chunk is out of sequence, or if another snapshot is being installed
+   * @throws Refusal `store-failure`
+   */
+  async take(staging: ValuesAside, { from, offset, data }: SnapshotPart): Promise<boolean> {
+    if (this.#isComplete) return false;
     if (offset === 0n) {
-      await aside.clear();
+      await staging.clear();
       this.over();
-      this.#from = from;
+      this.#sender = from;
     }
-    if (from !== this.#from || offset !== this.#next) return false;
-    this.#next += BigInt(data.length);
+    if (from !== this.#sender || offset !== this.#nextOffset) return false;
+    this.#nextOffset += BigInt(data.length);
     if (this.#snapshot === null) {
       this.#head = join([this.#head, data]);
       const split = splitSnapshot(this.#head);
       if (split === null) return true;
-      [this.#snapshot, this.#head] = [split.snapshot, NOTHING];
-      await aside.add(split.values);
+      this.#snapshot = split.snapshot;
+      this.#head = EMPTY;
+      await staging.add(split.values);
     } else {
-      await aside.add(data);
+      await staging.add(data);
     }
     return true;
   }
 
-  /** The snapshot, whose parts are all there. From here on they stay as they are until it is over. @throws Refusal `snapshot-body` */
-  async whole(aside: ValuesAside): Promise<Snapshot> {
-    if (this.#snapshot === null) return refuse('snapshot-body', { clause: 'repair/snapshot-adoption', field: 'snapshot', expected: 'a whole one', got: `${this.#head.length} bytes of its beginning` });
-    if (!this.#isDue) await aside.check();
-    this.#isDue = true;
-    return aside.isEmpty ? this.#snapshot : { ...this.#snapshot, inParts: true };
+  /**
+   * Returns the snapshot after its last chunk, and rejects further chunks until `over` is called.
+   *
+   * @throws Refusal `snapshot-body` if the head or a row is truncated
+   */
+  async whole(staging: ValuesAside): Promise<Snapshot> {
+    if (this.#snapshot === null) {
+      return refuse('snapshot-body', {
+        clause: 'repair/snapshot-adoption', field: 'snapshot', expected: 'a whole one',
+        got: `${this.#head.length} bytes of its beginning`,
+      });
+    }
+    if (!this.#isComplete) await staging.check();
+    this.#isComplete = true;
+    return staging.isEmpty ? this.#snapshot : { ...this.#snapshot, inParts: true };
   }
 
-  /** It is installed, or never will be. */
+  /** Resets for the next snapshot, after this one was installed or abandoned. */
   over(): void {
-    [this.#from, this.#next, this.#head, this.#snapshot, this.#isDue] = ['', 0n, NOTHING, null, false];
+    this.#sender = '';
+    this.#nextOffset = 0n;
+    this.#head = EMPTY;
+    this.#snapshot = null;
+    this.#isComplete = false;
   }
 }

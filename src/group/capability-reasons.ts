@@ -1,5 +1,6 @@
 /**
- * Why a member cannot take an encryption entry. The design answers only yes or no, and an operator needs the cause.
+ * Explains why a member failed the capability check. The check answers only yes or no, and an operator needs the cause.
+ * Only the text of the refusal changes, never its reason or status code.
  *
  * Uses the conditions of repair/bound-evidence (spec/repair/bound-evidence.md).
  */
@@ -10,10 +11,10 @@ import { Refusal } from '../base/errors.js';
 type Report = AdminMessage<'CapabilityReport'>;
 
 /**
- * The same answer. If it refuses a member as not capable, it names the condition that failed.
+ * Adds the failed condition to a `member-not-capable` refusal. Any other answer is returned unchanged.
  *
  * @clause repair/bound-evidence
- * @param reports what the members have answered during the call, by raft id
+ * @param reports the members' GetCapability replies during this call, by raft id
  */
 export function withCapabilityReason(answer: AdminAnswer, reports: ReadonlyMap<string, Report | null>): AdminAnswer {
   if (answer.is !== 'refusal' || answer.refusal?.reason !== 'member-not-capable') return answer;

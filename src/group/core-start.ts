@@ -1,8 +1,10 @@
 /**
- * What a node keeps for its raft core, and what the core is started with.
+ * Raft's persistent state, and how the core restarts from it. The HardState (term, vote, commit index) and the
+ * ConfState (the members) are rows in the log's store, so they can share an atomic batch with entries.
  *
- * Implements the durable part of base/leader-role (spec/base/leader.md) for a node that has a core: its term, its vote, and the members, as rows beside the
- * entries of the log.
+ * Invariant: the core never restarts with a term below that of its last entry, or a commit index below the applied one.
+ *
+ * Implements the durable part of base/leader-role (spec/base/leader.md).
  */
 import { concat, u64be, view } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
@@ -13,27 +15,30 @@ import type { StoreChange } from '../ports/store.js';
 import type { Replica } from '../node/replica.js';
 
 const VOTE = new TextEncoder().encode('vote'); // term, vote
-const MEMBERS = new TextEncoder().encode('members'); // the index as of which, the members as the core has them
-const COMMIT = new TextEncoder().encode('commit'); // a commit index; earlier versions leave it as it is
+const MEMBERS = new TextEncoder().encode('members'); // index, ConfState
+const COMMIT = new TextEncoder().encode('commit'); // commit index; earlier versions do not update it
 const U64 = 8;
 
-/** The members as of an index: what the log changes after it is not in them. */
+/** The encoded ConfState as of an index. It excludes later membership entries of the log. */
 export interface KeptMembers {
   readonly index: RaftIndex;
   readonly members: Uint8Array;
 }
 
 /** @clause base/leader-role */
-export const voteRow = ({ term, vote }: HardState): StoreChange => ({ key: VOTE, value: concat(u64be(term), u64be(vote)) });
+export const voteRow = ({ term, vote }: HardState): StoreChange =>
+  ({ key: VOTE, value: concat(u64be(term), u64be(vote)) });
 
 /** @clause base/leader-role */
-export const membersRow = ({ index, members }: KeptMembers): StoreChange => ({ key: MEMBERS, value: concat(u64be(index), members) });
+export const membersRow = ({ index, members }: KeptMembers): StoreChange =>
+  ({ key: MEMBERS, value: concat(u64be(index), members) });
 
 /** @clause base/leader-role */
 export const commitRow = (commit: bigint): StoreChange => ({ key: COMMIT, value: u64be(commit) });
 
 /**
- * The commit index of the last run. After a crash, the applied index can be far below it.
+ * The stored commit index, if it lies between the applied index and the end of the log; otherwise the applied index.
+ * After a crash, the applied index can be far below the commit index.
  *
  * @clause base/leader-role
  * @throws Refusal `log-unreadable`
@@ -61,27 +66,30 @@ export function commitAtStart(replica: Replica, changes: CoreStart['changes']): 
   return greater<bigint>(keptCommit(replica), changes.at(-2)?.index ?? 0n);
 }
 
-/** @clause base/leader-role @throws Refusal `log-unreadable` */
+/** The stored ConfState; null if there is none. @clause base/leader-role @throws Refusal `log-unreadable` */
 export function keptMembers(replica: Replica): KeptMembers | null {
   const found = rowAt(replica, MEMBERS, 'members');
   return found && { index: view(found).getBigUint64(0) as RaftIndex, members: found.subarray(U64) };
 }
 
 /**
- * The start of a core over the log of a replica. A directory of before there were cores has no vote, and the term of its last entry.
+ * Scans the log, and returns the state from which the Raft core restarts. A directory that was written without a core
+ * has no HardState: it gets the term of its last entry, and no vote.
  *
  * @clause base/leader-role
- * @param read told of all entries of the log on the way
+ * @param onEntries called with each page of entries, so that the caller needs no second scan
  * @throws Refusal `log-unreadable`
  */
-export async function coreStart(replica: Replica, { members }: KeptMembers, read: (entries: readonly LogEntry[]) => void = () => {}): Promise<Omit<CoreStart, 'id' | 'electionTicks' | 'heartbeatTicks'>> {
+export async function coreStart(
+  replica: Replica, { members }: KeptMembers, onEntries: (entries: readonly LogEntry[]) => void = () => {},
+): Promise<Omit<CoreStart, 'id' | 'electionTicks' | 'heartbeatTicks'>> {
   const { applied, base, baseTerm, last, lastTerm } = replica;
   const found = rowAt(replica, VOTE, 'vote');
   const [term, vote] = found === null ? [0n, 0n] : [view(found).getBigUint64(0), view(found).getBigUint64(U64)];
   const terms: { index: bigint; term: bigint }[] = [];
   const changes: { index: bigint; kind: CoreEntry['kind'] }[] = [];
   for await (const entries of replica.entries(base + 1n as RaftIndex, last)) {
-    read(entries);
+    onEntries(entries);
     for (const entry of entries) {
       if (terms.at(-1)?.term !== entry.term) terms.push({ index: entry.index, term: entry.term });
       if (entry.type === 'conf-change') changes.push({ index: entry.index, kind: coreEntry(entry).kind });
@@ -93,14 +101,20 @@ export async function coreStart(replica: Replica, { members }: KeptMembers, read
   };
 }
 
-/** An entry of the log as the core has it: every change of members is a joint one there, be it of a single member. @clause base/leader-role */
-export const coreEntry = ({ index, term, type, data }: LogEntry): CoreEntry => ({ index, term, kind: type === 'normal' ? 'normal' : 'joint-change', data });
+/** Converts a log entry for the core, where every membership change is a ConfChangeV2. @clause base/leader-role */
+export const coreEntry = ({ index, term, type, data }: LogEntry): CoreEntry =>
+  ({ index, term, kind: type === 'normal' ? 'normal' : 'joint-change', data });
 
-/** @clause base/leader-role */
-export const logEntry = ({ index, term, kind, data }: CoreEntry): LogEntry => ({ index: index as RaftIndex, term, type: kind === 'normal' ? 'normal' : 'conf-change', data });
+/** Converts an entry of the core for the log. @clause base/leader-role */
+export const logEntry = ({ index, term, kind, data }: CoreEntry): LogEntry =>
+  ({ index: index as RaftIndex, term, type: kind === 'normal' ? 'normal' : 'conf-change', data });
 
 function rowAt(replica: Replica, key: Uint8Array, field: string): Uint8Array | null {
   const found = replica.beside(key);
-  if (found !== null && found.length < U64) refuse('log-unreadable', { clause: 'base/leader-role', field, expected: `at least ${U64} bytes`, got: `${found.length}` });
+  if (found !== null && found.length < U64) {
+    refuse('log-unreadable', {
+      clause: 'base/leader-role', field, expected: `at least ${U64} bytes`, got: `${found.length}`,
+    });
+  }
   return found;
 }

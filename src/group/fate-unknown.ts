@@ -1,8 +1,11 @@
-/** What a caller is told if it is unknown whether its entry will be applied. */
+/**
+ * The error for a proposal whose outcome is unknown. It is not a `Refusal`, because a refusal promises that the
+ * proposal had no effect, and so may be retried.
+ */
 import type { Refusal } from '../base/errors.js';
 
 /**
- * It is unknown whether the entry will be applied: the node failed when the log may have had it. The next start tells.
+ * The entry may or may not commit: the node halted after the append, or a snapshot replaced the entry's index.
  *
  * @clause repair/honest-outcomes
  */

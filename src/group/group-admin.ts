@@ -1,8 +1,11 @@
 /**
- * Group admin: the calls of an operator at one member. What a call needs next is brought, until it has its answer.
+ * Runs the admin RPCs on one member. `AdminService` decides what each call needs next, but has no network. This file
+ * performs those actions: it probes the members' capabilities, appends proposals, and forwards calls to the leader.
  *
- * Does the server's part of the calls (spec/6E-1/admin-service.md): members are asked, and a follower passes the call on to the leader. The steps of a cutover are no part
- * of it: the loop of the member takes them, also when the caller has gone.
+ * Invariant: the service runs only between two turns of the Ready loop, and no RPC to a peer blocks that loop. The loop
+ * itself advances a cutover's barrier (member-loop.ts), so a cancelled call cannot leave one half done.
+ *
+ * Implements the server's part of spec/6E-1/admin-service.md.
  */
 import type { AdminAnswer, AdminNext } from '../6E-1/admin-answers.js';
 import type { AdminMessage, AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
@@ -20,13 +23,13 @@ import type { Peers } from './group-options.js';
 
 export type { Peers } from './group-options.js';
 
-/** What it works with. */
+/** The dependencies of `GroupAdmin`. */
 export interface GroupAdminParts {
   readonly admin: Admin;
   readonly loop: MemberLoop;
   readonly membership: Membership;
   readonly raftId: string;
-  /** Left out: this node is alone. */
+  /** Undefined on a single node. */
   readonly peers: Peers | undefined;
 }
 
@@ -39,42 +42,52 @@ export class GroupAdmin {
   }
 
   /**
-   * The answer of a call. A refusal is an answer too.
+   * Runs an admin RPC, or forwards it to the leader. A refusal is returned, not thrown.
    *
-   * @param gone aborted when the caller goes
-   * @param forwarded it comes from another member, which does not lead
+   * @param signal aborts when the caller cancels or its deadline passes
+   * @param forwarded true if a follower has forwarded this call
    */
-  async call<Rpc extends AdminRpc>(rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal, forwarded: boolean): Promise<AdminAnswer<Rpc>> {
-    const answer = await this.#drive((service) => service.call(rpc, request, { forwarded }), gone, (to) => this.#parts.peers?.forward(to, rpc, request, gone));
+  async call<Rpc extends AdminRpc>(
+    rpc: Rpc, request: AdminRequest<Rpc>, signal: AbortSignal, forwarded: boolean,
+  ): Promise<AdminAnswer<Rpc>> {
+    const answer = await this.#drive(
+      (service) => service.call(rpc, request, { forwarded }),
+      signal,
+      (leader) => this.#parts.peers?.forward(leader, rpc, request, signal),
+    );
     return answer as AdminAnswer<Rpc>;
   }
 
-  /** @throws Refusal as `changeMember` of group-members.ts */
-  async change(change: GroupChange, raftId: string, gone: AbortSignal): Promise<bigint> {
+  /** Changes the membership, or transfers the leadership. @throws Refusal as `changeMember` of group-members.ts */
+  async change(change: GroupChange, raftId: string, signal: AbortSignal): Promise<bigint> {
     const { loop, membership } = this.#parts;
     return await changeMember({
-      log: loop.core, members: () => membership.members, run: (operation) => loop.run(operation), until: (holds) => loop.until(holds, gone),
-      join: (member) => this.#drive((service) => service.join(member), gone),
-      capability: (member) => this.#capability(member), upToDate: () => loop.core.reads.upToDate(gone),
+      log: loop.core,
+      members: () => membership.members,
+      run: (operation) => loop.run(operation),
+      until: (condition) => loop.until(condition, signal),
+      join: (member) => this.#drive((service) => service.join(member), signal),
+      capability: (member) => this.#capability(member),
+      upToDate: () => loop.core.reads.upToDate(signal),
     }, change, raftId);
   }
 
   /**
-   * Takes over the keys of a leader, before its snapshot is installed.
+   * Copies the leader's wrapped keys into this member's sidecar, before the leader's snapshot is installed.
    *
-   * @param gone aborted when the snapshot is no longer wanted
-   * @throws Refusal; what `gone` was aborted with
+   * @param signal aborts when a newer snapshot replaces that one
+   * @throws Refusal; the signal's abort reason
    */
-  async fetchKeys(from = this.#parts.loop.core.standing.leader, gone = new AbortController().signal): Promise<void> {
+  async fetchKeys(from = this.#parts.loop.core.standing.leader, signal = new AbortController().signal): Promise<void> {
     const { peers, raftId, admin, loop, membership } = this.#parts;
     if (peers === undefined) return;
     const leader = membership.nameOf(from) ?? `${from}`;
-    // GetSidecarState never waits. A new leader of an earlier version answers ResyncSidecar only after its no-op is
-    // committed, and its quorum may need this member.
-    const listed = await peers.forward(leader, 'GetSidecarState', {}, gone);
+    // Try GetSidecarState first, which never blocks. ResyncSidecar can deadlock: a new leader of an earlier version
+    // answers it only after its no-op is committed, and its quorum may need this member.
+    const listed = await peers.forward(leader, 'GetSidecarState', {}, signal);
     if (listed.is === 'response' && await this.#hasKeys(listed.response.wrappedDeksById)) return;
-    gone.throwIfAborted();
-    const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, gone);
+    signal.throwIfAborted();
+    const answer = await peers.forward(leader, 'ResyncSidecar', { callerFullNodeId: deriveNodeId(raftId) }, signal);
     if (answer.is === 'response') {
       return await loop.run(() => admin.resync(answer.response)).catch((error: unknown) => {
         throw withResyncRemedy(refusalIn(error));
@@ -91,75 +104,80 @@ export class GroupAdmin {
     return [...wrappedById].every(([id, wrapped]) => equal(wrapped, own?.get(`${id}`)?.wrapped ?? new Uint8Array()));
   }
 
-  /** Time goes by: members that do not answer count as silent. */
+  /** Advances the service's clock, so that unanswered capability probes time out. */
   async tick(ms: bigint): Promise<void> {
-    await this.#ask((service) => service.tick(ms));
+    await this.#withService((service) => service.tick(ms));
   }
 
+  /** Begins a call, and performs each action that the service asks for, until it has an answer. */
   async #drive(
-    ask: (service: AdminService) => Promise<{ readonly call: string; readonly next: AdminNext }>, gone: AbortSignal,
+    begin: (service: AdminService) => Promise<{ readonly call: string; readonly next: AdminNext }>,
+    signal: AbortSignal,
     forward: (to: string) => Promise<AdminAnswer> | undefined = () => undefined,
   ): Promise<AdminAnswer> {
-    // Taken before the node is asked, so that no change between the two is missed.
+    // Read before each request to the service, so that no wake-up is missed.
     let { nextChange } = this.#parts.loop;
-    const begun = await this.#ask(ask);
+    const begun = await this.#withService(begin);
     const { call } = begun;
     const reports = new Map<string, AdminMessage<'CapabilityReport'> | null>();
-    const expire = (): void => { void this.#ask((service) => service.expire(call)).catch(() => {}); };
-    gone.addEventListener('abort', expire, { once: true });
-    if (gone.aborted) expire();
+    const expire = (): void => { void this.#withService((service) => service.expire(call)).catch(() => {}); };
+    signal.addEventListener('abort', expire, { once: true });
+    if (signal.aborted) expire();
     try {
-      for (let next: AdminNext = begun.next; ; next = await this.#ask((service) => service.poll(call))) {
+      for (let next: AdminNext = begun.next; ; next = await this.#withService((service) => service.poll(call))) {
         switch (next.is) {
           case 'answer':
             return withCapabilityReason(next.answer, reports);
           case 'forward': {
             const answer = forward(next.to);
-            if (answer === undefined) throw new Error(`a group of one has no other leader, and ${next.to} was named as one`);
+            if (answer === undefined) {
+              throw new Error(`a group of one has no other leader, and ${next.to} was named as one`);
+            }
             return await answer;
           }
-          // All at once.
+          // Ask all members for their capabilities, in parallel.
           case 'probes':
             await Promise.all(next.members.map(async ({ raftId }) => {
               const report = await this.#capability(raftId);
               reports.set(raftId, report);
-              await this.#ask((service) => service.capability(call, raftId, report));
+              await this.#withService((service) => service.capability(call, raftId, report));
             }));
             break;
-          // If the append is refused, the next poll tells.
+          // A ticket is an accepted proposal. If its append is refused, the next poll reports that.
           case 'ticket':
-            await this.#admit(next.ticket).catch(refusalIn);
+            await this.#appendProposal(next.ticket).catch(refusalIn);
             break;
-          // The loop takes the steps of a cutover (`MemberLoop.#cutOver`). Here the call only waits for the next change.
+          // The call waits for the loop to apply an entry, or to advance the barrier (`MemberLoop.#cutOver`).
           case 'waits':
             await nextChange;
         }
         ({ nextChange } = this.#parts.loop);
       }
     } finally {
-      gone.removeEventListener('abort', expire);
+      signal.removeEventListener('abort', expire);
     }
   }
 
-  /** Does something with the calls, and has the loop look for what they have begun. */
-  async #ask<Of>(operation: (service: AdminService) => Promise<Of>): Promise<Of> {
+  /** Runs an operation on the service between two turns. Then it wakes the loop, which may have new work. */
+  async #withService<Of>(operation: (service: AdminService) => Promise<Of>): Promise<Of> {
     const { loop, admin: { service } } = this.#parts;
     const answer = await loop.run(() => operation(service));
     loop.wake();
     return answer;
   }
 
-  async #admit(ticket: string): Promise<void> {
+  async #appendProposal(ticket: string): Promise<void> {
     const { loop } = this.#parts;
     await loop.run(({ leader }) => leader.admit(ticket));
     loop.core.collectSoon();
   }
 
-  /** What a member says of itself, this one among them; null: it does not answer. */
+  /** Calls GetCapability on a member, which may be this one. Returns null if it does not answer. */
   async #capability(member: string): Promise<AdminMessage<'CapabilityReport'> | null> {
     const { peers, raftId } = this.#parts;
     if (member !== raftId) return await peers?.capability(member) ?? null;
-    const { next }: { readonly next: AdminNext<'GetCapability'> } = await this.#ask((service) => service.call('GetCapability', {}));
+    const { next }: { readonly next: AdminNext<'GetCapability'> } =
+      await this.#withService((service) => service.call('GetCapability', {}));
     return next.is === 'answer' && next.answer.is === 'response' ? next.answer.response : null;
   }
 }

@@ -1,6 +1,8 @@
 /**
- * Group file: `group.json` says to which member of which Raft group a data directory belongs. It is a file of its own,
- * because earlier versions rewrite `members.json` and refuse a snapshot with more bytes. They leave this file alone.
+ * Reads and writes `group.json`, which names the member and the Raft group that own a data directory. It is a separate
+ * file because earlier versions ignore it, whereas they rewrite `members.json` and refuse extra bytes in a snapshot.
+ *
+ * Invariant: a node never starts on a directory that names another member, whose vote and log it would take over.
  *
  * Uses base/start (spec/base/replica.md).
  */
@@ -11,7 +13,7 @@ import { replaceSidecar, sidecarTemporary, syncSidecarDirectory, writeTemporary 
 import type { Files } from '../ports/files.js';
 
 const FILE = 'group.json';
-const MOST_BYTES = 1 << 16;
+const MAX_BYTES = 1 << 16;
 
 const owner = z.object({
   /** The raft id. */
@@ -20,7 +22,7 @@ const owner = z.object({
   group: z.string().regex(/^[0-9a-f]{32}$/i).toLowerCase().nullable(),
 });
 
-/** Whose directory it is. */
+/** The member and group that own a data directory. */
 export type Owner = z.infer<typeof owner>;
 
 /**
@@ -31,9 +33,9 @@ export type Owner = z.infer<typeof owner>;
  * @throws Refusal `state-differs` for the directory of another member; `log-unreadable`
  */
 export function readOwner(files: Files, directory: string, raftId: string): Owner | null {
-  const text = textOf(files, join(directory, FILE));
+  const text = readText(files, join(directory, FILE));
   if (text === null) return null;
-  const found = parsed(text, join(directory, FILE));
+  const found = parseOwner(text, join(directory, FILE));
   if (found.member === raftId) return found;
   return refuse('state-differs', {
     clause: 'base/start', field: 'data directory', expected: `that of ${raftId}`, got: ownerText(found),
@@ -41,8 +43,8 @@ export function readOwner(files: Files, directory: string, raftId: string): Owne
   });
 }
 
-/** Is the file there? @clause base/start @throws Refusal `log-unreadable` */
-export const hasOwner = (files: Files, directory: string): boolean => textOf(files, join(directory, FILE)) !== null;
+/** Does the file exist? @clause base/start @throws Refusal `log-unreadable` */
+export const hasOwner = (files: Files, directory: string): boolean => readText(files, join(directory, FILE)) !== null;
 
 /** Replaces the file, durably. @clause base/start @throws Refusal `write-failed`, `unsupported-filesystem` */
 export function writeOwner(files: Files, directory: string, content: Owner): void {
@@ -56,23 +58,23 @@ export function writeOwner(files: Files, directory: string, content: Owner): voi
 export const ownerText = ({ member, group }: Owner): string =>
   `that of ${member}${group === null ? '' : ` in group ${group}`}`;
 
-function textOf(files: Files, path: string): string | null {
+function readText(files: Files, path: string): string | null {
   try {
     const file = files.openToRead(path);
     try {
-      return new TextDecoder().decode(file.read(MOST_BYTES));
+      return new TextDecoder().decode(file.read(MAX_BYTES));
     } finally {
       file.close();
     }
   } catch (error) {
     const code = systemCode(error);
-    // If the path is no directory, the start of the replica says so.
+    // `Replica.open` reports a path that is not a directory.
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
     throw code === null ? error : unreadable(path, code);
   }
 }
 
-function parsed(text: string, path: string): Owner {
+function parseOwner(text: string, path: string): Owner {
   try {
     return owner.parse(JSON.parse(text));
   } catch {

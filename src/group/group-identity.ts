@@ -2,8 +2,10 @@
  * Group identity: each Raft group has a random id, and a member refuses the messages of every other group. Raft cannot
  * tell two groups apart: it compares terms and indexes, and every group begins with term 1.
  *
- * A member gets the id from the log entry that carries it, or from a peer that it replicates with. The id never
- * changes. A member without one, and a member of an earlier version, pass every check.
+ * A member learns the id from the log entry that carries it, or from a peer's replication messages. A member without an
+ * id, and a member of an earlier version, pass every check.
+ *
+ * Invariant: a group gets at most one id, and a member never changes the id that it has learned.
  *
  * Uses base/leader-role (spec/base/leader.md).
  */
@@ -22,17 +24,17 @@ import type { GroupOptions, GroupPorts } from './group-options.js';
 import type { Membership } from './membership.js';
 import type { OpenNode } from './node-queue.js';
 
-/** A leader without a quorum steps down within 20 ticks. One that is heard for longer speaks for a quorum. */
+/** A leader without a quorum steps down within 20 ticks. So one that is heard for longer has a quorum. */
 const FOREIGN_TICKS = 25;
-/** The entry with the id is shorter, also if it is encrypted. Longer entries are not decrypted a second time. */
-const LONGEST_ENTRY = 96;
+/** An upper bound for the id's entry, even when encrypted. It saves decrypting longer entries a second time. */
+const MAX_ID_ENTRY_BYTES = 96;
 
 interface ForeignLeader {
   readonly name: string;
   readonly group: string;
 }
 
-/** What it works with. */
+/** The dependencies of `GroupIdentity`. */
 export interface GroupIdentityParts extends Pick<GroupPorts, 'files' | 'random'> {
   readonly options: Pick<GroupOptions, 'directory' | 'raftId' | 'voters' | 'peers'>;
   readonly node: OpenNode;
@@ -42,7 +44,7 @@ export interface GroupIdentityParts extends Pick<GroupPorts, 'files' | 'random'>
   readonly leader: () => bigint;
   /** Proposes a payload as a write. */
   readonly propose: (payload: Uint8Array) => Promise<unknown>;
-  /** Ends the node. */
+  /** Halts the node. */
   readonly end: (why: unknown) => void;
 }
 
@@ -50,7 +52,7 @@ export interface GroupIdentityParts extends Pick<GroupPorts, 'files' | 'random'>
 export class GroupIdentity {
   readonly #parts: GroupIdentityParts;
   #id: string | null;
-  /** True if the directory has the file. */
+  /** True if the data directory has `group.json`. */
   #hasOwner: boolean;
   /** True if this start has created the replica. */
   #isNew = false;
@@ -63,9 +65,8 @@ export class GroupIdentity {
   /** The leader of another group, if one was heard since the last tick. */
   #foreignLeader: ForeignLeader | null = null;
   #foreignTicks = 0;
-  /** True while the peers are asked for their group. */
-  #asking = false;
-  /** The members whose refusal is logged. */
+  #queryingPeers = false;
+  /** The senders of other groups for which a warning has been logged. */
   readonly #refused = new Set<bigint>();
 
   constructor(parts: GroupIdentityParts, owner: Owner | null) {
@@ -81,7 +82,7 @@ export class GroupIdentity {
   }
 
   /**
-   * Records the member, and finds an id that an earlier version has applied.
+   * At a start, records the directory's owner, and searches the log for an id that an earlier version has ignored.
    *
    * @param isNew true if this start has created the replica
    * @throws Refusal of the log or the file
@@ -91,15 +92,15 @@ export class GroupIdentity {
     this.#isNew = isNew;
     if (this.id !== null) return;
     for await (const entries of replica.entries(replica.base + 1n as RaftIndex, replica.applied)) {
-      for (const entry of entries) this.#read(entry);
+      for (const entry of entries) this.#learnFromEntry(entry);
     }
-    // A directory of an earlier version may be started under a wrong id, also that of a peer. It must not become the
-    // owner. So among several members, the owner is recorded only together with the group id.
+    // A directory without `group.json` may be started under a wrong raft id, even a peer's, which must not become its
+    // owner. So in a group of several members, the owner is recorded only together with the group id.
     const isOwn = replica.last === 0n || membership.members.every((member) => member.raftId === raftId);
     if (!this.#hasOwner && isOwn) this.#record(this.id);
   }
 
-  /** The same network, which puts the id in front of every message. */
+  /** Wraps the network, so that every outgoing message has the group id as its prefix. */
   stamping(network: Network): Network {
     const stamped = (message: Uint8Array): Uint8Array => concat(this.#prefix, message);
     const sendParts = network.sendParts?.bind(network);
@@ -110,7 +111,7 @@ export class GroupIdentity {
     };
   }
 
-  /** The message for the raft core; null if it comes from another group. */
+  /** Strips the group id from a received message. Returns null if the message comes from another group. */
   admit(bytes: Uint8Array): Uint8Array | null {
     const { group, message } = splitMessage(bytes);
     if (group === undefined || (group !== null && group === this.id)) return message;
@@ -121,32 +122,32 @@ export class GroupIdentity {
       this.#refuse(sender, group);
       return null;
     } else if (sender.role !== 'other') {
-      // A request for a vote proves nothing: a member with a wrong directory sends those too.
-      this.#orEnd(() => this.#record(group));
+      // Learn the id only from replication messages. A member with a wrong directory also sends vote requests.
+      this.#haltOnError(() => this.#record(group));
     }
     return message;
   }
 
-  /** An entry was applied. */
+  /** Looks for the id in an applied entry. */
   applied(entry: LogEntry): void {
     if (this.id !== null) return;
-    this.#orEnd(() => {
-      this.#read(entry);
+    this.#haltOnError(() => {
+      this.#learnFromEntry(entry);
       // The no-op entry of a term: from here on, a leader knows whether its log has an id.
-      if (entry.data.length === 0) this.#create();
+      if (entry.data.length === 0) this.#createId();
     });
   }
 
   tick(): void {
     // This member may have learned the id before it applied the entry that adds it.
-    if (!this.#hasOwner && this.id !== null) this.#orEnd(() => this.#record(this.id));
-    this.#orEnd(() => this.#create());
+    if (!this.#hasOwner && this.id !== null) this.#haltOnError(() => this.#record(this.id));
+    this.#haltOnError(() => this.#createId());
     this.#watchForeignLeader();
   }
 
-  #read({ index, type, data }: LogEntry): void {
+  #learnFromEntry({ index, type, data }: LogEntry): void {
     this.#membersChanged ||= type === 'conf-change';
-    if (this.id !== null || type !== 'normal' || data.length === 0 || data.length > LONGEST_ENTRY) return;
+    if (this.id !== null || type !== 'normal' || data.length === 0 || data.length > MAX_ID_ENTRY_BYTES) return;
     const { recorded, applier: { keys } } = this.#parts.node.replica;
     const group = unlessRefused(() => {
       const { payload } = decodeProposal(data);
@@ -156,7 +157,7 @@ export class GroupIdentity {
   }
 
   /** A leader gives its group an id, if no member can have one. A second id would split the group. */
-  #create(): void {
+  #createId(): void {
     const { node: { replica, leader }, membership: { members }, options: { raftId }, random, propose } = this.#parts;
     if (this.id !== null || this.#proposing) return;
     const { leads, ownTermApplied } = leader.standing;
@@ -164,11 +165,11 @@ export class GroupIdentity {
     const others = members.filter(({ fullNodeId }) => fullNodeId !== deriveNodeId(raftId));
     // The only member needs no agreement. Those that join adopt its id.
     if (others.length === 0) return this.#record(hex(random(GROUP_ID_BYTES)));
-    // The whole log of the first members shows that there is no id. Otherwise each member has to say so.
+    // An uncompacted log without membership changes proves that no id exists. Otherwise each member must confirm it.
     const logShowsNone = replica.base === 0n && !this.#membersChanged;
     if (!logShowsNone && !others.every(({ fullNodeId }) => this.#withoutId.has(fullNodeId))) return;
     this.#proposing = true;
-    // The state machine refuses the entry in any case. If it was lost, a later tick proposes another one.
+    // The state machine always rejects this entry, so ignore the error. If the entry is lost, a later tick retries.
     void propose(encodeGroupId(random(GROUP_ID_BYTES))).catch(() => {}).finally(() => { this.#proposing = false; });
   }
 
@@ -181,29 +182,34 @@ export class GroupIdentity {
     say('warning', `messages of ${name} are refused: it has a directory of group ${group}, and this is ${this.id}`);
   }
 
-  /** Checks the directory if another group counts this member as its own, and its own group does not. */
+  /**
+   * Suspects the data directory if another group's leader keeps sending to this member, while its own has no leader.
+   */
   #watchForeignLeader(): void {
     const foreign = this.#foreignLeader;
     this.#foreignLeader = null;
-    if (this.#isLed) this.#foreignTicks = 0;
-    if (this.#isLed || foreign === null || this.#asking) return;
+    if (this.#hasOwnLeader) this.#foreignTicks = 0;
+    if (this.#hasOwnLeader || foreign === null || this.#queryingPeers) return;
     this.#foreignTicks += 1;
-    // One that leads alone serves clients meanwhile, so it does not wait.
+    // A sole voter is serving clients from the suspect directory, so it checks at the first tick.
     const isDue = this.#foreignTicks % FOREIGN_TICKS === (this.#parts.leader() === 0n ? 0 : 1);
     if (!isDue) return;
-    this.#asking = true;
-    void this.#checkDirectory(foreign).catch(this.#parts.end).finally(() => { this.#asking = false; });
+    this.#queryingPeers = true;
+    void this.#checkDirectory(foreign).catch(this.#parts.end).finally(() => { this.#queryingPeers = false; });
   }
 
-  /** Does its own group have a leader? The only voter leads without asking anybody: with peers, that proves nothing. */
-  get #isLed(): boolean {
+  /**
+   * Does this member's group have a leader? A sole voter elects itself, which does not count if peers are configured.
+   */
+  get #hasOwnLeader(): boolean {
     const { membership: { members }, options: { raftId, voters = [] }, leader } = this.#parts;
     const leadsAlone = leader() === deriveNodeId(raftId) && members.filter(({ learner }) => !learner).length === 1;
     return leadsAlone ? voters.length <= 1 : leader() !== 0n;
   }
 
   /**
-   * Any cluster may call a stale address. The directory is wrong only if this member's own peers are in that cluster.
+   * Asks the peers for their group id. A foreign leader may only be sending to a stale address, so the directory is
+   * wrong only if this member's own peers are in that leader's group.
    *
    * @throws Refusal `state-differs` if one of them is
    */
@@ -212,7 +218,7 @@ export class GroupIdentity {
     const names = [...new Set([foreign.name, ...voters])].filter((name) => name !== raftId);
     const groups = await Promise.all(names.map(async (name) => await peers?.groupId?.(name)));
     const canAsk = peers?.groupId !== undefined;
-    if (this.#isLed || (canAsk && !groups.includes(foreign.group))) return;
+    if (this.#hasOwnLeader || (canAsk && !groups.includes(foreign.group))) return;
     throw new Refusal('state-differs', {
       clause: 'base/leader-role', field: 'data directory', got: ownerText({ member: raftId, group: this.id }),
       expected: `one of group ${foreign.group}, which ${foreign.name} leads`,
@@ -220,7 +226,7 @@ export class GroupIdentity {
     });
   }
 
-  /** Takes the id, and writes the file. An existing directory without the file gets only a member as its owner. */
+  /** Adopts the id, and writes `group.json`. An older directory gets that file only if its membership has this node. */
   #record(group: string | null): void {
     const { files, membership, options: { directory, raftId: member } } = this.#parts;
     if (this.#hasOwner || this.#isNew || membership.members.some(({ raftId }) => raftId === member)) {
@@ -231,7 +237,7 @@ export class GroupIdentity {
     this.#prefix = messagePrefix(group);
   }
 
-  #orEnd(step: () => void): void {
+  #haltOnError(step: () => void): void {
     try {
       step();
     } catch (error) {

@@ -1,9 +1,12 @@
 /**
- * Group node: a replica with a raft core, as one member of a group. Here stands what others ask of it. What it does by itself, the loop does (member-loop.ts).
+ * The API of one member of a Raft group: reads, writes, admin RPCs, messages from peers, and the clock. `open` connects
+ * a replica to a Raft core, and the Ready loop (member-loop.ts) then drives both.
  *
- * Uses base/leader-role (spec/base/leader.md) and 6E-2/intake (spec/6E-2/intake.md) as a store does that embeds the reference.
+ * Invariant: a write is retried only if it certainly had no effect, and `read` is linearizable.
+ *
+ * Uses base/leader-role (spec/base/leader.md) and 6E-2/intake (spec/6E-2/intake.md).
  */
-import { setImmediate as othersCome } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { Reason } from '../../spec/reasons.js';
 import type { AdminAnswer } from '../6E-1/admin-answers.js';
 import type { AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
@@ -41,22 +44,16 @@ export type { AppliedDigest } from './applied-digests.js';
 export type { LogLevel } from './group-log.js';
 export type { GroupOptions, GroupPorts, GroupStanding, MemberProgress } from './group-options.js';
 
-/**
- * What is refused now and may be accepted a moment later: the gate was closed, the form of the proposal has become the
- * wrong one meanwhile, or the leader's registration has met a rotation.
- */
-const PASSING: ReadonlySet<Reason> =
+/** Transient refusals: the leader is new, or a cutover or key change is under way or has overtaken the proposal. */
+const RETRYABLE: ReadonlySet<Reason> =
   new Set(['cutover-in-progress', 'form-not-due', 'leader-not-ready', 'key-change-pending']);
 /** The first byte of a lease (base/first-byte-dispatch). */
 const LEASE = 0x02;
-/** So many puts share a batch of the state's store. */
-const GATHERED = 1_000;
-/**
- * The core counts in ticks. Without a word from a leader for ten to twenty of them it stands for election. The defaults
- * of raft-rs, 20 and 2, have the same ratio. With these, a group has a new leader within about 2 s.
- */
+/** Up to this many puts share one write batch of the state store. */
+const PUTS_PER_BATCH = 1_000;
+/** The election timeout is 10 to 20 ticks, or 1 to 2 s. The defaults of raft-rs, 20 and 2, have the same ratio. */
 const [TICK_MS, ELECTION_TICKS, HEARTBEAT_TICKS] = [100n, 10, 1];
-/** So long a compaction waits until the member has caught up. */
+/** How long a compaction waits for this member to catch up. */
 const CATCH_UP_MS = 5_000n;
 
 /** What `open` has started. */
@@ -68,11 +65,7 @@ interface Started extends Pick<MemberLoopParts, 'core' | 'size' | 'terms' | 'why
   readonly owner: Owner | null;
 }
 
-/**
- * One member that runs.
- *
- * @clause base/leader-role 6E-2/intake 6E-2/writer-registered
- */
+/** A running member. @clause base/leader-role 6E-2/intake 6E-2/writer-registered */
 export class GroupNode {
   readonly #options: GroupOptions;
   readonly #replica: Replica<KeyValues>;
@@ -82,64 +75,72 @@ export class GroupNode {
   readonly #log: GroupLog;
   readonly #identity: GroupIdentity;
   readonly #leader: OpenNode['leader'];
-  /** The compactions that wait, each with the time that it has left. */
+  /** The remaining milliseconds of each compaction that waits in `#catchUp`. */
   readonly #catchingUp = new Map<AbortController, bigint>();
-  #ms = 0n;
+  #msSinceTick = 0n;
   #registering: Promise<unknown> | null = null;
 
   private constructor(ports: GroupPorts, options: GroupOptions, { replica, admin, members, owner, ...parts }: Started) {
-    const { raftId, voters = [], groups = 1, peers } = this.#options = options;
-    const { files, random, others = othersCome, log: say = () => {}, membersChange = () => {} } = ports;
+    this.#options = options;
+    const { raftId, voters = [], groups = 1, peers } = options;
+    const { files, random, others = setImmediate, log: say = () => {}, membersChange = () => {} } = ports;
     this.#replica = replica;
     this.#leader = parts.node.leader;
     this.#log = new GroupLog(raftId, say);
-    const membership = this.#membership = new Membership(parts.core, members, [raftId, ...voters], groups, (configuration) => {
+    const membership = new Membership(parts.core, members, [raftId, ...voters], groups, (configuration) => {
       admin.configured(configuration);
       membersChange();
     });
-    const identity = this.#identity = new GroupIdentity({
+    this.#membership = membership;
+    this.#identity = new GroupIdentity({
       files, random, options, node: parts.node, membership, say, leader: () => this.#loop.core.standing.leader,
       propose: (payload) => this.#propose('client-write', payload), end: (why) => this.#loop.end(why),
     }, owner);
-    const loop = this.#loop = new MemberLoop({
-      ...parts, membership, network: identity.stamping(ports.network), random, others, say, log: this.#log,
-      fetchKeys: (leader, gone) => this.#admin.fetchKeys(leader, gone), applied: (entry) => identity.applied(entry),
+    this.#loop = new MemberLoop({
+      ...parts, membership, network: this.#identity.stamping(ports.network), random, others, say, log: this.#log,
+      fetchKeys: (leader, signal) => this.#admin.fetchKeys(leader, signal),
+      applied: (entry) => this.#identity.applied(entry),
     });
-    this.#admin = new GroupAdmin({ admin, loop, membership, raftId, peers });
+    this.#admin = new GroupAdmin({ admin, loop: this.#loop, membership, raftId, peers });
   }
 
   /**
-   * Starts the node of a directory. A member of a group follows until there is a leader; one that is alone leads.
+   * Starts a member on its data directory, as a follower. A sole voter campaigns at once.
    *
    * @throws Refusal with a start-up reason; `state-differs` for the directory of another member
    */
   static async open(design: Design, ports: GroupPorts, options: GroupOptions): Promise<GroupNode> {
     const { raftId, voters = [raftId], prefix } = options;
     const owner = readOwner(ports.files, options.directory, raftId);
-    const replica = await Replica.open(design, ports, { gathers: GATHERED, members: voters, ...options, requests: (parts) => new KeyValues(design, parts) })
-      .catch((error: unknown) => { throw forOperator(error, options); });
+    const replica = await Replica.open(design, ports, {
+      gathers: PUTS_PER_BATCH, members: voters, ...options, requests: (parts) => new KeyValues(design, parts),
+    }).catch((error: unknown) => { throw forOperator(error, options); });
     try {
-      const known = keptMembers(replica);
-      // Of a snapshot that did not come to its end nothing is kept.
+      const storedMembers = keptMembers(replica);
+      // Discard what an interrupted snapshot transfer has staged.
       await replica.aside.clear();
-      const members = known ?? await firstMembers(replica, options, voters, ports.tell);
-      if (known === null) await replica.append([], [membersRow(members)]);
+      const members = storedMembers ?? await firstMembers(replica, options, voters, ports.tell);
+      if (storedMembers === null) await replica.append([], [membersRow(members)]);
       const size = new LogSize(replica.base, options.longestLog ?? null);
-      const start = { id: deriveNodeId(raftId), electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS, ...await coreStart(replica, members, (entries) => size.add(entries)) };
+      const start = {
+        id: deriveNodeId(raftId), electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS,
+        ...await coreStart(replica, members, (entries) => size.add(entries)),
+      };
       const commit = commitAtStart(replica, start.changes);
-      // In a directory of an earlier version, only the state shows that the last change is committed.
+      // Earlier versions stored no commit index, so only their state shows that a membership change is committed.
       if (start.changes.length > 0) await replica.append([], [commitRow(commit)]);
-      let said = '';
-      const core = (ports.startCore ?? bundledCore)({ ...start, hard: { ...start.hard, commit } }, { random: ports.random, tell: (text) => { said = text; } });
+      let panicMessage = '';
+      const host = { random: ports.random, tell: (text: string) => { panicMessage = text; } };
+      const core = (ports.startCore ?? bundledCore)({ ...start, hard: { ...start.hard, commit } }, host);
       const leader = await openLeader(design, replica, prefix, new CoreLogEnd(core));
       const sendsSnapshotTo = (member: bigint): boolean => node.#loop.core.snapshots.sendsTo(member);
       const admin = openAdmin(design, replica, leader, { ...options, sendsSnapshotTo });
       const node: GroupNode = new GroupNode(ports, options, {
-        node: { replica, leader }, replica, admin, core, members, size, terms: new LogTerms(replica, start.terms), whyEnded: (error) => notGoingOn(said, error),
-        owner,
+        node: { replica, leader }, replica, admin, core, members, size, terms: new LogTerms(replica, start.terms),
+        whyEnded: (error) => notGoingOn(panicMessage, error), owner,
       });
       await node.#membership.begin(replica);
-      await node.#identity.begin(known === null);
+      await node.#identity.begin(storedMembers === null);
       const [first, ...others] = decodeMembers(node.#membership.kept.members).voters;
       if (first === start.id && others.length === 0) node.#loop.core.tell(() => core.campaign());
       return node;
@@ -149,7 +150,7 @@ export class GroupNode {
     }
   }
 
-  /** Resolves when the replica has halted, with reason and remedy; the node serves nothing more then. */
+  /** Resolves with the reason and its remedy when the replica halts. The node then serves no more requests. */
   get halted(): Promise<Refusal> {
     return this.#loop.ended.then((refusal) => forOperator(refusal, this.#options));
   }
@@ -163,17 +164,18 @@ export class GroupNode {
     return this.#identity.id;
   }
 
-  /** Who belongs to the group, and what a node begins with that joins it. */
+  /** The current members. `kept` is their stored form, with which a joining node starts. */
   get members(): { readonly members: readonly Member[]; readonly kept: KeptMembers } {
     return { members: this.#membership.members, kept: this.#membership.kept };
   }
 
   get standing(): GroupStanding {
     const { leads, term, leader } = this.#loop.core.standing;
-    return { role: leads ? 'leader' : 'follower', term, leader: this.#membership.nameOf(leader), applied: this.#replica.applied };
+    const { applied } = this.#replica;
+    return { role: leads ? 'leader' : 'follower', term, leader: this.#membership.nameOf(leader), applied };
   }
 
-  /** How far the others are; only a leader knows. */
+  /** The replication progress of each member. Empty on a follower. */
   get progress(): readonly MemberProgress[] {
     const { progress } = this.#loop.core;
     return progress.members.map(({ id, has, active, installs }) => ({
@@ -182,43 +184,43 @@ export class GroupNode {
     }));
   }
 
-  /** What it has applied, for the members that follow it; null: it does not lead. */
+  /** The digest of the applied entries, which a leader sends to its followers. Null on a follower. */
   get digest(): AppliedDigest | null {
     return this.#loop.core.standing.leads ? { index: this.#replica.applied, digest: this.#replica.chain } : null;
   }
 
-  /** What a member says that it has applied. A node that has applied something else than its leader halts. */
+  /** Handles a peer's digest. This node halts if its applied entries differ from its leader's. */
   compare(from: string, digest: AppliedDigest): void {
     if (from === this.standing.leader) this.#loop.compare(from, digest);
   }
 
-  /** There is a member of this name. */
+  /** Registers the name of a member, since the Raft core has only numeric ids. */
   knows(name: string): void {
     this.#membership.knows(name);
   }
 
-  /** Changes the group; only its leader can. @throws Refusal as `changeMember` of group-members.ts; what `gone` was aborted with */
-  async changeMember(change: GroupChange, raftId: string, gone: AbortSignal): Promise<bigint> {
-    return await this.#admin.change(change, raftId, gone);
+  /** Changes the membership, or transfers the leadership. @throws as `changeMember` of group-members.ts */
+  async changeMember(change: GroupChange, raftId: string, signal: AbortSignal): Promise<bigint> {
+    return await this.#admin.change(change, raftId, signal);
   }
 
-  /** A message did not reach a member. */
+  /** Reports to the Raft core that a message to this member could not be delivered. */
   unreached(id: bigint): void {
     this.#loop.core.tell((core) => core.unreachable(id));
   }
 
-  /** A message of another member. One from another group does not reach the raft core. */
+  /** Handles a Raft message from a peer. Messages of other groups are dropped. */
   receive(message: Uint8Array): void {
     const admitted = this.#identity.admit(message);
     if (admitted !== null) this.#loop.core.receive(admitted);
   }
 
-  /** The same with the snapshot that it belongs to. False: it was not taken. */
+  /** Handles a snapshot message with the complete snapshot. Returns false if it is rejected. */
   async receiveSnapshot(message: Uint8Array, snapshot: Uint8Array): Promise<boolean> {
     return await this.receivePart({ from: '', offset: 0n, data: snapshot }, message);
   }
 
-  /** The same for one that comes in parts, one after the other. @param message comes with the last part */
+  /** Handles the next chunk of a snapshot; false if it is rejected. @param message null except with the last chunk */
   async receivePart(part: SnapshotPart, message: Uint8Array | null): Promise<boolean> {
     const { core } = this.#loop;
     if (message === null) return await core.snapshots.receive(part, null);
@@ -227,43 +229,46 @@ export class GroupNode {
   }
 
   /**
-   * Stores a value; it is applied here when this answers, with the index of its entry.
+   * Writes a value. Resolves with the index of its entry once this member has applied it.
    *
-   * @param gone aborted when the caller goes; what is appended by then stays
-   * @throws Refusal, and nothing is stored; FateUnknown; what `gone` was aborted with
+   * @param signal cancels the wait. An entry that is already appended may still commit
+   * @throws Refusal if the write has no effect; FateUnknown; the signal's abort reason
    */
-  async put(pair: KeyValue, gone?: AbortSignal): Promise<RaftIndex> {
-    return await this.#propose('client-write', encodePut(pair), gone);
+  async put(pair: KeyValue, signal?: AbortSignal): Promise<RaftIndex> {
+    return await this.#propose('client-write', encodePut(pair), signal);
   }
 
   /**
-   * Raises the ceiling up to which timestamps may be handed out, for a store that has a use for it.
+   * Raises the lease ceiling: the highest timestamp that the store may issue.
    *
    * @clause base/lease-entry
    * @throws as `put`
    */
-  async renewLease(ceiling: bigint, gone?: AbortSignal): Promise<RaftIndex> {
-    return await this.#propose('lease-renewal', concat(Uint8Array.of(LEASE), encodeLease(ceiling)), gone);
+  async renewLease(ceiling: bigint, signal?: AbortSignal): Promise<RaftIndex> {
+    return await this.#propose('lease-renewal', concat(Uint8Array.of(LEASE), encodeLease(ceiling)), signal);
   }
 
-  /** The value of a key as of now: it includes every write that any member acknowledged before the call. @throws Refusal; what `gone` was aborted with */
-  async read(key: Uint8Array, gone?: AbortSignal): Promise<Uint8Array | null> {
-    if (!this.#leadsAlone) await this.#loop.core.reads.upToDate(gone);
+  /** A linearizable read, by ReadIndex. Null if the key has no value. @throws Refusal; the signal's abort reason */
+  async read(key: Uint8Array, signal?: AbortSignal): Promise<Uint8Array | null> {
+    if (!this.#leadsAlone) await this.#loop.core.reads.upToDate(signal);
     return this.get(key);
   }
 
-  /** The value of a key, as of the last entry that was applied here; null: there is none. @throws Refusal of a stored value that cannot be read */
+  /** A local read, which may be stale. Null if the key has no value. @throws Refusal if the value is unreadable */
   get(key: Uint8Array): Uint8Array | null {
     return this.#replica.requests.get(key);
   }
 
-  /** A call of the operator. A refusal is an answer too, and is not thrown. @throws FateUnknown where the node fails under it */
-  async admin<Rpc extends AdminRpc>(rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal, forwarded = false): Promise<AdminAnswer<Rpc>> {
-    return await this.#admin.call(rpc, request, gone, forwarded);
+  /** Runs an admin RPC. A refusal is returned, not thrown. @throws FateUnknown if the node fails during the call */
+  async admin<Rpc extends AdminRpc>(
+    rpc: Rpc, request: AdminRequest<Rpc>, signal: AbortSignal, forwarded = false,
+  ): Promise<AdminAnswer<Rpc>> {
+    return await this.#admin.call(rpc, request, signal, forwarded);
   }
 
   /**
-   * Cuts the log off, and has the files written anew. Then none of them holds a value that was overwritten, also not in the clear from before the envelopes.
+   * Compacts the log, and rewrites the stores' files. Afterwards no file holds an overwritten value, such as plaintext
+   * from before encryption was enabled.
    *
    * @clause base/compaction
    * @throws Refusal `store-failure`, and the node halts; `member-unreachable` if it does not catch up; SnapshotUnderWay
@@ -273,14 +278,14 @@ export class GroupNode {
     if (!this.#leadsAlone) await this.#catchUp();
     await this.#loop.core.snapshots.compact(async () => {
       await this.#loop.compact();
-      // Not between two turns of the loop: it may take long, and the node goes on meanwhile.
+      // This can take long, so it runs outside the loop's queue, and the node keeps serving.
       await this.#replica.compactFiles();
     });
   }
 
-  /** Time goes by. */
+  /** Advances the clock, which drives elections, heartbeats and all timeouts. */
   async tick(ms: bigint): Promise<void> {
-    for (this.#ms += ms; this.#ms >= TICK_MS; this.#ms -= TICK_MS) {
+    for (this.#msSinceTick += ms; this.#msSinceTick >= TICK_MS; this.#msSinceTick -= TICK_MS) {
       this.#loop.core.tick();
       this.#identity.tick();
     }
@@ -288,7 +293,8 @@ export class GroupNode {
       if (left > ms) this.#catchingUp.set(wait, left - ms);
       else wait.abort(notCaughtUp(this.name));
     }
-    void this.#log.tick(ms, () => this.#replica.size()).catch(() => {}); // A store that fails says so where something hangs on it.
+    // This only logs a warning, so it ignores errors. A failing store is reported by the next read or write.
+    void this.#log.tick(ms, () => this.#replica.size()).catch(() => {});
     await this.#loop.run(({ leader }) => leader.tick(ms));
     await this.#admin.tick(ms);
     this.#loop.changed();
@@ -300,64 +306,66 @@ export class GroupNode {
     return members.length === 1 && members[0]?.raftId === this.name;
   }
 
-  /** Answers when a member that is alone leads, and at once for any other. @throws Refusal on which the replica halted while it applied its log */
+  /** Waits until a sole member has applied its no-op. Others do not wait. @throws Refusal if the replica halts */
   async ready(): Promise<void> {
     await this.until(({ leader }) => !this.alone || leader.standing.ownTermApplied)
       .catch((error: unknown) => { throw forOperator(error, this.#options); });
   }
 
-  /** Stops it cleanly. */
+  /** Shuts the node down cleanly. */
   async close(): Promise<void> {
     await this.#loop.close();
   }
 
-  /** Waits until something holds. @throws Refusal on which the node has halted; what `gone` was aborted with */
-  async until(holds: (node: OpenNode) => boolean, gone?: AbortSignal): Promise<void> {
-    await this.#loop.until(holds, gone);
+  /** Waits until the condition is true. @throws Refusal if the node halts; the signal's abort reason */
+  async until(condition: (node: OpenNode) => boolean, signal?: AbortSignal): Promise<void> {
+    await this.#loop.until(condition, signal);
   }
 
-  /** Then it has applied every acknowledged write. A follower that has just become the only member may lack some. */
+  /**
+   * If true, reads need no ReadIndex. `alone` is not enough: a follower that has just become the sole member may lag.
+   */
   get #leadsAlone(): boolean {
     return this.alone && this.#leader.standing.leads && this.#leader.standing.ownTermApplied;
   }
 
-  /** The read barrier, with a time limit. */
+  /** The ReadIndex barrier, with a timeout. */
   async #catchUp(): Promise<void> {
     const wait = new AbortController();
     this.#catchingUp.set(wait, CATCH_UP_MS);
     await this.#loop.core.reads.upToDate(wait.signal).finally(() => this.#catchingUp.delete(wait));
   }
 
-  /** Proposes until it is appended and applied, or refused for good. */
-  async #propose(caller: CallerClass, data: Uint8Array | null, gone?: AbortSignal): Promise<RaftIndex> {
+  /** Proposes a write, and retries after transient refusals. It registers this process's epoch when that is needed. */
+  async #propose(caller: CallerClass, data: Uint8Array | null, signal?: AbortSignal): Promise<RaftIndex> {
     for (;;) {
-      // Taken before the write, so that no change is missed.
+      // Read before the write, so that no wake-up is missed.
       const { nextChange } = this.#loop;
       try {
-        return await this.#loop.write(caller, data, gone);
+        return await this.#loop.write(caller, data, signal);
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
-        if (error.reason === 'writer-not-registered' && data !== null) await unlessAborted(this.#register(), gone);
-        else if (PASSING.has(error.reason)) await nextChange;
+        if (error.reason === 'writer-not-registered' && data !== null) await unlessAborted(this.#register(), signal);
+        else if (RETRYABLE.has(error.reason)) await nextChange;
         else throw error;
       }
     }
   }
 
-  /** One registration serves all who wait for it. */
+  /** Registers this process's epoch in the writer registry. Concurrent callers share one entry. */
   async #register(): Promise<void> {
     this.#registering ??= this.#propose('registration', null).finally(() => { this.#registering = null; });
     await this.#registering;
   }
 }
 
-/** Waits for work that goes on for other callers. @throws what `gone` was aborted with */
-function unlessAborted(work: Promise<void>, gone?: AbortSignal): Promise<void> {
+/** Waits for shared work. An abort ends only this wait, not the work. @throws the signal's abort reason */
+function unlessAborted(work: Promise<void>, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
-    const left = (): void => reject(gone?.reason);
-    if (gone?.aborted === true) left();
-    gone?.addEventListener('abort', left, { once: true });
-    void work.then(resolve, reject).finally(() => gone?.removeEventListener('abort', left));
+    const onAbort = (): void => reject(signal?.reason);
+    if (signal?.aborted === true) onAbort();
+    signal?.addEventListener('abort', onAbort, { once: true });
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort));
   });
 }
 

@@ -1,7 +1,6 @@
 /**
- * Group options: what a member of a group is started with, and what it says of itself.
- *
- * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the group to the core.
+ * The types of `GroupNode`: its ports, its options, and the status that it reports. A member does all its I/O through
+ * these interfaces, so the same code runs in a server and in a simulation.
  */
 import type { AdminAnswer } from '../6E-1/admin-answers.js';
 import type { AdminMessage, AdminRequest, AdminRpc } from '../6E-1/admin-messages.js';
@@ -13,65 +12,67 @@ import type { KeptMembers } from './core-start.js';
 import type { LogLevel } from './group-log.js';
 import type { ReplicaOptions, ReplicaPorts } from '../node/replica.js';
 
-/** What a member has of its machine. */
+/** The I/O and the callbacks of a member. */
 export interface GroupPorts extends ReplicaPorts {
   readonly network: Network;
-  /** Left out: the core that comes with the package. */
+  /** Starts the Raft core. Default: the bundled raft-rs. */
   readonly startCore?: StartCore;
-  /** Answers when all callers of this moment have come: they share a sync. Left out: a turn of the event loop. */
+  /** Yields to concurrent callers, so that their writes share one fsync. Default: `setImmediate`. */
   readonly others?: () => Promise<unknown>;
-  /** Takes what happens to the member while it runs: leaders, members, snapshots. Never a key or a value. */
+  /** Receives log lines about leaders, members and snapshots. They never contain a key or a value. */
   readonly log?: (level: LogLevel, line: string) => void;
-  /** Told when others belong to the group than before, or a name of theirs is known. */
+  /** Called when the membership changes, or when the name of a member becomes known. */
   readonly membersChange?: () => void;
 }
 
-/** How far another member has come, as the leader knows it. */
+/** The replication progress of a member, as the leader sees it. */
 export interface MemberProgress {
   readonly raftId: string;
-  /** It has answered the leader lately. */
+  /** True if it has answered the leader recently. */
   readonly reached: boolean;
-  /** Up to here it has the log. */
+  /** Its match index, or the index of the snapshot that it is receiving. */
   readonly has: RaftIndex;
-  /** It is getting a snapshot. */
+  /** True while it is receiving a snapshot. */
   readonly installs: boolean;
-  /** It lacks entries, and has taken none for 5 seconds. */
+  /** True if it lags, and its match index has not advanced for 5 seconds. */
   readonly stalled?: boolean;
 }
 
-/** Whose node it is, and where. */
+/** The configuration of a member. */
 export interface GroupOptions extends Omit<ReplicaOptions, 'requests' | 'raftId'>, AdminOptions {
-  /** The raft ids with which the group begins, this node among them; left out: it is alone. A directory that knows its members keeps to those. */
+  /** The raft ids of the initial voters, including this node. Default: only this node. A stored membership wins. */
   readonly voters?: readonly string[];
-  /** Asks one of the members who they are, for a node that is to join a group that goes on already. */
+  /** Set this to join an existing group. It fetches the current membership from one of the members. */
   readonly joins?: () => Promise<KeptMembers>;
-  /** Left out: this node is alone. */
+  /** Omit this on a single node. */
   readonly peers?: Peers;
   /**
-   * The log is cut off when it has more entries than this. While a member still needs them, it may grow to eight times as many. Left out: the log is cut off by its
-   * bytes, so that a start reads it soon.
+   * The log is compacted when it has more entries than this. While a follower still needs them, it may grow to eight
+   * times as many. By default the limit is in bytes, which bounds the time of a restart.
    */
   readonly longestLog?: number;
 }
 
-/** How a member stands to its group. */
+/** The Raft status of a member. A candidate counts as a follower. */
 export interface GroupStanding {
   readonly role: 'leader' | 'follower';
   readonly term: bigint;
-  /** The raft id of the leader; null: none is known. */
+  /** The raft id of the leader; null if none is known. */
   readonly leader: string | null;
   readonly applied: RaftIndex;
 }
 
-/** The other members, for the calls of an operator. */
+/** The client for admin RPCs to the other members. */
 export interface Peers {
-  /** What a member says of itself; null: it does not answer. */
+  /** Calls GetCapability on a member. Returns null if it does not answer. */
   capability(member: string): Promise<AdminMessage<'CapabilityReport'> | null>;
-  /** Makes a call at another node, marked as forwarded, and gives its answer. */
-  forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>>;
+  /** Forwards an RPC to another node, marked as forwarded, and returns its answer. */
+  forward<Rpc extends AdminRpc>(
+    to: string, rpc: Rpc, request: AdminRequest<Rpc>, signal: AbortSignal,
+  ): Promise<AdminAnswer<Rpc>>;
   /**
-   * The group id of the node at the address of a member; null if it has none or does not answer. Without this method, a
-   * member takes the leader of another group for proof that its own directory is wrong.
+   * The group id of the node at a member's address; null if it has none or does not answer. Without this method, a
+   * leaderless member that keeps hearing another group's leader assumes that its own data directory is wrong.
    */
   groupId?(member: string): Promise<string | null>;
 }

@@ -1,59 +1,70 @@
 /**
- * Group progress: how far the members of a group are, as their leader sees it, and which of them it reaches.
+ * The leader's view of each member: its match index (`has`), and whether it is reachable or stalled.
  *
- * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the members to the core.
+ * The Raft core clears each member's `active` flag at every quorum check, so a healthy follower briefly looks inactive.
+ * This file smooths the flag. Invariant: a member counts as unreachable only after two election timeouts of silence.
+ *
+ * Uses base/leader-role (spec/base/leader.md), which leaves replication to the core.
  */
 import type { CoreProgress, RaftCore } from '../ports/raft-core.js';
 
-/** Who has not answered for so many ticks is not reached. The core looks who has once in an election timeout, which is half of that. */
-const SILENT_TICKS = 20;
-/** A member that lacks entries, and takes none for so many ticks, is stalled. */
+/** Two election timeouts. The core checks its quorum once in each. */
+const UNREACHABLE_TICKS = 20;
+/** A lagging member is stalled if its match index does not advance for this many ticks. */
 const STALLED_TICKS = 50;
 
 /** @clause base/leader-role */
 export class GroupProgress {
   readonly #core: Pick<RaftCore, 'progress'>;
   #ticks = 0;
-  /** When each has answered last, in ticks. A new leader begins with all of them. */
-  #answered = new Map<bigint, number>();
-  /** Those that have answered this leader. */
-  #heard = new Set<bigint>();
-  /** The log of each member, and the last tick at which it had grown or was complete. */
-  #advanced = new Map<bigint, { readonly has: bigint; readonly at: number }>();
+  /** The tick at which each member was last active. A new leader begins with the current tick for all. */
+  #lastActive = new Map<bigint, number>();
+  /** The members that have answered since this node was elected. */
+  #everActive = new Set<bigint>();
+  /** Each member's match index, and the last tick at which it had advanced or was caught up. */
+  #lastAdvance = new Map<bigint, { readonly has: bigint; readonly at: number }>();
 
   constructor(core: Pick<RaftCore, 'progress'>) {
     this.#core = core;
   }
 
+  /** Samples the core's progress. That is empty on a follower, so stepping down clears the history. */
   tick(): void {
     this.#ticks += 1;
-    const all = this.#all();
-    this.#heard = new Set(all.flatMap(({ id, active }) => active || this.#heard.has(id) ? [id] : []));
-    this.#answered = new Map(all.map(({ id, active }) => [id, active ? this.#ticks : this.#answered.get(id) ?? this.#ticks]));
-    const isComplete = (has: bigint): boolean => all.every((other) => other.has <= has);
-    this.#advanced = new Map(all.map(({ id, has, installs }) => {
-      const before = this.#advanced.get(id) ?? { has: 0n, at: this.#ticks };
+    const all = this.#coreProgress();
+    this.#everActive = new Set(all.flatMap(({ id, active }) => active || this.#everActive.has(id) ? [id] : []));
+    this.#lastActive = new Map(all.map(({ id, active }) => [id, active ? this.#ticks : this.#lastActiveTick(id)]));
+    const isCaughtUp = (has: bigint): boolean => all.every((other) => other.has <= has);
+    this.#lastAdvance = new Map(all.map(({ id, has, installs }) => {
+      const before = this.#lastAdvance.get(id) ?? { has: 0n, at: this.#ticks };
       // During a snapshot, `has` is only what the member will have if the install succeeds.
-      return [id, !installs && (has > before.has || isComplete(has)) ? { has, at: this.#ticks } : before];
+      return [id, !installs && (has > before.has || isCaughtUp(has)) ? { has, at: this.#ticks } : before];
     }));
   }
 
   /** Does this member lack entries, and make no progress? */
   isStalled(id: bigint): boolean {
-    return this.#ticks - (this.#advanced.get(id)?.at ?? this.#ticks) >= STALLED_TICKS;
+    return this.#ticks - (this.#lastAdvance.get(id)?.at ?? this.#ticks) >= STALLED_TICKS;
   }
 
-  /** All members, the leader among them; `active` says whether it reaches them. None where this one does not lead. */
+  /** All members, including the leader, with `active` meaning reachable. Empty on a follower. */
   get members(): readonly CoreProgress[] {
-    return this.#all().map((member) => ({ ...member, active: member.active || this.#ticks - (this.#answered.get(member.id) ?? this.#ticks) < SILENT_TICKS }));
+    return this.#coreProgress().map((member) => {
+      const silentTicks = this.#ticks - this.#lastActiveTick(member.id);
+      return { ...member, active: member.active || silentTicks < UNREACHABLE_TICKS };
+    });
   }
 
-  /** Has each member answered this leader, or been silent for too long? Until then, a member that is gone counts as reached. */
+  /** Has each member either answered this leader or timed out? Until then, a dead member still counts as reachable. */
   get known(): boolean {
-    return this.members.every(({ id, active }) => !active || this.#heard.has(id));
+    return this.members.every(({ id, active }) => !active || this.#everActive.has(id));
   }
 
-  #all(): readonly CoreProgress[] {
+  #lastActiveTick(id: bigint): number {
+    return this.#lastActive.get(id) ?? this.#ticks;
+  }
+
+  #coreProgress(): readonly CoreProgress[] {
     return this.#core.progress?.() ?? [];
   }
 }

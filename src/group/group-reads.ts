@@ -1,91 +1,114 @@
 /**
- * Reads of a member: each is answered from its own state, once that has everything that was committed when the read began. The raft core asks the leader, and the
- * leader a majority.
+ * Linearizable reads with Raft's ReadIndex. The member asks the leader for its commit index, and the leader confirms
+ * with a quorum that it still leads. Once the member has applied that index, it serves the read from its own state.
  *
- * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves to the core what is committed.
+ * Invariant: a read uses only the reply to a request that was sent after the read began. So it sees every write that
+ * was committed before it. Reads that arrive while a request is in flight share the next one.
+ *
+ * Uses base/leader-role (spec/base/leader.md), which leaves the commit index to the Raft core.
  */
 import { concat, equal, u64be, view } from '../base/bytes.js';
 import type { RaftIndex } from '../base/ids.js';
 import type { RandomBytes } from '../ports/random.js';
 
-/** A question that has no answer after so many ticks is asked again: it was lost, or there was no leader. */
-const PATIENCE = 3;
-const U64 = 8;
+/** An unanswered request is retried after this many ticks: it may have been lost, or there was no leader. */
+const RETRY_TICKS = 3;
+const PREFIX_BYTES = 8;
 
 interface Read {
-  /** The first question that was asked after it came: the answer to it, or to a later one, is for it. */
-  readonly since: bigint;
-  readonly done: () => void;
-  readonly failed: (why: unknown) => void;
+  /** The number of the first request after this read began. The reply to that one, or to a later one, serves it. */
+  readonly firstRequest: bigint;
+  readonly resolve: () => void;
+  readonly reject: (why: unknown) => void;
 }
 
 /** @clause base/leader-role */
 export class GroupReads {
-  readonly #ask: (context: Uint8Array) => void;
-  /** In front of the number of each question: the leader passes over a question that another member asks too, and an answer to a load before this one may still come. */
-  readonly #load: Uint8Array;
-  /** Without an answer. */
-  #open: Read[] = [];
-  /** The last question. */
-  #number = 0n;
-  /** Ticks since it was asked; null: it is answered. */
-  #ticks: number | null = null;
-  #ended: { readonly why: unknown } | null = null;
-  /** Answered, and waiting until the index is applied. */
-  #due: { readonly index: RaftIndex; readonly reads: readonly Read[] }[] = [];
+  readonly #readIndex: (context: Uint8Array) => void;
+  /**
+   * A request's context is this random prefix, followed by its number. The leader drops a request whose context is
+   * already pending, and a reply to an earlier process may arrive late, so contexts must differ across members and
+   * restarts.
+   */
+  readonly #contextPrefix: Uint8Array;
+  #awaitingReply: Read[] = [];
+  #lastRequest = 0n;
+  /** The age of the last request; null if none is in flight. */
+  #ticksInFlight: number | null = null;
+  #stopped: { readonly why: unknown } | null = null;
+  #awaitingApply: { readonly index: RaftIndex; readonly reads: readonly Read[] }[] = [];
 
-  constructor(random: RandomBytes, ask: (context: Uint8Array) => void) {
-    this.#load = random(U64);
-    this.#ask = ask;
+  /** @param readIndex passes a ReadIndex request to the Raft core */
+  constructor(random: RandomBytes, readIndex: (context: Uint8Array) => void) {
+    this.#contextPrefix = random(PREFIX_BYTES);
+    this.#readIndex = readIndex;
   }
 
-  /** Answers when the state has all that was committed at the call. @throws what `gone` was aborted with, or why the node has ended */
-  async upToDate(gone?: AbortSignal): Promise<void> {
-    gone?.throwIfAborted();
-    if (this.#ended !== null) throw this.#ended.why;
-    await new Promise<void>((done, failed) => {
-      const left = (): void => failed(gone?.reason);
-      const free = (): void => gone?.removeEventListener('abort', left);
-      gone?.addEventListener('abort', left, { once: true });
-      this.#open.push({ since: this.#number + 1n, done: () => { free(); done(); }, failed: (why) => { free(); failed(why); } });
-      if (this.#ticks === null) this.#askNext();
+  /**
+   * The read barrier: resolves once this member has applied every entry that was committed before the call.
+   *
+   * @throws the signal's abort reason; the reason why the node has stopped
+   */
+  async upToDate(signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    if (this.#stopped !== null) throw this.#stopped.why;
+    await new Promise<void>((resolve, reject) => {
+      const onAbort = (): void => reject(signal?.reason);
+      const removeListener = (): void => signal?.removeEventListener('abort', onAbort);
+      signal?.addEventListener('abort', onAbort, { once: true });
+      this.#awaitingReply.push({
+        firstRequest: this.#lastRequest + 1n,
+        resolve: () => { removeListener(); resolve(); },
+        reject: (why) => { removeListener(); reject(why); },
+      });
+      if (this.#ticksInFlight === null) this.#sendRequest();
     });
   }
 
-  /** The answer of the core, maybe to a question that was asked again since: on a slow way each answer comes late. */
+  /**
+   * Handles a ReadIndex reply. It counts even if its request has been retried since: on a slow link, every reply
+   * arrives after the retry.
+   */
   readable(context: Uint8Array, index: RaftIndex, applied: RaftIndex): void {
-    if (!equal(context.subarray(0, U64), this.#load)) return;
-    const number = view(context).getBigUint64(U64);
-    this.#due.push({ index, reads: this.#open.filter(({ since }) => since <= number) });
-    this.#open = this.#open.filter(({ since }) => since > number);
-    if (number === this.#number) this.#ticks = null;
+    if (!equal(context.subarray(0, PREFIX_BYTES), this.#contextPrefix)) return;
+    const request = view(context).getBigUint64(PREFIX_BYTES);
+    const reads = this.#awaitingReply.filter(({ firstRequest }) => firstRequest <= request);
+    this.#awaitingApply.push({ index, reads });
+    this.#awaitingReply = this.#awaitingReply.filter(({ firstRequest }) => firstRequest > request);
+    if (request === this.#lastRequest) this.#ticksInFlight = null;
     this.applied(applied);
-    if (this.#ticks === null && this.#open.length > 0) this.#askNext();
+    if (this.#ticksInFlight === null && this.#awaitingReply.length > 0) this.#sendRequest();
   }
 
+  /** Releases the reads whose read index is at or below this applied index. */
   applied(index: RaftIndex): void {
-    const now = this.#due.filter((due) => due.index <= index);
-    if (now.length === 0) return;
-    this.#due = this.#due.filter((due) => due.index > index);
-    for (const { done } of now.flatMap(({ reads }) => reads)) done();
+    const released = this.#awaitingApply.filter((batch) => batch.index <= index);
+    if (released.length === 0) return;
+    this.#awaitingApply = this.#awaitingApply.filter((batch) => batch.index > index);
+    for (const { resolve } of released.flatMap(({ reads }) => reads)) resolve();
   }
 
+  /** Retries a request that has timed out, if a read still needs it. */
   tick(): void {
-    if (this.#ticks === null || (this.#ticks += 1) < PATIENCE) return;
-    if (this.#open.length > 0) this.#askNext();
-    else this.#ticks = null;
+    if (this.#ticksInFlight === null) return;
+    this.#ticksInFlight += 1;
+    if (this.#ticksInFlight < RETRY_TICKS) return;
+    if (this.#awaitingReply.length > 0) this.#sendRequest();
+    else this.#ticksInFlight = null;
   }
 
+  /** Fails all pending and future reads, because the node has stopped. */
   ended(why: unknown): void {
-    this.#ended ??= { why };
-    const reads = [...this.#open, ...this.#due.flatMap((due) => due.reads)];
-    [this.#open, this.#due] = [[], []];
-    for (const { failed } of reads) failed(why);
+    this.#stopped ??= { why };
+    const reads = [...this.#awaitingReply, ...this.#awaitingApply.flatMap((batch) => batch.reads)];
+    this.#awaitingReply = [];
+    this.#awaitingApply = [];
+    for (const { reject } of reads) reject(why);
   }
 
-  #askNext(): void {
-    this.#number += 1n;
-    this.#ticks = 0;
-    this.#ask(concat(this.#load, u64be(this.#number)));
+  #sendRequest(): void {
+    this.#lastRequest += 1n;
+    this.#ticksInFlight = 0;
+    this.#readIndex(concat(this.#contextPrefix, u64be(this.#lastRequest)));
   }
 }

@@ -1,5 +1,8 @@
 /**
- * Group start: with whom a member begins, and why it does not go on.
+ * Helpers of `GroupNode.open`: the initial membership, and the errors that an operator sees if a member stops.
+ *
+ * Invariant: the configured voters apply only to an empty log. Otherwise, new voters with empty logs could form a
+ * quorum, and overwrite acknowledged writes.
  *
  * Uses base/leader-role (spec/base/leader.md).
  */
@@ -13,23 +16,38 @@ import type { Replica, ReplicaPorts } from '../node/replica.js';
 import { replicaPaths } from '../node/replica-paths.js';
 import { confirmedAndLost } from './log-terms.js';
 
-/** With whom a node begins whose directory does not say it. @clause base/leader-role */
-export async function firstMembers(replica: Replica, { raftId, joins }: GroupOptions, voters: readonly string[], tell: ReplicaPorts['tell']): Promise<KeptMembers> {
-  const of = (names: readonly string[]): KeptMembers => ({ index: 0n as RaftIndex, members: encodeMembers({ voters: names.map(deriveNodeId), learners: [] }) });
-  if (replica.last === 0n) return await joins?.() ?? of(voters);
-  // It was alone: others, who have nothing of its log, could outvote what it has confirmed.
-  if (voters.length > 1) tell?.('this directory has the log of a node that was alone, and goes on so; others join it with --join and "admin add-member"');
-  return of([raftId]);
+/** The initial membership, for a data directory that has none stored. @clause base/leader-role */
+export async function firstMembers(
+  replica: Replica, { raftId, joins }: GroupOptions, voters: readonly string[], log: ReplicaPorts['tell'],
+): Promise<KeptMembers> {
+  const withVoters = (names: readonly string[]): KeptMembers =>
+    ({ index: 0n as RaftIndex, members: encodeMembers({ voters: names.map(deriveNodeId), learners: [] }) });
+  if (replica.last === 0n) return await joins?.() ?? withVoters(voters);
+  // A log without a stored membership was written by a single node, which stays the only voter.
+  if (voters.length > 1) {
+    log?.('this directory has the log of a node that was alone, and goes on so; '
+      + 'others join it with --join and "admin add-member"');
+  }
+  return withVoters([raftId]);
 }
 
 /** Adds the remedy to a refused start or a halt, with the path of this node's sidecar. @clause 6E-3/start-up-remedy */
 export const forOperator = <Thrown>(error: Thrown, { directory }: GroupOptions): Thrown | Refusal =>
   error instanceof Refusal ? withRemedy(error, replicaPaths(directory).sidecar) : error;
 
-/** What the core says when the leader knows of entries that this member had confirmed and has no more. */
-const LOST = /to_commit \d+ is out of range/;
+/** The panic of raft-rs on a follower that has lost entries which it had acknowledged. */
+const LOST_ENTRIES = /to_commit \d+ is out of range/;
 
-/** @clause base/halted-replica base/log-append */
-export const notGoingOn = (said: string, error: unknown): Refusal => LOST.test(said)
-  ? withRemedy(confirmedAndLost())
-  : new Refusal('replica-halted', { clause: 'base/halted-replica', field: 'raft core', expected: 'one that goes on', got: said === '' && error instanceof Error ? error.message : said });
+/**
+ * Converts a failure of the Raft core into the reason for the halt.
+ *
+ * @clause base/halted-replica base/log-append
+ * @param panicMessage empty if the core did not panic
+ */
+export const notGoingOn = (panicMessage: string, error: unknown): Refusal => {
+  if (LOST_ENTRIES.test(panicMessage)) return withRemedy(confirmedAndLost());
+  return new Refusal('replica-halted', {
+    clause: 'base/halted-replica', field: 'raft core', expected: 'one that goes on',
+    got: panicMessage === '' && error instanceof Error ? error.message : panicMessage,
+  });
+};

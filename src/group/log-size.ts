@@ -1,86 +1,91 @@
 /**
- * Log size: how many bytes stand in the log of a member, and up to where it is cut off, so that others still find there what they lack.
+ * The policy for log compaction: tracks the size of the Raft log, and chooses the index up to which to compact it.
+ * Sizes are in bytes, or in entries if an entry limit is configured.
  *
- * Decides for base/compaction (spec/base/replica.md) when there is one; the spec leaves that to the node.
+ * Invariant: only applied entries are compacted. Entries that a follower still needs are kept, up to a bound, so that
+ * it can catch up without a snapshot.
+ *
+ * Uses base/compaction (spec/base/replica.md), which leaves the policy to the node.
  */
 import { greater, type RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
 import type { CoreProgress } from '../ports/raft-core.js';
 
-/** A longer log is cut off, and half of it stays. A start reads all of it. */
-const LONGEST = 64 << 20;
-/** What an entry costs a start beside its bytes, as so many bytes more. */
-const EACH = 1_000;
-/** The log may grow to so many times its length for the sake of a member that is catching up. */
-const PATIENCE = 8;
+/** The default limit. It bounds the time of a restart, which reads the whole log. */
+const MAX_BYTES = 64 << 20;
+/** The fixed cost of reading one entry at a restart, expressed in bytes. */
+const ENTRY_OVERHEAD = 1_000;
+/** For a follower that is catching up, the log may grow to this multiple of its limit. */
+const CATCH_UP_FACTOR = 8;
 
 /**
- * The bytes of a log, entry by entry.
+ * The size of one member's log.
  *
  * @clause base/compaction
  */
 export class LogSize {
-  /** The log begins after it. */
+  /** The index of the last compacted entry. */
   #base: RaftIndex;
-  /** The bytes up to each entry from the base on, counted from an origin of their own. */
+  /** Prefix sums of the entries' sizes: element `i` ends at index `#base + i`. Only their differences matter. */
   #sums: number[] = [0];
-  /** So many entries may stand in it; null: so many bytes. */
-  readonly #longest: number | null;
+  /** Null if the limit is `MAX_BYTES`. */
+  readonly #maxEntries: number | null;
 
-  constructor(base: RaftIndex, longest: number | null) {
+  constructor(base: RaftIndex, maxEntries: number | null) {
     this.#base = base;
-    this.#longest = longest;
+    this.#maxEntries = maxEntries;
   }
 
-  /** Entries have their places; what stood there and above is gone. */
+  /** Counts appended entries. They replace all entries from their first index on. */
   add(entries: readonly LogEntry[]): void {
     for (const { index, data } of entries) {
-      this.#sums.length = Math.min(this.#at(index), this.#sums.length);
-      this.#sums.push((this.#sums.at(-1) ?? 0) + (this.#longest === null ? data.length + EACH : 1));
+      this.#sums.length = Math.min(this.#offsetOf(index), this.#sums.length);
+      this.#sums.push((this.#sums.at(-1) ?? 0) + (this.#maxEntries === null ? data.length + ENTRY_OVERHEAD : 1));
     }
   }
 
-  /** The log begins and ends after these entries now. */
+  /** After a compaction or a snapshot install, the log has only the entries above `base`, up to `last`. */
   cut(base: RaftIndex, last: RaftIndex): void {
-    const rest = this.#sums.slice(this.#at(base), this.#at(last) + 1);
+    const rest = this.#sums.slice(this.#offsetOf(base), this.#offsetOf(last) + 1);
     this.#sums = rest.length === 0 ? [0] : rest;
     this.#base = base;
   }
 
-  /** What a member lacks that has the log up to an index; infinite where the log does not have all of it. */
+  /** The size of the entries above an index; infinite if some of them are compacted. */
   after(index: RaftIndex): number {
-    return index < this.#base ? Infinity : this.#last - (this.#sums[this.#at(index)] ?? this.#last);
+    return index < this.#base ? Infinity : this.#total - (this.#sums[this.#offsetOf(index)] ?? this.#total);
   }
 
-  /** Is a member that has the log up to an index about to have all of it? */
+  /** Has a follower at this index nearly caught up? It may lag by an eighth of the limit. */
   near(index: RaftIndex): boolean {
-    return this.after(index) <= (this.#longest ?? LONGEST) / 8;
+    return this.after(index) <= (this.#maxEntries ?? MAX_BYTES) / 8;
   }
 
   /**
-   * Up to where the log is to be cut off; null: it is short enough.
+   * The index up to which to compact now; null if there is nothing to compact. A log over its limit shrinks to half the
+   * limit, unless a follower needs more.
    *
-   * @param others how far the other members are: what one of them is about to take stays, as long as the log does not get many times too long
+   * @param followers the match index of each member whose missing entries should be kept
    */
-  due(applied: RaftIndex, others: readonly Pick<CoreProgress, 'has'>[]): RaftIndex | null {
-    const longest = this.#longest ?? LONGEST;
-    if (this.after(this.#base) <= longest) return null;
-    const least = others.reduce((lowest, { has }) => has < lowest ? has : lowest, this.#before(longest / 2));
-    const cut = greater(least, this.#before(longest * PATIENCE));
+  due(applied: RaftIndex, followers: readonly Pick<CoreProgress, 'has'>[]): RaftIndex | null {
+    const limit = this.#maxEntries ?? MAX_BYTES;
+    if (this.after(this.#base) <= limit) return null;
+    const wanted = followers.reduce((lowest, { has }) => has < lowest ? has : lowest, this.#indexKeeping(limit / 2));
+    const cut = greater(wanted, this.#indexKeeping(limit * CATCH_UP_FACTOR));
     const to = cut < applied ? cut : applied;
     return to > this.#base ? to as RaftIndex : null;
   }
 
-  /** The first entry after which no more than so much stands. */
-  #before(most: number): bigint {
-    return this.#base + BigInt(this.#sums.findIndex((sum) => this.#last - sum <= most));
+  /** The lowest index above which the log has at most this size. */
+  #indexKeeping(size: number): bigint {
+    return this.#base + BigInt(this.#sums.findIndex((sum) => this.#total - sum <= size));
   }
 
-  get #last(): number {
+  get #total(): number {
     return this.#sums.at(-1) ?? 0;
   }
 
-  #at(index: bigint): number {
+  #offsetOf(index: bigint): number {
     return Number(index - this.#base);
   }
 }

@@ -1,8 +1,11 @@
 /**
- * Member core: the raft core of a member. It is told of time, messages and what was done; its messages go out, and what it asks for waits for the next turn of the loop
- * (member-loop.ts).
+ * Drives the Raft core (raft-rs) of one member. It passes in ticks and messages, sends the outgoing messages, and
+ * queues each Ready for the loop (member-loop.ts). A Ready, of type `CoreWork`, lists what to persist, send and apply.
  *
- * Uses base/leader-role (spec/base/leader.md): who leads, what is committed and who belongs to the group, the core decides.
+ * Invariant: a vote or an acknowledgement of entries is sent only after its Ready is durable. A leader's message that
+ * contradicts this member's committed log never reaches the core, and halts the node.
+ *
+ * Uses base/leader-role (spec/base/leader.md), which leaves elections, commits and membership to the core.
  */
 import { withRemedy } from '../6E-3/remedies.js';
 import { refuse, type Refusal } from '../base/errors.js';
@@ -25,7 +28,7 @@ import type { Membership } from './membership.js';
 import type { NodeQueue } from './node-queue.js';
 
 /**
- * The end of a log that the raft core keeps: an entry has its place as soon as the core has taken it.
+ * Appends a leader's proposals through the Raft core, which assigns each index synchronously.
  *
  * @clause base/leader-role
  */
@@ -41,147 +44,157 @@ export class CoreLogEnd implements LogEnd {
   }
 
   place(data: Uint8Array, term: bigint): LogEntry {
-    const { role, term: now } = this.#core.status;
-    const index = role === 'leader' && now === term ? this.#core.propose(data) : null;
+    const { role, term: currentTerm } = this.#core.status;
+    const leads = role === 'leader' && currentTerm === term;
+    const index = leads ? this.#core.propose(data) : null;
     if (index === null) {
-      const got = role === 'leader' && now === term ? 'leader during a leadership transfer' : `${role} in term ${now}`;
+      const got = leads ? 'leader during a leadership transfer' : `${role} in term ${currentTerm}`;
       refuse('not-leader', { clause: 'base/leader-role', field: 'role', expected: `leader in term ${term}`, got });
     }
     return { index: index as RaftIndex, term, type: 'normal', data };
   }
 
-  /** The core has it, and asks for it to be stored. */
+  /** Does nothing: the entry is in the next Ready, and the loop persists it. */
   async store(): Promise<void> {}
 }
 
-/** What the core has asked for, and the snapshot that came with the message that it is about. */
+/** A Ready. If it asks for a snapshot install, `arrived` is the received snapshot. */
 export type Asked = CoreWork & { readonly arrived: Snapshot | null };
 
-/** What it works with. */
+/** The dependencies of `MemberCore`. */
 export interface MemberCoreParts extends Pick<GroupPorts, 'network' | 'random'> {
   readonly core: RaftCore;
   readonly membership: Membership;
-  /** What stands in the log. */
   readonly size: LogSize;
   readonly terms: LogTerms;
+  /** Writes a line to the operator's log. */
   readonly say: (level: LogLevel, line: string) => void;
-  /** Answers when all callers of this moment have come: they share a message and a sync. */
+  /** Yields to concurrent callers, so that their proposals share one message and one fsync. */
   readonly others: () => Promise<unknown>;
-  /** Takes over the keys of the leader. @throws Refusal */
-  readonly fetchKeys: (leader?: bigint, gone?: AbortSignal) => Promise<void>;
+  /** Copies the leader's wrapped keys into the sidecar. @throws Refusal */
+  readonly fetchKeys: (leader?: bigint, signal?: AbortSignal) => Promise<void>;
 }
 
-/** The loop that does what the core asks for. */
+/** The loop that handles the Readies. */
 export interface CoreLoop extends Pick<NodeQueue, 'run'> {
-  /** There is something to do. */
+  /** Schedules a turn of the loop. */
   wake(): void;
-  /** The core has failed, and the node with it. */
+  /** Halts the node. */
   end(error: unknown): void;
 }
 
 /** @clause base/leader-role */
 export class MemberCore {
-  /** How far the members are; only a leader knows. */
+  /** The replication progress of the members, on a leader. */
   readonly progress: GroupProgress;
   readonly reads: GroupReads;
   readonly snapshots: GroupSnapshots;
   readonly #parts: MemberCoreParts;
   readonly #loop: CoreLoop;
-  /** What the core has asked for and is not done. */
-  readonly #asked: Asked[] = [];
-  #taking: Promise<void> | null = null;
-  #ended = false;
-  /** Up to here a snapshot stands for the log, as far as the core knows. */
-  #base: RaftIndex;
-  /** The first entry that the log got in the newest term. */
-  #first: LogEntry | null = null;
-  /** As the leader side was last told. */
-  #told = { leads: false, term: 0n, leader: 0n };
+  /** The Readies that the loop has yet to take. */
+  readonly #readies: Asked[] = [];
+  #collecting: Promise<void> | null = null;
+  #stopped = false;
+  /** The index up to which the core's log is compacted. */
+  #snapshotIndex: RaftIndex;
+  /** The first entry that this process has stored in the newest term. On a leader, that is its no-op. */
+  #firstOfTerm: LogEntry | null = null;
+  #reportedRole = { leads: false, term: 0n, leader: 0n };
 
   constructor(parts: MemberCoreParts, loop: CoreLoop, base: RaftIndex) {
-    const { core, random, network, membership, say, fetchKeys } = this.#parts = parts;
+    this.#parts = parts;
+    const { core, random, network, membership, say, fetchKeys } = parts;
     this.#loop = loop;
-    this.#base = base;
+    this.#snapshotIndex = base;
     this.progress = new GroupProgress(core);
     this.reads = new GroupReads(random, (context) => this.tell(() => core.readIndex(context)));
     this.snapshots = new GroupSnapshots({
-      run: (operation) => loop.run(operation), log: () => this, network, say, nameOf: (id) => membership.nameOf(id) ?? `${id}`, fetchKeys,
+      run: (operation) => loop.run(operation), log: () => this, network, say,
+      nameOf: (id) => membership.nameOf(id) ?? `${id}`, fetchKeys,
     });
   }
 
-  /** Who leads, as the leader side was last told. */
+  /** The role, term and leader that `tellRole` last reported. The core may be ahead of them. */
   get standing(): { readonly leads: boolean; readonly term: bigint; readonly leader: bigint } {
-    return this.#told;
+    return this.#reportedRole;
   }
 
-  /** The last entry that changes the members, also while it is not applied; 0: none. */
+  /** The index of the latest membership change, which may be unapplied; 0 if none is known. */
   get changing(): RaftIndex {
     return this.#parts.membership.changing;
   }
 
-  /** Does a member that has the log up to an index lack little? */
+  /** Has a member whose log ends at this index nearly caught up? */
   isNear(index: RaftIndex): boolean {
     return this.#parts.size.near(index);
   }
 
-  /** Does it lead, and go on to? A transfer that has come to nothing ends so. */
+  /** True on a leader with no leadership transfer in progress, and so again after an aborted transfer. */
   get staysLeader(): boolean {
     const { role, handsTo = 0n } = this.#parts.core.status;
     return role === 'leader' && handsTo === 0n;
   }
 
   /**
-   * Tells the core something, and takes what it asks for then. Callers of the same moment share that.
+   * Runs an operation on the core, and schedules the collection of its Ready. Concurrent callers share that Ready.
    *
-   * @param snapshot what came with a message
-   * @returns whether the core wants that snapshot installed; it passes over one that it does not need
+   * @param snapshot the snapshot whose message the operation delivers. Its Ready is collected at once
+   * @returns whether the core wants that snapshot installed. It ignores one that it does not need
    */
-  tell(something: (core: RaftCore) => void, snapshot: Snapshot | null = null): boolean {
+  tell(operation: (core: RaftCore) => void, snapshot: Snapshot | null = null): boolean {
     let installs = false;
-    this.#guarded(() => {
-      something(this.#parts.core);
-      if (snapshot === null) return void (this.#taking ??= this.#takeLater());
+    this.#haltOnError(() => {
+      operation(this.#parts.core);
+      if (snapshot === null) {
+        this.#collecting ??= this.#collectAfterYield();
+        return;
+      }
       installs = this.sendAndCollect(snapshot);
       this.#loop.wake();
     });
     return installs;
   }
 
-  /** An entry was placed outside step 1 of a turn. The next turn sends and stores it. */
+  /** Call this after an append outside step 1 of the loop's turn, so that the entry is sent and persisted. */
   collectSoon(): void {
     this.tell(() => {});
   }
 
-  /** A message of another member. One that would make a leader count entries that a follower lacks is dropped. */
+  /** Passes a peer's message to the core, unless it would make a leader count entries that a follower lacks. */
   receive(message: Uint8Array): void {
     if (isMisplacedAppend(message) || !this.agrees(message)) return;
     const acknowledged = acknowledgedIndex(message);
     this.tell((core) => { if (acknowledged === 0n || acknowledged <= core.status.last) core.step(message); });
   }
 
-  /** Does a message of the leader fit the log of this member? If not, the node ends, and the core must not get the message (log-terms.ts). */
+  /**
+   * Is this message consistent with the member's log (log-terms.ts)? If not, the node halts, and the caller must drop
+   * the message.
+   */
   agrees(message: Uint8Array): boolean {
     let agrees = true;
-    this.#guarded(() => {
-      const differs = this.#difference(message);
-      agrees = differs === null;
-      if (differs !== null) this.#loop.end(withRemedy(differs));
+    this.#haltOnError(() => {
+      const divergence = this.#findDivergence(message);
+      agrees = divergence === null;
+      if (divergence !== null) this.#loop.end(withRemedy(divergence));
     });
     return agrees;
   }
 
-  #difference(message: Uint8Array): Refusal | null {
+  #findDivergence(message: Uint8Array): Refusal | null {
     const { core, membership, terms } = this.#parts;
-    const [said, confirmedIn] = [leaderMessage(message), termOfConfirmation(message)];
-    if (said === null && confirmedIn === 0n) return null;
+    const fromLeader = leaderMessage(message);
+    const acknowledgedTerm = termOfConfirmation(message);
+    if (fromLeader === null && acknowledgedTerm === 0n) return null;
     const { term, commit } = core.status;
-    // A member stores a term before it confirms entries in it. So this one has an older disk, and the core would commit entries that were replaced since.
-    if (confirmedIn > term) return confirmedAndLost();
-    // A leader that was replaced may rightly have other entries. The core passes over its message.
-    if (said === null || said.term < term || said.after.index > commit) return null;
-    // The core may have taken entries since, and committed them.
-    if (this.#taking !== null) this.sendAndCollect();
-    return terms.differing(said, commit, membership.nameOf(said.from) ?? `${said.from}`);
+    // A member persists a term before it acknowledges entries in it. So a lower term means that its disk was rolled
+    // back, and the core would commit entries that have been overwritten since.
+    if (acknowledgedTerm > term) return confirmedAndLost();
+    // A deposed leader may have other entries, and the core ignores it. Above the commit index, the core checks itself.
+    if (fromLeader === null || fromLeader.term < term || fromLeader.after.index > commit) return null;
+    // Update `terms` first: the core may have appended and committed entries since the last Ready.
+    if (this.#collecting !== null) this.sendAndCollect();
+    return terms.differing(fromLeader, commit, membership.nameOf(fromLeader.from) ?? `${fromLeader.from}`);
   }
 
   tick(): void {
@@ -191,70 +204,74 @@ export class MemberCore {
     this.snapshots.tick();
   }
 
-  /** Proposes a change of the members. @returns its index; null: this member does not lead, or hands over */
+  /** Proposes a membership change. @returns its index; null on a follower, and during a leadership transfer */
   proposeChange(change: MemberChange): RaftIndex | null {
-    let placed: bigint | null = null;
-    this.tell((core) => { placed = core.proposeChange([change]); });
-    if (placed !== null) this.#parts.membership.changes(placed as RaftIndex);
-    return placed;
+    let index: bigint | null = null;
+    this.tell((core) => { index = core.proposeChange([change]); });
+    if (index !== null) this.#parts.membership.changes(index as RaftIndex);
+    return index;
   }
 
-  /** Takes what the core asks for now. Its messages leave at once, unless something has to be stored before. @returns whether a snapshot is to be installed */
+  /**
+   * Queues the core's Readies, and sends those of their messages that need not wait for an fsync.
+   *
+   * @returns whether one of them asks for a snapshot install
+   */
   sendAndCollect(arrived: Snapshot | null = null): boolean {
     const { core, terms } = this.#parts;
     let installs = false;
-    for (let work = core.work(); work !== null; work = core.work()) {
-      // While something long is stored, a snapshot above all, the leader still hears that this member is there.
-      this.#send(work.sendFirst ? work.messages : work.messages.filter(({ isSign }) => isSign === true));
-      if (work.wantsSnapshot) void this.snapshots.take();
-      for (const { from, before } of work.fetches) void this.#fetch(from as RaftIndex, before as RaftIndex);
-      if (work.snapshot !== null) {
-        this.#base = work.snapshot.index as RaftIndex;
-        terms.installed(work.snapshot);
+    for (let ready = core.work(); ready !== null; ready = core.work()) {
+      // Heartbeat responses (`isSign`) never wait, so the leader still hears this member during a long install.
+      this.#send(ready.sendFirst ? ready.messages : ready.messages.filter(({ isSign }) => isSign === true));
+      if (ready.wantsSnapshot) void this.snapshots.take();
+      for (const { from, before } of ready.fetches) void this.#fetch(from as RaftIndex, before as RaftIndex);
+      if (ready.snapshot !== null) {
+        this.#snapshotIndex = ready.snapshot.index as RaftIndex;
+        terms.installed(ready.snapshot);
       }
-      terms.appended(work.entries);
-      installs ||= work.snapshot !== null;
-      this.#asked.push({ ...work, arrived });
+      terms.appended(ready.entries);
+      installs ||= ready.snapshot !== null;
+      this.#readies.push({ ...ready, arrived });
     }
     return installs;
   }
 
-  /** Is there something that it has asked for? */
+  /** Is a Ready queued? */
   get asks(): boolean {
-    return this.#asked.length > 0;
+    return this.#readies.length > 0;
   }
 
-  /** All that it has asked for; a snapshot comes alone. */
+  /** Dequeues the Readies for one turn of the loop. A Ready with a snapshot gets a turn of its own. */
   collected(): readonly Asked[] {
-    const at = this.#asked.findIndex(({ snapshot }) => snapshot !== null);
-    return this.#asked.splice(0, at === -1 ? this.#asked.length : Math.max(at, 1));
+    const at = this.#readies.findIndex(({ snapshot }) => snapshot !== null);
+    return this.#readies.splice(0, at === -1 ? this.#readies.length : Math.max(at, 1));
   }
 
-  /** All of this is stored, with these entries: the messages leave that had to wait for it. */
-  stored(works: readonly Asked[], entries: readonly LogEntry[]): void {
+  /** Reports to the core that these Readies are durable, and sends the messages that had to wait for that. */
+  stored(readies: readonly Asked[], entries: readonly LogEntry[]): void {
     const { core } = this.#parts;
-    for (const entry of entries) if (entry.term !== this.#first?.term) this.#first = entry;
-    core.persisted(works.at(-1)?.number ?? 0n);
-    for (const { snapshot, sendFirst, messages } of works) {
+    for (const entry of entries) if (entry.term !== this.#firstOfTerm?.term) this.#firstOfTerm = entry;
+    core.persisted(readies.at(-1)?.number ?? 0n);
+    for (const { snapshot, sendFirst, messages } of readies) {
       if (snapshot !== null) core.applied(snapshot.index);
       if (!sendFirst) this.#send(messages.filter(({ isSign }) => isSign !== true));
     }
   }
 
-  /** Tells the leader side who leads. A leader takes nothing before its first entry is stored. */
-  async tellRole(side: Leader): Promise<void> {
+  /** Reports a new term or leader to `Leader`. A won election counts only once its no-op is stored. */
+  async tellRole(leaderSide: Leader): Promise<void> {
     const { core: { status: { role, term, leader } }, membership } = this.#parts;
-    if (term === this.#told.term && leader === this.#told.leader) return;
+    if (term === this.#reportedRole.term && leader === this.#reportedRole.leader) return;
     if (role === 'leader') {
-      if (this.#first?.term !== term) return;
-      side.elected(this.#first);
+      if (this.#firstOfTerm?.term !== term) return;
+      leaderSide.elected(this.#firstOfTerm);
     } else {
-      await side.follow(term, leader === 0n ? null : membership.nameOf(leader));
+      await leaderSide.follow(term, leader === 0n ? null : membership.nameOf(leader));
     }
-    this.#told = { leads: role === 'leader', term, leader };
+    this.#reportedRole = { leads: role === 'leader', term, leader };
   }
 
-  /** There is a snapshot for the member that needs one. */
+  /** Tells the core that a snapshot at this index is ready to be sent to a lagging follower. */
   offer(index: RaftIndex, term: bigint): void {
     const snapshot = { index, term, members: this.#parts.membership.kept.members, data: new Uint8Array() };
     this.tell((core) => {
@@ -263,36 +280,36 @@ export class MemberCore {
     });
   }
 
-  /** The log begins after this entry. */
+  /** Tells the core that the log was compacted up to this entry. */
   cut(index: RaftIndex, term: bigint): void {
-    if (index <= this.#base) return;
-    this.#base = index;
-    this.tell((core) => core.compacted({ index, term, members: this.#parts.membership.kept.members, data: new Uint8Array() }));
+    if (index <= this.#snapshotIndex) return;
+    this.#snapshotIndex = index;
+    const { members } = this.#parts.membership.kept;
+    this.tell((core) => core.compacted({ index, term, members, data: new Uint8Array() }));
   }
 
-  /** Answers when nothing is about to be taken. */
+  /** Waits for the scheduled collection of Readies, if there is one. */
   async idle(): Promise<void> {
-    await this.#taking;
+    await this.#collecting;
   }
 
-  /** Nothing more is done. */
+  /** Drops the queued Readies, and ignores all further input. */
   end(): void {
-    this.#ended = true;
-    this.#asked.length = 0;
+    this.#stopped = true;
+    this.#readies.length = 0;
   }
 
-  async #takeLater(): Promise<void> {
+  async #collectAfterYield(): Promise<void> {
     await this.#parts.others();
-    this.#taking = null;
-    this.#guarded(() => {
+    this.#collecting = null;
+    this.#haltOnError(() => {
       this.sendAndCollect();
       if (this.asks) this.#loop.wake();
     });
   }
 
-  /** If the core fails, the node ends. */
-  #guarded(work: () => void): void {
-    if (this.#ended) return;
+  #haltOnError(work: () => void): void {
+    if (this.#stopped) return;
     try {
       work();
     } catch (error) {
@@ -302,12 +319,12 @@ export class MemberCore {
 
   #send(messages: readonly CoreMessage[]): void {
     for (const message of messages) {
-      if (message.isSnapshot) void this.snapshots.send(message, (message.snapshot ?? this.#base) as RaftIndex);
+      if (message.isSnapshot) void this.snapshots.send(message, (message.snapshot ?? this.#snapshotIndex) as RaftIndex);
       else this.#parts.network.send(message.to, message.data);
     }
   }
 
-  /** Entries that a member lacks and the core has no more. */
+  /** Reads entries from disk for a lagging follower, since the core no longer has them in memory. */
   async #fetch(from: RaftIndex, before: RaftIndex): Promise<void> {
     const found = await this.#loop.run(async ({ replica }) => {
       if (from <= replica.base) return [];

@@ -1,7 +1,13 @@
 /**
- * The loop of a member: the way of a write through a node that runs. `#turn` has the steps, in the order in which the raft core asks for them.
+ * The Ready loop of a member: it proposes writes, and handles the output of the Raft core. As in etcd and raft-rs, that
+ * comes as a *Ready*: a batch of state to persist, messages to send and committed entries to apply. One iteration is a
+ * *turn*, and `#turn` lists its steps.
  *
- * Uses 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md), and base/log-append and base/applied-index (spec/base/replica.md).
+ * Invariant: a follower acknowledges an entry only after its fsync, and a client's write succeeds only after its apply.
+ * Turns share one queue with the operations of `run`, so none of them overlap.
+ *
+ * Uses 6E-2/intake and 6E-2/proposal-resolved-once (spec/6E-2/intake.md), and base/log-append and base/applied-index
+ * (spec/base/replica.md).
  */
 import type { CallerClass } from '../6E-2/caller-classes.js';
 import { fateOfTicket, type Ticket } from '../6E-2/intake.js';
@@ -19,136 +25,145 @@ import type { GroupLog } from './group-log.js';
 import { MemberCore, type Asked, type CoreLoop, type MemberCoreParts } from './member-core.js';
 import { NodeClosed, NodeQueue, type OpenNode } from './node-queue.js';
 
-/** One turn takes so many writes, and none after so many bytes. */
-const [MOST, MOST_BYTES] = [512, 1 << 20];
+const MAX_BATCH_WRITES = 512;
+const MAX_BATCH_BYTES = 1 << 20;
 
-/** A write that is not accepted yet. */
+/** A queued write, which has not been proposed yet. */
 interface Write {
   readonly caller: CallerClass;
   readonly data: Uint8Array | null;
-  readonly gone: AbortSignal | undefined;
+  readonly signal: AbortSignal | undefined;
   readonly resolve: (index: RaftIndex) => void;
   readonly reject: (error: unknown) => void;
 }
 
-const SNAPSHOT_INSTEAD = new Refusal('not-leader', { clause: 'repair/honest-outcomes', field: 'entry', expected: 'one that is applied here', got: 'a snapshot in its place' });
-const CLOSED = new Refusal('replica-halted', { clause: 'base/halted-replica', field: 'node', expected: 'one that runs', got: 'one that was closed' });
+const REPLACED_BY_SNAPSHOT = new Refusal('not-leader', {
+  clause: 'repair/honest-outcomes', field: 'entry',
+  expected: 'one that is applied here', got: 'a snapshot in its place',
+});
+const CLOSED = new Refusal('replica-halted', {
+  clause: 'base/halted-replica', field: 'node', expected: 'one that runs', got: 'one that was closed',
+});
 
-/** What the loop works with. */
+/** The dependencies of the loop. */
 export interface MemberLoopParts extends MemberCoreParts {
   readonly node: OpenNode;
   readonly log: GroupLog;
-  /** The refusal that stands for a failure of the core. */
+  /** Converts an exception of the Raft core into the reason for the halt. */
   readonly whyEnded: (error: unknown) => Refusal;
-  /** Told of each applied entry, after the leader side. */
+  /** Called for each applied entry, after `Leader.applied`. */
   readonly applied?: (entry: LogEntry) => void;
 }
 
 /**
- * The loop of one member.
+ * The Ready loop of one member.
  *
- * @clause 6E-2/intake 6E-2/proposal-resolved-once repair/honest-outcomes base/leader-role base/log-append base/applied-index
- *   6E-2/liveness
+ * @clause 6E-2/intake 6E-2/proposal-resolved-once repair/honest-outcomes base/leader-role base/log-append
+ *   base/applied-index 6E-2/liveness
  */
 export class MemberLoop implements LogWatcher, CoreLoop {
   readonly core: MemberCore;
-  /** Resolves with the reason, if the node does not go on. */
+  /** Resolves with the reason when the node halts. A clean close leaves it pending. */
   readonly ended: Promise<Refusal>;
   readonly #parts: MemberLoopParts;
   readonly #queue: NodeQueue;
   readonly #digests = new AppliedDigests();
   readonly #writes: Write[] = [];
-  #turning: Promise<void> | null = null;
-  /** A turn is wanted, also if there is no write and nothing that the core has asked for. */
+  #running: Promise<void> | null = null;
+  /** Requests a turn even if no write and no Ready is queued. */
   #woken = false;
-  #change = waiting();
-  #over: { readonly why: unknown } | null = null;
-  readonly #tellEnded: (why: Refusal) => void;
-  /** Term and vote, as they are stored. */
-  #hard: Pick<HardState, 'term' | 'vote'> = { term: 0n, vote: 0n };
+  #change = withResolvers();
+  #stopped: { readonly why: unknown } | null = null;
+  readonly #resolveEnded: (why: Refusal) => void;
+  #storedVote: Pick<HardState, 'term' | 'vote'> = { term: 0n, vote: 0n };
 
   constructor(parts: MemberLoopParts) {
     this.#parts = parts;
     this.#queue = new NodeQueue(parts.node);
-    ({ promise: this.ended, resolve: this.#tellEnded } = waiting<Refusal>());
+    ({ promise: this.ended, resolve: this.#resolveEnded } = withResolvers<Refusal>());
     this.core = new MemberCore(parts, this, parts.node.replica.base);
     // From now on the replica tells the loop, and the loop tells the leader side.
     parts.node.replica.watch(this);
   }
 
   /**
-   * Proposes a write once. Its entry is durable and applied when this answers, with the index of the entry.
+   * Proposes a write, without retrying. Resolves with the index of its entry once that is committed and applied.
    *
-   * @param data the plain payload; null: the registration of this load
-   * @param gone aborted when the caller goes; what is appended by then stays
-   * @throws Refusal: the write has no effect; FateUnknown; what `gone` was aborted with
+   * @param data the plaintext payload, or null to register the epoch of this process
+   * @param signal cancels the wait. An entry that is already appended may still commit
+   * @throws Refusal if the write has no effect; FateUnknown; the signal's abort reason
    */
-  async write(caller: CallerClass, data: Uint8Array | null, gone?: AbortSignal): Promise<RaftIndex> {
-    gone?.throwIfAborted();
-    const { promise, resolve, reject } = waiting<RaftIndex>();
-    const left = (): void => reject(gone?.reason);
-    gone?.addEventListener('abort', left, { once: true });
-    this.#writes.push({ caller, data, gone, resolve, reject });
+  async write(caller: CallerClass, data: Uint8Array | null, signal?: AbortSignal): Promise<RaftIndex> {
+    signal?.throwIfAborted();
+    const { promise, resolve, reject } = withResolvers<RaftIndex>();
+    const onAbort = (): void => reject(signal?.reason);
+    signal?.addEventListener('abort', onAbort, { once: true });
+    this.#writes.push({ caller, data, signal, resolve, reject });
     this.wake();
     try {
       return await promise;
     } finally {
-      gone?.removeEventListener('abort', left);
+      signal?.removeEventListener('abort', onAbort);
     }
   }
 
   /**
-   * One turn does all that there is to do now. A write needs at least two turns: the first one places, sends and stores its entry, and a later one applies it, when a
-   * majority has stored it. So steps 5 to 7 are about writes of earlier turns.
+   * Handles one batch of writes, and the queued Readies. A write needs at least two turns: one appends, sends and
+   * persists its entry, and a later one applies it, once a quorum has it. So steps 5 to 7 serve earlier writes.
    *
    * @main 6E-2/liveness
    */
   async #turn({ replica, leader }: OpenNode): Promise<void> {
     const { core } = this;
-    // 1. Accept and append: a write passes the gate and the rule of the append, and its entry gets its place in the log of the core.
-    for (const write of this.#nextWrites()) this.#placeWrite(leader, write);
-    // 2. Send: a leader sends its entries to the others before it has stored them.
+    // 1. Propose: each write passes the gate and the append rule, and the core assigns its index.
+    for (const write of this.#nextBatch()) this.#proposeWrite(leader, write);
+    // 2. Replicate: a leader sends its entries in parallel with its own fsync.
     core.sendAndCollect();
-    // Each work is one batch of the raft core: what to store, what to send, and what is committed.
-    const works = core.collected();
-    if (works.length > 0) {
-      // 3. Store: all entries in one batch, with term, vote and commit index.
-      const committed = works.findLast((work) => work.committed !== null)?.committed?.to ?? null;
-      const entries = await this.#store(replica, works, committed);
-      // 4. Send: a follower confirms what it has stored.
-      core.stored(works, entries);
+    const readies = core.collected();
+    if (readies.length > 0) {
+      // 3. Persist: the entries and the HardState (term, vote, commit index) go into one batch.
+      const committed = readies.findLast((ready) => ready.committed !== null)?.committed?.to ?? null;
+      const entries = await this.#store(replica, readies, committed);
+      // 4. Acknowledge: send the messages that had to wait for the fsync.
+      core.stored(readies, entries);
       await core.tellRole(leader);
       core.sendAndCollect();
-      // 5. Commit, and 6. apply: `applied` is called for each entry, and 7. answers its caller.
+      // 5. Commit, and 6. apply. The replica calls `applied` for each entry, which leads to 7, the client's reply.
       if (committed !== null) await this.#apply(replica, committed as RaftIndex);
-      for (const { index, context } of works.flatMap(({ reads }) => reads)) core.reads.readable(context, index as RaftIndex, replica.applied);
+      for (const { index, context } of readies.flatMap(({ reads }) => reads)) {
+        core.reads.readable(context, index as RaftIndex, replica.applied);
+      }
       this.changed();
     }
-    // A cutover takes its steps here, also when its caller has gone.
+    // A cutover advances here, so that it finishes even if its caller has cancelled.
     for (const call of leader.openCalls) await this.#cutOver(leader, call);
   }
 
-  #nextWrites(): readonly Write[] {
+  /** Dequeues the writes of one turn. The first one may exceed the byte limit. */
+  #nextBatch(): readonly Write[] {
     let bytes = 0;
-    const end = this.#writes.findIndex(({ data }, at) => at === MOST || (bytes += data?.length ?? 0) > MOST_BYTES && at > 0);
+    const end = this.#writes.findIndex(({ data }, at) => {
+      bytes += data?.length ?? 0;
+      return at === MAX_BATCH_WRITES || (bytes > MAX_BATCH_BYTES && at > 0);
+    });
     return this.#writes.splice(0, end === -1 ? this.#writes.length : end);
   }
 
   /** Step 1 of a turn: accepts a write, and appends its entry. */
-  #placeWrite(leader: Leader, { caller, data, gone, resolve, reject }: Write): void {
+  #proposeWrite(leader: Leader, { caller, data, signal, resolve, reject }: Write): void {
     try {
-      if (this.#over?.why instanceof NodeClosed) throw this.#over.why;
-      gone?.throwIfAborted();
+      if (this.#stopped?.why instanceof NodeClosed) throw this.#stopped.why;
+      signal?.throwIfAborted();
       leader.place(caller, data, (ticket) => this.#answer(ticket, resolve, reject));
     } catch (error) {
       reject(error);
     }
   }
 
-  /** Step 3 of a turn: stores the snapshots, entries, term, vote and commit index that the raft core has handed out. */
-  async #store(replica: Replica, works: readonly Asked[], committed: bigint | null): Promise<readonly LogEntry[]> {
+  /** Step 3 of a turn: persists the snapshot, entries and HardState of these Readies. Returns the entries. */
+  async #store(replica: Replica, readies: readonly Asked[], committed: bigint | null): Promise<readonly LogEntry[]> {
     const { size, membership } = this.#parts;
-    for (const { snapshot, arrived } of works) {
+    for (const { snapshot, arrived } of readies) {
       if (snapshot === null || arrived === null) continue;
       const kept = { index: snapshot.index as RaftIndex, members: snapshot.members };
       await replica.append([], [membersRow(kept)]);
@@ -156,23 +171,25 @@ export class MemberLoop implements LogWatcher, CoreLoop {
       membership.installed(kept);
       size.cut(replica.base, replica.last);
     }
-    const entries = together(works);
-    const hard = works.findLast((work) => work.hard !== null)?.hard;
-    const voted = hard && (hard.term !== this.#hard.term || hard.vote !== this.#hard.vote) ? hard : null;
-    // The commit index is written before a write is acknowledged, so a killed member still knows which entries must
-    // stay (log-terms.ts). Raft is safe without it: it needs no fsync of its own, and the only member does not need it.
+    const entries = mergeEntries(readies);
+    const hard = readies.findLast((ready) => ready.hard !== null)?.hard;
+    const voteChanged = hard && (hard.term !== this.#storedVote.term || hard.vote !== this.#storedVote.vote);
+    const voted = voteChanged ? hard : null;
+    // The commit index is written before a write is acknowledged, so a killed member can still detect divergence
+    // (log-terms.ts). Raft is safe without it, so it needs no fsync of its own, and a sole member omits it.
     const commit = committed === null || membership.members.length === 1 ? [] : [commitRow(committed)];
-    // A removed member may be stopped for good. One that forgot the removal could wait for its vote forever.
+    // The commit of a membership change does get an fsync. A member that forgot a removal could wait forever for the
+    // removed member's vote.
     const commitsChange = membership.changing > replica.applied && membership.changing <= (committed ?? 0n);
     if (entries.length > 0 || voted) await replica.append(entries, voted ? [voteRow(voted), ...commit] : commit);
     else if (commit.length > 0) await replica.append([], commit, commitsChange);
-    this.#hard = voted ?? this.#hard;
+    this.#storedVote = voted ?? this.#storedVote;
     size.add(entries);
     membership.appended(entries);
     return entries;
   }
 
-  /** Steps 5 and 6 of a turn: commits and applies. Then it cuts the log off, if that has become long. */
+  /** Steps 5 and 6 of a turn: commits and applies. Then it compacts the log, if that is over its limit. */
   async #apply(replica: Replica, to: RaftIndex): Promise<void> {
     replica.commit(to);
     const { halted } = await replica.apply();
@@ -180,21 +197,21 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     this.core.tell((core) => core.applied(to));
     const { size, membership } = this.#parts;
     if (size.due(replica.applied, []) === null) return;
-    // The log has become long. What another member still needs of it stays.
+    // Keep the entries that a reachable follower still needs.
     const cut = size.due(replica.applied, this.core.progress.members.filter(({ active }) => active));
-    if (cut !== null) await this.#cutLog(replica, membership.members.length === 1 ? 0n : replica.applied - cut);
+    if (cut !== null) await this.#compactLog(replica, membership.members.length === 1 ? 0n : replica.applied - cut);
   }
 
   /**
-   * The replica calls this for each entry that it has applied. If a write waits for the entry, its answer goes this way: `Leader.applied`, `Intake.applied`, `ended` of
-   * the ticket, `#answer`, and the promise in `write`.
+   * The replica calls this for each applied entry. The reply to a waiting write passes through `Leader.applied`,
+   * `Intake.applied`, the ticket's `ended` callback and `#answer`, to the promise in `write`.
    */
   applied(entry: LogEntry, refused: Refusal | null): void {
     const { node: { leader, replica }, membership } = this.#parts;
     if (entry.type === 'conf-change') membership.applied(entry);
     leader.applied(entry, refused);
     this.#parts.applied?.(entry);
-    this.#goOnUnless(this.#digests.applied({ index: entry.index, digest: replica.chain }));
+    this.#haltIfDiverged(this.#digests.applied({ index: entry.index, digest: replica.chain }));
   }
 
   /** Step 7 of a turn: answers the caller of a write. */
@@ -202,14 +219,15 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     const fate = fateOfTicket(ticket);
     if (fate.is === 'applied') return resolve(fate.index);
     if (fate.is === 'not-appended') return reject(fate.refusal);
-    const why = this.#over === null ? SNAPSHOT_INSTEAD : this.#over.why;
+    const why = this.#stopped === null ? REPLACED_BY_SNAPSHOT : this.#stopped.why;
     reject(why instanceof Refusal ? new FateUnknown(why) : why);
   }
 
+  /** Advances the barrier of one cutover call, until it has to wait or is finished. */
   async #cutOver(leader: Leader, call: string): Promise<void> {
     for (;;) {
       const step = await leader.step(call).catch(refusalIn);
-      // The next turn tries a step again that was refused.
+      // The next turn retries a refused step.
       if (step instanceof Refusal || step.waits !== null) return;
       if (step.entry !== null) this.core.collectSoon();
       this.changed();
@@ -217,7 +235,7 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     }
   }
 
-  // What the replica tells beside that
+  // The other events of the replica (`LogWatcher`)
 
   appended(entries: readonly LogEntry[]): void {
     this.#parts.node.leader.appended(entries);
@@ -233,50 +251,52 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     this.end(refusal);
   }
 
-  // The node
+  // Operations for the rest of the node
 
-  /** What the leader has applied. A node that has applied something else ends. */
+  /** Compares the leader's digest with this member's, and halts the node if they differ. */
   compare(from: string, digest: AppliedDigest): void {
-    this.#goOnUnless(this.#digests.heard(from, digest));
+    this.#haltIfDiverged(this.#digests.heard(from, digest));
   }
 
-  /** Cuts off all of the log that is applied. @throws Refusal as `Replica.compact` */
+  /** Compacts the log up to the applied index. @throws Refusal as `Replica.compact` */
   async compact(): Promise<void> {
-    await this.run(({ replica }) => this.#cutLog(replica, 0n));
+    await this.run(({ replica }) => this.#compactLog(replica, 0n));
   }
 
-  async #cutLog(replica: Replica, keeps: bigint): Promise<void> {
+  async #compactLog(replica: Replica, trailingEntries: bigint): Promise<void> {
     const { membership, size, terms } = this.#parts;
-    // Entries that go have changed the members, and begun terms: both are durable before.
+    // Persist the membership and the term boundaries first, since a restart cannot read them from discarded entries.
     await replica.append([], [membersRow({ ...membership.kept, index: replica.applied }), terms.row(replica.applied)]);
-    await replica.compact(keeps);
+    await replica.compact(trailingEntries);
     size.cut(replica.base, replica.last);
     this.core.cut(replica.base, replica.baseTerm);
   }
 
-  /** Does something with the node between two turns. @throws as NodeQueue.run */
+  /** Runs an operation with exclusive access to the node, between two turns. @throws as `NodeQueue.run` */
   async run<T>(operation: (node: OpenNode) => T | Promise<T>): Promise<T> {
     return await this.#queue.run(operation);
   }
 
-  /** Waits until something holds. @throws why the loop has ended; what `gone` was aborted with */
-  async until(holds: (node: OpenNode) => boolean, gone?: AbortSignal): Promise<void> {
-    for (let { nextChange } = this; !await this.run(holds); { nextChange } = this) {
-      if (this.#over !== null) throw this.#over.why;
-      gone?.throwIfAborted();
+  /** Waits until the condition is true. @throws the reason why the loop has stopped; the signal's abort reason */
+  async until(condition: (node: OpenNode) => boolean, signal?: AbortSignal): Promise<void> {
+    for (;;) {
+      const { nextChange } = this;
+      if (await this.run(condition)) return;
+      if (this.#stopped !== null) throw this.#stopped.why;
+      signal?.throwIfAborted();
       await nextChange;
     }
   }
 
-  /** Resolves with the next change. A caller takes it before it asks, so that it misses none. */
+  /** Resolves at the next state change. Read it before you test a condition, or you may miss the wake-up. */
   get nextChange(): Promise<void> {
     return this.#change.promise;
   }
 
-  /** Has those look again who wait for a change. A turn that has changed nothing does not call it: they would ask without end. */
+  /** Wakes all who wait for `nextChange`. An idle turn must not call this, or they would poll in a busy loop. */
   changed(): void {
     const { resolve } = this.#change;
-    this.#change = waiting();
+    this.#change = withResolvers();
     resolve();
     const { node: { replica }, membership, log } = this.#parts;
     const { leader, term } = this.core.standing;
@@ -284,52 +304,59 @@ export class MemberLoop implements LogWatcher, CoreLoop {
     log.look({ leader: membership.nameOf(leader), term, members: membership.members });
   }
 
+  /** Schedules a turn. */
   wake(): void {
     this.#woken = true;
-    this.#turning ??= this.#turns();
+    this.#running ??= this.#runUntilIdle();
   }
 
-  async #turns(): Promise<void> {
+  async #runUntilIdle(): Promise<void> {
     while (this.#woken || this.#writes.length > 0 || this.core.asks) {
       this.#woken = false;
-      // Lets the other callers of this moment add their writes first.
+      // Yield, so that concurrent writes join this batch.
       await this.#parts.others();
-      if (this.#over === null) await this.run((node) => this.#turn(node)).catch((error: unknown) => this.end(error));
-      else for (const write of this.#writes.splice(0)) this.#placeWrite(this.#parts.node.leader, write);
+      if (this.#stopped === null) {
+        await this.run((node) => this.#turn(node)).catch((error: unknown) => this.end(error));
+      } else {
+        // A stopped node refuses each of these.
+        for (const write of this.#writes.splice(0)) this.#proposeWrite(this.#parts.node.leader, write);
+      }
     }
-    this.#turning = null;
+    this.#running = null;
   }
 
-  /** Stops it cleanly. */
+  /** Finishes the scheduled turns, and closes the replica. */
   async close(): Promise<void> {
     await this.core.idle();
-    await this.#turning;
+    await this.#running;
     const closed = this.#queue.close();
     this.end(new NodeClosed());
     await closed;
   }
 
-  #goOnUnless(differs: Refusal | null): void {
-    if (differs !== null) this.end(withRemedy(differs));
+  #haltIfDiverged(divergence: Refusal | null): void {
+    if (divergence !== null) this.end(withRemedy(divergence));
   }
 
+  /** Stops the loop for good, and fails all pending reads and writes. Only the first call counts. */
   end(error: unknown): void {
-    if (this.#over !== null) return;
+    if (this.#stopped !== null) return;
     const { node: { replica, leader }, whyEnded } = this.#parts;
-    const why = replica.halted?.refusal ?? (error instanceof NodeClosed || error instanceof Refusal ? error : whyEnded(error));
-    this.#over = { why };
+    const why = replica.halted?.refusal
+      ?? (error instanceof NodeClosed || error instanceof Refusal ? error : whyEnded(error));
+    this.#stopped = { why };
     this.core.end();
     leader.halted(why instanceof Refusal ? why : CLOSED);
     this.core.reads.ended(why);
-    if (why instanceof Refusal) this.#tellEnded(why);
+    if (why instanceof Refusal) this.#resolveEnded(why);
     this.changed();
   }
 }
 
-/** The entries of several works, where a later one may have taken the place of an earlier one. */
-function together(works: readonly Asked[]): readonly LogEntry[] {
+/** Concatenates the entries of several Readies. A later Ready replaces all entries from its first index on. */
+function mergeEntries(readies: readonly Asked[]): readonly LogEntry[] {
   let entries: LogEntry[] = [];
-  for (const { entries: next } of works) {
+  for (const { entries: next } of readies) {
     const first = next[0]?.index;
     if (first === undefined) continue;
     if ((entries.at(-1)?.index ?? 0n) >= first) entries = entries.filter(({ index }) => index < first);
@@ -338,9 +365,13 @@ function together(works: readonly Asked[]): readonly LogEntry[] {
   return entries;
 }
 
-/** A promise that is answered from elsewhere. `Promise.withResolvers` comes with a later platform. */
-function waiting<Of = void>(): { readonly promise: Promise<Of>; readonly resolve: (answer: Of) => void; readonly reject: (why: unknown) => void } {
-  let [resolve, reject]: [(answer: Of) => void, (why: unknown) => void] = [() => {}, () => {}];
-  const promise = new Promise<Of>((done, failed) => { [resolve, reject] = [done, failed]; });
+/** `Promise.withResolvers`, which Node 20 lacks. */
+function withResolvers<T = void>() {
+  let resolve: (value: T) => void = () => {};
+  let reject: (error: unknown) => void = () => {};
+  const promise = new Promise<T>((onValue, onError) => {
+    resolve = onValue;
+    reject = onError;
+  });
   return { promise, resolve, reject };
 }

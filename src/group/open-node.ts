@@ -1,4 +1,6 @@
-/** A single node on the file system, clock and random numbers of this machine. */
+/**
+ * Opens a single node on the real file system, clock and random source. It always runs the repaired design, with fsync.
+ */
 import type { Kek } from '../base/kek.js';
 import { designOf } from '../node/design.js';
 import { systemClock } from '../ports/clock.js';
