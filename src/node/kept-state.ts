@@ -1,35 +1,40 @@
 /**
- * Kept state: what the store of a state machine has beside the rows of the registry and the values of clients, as one record.
+ * The layout of the state machine's metadata in its store: the applied index, the active keys, the newest snapshot's
+ * header, and the record of an unfinished snapshot install. Registry rows and clients' values have other keys.
  *
- * Implements the layout of base/applied-index (spec/base/replica.md): each field stands under a key of its own, and a batch has
- * those that changed.
+ * Invariant: the fields of `KeptState` describe the same applied index. Each has its own key, and `changesBetween`
+ * returns all changed ones for one atomic batch.
+ *
+ * Implements the layout of base/applied-index (spec/base/replica.md).
  */
 import { concat, u64be, view } from '../base/bytes.js';
 import { Refusal, refuse, refusingSystem } from '../base/errors.js';
 import type { Millis, RaftIndex } from '../base/ids.js';
-import { decodeReplicatedKeys, encodeReplicatedKeys, NO_KEYS, REPLICATED_KEYS_LENGTH, type ReplicatedKeys } from '../base/replicated-keys.js';
+import {
+  decodeReplicatedKeys, encodeReplicatedKeys, NO_KEYS, REPLICATED_KEYS_LENGTH, type ReplicatedKeys,
+} from '../base/replicated-keys.js';
 import type { Store, StoreChange } from '../ports/store.js';
 import { decodeValues, type Snapshot } from './value-rows.js';
 
 export type { Snapshot } from './value-rows.js';
 
-/** The state as of one entry. */
+/** The state machine's metadata, as of its applied index. */
 export interface KeptState {
   readonly applied: RaftIndex;
   /** A digest over all payloads that were applied. */
   readonly chain: Uint8Array;
-  /** The last entry that wrote rows of the registry; 0: none did. */
+  /** The index of the last entry that wrote to the writer registry; 0 if none did. */
   readonly rowsMark: RaftIndex;
-  /** The last entry that leaves a sidecar; 0: none does. */
+  /** The index of the last entry whose effect the sidecar must have; 0 if there is none. */
   readonly sidecarMark: RaftIndex;
-  /** The cutover that an applied entry has recorded in the sidecar; 0: none has. */
+  /** The cutover index that an applied entry has recorded in the sidecar; 0 if none has. */
   readonly cutover: RaftIndex;
   readonly keys: ReplicatedKeys;
-  /** The header of the newest snapshot, which stands for the beginning of the log; null: there is none. */
+  /** The header of the newest snapshot; null if there is none. */
   readonly header: Uint8Array | null;
-  /** The last entry for which it stands; 0 also where a version that did not keep it has written the header. */
+  /** The last index of that snapshot. It is 0 if an earlier version wrote the header without it. */
   readonly headerAt: RaftIndex;
-  /** The lease ceiling that this snapshot left. */
+  /** The lease ceiling as of that snapshot. */
   readonly ceiling: Millis;
 }
 
@@ -38,18 +43,21 @@ const STAGED_HEAD_LENGTH = 16; // index, term
 
 const text = (key: string): Uint8Array => new TextEncoder().encode(key);
 const KEY: Readonly<Record<keyof KeptState, Uint8Array>> = {
-  applied: text('applied'), chain: text('chain'), rowsMark: text('rows-mark'), sidecarMark: text('sidecar-mark'), cutover: text('cutover'), keys: text('keys'),
+  applied: text('applied'), chain: text('chain'), rowsMark: text('rows-mark'), sidecarMark: text('sidecar-mark'),
+  cutover: text('cutover'), keys: text('keys'),
   header: text('snapshot-header'), headerAt: text('snapshot-index'), ceiling: text('snapshot-ceiling'),
 };
-/** A snapshot that is being installed, without values; with them, which stand beside it in parts; and those of versions before there were parts. */
+/** The snapshot that is being installed, if it has no values in the staging area (values-aside.ts). */
 const STAGED = text('snapshot');
+/** The snapshot that is being installed, if it has values there. */
 const STAGED_IN_PARTS = text('snapshot-in-parts');
+/** Earlier versions staged all values in this one row. */
 const STAGED_VALUES = text('snapshot-values');
 /** The key check values belong to this node alone, so they are in no snapshot and no digest. */
 const KEY_CHECKS = text('key-checks');
 
 /**
- * The store has something else there than this layout.
+ * Refuses a stored field that does not match this layout.
  *
  * @clause base/applied-index
  * @throws Refusal `log-unreadable`
@@ -57,11 +65,13 @@ const KEY_CHECKS = text('key-checks');
 export const unreadable = (field: string, expected: string, got: string): never =>
   refuse('log-unreadable', { clause: 'base/applied-index', field, expected, got });
 
-/** @clause base/applied-index */
-export const unread = (got: string): Refusal => new Refusal('log-unreadable', { clause: 'base/applied-index', field: 'state', expected: 'a store that can be read', got });
+/** The refusal for an I/O error while reading the state store. @clause base/applied-index */
+export const unread = (got: string): Refusal => new Refusal('log-unreadable', {
+  clause: 'base/applied-index', field: 'state', expected: 'a store that can be read', got,
+});
 
 /**
- * The state that a store holds; that of the beginning where it has none.
+ * Reads the metadata. A missing field has its initial value.
  *
  * @clause base/applied-index
  * @throws Refusal `log-unreadable`
@@ -82,15 +92,17 @@ export function readKeptState(store: Pick<Store, 'get'>): KeptState {
 }
 
 /**
- * What a batch has to change in a store that holds one state, so that it holds another.
+ * The writes that turn the stored metadata from `before` into `after`.
  *
  * @clause base/applied-index
  */
 export const changesBetween = (before: KeptState, after: KeptState): readonly StoreChange[] =>
-  (Object.keys(KEY) as (keyof KeptState)[]).filter((name) => after[name] !== before[name]).map((name) => ({ key: KEY[name], value: bytesOf(after[name]) }));
+  (Object.keys(KEY) as (keyof KeptState)[])
+    .filter((name) => after[name] !== before[name])
+    .map((name) => ({ key: KEY[name], value: bytesOf(after[name]) }));
 
 /**
- * The snapshot whose installation is not done; null when there is none.
+ * The staged snapshot of an unfinished install; null if there is none.
  *
  * @clause repair/snapshot-adoption
  * @throws Refusal `log-unreadable`
@@ -99,23 +111,30 @@ export function readStaged(store: Pick<Store, 'get'>): Snapshot | null {
   const inParts = refusingSystem(() => store.get(STAGED_IN_PARTS), unread);
   const found = inParts ?? refusingSystem(() => store.get(STAGED), unread);
   if (found === null) return null;
-  if (found.length < STAGED_HEAD_LENGTH) unreadable('snapshot', `at least ${STAGED_HEAD_LENGTH} bytes`, `${found.length}`);
+  if (found.length < STAGED_HEAD_LENGTH) {
+    unreadable('snapshot', `at least ${STAGED_HEAD_LENGTH} bytes`, `${found.length}`);
+  }
   const values = inParts === null ? refusingSystem(() => store.get(STAGED_VALUES), unread) : null;
   return {
-    index: view(found).getBigUint64(0) as RaftIndex, term: view(found).getBigUint64(8), data: found.subarray(STAGED_HEAD_LENGTH),
+    index: view(found).getBigUint64(0) as RaftIndex, term: view(found).getBigUint64(8),
+    data: found.subarray(STAGED_HEAD_LENGTH),
     ...(values !== null && { values: decodeValues(values) }), ...(inParts !== null && { inParts: true }),
   };
 }
 
 /**
- * Puts a snapshot aside, or takes it away.
+ * The writes that stage a snapshot, so that a restart can finish its install. With null, they delete that record.
  *
  * @clause repair/snapshot-adoption
  */
 export function staging(snapshot: Snapshot | null): readonly StoreChange[] {
   const value = snapshot && concat(u64be(snapshot.index), u64be(snapshot.term), snapshot.data);
   const inParts = snapshot?.inParts === true;
-  return [{ key: STAGED, value: inParts ? null : value }, { key: STAGED_IN_PARTS, value: inParts ? value : null }, { key: STAGED_VALUES, value: null }];
+  return [
+    { key: STAGED, value: inParts ? null : value },
+    { key: STAGED_IN_PARTS, value: inParts ? value : null },
+    { key: STAGED_VALUES, value: null },
+  ];
 }
 
 /** The row of key check values; empty if there is none. @clause repair/log-decides @throws Refusal `log-unreadable` */
@@ -125,8 +144,10 @@ export const readKeyChecks = (store: Pick<Store, 'get'>): Uint8Array =>
 /** Replaces that row. @clause repair/log-decides */
 export const keyChecksRow = (value: Uint8Array): StoreChange => ({ key: KEY_CHECKS, value });
 
-const bytesOf = (value: KeptState[keyof KeptState]): Uint8Array | null =>
-  typeof value === 'bigint' ? u64be(value) : value === null || value instanceof Uint8Array ? value : encodeReplicatedKeys(value);
+function bytesOf(value: KeptState[keyof KeptState]): Uint8Array | null {
+  if (typeof value === 'bigint') return u64be(value);
+  return value === null || value instanceof Uint8Array ? value : encodeReplicatedKeys(value);
+}
 
 function bytesAt(store: Pick<Store, 'get'>, key: Uint8Array, length: number, field: string): Uint8Array | null {
   const found = store.get(key);

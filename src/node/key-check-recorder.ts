@@ -1,6 +1,8 @@
 /**
- * When a replica records key check values: only once it has replayed the log that it found at its start. A sidecar with
- * the wrong keys halts the replica during that replay, and its values would lock the right sidecar out.
+ * Records key check values: digests of the keys, by which a later start detects a sidecar with other keys.
+ *
+ * Invariant: they are recorded only after the replica has replayed the log that it found at its start. A sidecar with
+ * the wrong keys halts the replica during that replay, and its digests would lock the right sidecar out.
  *
  * Implements that part of "Key check values" in spec/repair/log-decides.md.
  */
@@ -40,7 +42,7 @@ export class KeyCheckRecorder {
   /**
    * Has the replay just succeeded? A new leader may have truncated the log meanwhile.
    *
-   * @param next the first entry that the replica has not looked at
+   * @param next the first entry that the replica has not replayed
    */
   isDue(next: RaftIndex): boolean {
     return this.#replayEnd !== null && (next > this.#replayEnd || next > this.#parts.log.last);

@@ -1,6 +1,8 @@
 /**
- * Proof that a key of the sidecar is this log's, although the store has recorded another check value for its id. That
- * value may come from a start with the wrong sidecar.
+ * Decides whether a key in the sidecar belongs to this log, when it does not match the stored key check value (its
+ * digest). That value may itself be wrong, if it was recorded during a start with the wrong sidecar.
+ *
+ * Invariant: only the log or the stored ciphertext can overrule a check value. Without such evidence, the key fails.
  *
  * Implements that part of "Key check values" in spec/repair/log-decides.md.
  */
@@ -32,8 +34,8 @@ export interface KeyEvidence {
 }
 
 /**
- * The applied key entries decide. If they are compacted, or disagree because one was rejected, the ciphertext decides:
- * there must be some under this id, and the key must decrypt all of it.
+ * Compares the key with the applied bootstrap and rotation entries for its id. If those are compacted, or disagree
+ * because one was rejected, the ciphertext decides: there must be some under this id, and the key must decrypt it all.
  *
  * @clause repair/log-decides
  * @throws Refusal `log-unreadable`

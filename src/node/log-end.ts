@@ -1,8 +1,11 @@
 /**
- * Log end: where an entry gets its place after the last one. Two things can stand there: the log of a replica, for a caller that decides about elections and
- * replication itself, and the raft core (member-core.ts).
+ * The tail of the log, where a leader appends. A running member appends through its Raft core (`CoreLogEnd` in
+ * group/member-core.ts). A caller that runs elections and replication itself, such as the suite, uses `ReplicaLogEnd`.
  *
- * Implements the step of base/log-append (spec/base/replica.md) that a leader begins.
+ * Invariant: `place` assigns the index synchronously, so nothing can come between the append rule's check and the
+ * append. The entry is persisted later.
+ *
+ * Implements the leader's part of base/log-append (spec/base/replica.md).
  */
 import type { RaftIndex } from '../base/ids.js';
 import type { LogEntry } from '../base/log-entry.js';
@@ -12,14 +15,15 @@ import type { Replica } from './replica.js';
 export interface LogEnd {
   /** The index that the next entry gets. */
   readonly next: RaftIndex;
-  /** Gives an entry its place, at once. @throws Refusal `not-leader`, where the raft core has another leader by now: nothing has a place */
+  /** Appends an entry in memory. @throws Refusal `not-leader` if this node no longer leads; nothing is appended */
   place(data: Uint8Array, term: bigint): LogEntry;
-  /** Sees to it that what has its place comes into the log. @throws Refusal `store-failure` */
+  /** Persists the appended entries, unless the Ready loop does that. @throws Refusal `store-failure` */
   store(): Promise<void>;
 }
 
 /**
- * The log of a replica: entries that have their place are durable when `store` answers. The caller must not append or apply between the two.
+ * Appends directly to a replica's log. The entries are durable when `store` resolves. Between `place` and `store`, the
+ * caller must neither append to the replica nor apply.
  *
  * @clause base/log-append base/leader-role
  */

@@ -1,4 +1,7 @@
-/** What a replica is opened with: the ports of its machine, and whose replica it is. */
+/**
+ * The ports and options with which a replica is opened. A replica does all its I/O through these ports, so the same
+ * code runs on real files and in a simulation.
+ */
 import type { RaftIndex } from '../base/ids.js';
 import type { GivenKek } from '../base/kek.js';
 import type { Clock } from '../ports/clock.js';
@@ -8,41 +11,47 @@ import type { OpenStore } from '../ports/store.js';
 import type { OpenRequests, Requests } from './requests.js';
 import type { Sealing } from './sealing.js';
 
-/** What a replica has of the machine that it runs on. */
+/** A replica's access to files, stores, time and randomness. */
 export interface ReplicaPorts {
   readonly files: Files;
   readonly openStore: OpenStore;
   readonly clock: Clock;
   readonly random: RandomBytes;
-  /** False for runs in which nothing is about the disk: no batch is synced. */
+  /** False turns off the fsync of store batches, for runs that do not test durability. */
   readonly sync: boolean;
-  /** Takes what a start has done about damage; never a key or a value. */
+  /** Receives log lines about recovery at a start. They never contain a key or a value. */
   readonly tell?: (line: string) => void;
 }
 
-/** What a replica reads of the replica of another group in its process. */
+/** The cutover index and wrap switch of another Raft group in the same process. */
 export interface OtherGroup {
   readonly recorded: RaftIndex;
   readonly sealing: Sealing;
 }
 
-/** Whose replica it is, and where. */
+/** The configuration of a replica. */
 export interface StartOptions<Of extends Requests = Requests> {
   readonly directory: string;
-  /** The id of the node; one that never leads needs none. */
+  /** The id of the node. A replica that never leads needs none. */
   readonly raftId?: string;
-  /** Null where the node has none: then it has no cipher either. A function is called when the start comes to the KEK, and may refuse. */
+  /**
+   * The key-encryption key, or null for a node that cannot encrypt. A function is called only when the start needs the
+   * key, and may throw a Refusal.
+   */
   readonly kek: GivenKek | null | (() => GivenKek);
-  /** Is encryption switched on? Left out: where there is a KEK. */
+  /** Whether encryption is enabled. Default: true if there is a KEK. */
   readonly encryption?: boolean;
   /** The raft ids of all members, as far as they are known. */
   readonly members?: readonly string[];
-  /** So many raft groups share the sidecar of this replica: one, where it is left out. */
+  /** How many Raft groups share this replica's sidecar. Default: 1. */
   readonly groups?: number;
-  /** The replicas of the other groups of this process, as they are at the moment; left out: there is none. */
+  /** Returns the current replicas of the other groups in this process. Default: none. */
   readonly others?: () => readonly OtherGroup[];
-  /** What takes the requests of clients; where it is left out they are opaque bytes. */
+  /** Creates the handler that applies client requests. By default, requests are opaque bytes. */
   readonly requests?: OpenRequests<Of>;
-  /** So many requests may share one batch of the state's store; left out: each has its own. A replica that dies takes those that no batch has from its log again. */
+  /**
+   * How many applied requests may share one write batch of the state store. By default, each has its own. After a
+   * crash, the replica replays the unwritten ones from its log.
+   */
   readonly gathers?: number;
 }

@@ -1,6 +1,8 @@
 /**
- * Store failures: after one failed write, only the next start knows what a store has, and it may take no further batch.
- * So every write of a replica passes here, and a failure halts the replica, whoever called.
+ * Wraps the stores of a replica, so that any failed write halts it, whichever caller made the write.
+ *
+ * Invariant: a replica does not continue after a failed write. The batch may or may not be on disk, and only reopening
+ * the store shows which.
  *
  * Implements that part of base/halted-replica (spec/base/replica.md).
  */

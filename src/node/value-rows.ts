@@ -1,8 +1,15 @@
 /**
- * Value rows: the rows in which a state machine keeps what clients have written, as bytes. Snapshots between the members of a group carry them as they are stored, so
- * that what is encrypted stays so.
+ * The wire format of a snapshot with the clients' values. It can be encoded and decoded whole, or as a stream.
  *
- * Implements what repair/snapshot-adoption (spec/repair/snapshot-adoption.md) leaves to a store that has values.
+ *     head     u64 index, u64 term, data
+ *     range    from, to       (only if the snapshot has values)
+ *     rows     key, value     (repeated to the end)
+ *
+ * Integers are big-endian, and every other field has a u32 length prefix.
+ *
+ * Invariant: values are sent exactly as they are stored, so encrypted values stay encrypted.
+ *
+ * Uses repair/snapshot-adoption (spec/repair/snapshot-adoption.md), which leaves this format to the store.
  */
 import { join, u32be, u64be, view } from '../base/bytes.js';
 import { refuse } from '../base/errors.js';
@@ -10,10 +17,10 @@ import type { RaftIndex } from '../base/ids.js';
 import type { StoreRow } from '../ports/store.js';
 
 const HEAD_LENGTH = 20; // index, term, length of the data
-const LENGTH = 4;
+const LENGTH_BYTES = 4;
 
-/** Takes bytes apart from the front. @throws Refusal `snapshot-body` where they end too early */
-class Parts {
+/** Reads fields in sequence. @throws Refusal `snapshot-body` if the bytes are truncated */
+class ByteReader {
   readonly #bytes: Uint8Array;
   #at = 0;
 
@@ -21,138 +28,157 @@ class Parts {
     this.#bytes = bytes;
   }
 
-  get over(): boolean {
+  get atEnd(): boolean {
     return this.#at === this.#bytes.length;
   }
 
   take(length: number): Uint8Array {
-    const part = this.#bytes.subarray(this.#at, this.#at + length);
-    if (part.length < length) refuse('snapshot-body', { clause: 'repair/snapshot-adoption', field: 'values', expected: `${length} more bytes`, got: `${part.length}` });
+    const field = this.#bytes.subarray(this.#at, this.#at + length);
+    if (field.length < length) {
+      refuse('snapshot-body', {
+        clause: 'repair/snapshot-adoption', field: 'values', expected: `${length} more bytes`, got: `${field.length}`,
+      });
+    }
     this.#at += length;
-    return part;
+    return field;
   }
 
   rest(): Uint8Array {
     return this.take(this.#bytes.length - this.#at);
   }
 
-  part(): Uint8Array {
+  /** Reads a length-prefixed field. */
+  field(): Uint8Array {
     return this.take(view(this.take(4)).getUint32(0));
   }
 }
 
-const lengthFirst = (part: Uint8Array): readonly Uint8Array[] => [u32be(part.length), part];
+const lengthPrefixed = (field: Uint8Array): readonly Uint8Array[] => [u32be(field.length), field];
 
-/** Key and value of each row, each after its length. */
-function rowsBytes(rows: readonly StoreRow[]): Uint8Array {
-  const bytes = new Uint8Array(rows.reduce((sum, [key, value]) => sum + key.length + value.length + 2 * LENGTH, 0));
+function encodeRows(rows: readonly StoreRow[]): Uint8Array {
+  const size = rows.reduce((sum, [key, value]) => sum + key.length + value.length + 2 * LENGTH_BYTES, 0);
+  const bytes = new Uint8Array(size);
   const lengths = view(bytes);
   let at = 0;
   for (const row of rows) {
-    for (const part of row) {
-      lengths.setUint32(at, part.length);
-      bytes.set(part, at + LENGTH);
-      at += LENGTH + part.length;
+    for (const field of row) {
+      lengths.setUint32(at, field.length);
+      bytes.set(field, at + LENGTH_BYTES);
+      at += LENGTH_BYTES + field.length;
     }
   }
   return bytes;
 }
 
-/** The first key of some rows, and the one after the last. */
+/** A key range, which includes `from` and excludes `to`. */
 export interface RowRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
 }
 
-/** All rows from one key up to another, which is not among them. */
+/** All rows of a key range, in memory. */
 export interface ValueRows extends RowRange {
   readonly rows: readonly StoreRow[];
 }
 
-/** The same in pages, which are read when they are asked for. */
+/** All rows of a key range, read lazily in pages. */
 export interface ValuePages extends RowRange {
   readonly pages: AsyncIterableIterator<readonly StoreRow[]>;
 }
 
 /** @clause repair/snapshot-adoption */
-export const encodeValues = ({ from, to, rows }: ValueRows): Uint8Array => rowsBytes([[from, to], ...rows]);
+export const encodeValues = ({ from, to, rows }: ValueRows): Uint8Array => encodeRows([[from, to], ...rows]);
 
 /** @clause repair/snapshot-adoption @throws Refusal `snapshot-body` */
 export function decodeValues(bytes: Uint8Array): ValueRows {
-  const parts = new Parts(bytes);
-  const [from, to] = [parts.part(), parts.part()];
+  const reader = new ByteReader(bytes);
+  const [from, to] = [reader.field(), reader.field()];
   const rows: StoreRow[] = [];
-  while (!parts.over) rows.push([parts.part(), parts.part()]);
+  while (!reader.atEnd) rows.push([reader.field(), reader.field()]);
   return { from, to, rows };
 }
 
 /**
- * The rows of values that come in parts, each page when it is there. The first row is none: it has both ends of the range.
+ * Decodes a stream of values, whose chunks may end inside a row. Yields the rows that each chunk completes. The first
+ * row of the stream holds the bounds of the key range.
  *
  * @clause repair/snapshot-adoption
  * @throws Refusal `snapshot-body`
  */
-export async function* decodeInParts(parts: AsyncIterable<Uint8Array>): AsyncGenerator<readonly StoreRow[]> {
+export async function* decodeInParts(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly StoreRow[]> {
   let rest = new Uint8Array();
-  for await (const part of parts) {
-    const bytes = rest.length === 0 ? part : join([rest, part]);
+  for await (const chunk of chunks) {
+    const bytes = rest.length === 0 ? chunk : join([rest, chunk]);
     const lengths = view(bytes);
     const rows: StoreRow[] = [];
-    /** Where the part ends that begins there; infinite: its length is not there yet. */
-    const endOf = (begin: number): number => begin + LENGTH > bytes.length ? Infinity : begin + LENGTH + lengths.getUint32(begin);
+    /** The end of the field at this offset; infinite if its length prefix has not arrived yet. */
+    const endOf = (begin: number): number =>
+      begin + LENGTH_BYTES > bytes.length ? Infinity : begin + LENGTH_BYTES + lengths.getUint32(begin);
     let at = 0;
     for (;;) {
-      const middle = endOf(at);
-      const end = endOf(middle);
+      const keyEnd = endOf(at);
+      const end = endOf(keyEnd);
       if (end > bytes.length) break;
-      rows.push([bytes.subarray(at + LENGTH, middle), bytes.subarray(middle + LENGTH, end)]);
+      rows.push([bytes.subarray(at + LENGTH_BYTES, keyEnd), bytes.subarray(keyEnd + LENGTH_BYTES, end)]);
       at = end;
     }
     rest = Uint8Array.from(bytes.subarray(at));
     if (rows.length > 0) yield rows;
   }
-  if (rest.length > 0) refuse('snapshot-body', { clause: 'repair/snapshot-adoption', field: 'values', expected: 'whole rows', got: `${rest.length} bytes of another` });
+  if (rest.length > 0) {
+    refuse('snapshot-body', {
+      clause: 'repair/snapshot-adoption', field: 'values',
+      expected: 'whole rows', got: `${rest.length} bytes of another`,
+    });
+  }
 }
 
-const headBytes = ({ index, term, data }: Snapshot): Uint8Array => join([u64be(index), u64be(term), ...lengthFirst(data)]);
+const encodeHead = ({ index, term, data }: Snapshot): Uint8Array =>
+  join([u64be(index), u64be(term), ...lengthPrefixed(data)]);
 
-/** A snapshot with its values, as one member sends it to another. @clause repair/snapshot-adoption */
-export const encodeSnapshot = (snapshot: Snapshot): Uint8Array => join([headBytes(snapshot), ...snapshot.values === undefined ? [] : [encodeValues(snapshot.values)]]);
+/** Encodes a snapshot with its values into one buffer. @clause repair/snapshot-adoption */
+export const encodeSnapshot = (snapshot: Snapshot): Uint8Array =>
+  join([encodeHead(snapshot), ...snapshot.values === undefined ? [] : [encodeValues(snapshot.values)]]);
 
-/** The same bytes in parts, each made when it is asked for. @clause repair/snapshot-adoption */
+/** Yields the bytes of `encodeSnapshot` in chunks, one page of rows at a time. @clause repair/snapshot-adoption */
 export async function* encodeInParts(snapshot: Snapshot, values: ValuePages | null): AsyncGenerator<Uint8Array> {
-  yield headBytes(snapshot);
+  yield encodeHead(snapshot);
   if (values === null) return;
-  yield rowsBytes([[values.from, values.to]]);
-  for await (const rows of values.pages) yield rowsBytes(rows);
+  yield encodeRows([[values.from, values.to]]);
+  for await (const rows of values.pages) yield encodeRows(rows);
 }
 
-function headOf(parts: Parts): Snapshot {
-  const [index, term] = [view(parts.take(8)).getBigUint64(0) as RaftIndex, view(parts.take(8)).getBigUint64(0)];
-  return { index, term, data: parts.part() };
+function decodeHead(reader: ByteReader): Snapshot {
+  const index = view(reader.take(8)).getBigUint64(0) as RaftIndex;
+  const term = view(reader.take(8)).getBigUint64(0);
+  return { index, term, data: reader.field() };
 }
 
 /** @clause repair/snapshot-adoption @throws Refusal `snapshot-body` */
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {
-  const parts = new Parts(bytes);
-  const snapshot = headOf(parts);
-  return { ...snapshot, ...(!parts.over && { values: decodeValues(parts.rest()) }) };
+  const reader = new ByteReader(bytes);
+  const snapshot = decodeHead(reader);
+  return { ...snapshot, ...(!reader.atEnd && { values: decodeValues(reader.rest()) }) };
 }
 
-/** The snapshot that stands in front of its values, and how many bytes those have; null: it is not whole yet. @clause repair/snapshot-adoption */
+/**
+ * Splits the start of a stream into the decoded head and the bytes after it. Null if the head is still incomplete.
+ *
+ * @clause repair/snapshot-adoption
+ */
 export function splitSnapshot(bytes: Uint8Array): { readonly snapshot: Snapshot; readonly values: Uint8Array } | null {
   if (bytes.length < HEAD_LENGTH || bytes.length < HEAD_LENGTH + view(bytes).getUint32(HEAD_LENGTH - 4)) return null;
-  const parts = new Parts(bytes);
-  return { snapshot: headOf(parts), values: parts.rest() };
+  const reader = new ByteReader(bytes);
+  return { snapshot: decodeHead(reader), values: reader.rest() };
 }
 
-/** A snapshot as the raft core hands it over: index and term of the last entry in it, and its bytes. */
+/** A Raft snapshot: the index and term of its last entry, and in `data` the encoded state without clients' values. */
 export interface Snapshot {
   readonly index: RaftIndex;
   readonly term: bigint;
   readonly data: Uint8Array;
-  /** The values of clients; left out: the snapshot says nothing of them, and those that are there stay. */
+  /** The clients' values. If neither this nor `inParts` is set, an install keeps the existing values. */
   readonly values?: ValueRows;
-  /** They came in parts, which the store has put aside already (values-aside.ts). */
+  /** True if the values were streamed, and are already in the staging area (values-aside.ts). */
   readonly inParts?: boolean;
 }
