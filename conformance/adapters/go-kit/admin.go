@@ -44,12 +44,11 @@ type Ask func(ctx context.Context, member string) (CapabilityReport, error)
 
 type askKey struct{}
 
-// AskMember calls the Ask of the EnableRaftEnvelope from whose context ctx is derived, for code that gets only a
-// context.
+// AskMember is the Ask of the admin call from whose context ctx is derived.
 func AskMember(ctx context.Context, member string) (CapabilityReport, error) {
 	ask, is := ctx.Value(askKey{}).(Ask)
 	if !is {
-		return CapabilityReport{}, errors.New("AskMember: expected the context of EnableRaftEnvelope or a child of it")
+		return CapabilityReport{}, errors.New("AskMember: expected the context of an admin call or a child of it")
 	}
 	return ask(ctx, member)
 }
@@ -65,10 +64,18 @@ func (f Forward) Error() string { return "forward the call to " + string(f) }
 // rpc is a call of the admin service.
 type rpc struct {
 	name     string
-	cutover  *call                             // nil for GetCapability
+	cutover  *call                             // only for EnableRaftEnvelope
+	keyCall  *keyCall                          // only for a call of a KeyAdmin
 	probes   map[string]chan *CapabilityReport // by member; server.busy guards it
 	response EnableResponse
 	answer   *AdminNext
+}
+
+func (s *server) newRPC(n *node) *rpc {
+	s.given++
+	r := &rpc{name: fmt.Sprint("a", s.given), probes: map[string]chan *CapabilityReport{}}
+	n.leader.rpcs = append(n.leader.rpcs, r)
+	return r
 }
 
 func (s *server) adminOf(n *node) (Admin, error) {
@@ -95,18 +102,18 @@ func (s *server) admin(n *node, args AdminArgs) (reply AdminReply, err error) {
 	if s.refusesAsHalted(n) {
 		return reply, errHalted
 	}
-	s.given++
-	r := &rpc{name: fmt.Sprint("a", s.given), probes: map[string]chan *CapabilityReport{}}
+	var r *rpc
 	switch args.Rpc {
 	case "GetCapability":
+		r = s.newRPC(n)
 		r.answer = s.getCapability(store)
 		s.adoptHalt(n)
 	case "EnableRaftEnvelope":
+		r = s.newRPC(n)
 		s.enable(n, store, r, args)
 	default:
-		return reply, errUnsupported(args.Rpc)
+		return s.serveAdmin(n, args)
 	}
-	n.leader.rpcs = append(n.leader.rpcs, r)
 	return AdminReply{Call: r.name, Next: s.next(n, store, r)}, nil
 }
 
@@ -133,9 +140,9 @@ func (s *server) enable(n *node, store Admin, r *rpc, args AdminArgs) {
 		Forwarded:          OrZero(args.Forwarded),
 		Leader:             n.leader.follows,
 	}
-	ask := func(ctx context.Context, member string) (CapabilityReport, error) { return s.ask(ctx, r, member) }
+	ask := s.askOf(r)
 	r.cutover = s.startCall(n, true, func(ctx context.Context, reached Barrier) (index uint64, err error) {
-		ctx = context.WithValue(ctx, askKey{}, Ask(ask))
+		ctx = context.WithValue(ctx, askKey{}, ask)
 		r.response, err = store.EnableRaftEnvelope(ctx, request, ask, reached)
 		return r.response.AppliedIndex, err
 	})
@@ -148,6 +155,10 @@ func OrZero[T any](field *T) (value T) {
 		return *field
 	}
 	return value
+}
+
+func (s *server) askOf(r *rpc) Ask {
+	return func(ctx context.Context, member string) (CapabilityReport, error) { return s.ask(ctx, r, member) }
 }
 
 func (s *server) ask(ctx context.Context, r *rpc, member string) (CapabilityReport, error) {
@@ -170,6 +181,9 @@ func (s *server) next(n *node, store Admin, r *rpc) AdminNext {
 	if r.answer != nil {
 		return *r.answer
 	}
+	if r.keyCall != nil {
+		return s.nextOfKeyCall(n, store, r)
+	}
 	s.awaitStep(n, r.cutover, r.probes)
 	if _, answer := s.told(r.cutover); answer != nil {
 		r.answer = adminAnswer(store, r, answer)
@@ -179,12 +193,7 @@ func (s *server) next(n *node, store Admin, r *rpc) AdminNext {
 	s.busy.Lock()
 	defer s.busy.Unlock()
 	if len(r.probes) > 0 {
-		probes := AdminNext{Is: "probes"}
-		for member := range r.probes {
-			probes.Members = append(probes.Members, member)
-		}
-		sort.Strings(probes.Members)
-		return probes
+		return r.nextProbes()
 	}
 	if r.cutover.phase == CutoverPhaseIdle {
 		if waitsForTurn {
@@ -193,6 +202,16 @@ func (s *server) next(n *node, store Admin, r *rpc) AdminNext {
 		r.cutover.phase = CutoverPhaseGated
 	}
 	return AdminNext{Is: "waits", For: "barrier", Cutover: r.cutover.name}
+}
+
+// nextProbes needs server.busy.
+func (r *rpc) nextProbes() AdminNext {
+	probes := AdminNext{Is: "probes"}
+	for member := range r.probes {
+		probes.Members = append(probes.Members, member)
+	}
+	sort.Strings(probes.Members)
+	return probes
 }
 
 func adminAnswer(store Admin, r *rpc, answer *CutoverAnswer) *AdminNext {
@@ -254,5 +273,10 @@ func (s *server) adminPoll(n *node, args AdminCallArgs) (AdminNextReply, error) 
 }
 
 func (s *server) adminExpire(n *node, args AdminCallArgs) (AdminNextReply, error) {
-	return s.withRPC(n, args.Call, func(r *rpc) error { return s.expireCall(n, r.cutover) })
+	return s.withRPC(n, args.Call, func(r *rpc) error {
+		if r.keyCall != nil {
+			return s.expireTicket(n, &r.keyCall.caller)
+		}
+		return s.expireCall(n, r.cutover)
+	})
 }

@@ -17,8 +17,9 @@ type caller struct {
 	enqueue func() *caller
 	racer   *racer
 
-	source   Caller // of a ticket
-	isQueued bool   // it waited behind another proposal when the suite got its ticket
+	source    Caller // of a ticket
+	isQueued  bool   // it waited behind another proposal when the suite got its ticket
+	isKeyCall bool   // it is the caller of a keyCall
 
 	decides bool     // the store's error says what became of the entry
 	ended   *Refusal // why the kit has ended the call; nil: it has not

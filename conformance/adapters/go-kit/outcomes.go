@@ -18,6 +18,8 @@ func (s *server) ticketState(n *node, t *caller, applied uint64) (state string, 
 		return s.inferTicketState(n, t, applied)
 	case !t.returned || errors.Is(t.err, ErrUnknown):
 		return "unknown", nil
+	case t.isKeyCall && t.entry != nil: // the error is about the call, and this entry may only have prepared it
+		return s.inferTicketState(n, t, applied)
 	case errors.As(t.err, &refused):
 		return "done", s.named(t.err)
 	}

@@ -102,11 +102,16 @@ func (n *node) checkAnswers(c configuration, answers []*report) (reports []repor
 	return reports, nil
 }
 
-func (n *node) checkReport(member uint64, r *report) error {
+func isReportOf(member uint64, r *report) bool {
 	if r == nil {
-		return errMemberUnreachable
+		return false
 	}
-	if id := uint64(cutcheck.OrZero(r.FullNodeID)); id != 0 && id != member {
+	id := uint64(cutcheck.OrZero(r.FullNodeID))
+	return id == 0 || id == member
+}
+
+func (n *node) checkReport(member uint64, r *report) error {
+	if !isReportOf(member, r) {
 		return errMemberUnreachable
 	}
 	epoch := cutcheck.OrZero(r.LocalEpoch)

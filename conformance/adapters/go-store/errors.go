@@ -82,6 +82,16 @@ var (
 	errConfigurationChanged = reason("configuration-changed")
 )
 
+// The other admin RPCs.
+var (
+	errKeyIDsEqual     = reason("key-ids-equal")
+	errWrappedKeySize  = reason("wrapped-key-size")
+	errWritersCount    = reason("writers-count")
+	errWriterTwice     = reason("writer-twice")
+	errPurposeUnknown  = reason("purpose-unknown")
+	errKeyNotInSidecar = reason("key-not-in-sidecar")
+)
+
 // Starting.
 var (
 	errCutoverDivergence  = reason("cutover-divergence")

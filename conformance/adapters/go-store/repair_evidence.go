@@ -8,11 +8,15 @@ import (
 
 // attests is step 1 of repair/bound-evidence.
 func (n *node) attests(r report) bool {
-	return cutcheck.OrZero(r.ProtocolVersion) >= protocolVersion &&
-		cutcheck.OrZero(r.KekOpened) &&
-		cutcheck.OrZero(r.GroupCount) == 1 &&
+	return canTakeKeys(r) &&
 		cutcheck.OrZero(r.RaftDekLoaded) &&
 		uint64(cutcheck.OrZero(r.AppliedIndex)) >= n.state.KeyIndex
+}
+
+func canTakeKeys(r report) bool {
+	return cutcheck.OrZero(r.ProtocolVersion) >= protocolVersion &&
+		cutcheck.OrZero(r.KekOpened) &&
+		cutcheck.OrZero(r.GroupCount) == 1
 }
 
 // checkSameConfiguration is its step 4. A proposal for which nobody was asked passes.
