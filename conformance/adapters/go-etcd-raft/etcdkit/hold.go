@@ -18,7 +18,7 @@ type turn struct {
 }
 
 // Hold pauses an accepted proposal until the suite admits it, and then calls submit. ctx must derive from the one that
-// the kit gave to Propose or Cutover.
+// the kit gave to Propose, Cutover or an admin call.
 //
 // Discard the first result, which is the entry's index or 0. RawNode.Propose returns no index, so a store that uses
 // this one passes checks with knowledge that it lacks in production.

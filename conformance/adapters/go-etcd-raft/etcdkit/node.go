@@ -13,7 +13,9 @@ package etcdkit
 import (
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
+	"slices"
 	"sync"
 
 	cutcheck "cutcheck/adapters/go-kit"
@@ -184,8 +186,18 @@ func (n *Node) Install(args cutcheck.SnapshotInstallArgs) (reply cutcheck.Snapsh
 	if index <= n.status().applied {
 		return reply, cutcheck.Refuse("snapshot-old")
 	}
+	// The library delivers no snapshot whose last entry the log has, so a loop may drop its whole log at a snapshot, as
+	// raft.MemoryStorage does. The suite installs such snapshots too, so the entries after one come again with it.
+	var tail raft.Ready
+	last, _ := n.loop.Storage.LastIndex()
+	if logTerm, err := n.loop.Storage.Term(index); err == nil && logTerm == term && index < last {
+		if tail.Entries, err = n.loop.Storage.Entries(index+1, last+1, math.MaxUint64); err != nil {
+			return reply, err
+		}
+	}
 	return cutcheck.SnapshotInstallReply{Applied: args.Index}, n.run(newStep(func(rd *raft.Ready) {
 		setSnapshot(rd, index, term, n.members, args.Data)
+		rd.Entries = slices.Clone(tail.Entries)
 		n.stepDown()
 		n.now.raiseTerm(term)
 		n.now.commit, n.now.delivered = index, index
