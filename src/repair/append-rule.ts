@@ -38,7 +38,7 @@ export function checkAppend(facts: AppendFacts, { cutoverEntry, key }: AppendedF
     if (key === null) return;
   }
 
-  // 3. "The proposal is no cutover entry, and has the wrong encoding: refuse (`form-not-due`, informative)."
+  // 3. "The proposal has the wrong encoding: refuse (`form-not-due`, informative)."
   // A proposal gets its form when it is accepted, and a cutover or a rotation may have overtaken it since (H8).
   const isDue = recorded === 0n ? key === null : key === raftKey;
   if (!isDue) refuseForm(key, facts);
