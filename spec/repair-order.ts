@@ -23,14 +23,19 @@ export interface RepairStage {
   readonly ends: string;
   /** From this stage on, no written scenario has this harm. */
   readonly endsEvery?: StageHarm;
-  /** What it needs by reasoning, besides the measured needs of its repairs. */
+  /** What it needs besides the measured needs of its repairs. */
   readonly needs?: string;
+  /** What gets worse until a later stage. */
+  readonly risk?: string;
   readonly format: string;
   /** What a running cluster must do. */
   readonly rollout: string;
 }
 
 const PLAINTEXT_HALTS = 'plaintext halts the replicas';
+const WITH_KEYS = 'With keys, deploy [stages 1 to 4 together](rolling-upgrade.md)';
+const ANY_ORDER_WITHOUT_KEYS = `without keys, upgrade in any order. ${WITH_KEYS}`;
+const IDS_AND_GATE = "stage 2's key ids in the store, and a gate that reopens after a refused cutover entry";
 
 export const REPAIR_STAGES: readonly RepairStage[] = [
   {
@@ -43,7 +48,7 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     ends: 'halts from a leader change or a retried cutover',
     endsEvery: 'repeated nonce',
     format: 'unchanged',
-    rollout: 'upgrade every voter before the cutover',
+    rollout: `without keys, upgrade all voters and learners, and bootstrap only after stage 4. ${WITH_KEYS}`,
   },
   {
     title: 'Snapshots and compaction',
@@ -62,8 +67,11 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     ],
     ends: 'lost writes after an install, and refused starts after a compaction',
     endsEvery: 'plaintext entry',
-    format: '**store and snapshot gain key ids and indexes**',
-    rollout: 'upgrade the senders of snapshots first',
+    needs: 'key ids that every key entry writes to the store, as in rule 1 of '
+      + '[`replicated-verdict`](refuse-before-append.md#repairreplicated-verdict), '
+      + 'and a raft epoch that can change in a running process (elastickv)',
+    format: '**store and snapshot gain key ids and indexes**, and the reply to `ResyncSidecar` gains key purposes',
+    rollout: `${ANY_ORDER_WITHOUT_KEYS}, with the migration that fills the new fields`,
   },
   {
     title: 'Admin requests',
@@ -74,9 +82,9 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
       { clause: 'repair/registers-itself' },
     ],
     ends: 'halts from a wrong number in a request',
-    needs: 'no particular repair',
+    needs: `${IDS_AND_GATE}. Otherwise the leader refuses the cutover, and then blocks writes (elastickv)`,
     format: 'unchanged',
-    rollout: 'upgrade every voter, in any order',
+    rollout: ANY_ORDER_WITHOUT_KEYS,
   },
   {
     title: 'Replay and epochs',
@@ -87,9 +95,13 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     ],
     ends: 'halts at replayed key entries',
     endsEvery: 'refused start',
-    needs: "stage 2's row index",
+    needs: "stage 2's row index. If that can exceed the applied index, follow "
+      + '[the advice on replay](replay.md#if-the-row-index-can-exceed-the-applied-index), '
+      + 'or a node can cut over alone (elastickv)',
+    risk: 'until stage 7, a damaged applied index in the sidecar can hide a key or the storage cutover, '
+      + 'so some scenarios that passed before now fail (elastickv)',
     format: 'unchanged',
-    rollout: 'upgrade in any order',
+    rollout: ANY_ORDER_WITHOUT_KEYS,
   },
   {
     title: 'Key entries and members',
@@ -103,9 +115,12 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     ],
     ends: 'halts at conflicting key entries, and of members that cannot decrypt',
     endsEvery: 'halt',
-    needs: "stage 2's key ids in the store, and a gate that reopens after a refused cutover entry",
+    needs: `${IDS_AND_GATE}. A start-up guard that searches the log must `
+      + '[ignore rejected key entries](../6E-3/start-up-guards.md#6e-3sidecar-behind-log), '
+      + 'or it refuses healthy nodes (elastickv)',
     format: '**applying a key entry can give a different result**, and capability reports gain fields',
-    rollout: 'propose no key entry until every member is upgraded',
+    rollout: 'call no admin RPC that proposes an entry, and add no member, until every member is upgraded. '
+      + 'A leader must still register itself, or it refuses every write after the cutover',
   },
   {
     title: 'The gate',
@@ -138,7 +153,8 @@ export const REPAIR_STAGES: readonly RepairStage[] = [
     endsEvery: 'lost write',
     needs: "stage 2's key index",
     format: '**the log store and a new file hold an identity**',
-    rollout: 'upgrade before the cutover, or replace each member',
+    rollout: 'upgrade before the cutover, because `log-identity` refuses to start a node that cut over without it '
+      + '(measured). Otherwise replace each member, as the last step of [the upgrade](rolling-upgrade.md)',
   },
 ];
 

@@ -1,4 +1,4 @@
-/** What spec/repair/README.md calls measured: the published design plus some of the repairs. */
+/** What README.md and rolling-upgrade.md in spec/repair say of the published design plus some of the repairs. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { repairShownBy, stageOf } from '../../conformance/runner/report/missing-repairs.js';
@@ -9,6 +9,7 @@ import { ORDER_PAGE, REPAIR_STAGES } from '../../spec/repair-order.js';
 import { suite } from '../support/reference-run.js';
 import { decisionsOf, decisionsThrough, type Decision } from '../tools/repair-order/decisions.js';
 import { harmsOf, play, REPAIRED, type Build } from '../tools/repair-order/plays.js';
+import { playUpgrade, type History, type Mistake } from '../tools/repair-order/rolling-upgrade.js';
 import { harmTable, playStages, problemsOf, SMALL_SELECTION, WRITTEN } from '../tools/repair-order/stages.js';
 
 const repairs = REPAIR_STAGES.flatMap((stage) => stage.repairs);
@@ -107,4 +108,57 @@ test.serial('watermark does not help a node that has already compacted', async (
   t.is(await after({ repaired: [], upgrade }), 'refused start');
   // Only because the reference's store had a key index before the upgrade.
   t.is(await after({ repaired: [], upgrade: [...upgrade, ...decisionsNamed('sidecar-in-place')] }), 'passes');
+});
+
+const HISTORIES = {
+  'only keys': ['write'],
+  'a cutover': ['cutover', 'write'],
+  'both cutovers and rotations': ['storage cutover', 'cutover', 'storage rotation', 'raft rotation', 'write'],
+  'a lagging member before the cutover': ['storage cutover', 'n3 lags', 'write'],
+  'a lagging member after the cutover': ['cutover', 'n3 lags', 'write'],
+  'a missed rotation': ['n3 lags', 'raft rotation'],
+  'a missed cutover': ['n3 lags', 'cutover'],
+  'a crash in a rotation': ['n3 crashes in a rotation'],
+  'an index beyond the log': ["n3's index is raised too far"],
+} satisfies Record<string, History>;
+
+for (const [name, history] of Object.entries(HISTORIES)) {
+  test.serial(`the rolling upgrade keeps every write of a cluster with ${name}`, async (t) => {
+    t.is(await playUpgrade('proposal', history), null);
+    t.is(await playUpgrade('upstream', history), null);
+  });
+}
+
+const MISTAKES: readonly (readonly [step: number, Mistake[], keyof typeof HISTORIES, harm: string])[] = [
+  [1, ['replace a member at stage 1'], 'a cutover', 'n4 silently loses a write'],
+  [1, ['ship without stage 4'], 'both cutovers and rotations', 'n2 refuses open: local-epoch-rollback'],
+  [2, ['no migration at a start'], 'a cutover', 'n2 refuses admit: apply-refused'],
+  [2, ['no conversion of snapshots'], 'a lagging member before the cutover', 'n3 silently loses a write'],
+  [3, ["the sidecar's index as row index"], 'a crash in a rotation', 'n3 has other registry rows'],
+  [3, ["the store's index as key index"], 'a cutover', 'n2 refuses open: log-range'],
+  [3, ['keep an index beyond the log'], 'an index beyond the log', 'n3 has other keys or cutovers'],
+  [4, ['search the log'], 'a cutover', 'n2 refuses open: log-range'],
+  [
+    5, ['no conversion of snapshots'], 'a lagging member after the cutover',
+    'n3 refuses snapshot.install: snapshot-body',
+  ],
+  [5, ['keep a stale member', 'accept every old snapshot'], 'a missed rotation', 'n3 silently loses a write'],
+  [6, ['rotate during a rollback'], 'only keys', 'n1 silently loses a write'],
+  [7, ['keep a stale member'], 'a missed rotation', 'n3 refuses an old snapshot'],
+  [7, ['keep a stale member'], 'a missed cutover', 'n3 refuses an old snapshot'],
+  [10, ['roll back an unregistered member'], 'both cutovers and rotations', 'n3 refuses open: local-epoch-rollback'],
+  [11, ['take no new snapshots'], 'a cutover', 'n4 refuses snapshot.install: snapshot-body'],
+  [11, ['take no new snapshots'], 'a missed rotation', 'n4 refuses an old snapshot'],
+];
+
+for (const [step, mistakes, history, harm] of MISTAKES) {
+  test.serial(`the rolling upgrade needs step ${step}: ${mistakes.join(' and ')}, with ${history}`, async (t) => {
+    t.is(await playUpgrade('upstream', HISTORIES[history], mistakes), harm);
+  });
+}
+
+test.serial('the rolling upgrade needs step 9 only in the published design', async (t) => {
+  const mistakes = ['let an old member lead'] as const;
+  t.is(await playUpgrade('proposal', HISTORIES['a cutover'], mistakes), 'n1 halts: envelope-too-short');
+  t.is(await playUpgrade('upstream', HISTORIES['a cutover'], mistakes), null);
 });

@@ -12,6 +12,9 @@ export const decisionsOf = ({ clause, half }: Repair): readonly Decision[] =>
 export const decisionsThrough = (stage: number): Decision[] =>
   REPAIR_STAGES.slice(0, stage).flatMap(({ repairs }) => repairs).flatMap(decisionsOf);
 
+export const repairedOnly = (decisions: readonly Decision[]): Partial<Rules> =>
+  Object.fromEntries(decisions.map((name) => [name, repairedRules[name]]));
+
 export const unrepairedIn = (rules: Rules): Decision[] =>
   (Object.keys(repairedRules) as Decision[]).filter((name) => rules[name] !== repairedRules[name]);
 

@@ -10,13 +10,14 @@ import { wrapped } from '../publish/type-text.js';
 export const orderPage = (): string => readFileSync(pagePath(ORDER_PAGE), 'utf8')
   .replace(/(?<=<!-- generated: stages -->)[^]*?(?=<!-- end -->)/, `\n\n${REPAIR_STAGES.map(section).join('')}`);
 
-function section({ title, repairs, ends, endsEvery, needs, format, rollout }: RepairStage, at: number): string {
+function section({ title, repairs, ends, endsEvery, needs, risk, format, rollout }: RepairStage, at: number): string {
   const measuredEnd = endsEvery === undefined ? '' : ` The harm "${endsEvery}" no longer occurs (measured).`;
   const items = [
     `Repairs: ${repairs.map(link).join(', ')}.`,
     `Prevents: ${ends}.${measuredEnd}`,
     ...needs === undefined ? [] : [`Needs: ${needs}.`],
     ...repairs.flatMap(measuredNeeds),
+    ...risk === undefined ? [] : [`Risk: ${risk}.`],
     `Formats: ${format}.`,
     `Running cluster: ${rollout}.`,
   ];

@@ -18,7 +18,7 @@ import type { LoadedScenario } from '../../../conformance/suite/scenarios/load.j
 import type { StageHarm } from '../../../spec/repair-order.js';
 import { designOf } from '../../../src/node/design.js';
 import { repairedRules, type Rules } from '../../../src/node/rules.js';
-import { unrepairedIn, type Decision } from './decisions.js';
+import { repairedOnly, unrepairedIn, type Decision } from './decisions.js';
 
 export interface Build {
   readonly base: 'proposal' | 'upstream' | 'repaired';
@@ -63,9 +63,6 @@ export async function play(loaded: LoadedScenario, build: Build): Promise<Outcom
     directories.end();
   }
 }
-
-const repairedOnly = (decisions: readonly Decision[]): Partial<Rules> =>
-  Object.fromEntries(decisions.map((name) => [name, repairedRules[name]]));
 
 async function adapterOf({ base, repaired, upgrade = [] }: Build, differing: Set<Decision>) {
   const design = designOf({ ...watched(compositions[base], differing), ...repairedOnly(repaired) });
