@@ -34,7 +34,7 @@ const PARTS: readonly Part[] = [
   },
   {
     id: 'restarts', title: 'When nodes come back', says: 'Restarts, backups, copies and new members.',
-    pages: spec('repair/fresh-epoch', 'repair/keys-first', 'repair/log-identity', 'repair/log-decides', 'repair/bound-evidence', 'repair/no-early-index', '6E-3/start-up-guards', 'repair/groups', 'repair/README'),
+    pages: spec('repair/fresh-epoch', 'repair/keys-first', 'repair/log-identity', 'repair/log-decides', 'repair/bound-evidence', 'repair/no-early-index', '6E-3/start-up-guards', 'repair/groups', 'repair/README', 'repair/rolling-upgrade'),
   },
   {
     id: 'base', title: 'Bytes, keys and files', says: 'What an implementation reads and writes. For look-up.',
