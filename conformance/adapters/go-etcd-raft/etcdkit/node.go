@@ -1,5 +1,5 @@
-// Package etcdkit connects a Ready loop around etcd's raft.RawNode to cutcheck's Go kit. docs/adapter-guide.md has the
-// steps, and says what the suite cannot see in such a store.
+// Package etcdkit connects a Ready loop around etcd's raft.RawNode to cutcheck's Go kit.
+// conformance/adapters/go-etcd-raft/README.md has the steps, and says what the suite cannot see in such a store.
 //
 // RawNode is the side that the loop calls, and Node the side that the kit calls:
 //

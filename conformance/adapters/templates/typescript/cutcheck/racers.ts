@@ -273,7 +273,7 @@ export class Racers {
     return this.#payloads((call) => this.reasonsOf(call).length > 0 && !call.isCancelled && !this.hasExpired(call));
   }
 
-  /** The fields that the replies of all races have. See `race` in docs/protocol.md. */
+  /** The fields that the replies of all races have. See `race` in conformance/adapters/README.md. */
   get observations(): object {
     const stalled = this.started.filter((call) => this.isStalled(call)).map((call) => {
       const [data] = this.#payloads((write) => write === call);

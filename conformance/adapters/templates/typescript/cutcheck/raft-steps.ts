@@ -46,7 +46,7 @@ export interface RacedNode {
   readonly caps: readonly string[];
 }
 
-/** See `preempt` in docs/protocol.md. The kit adds `peer`. */
+/** See `preempt` in conformance/adapters/README.md. The kit adds `peer`. */
 export interface RaftArgs {
   readonly pipelined?: boolean;
   readonly snapshot?: Members;

@@ -13,7 +13,7 @@ type Event = typeof CALLER_EVENTS[number] | RaftEvent | 'raft';
 
 const isOfCaller = (event: Event): boolean => CALLER_EVENTS.some((one) => one === event);
 
-/** See `preempt` in docs/protocol.md. */
+/** See `preempt` in conformance/adapters/README.md. */
 type ScheduleArgs = Pick<RaftArgs, keyof RaftArgs> & {
   readonly before?: readonly Event[];
   readonly first: Event;
