@@ -171,12 +171,22 @@ func (n *node) requireReports(ctx context.Context, c configuration, check func(m
 // awaitEarlierEntries is check 7. It does not wait for a cutover entry, at which the gate refuses the RPC.
 func (n *node) awaitEarlierEntries(ctx context.Context) error {
 	err := n.await(ctx, func() bool {
-		return !n.repaired || n.closedByLog() || n.leaderReady() && !n.hasUnapplied(isEncryptionEntry)
+		return !n.repaired || n.closedByLog() || n.leaderReady() && !n.hasPendingKeyEntry()
 	})
 	if err == nil && n.leader == nil { // the context ends a moment after the term
 		return errNotLeader
 	}
 	return err
+}
+
+// hasPendingKeyEntry counts accepted entries too, since the second of two would be refused at its append.
+func (n *node) hasPendingKeyEntry() bool {
+	for _, p := range n.leader.pending {
+		if p.index == 0 && isEncryptionEntry(p.payload) && !isCutoverEntry(p.payload) {
+			return true
+		}
+	}
+	return n.hasUnapplied(isEncryptionEntry)
 }
 
 // proposeWithProposer proposes a rotation or a storage cutover, each of which registers one writer.
