@@ -39,6 +39,15 @@ export const LOOP_BUGS: readonly Edit[] = [
   } else if err := l.storage.save(rd);`],
 ];
 
+/** At a snapshot it drops its whole log, as `raft.MemoryStorage` does. With the bug, it keeps a conflicting tail. */
+export const DROPS_LOG_AT_SNAPSHOT: readonly Edit[] = [
+  SWITCH,
+  ['../../go-store/base_snapshot.go', 'if err := n.saveLog(n.log.compacted(s.State.Applied, s.Term));', `
+    log := raftLog{SnapshotIndex: s.State.Applied, SnapshotTerm: s.Term, Identity: n.log.Identity}
+    if bug == "keeps-tail" { log.Entries = n.log.between(s.State.Applied, n.log.lastIndex()) }
+    if err := n.saveLog(log);`],
+];
+
 export const STORAGE_BUGS: readonly Edit[] = [
   SWITCH,
   after('storage.go', 'save(rd raft.Ready) (err error) {', 'if bug == "no-hard-state" { rd.HardState = nil }'),

@@ -49,3 +49,9 @@ export const KEEPS_CALLERS_WAITING: readonly Edit[] = [
   before('6e2_apply_hook.go', 'if p := n.proposalOf(e); p != nil {', 'n.answerWaiters(e, result)'),
   before('base_snapshot.go', 'staged := n.state', 'defer n.notify()'),
 ];
+
+/** It is no `KeyAdmin`, so it serves only `EnableRaftEnvelope` and `GetCapability`. */
+export const WITHOUT_KEY_ADMIN: readonly Edit[] = [
+  ['main.go', 'hello.Caps = append(hello.Caps, "admin")', ''],
+  ['6e1_admin.go', ') ServeAdmin(', ') serveAdmin('],
+];
