@@ -33,7 +33,7 @@ test('the default subset has every row and column of every table but the pairs',
     .filter((name) => !/^writes 2 (log-[23]|fsm-3)$/.test(name)));
   t.deepEqual([...namesIn(subset)].sort(), [...namesIn(cells)].sort());
   const played = (table: string): number => subset.filter(({ path }) => path[0] === table).length;
-  t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [60, 12, 12]);
+  t.deepEqual(['pairs', 'key-pairs', 'epochs'].map(played), [60, 12, 13]);
 });
 
 test('the default subset has the cells in which elastickv has failed', (t) => {

@@ -12,10 +12,12 @@ const EPOCHS: Readonly<Record<string, (own: number) => number>> = {
   equal: (own) => own, above: (own) => own + 4, 65534: () => 65534, 65535: () => 65535,
 };
 const KEYS = ['active', 'earlier'] as const;
-const MOMENTS = { start: 'at its start', election: 'at its election', registration: 'when it registers' } as const;
+const MOMENTS = {
+  start: 'at its start', election: 'at its election', registration: 'when it registers', install: 'in a snapshot',
+} as const;
 
 const BY_DEFAULT: readonly string[] = [
-  'equal/active/start', 'equal/active/election', 'equal/earlier/election',
+  'equal/active/start', 'equal/active/election', 'equal/earlier/election', 'equal/active/install',
   'above/earlier/start', 'above/active/registration', 'above/earlier/registration',
   '65534/active/start', '65534/earlier/election', '65534/active/registration',
   '65535/earlier/start', '65535/active/election', '65535/earlier/registration',
@@ -42,7 +44,7 @@ export function* epochCells(): Generator<Cell> {
         const used = name === 'equal' && moment === 'registration' ? epoch - 1 : epoch;
         const row = { epoch, used, moment, isOfEarlierKey: key === 'earlier', mayExhaust: epoch >= 65534 };
         yield {
-          path: ['epochs', name, key, moment], since: '0.10.0',
+          path: ['epochs', name, key, moment], since: moment === 'install' ? '0.16.0' : '0.10.0',
           title: `The node finds its registry row under the ${key} key ${MOMENTS[moment]}, with the epoch ${epoch}`,
           isDefault: BY_DEFAULT.includes(`${name}/${key}/${moment}`),
           write: () => wrapsInFreshEpochs(meetRow(new Script(), row), row),
@@ -78,7 +80,9 @@ function meetRow(cell: Script, row: Row): Script {
 
   cell.receive({ cutover: { plain: cutover('raft', { key: isOfEarlierKey ? 'raft-2' : 'raft-1' }) } }).apply();
   cell.isEncrypted = true;
-  cell.receive({ row: cell.entryOf(payload) });
+  const entries = { row: cell.entryOf(payload) };
+  if (moment === 'install') cell.replicate().receive(entries, 'n2').apply('n2').install();
+  else cell.receive(entries);
   return moment === 'start' ? restartAndLead(cell.apply(), row) : cell.elect().sync();
 }
 

@@ -7,7 +7,7 @@ import type { Caller as Source } from '../../protocol/leader-operations.js';
 import type { Pattern, Payload, ScenarioEntry } from '../scenarios/schema.js';
 import { bootstrap, write, type Purpose, type Writer } from './entries.js';
 import { changesForm, keysAfter, type KeyState } from './key-state.js';
-import { MAY_REFUSE, Script, type Caller } from './script.js';
+import { capableReport, MAY_REFUSE, Script, type Caller } from './script.js';
 
 export type Member = 'n4' | 'n5' | 'n6';
 
@@ -351,10 +351,7 @@ export class History extends Script {
   }
 
   #report(member: Member, instead: Readonly<Record<string, Pattern>> | null): this {
-    const yes = {
-      encryption_capable: true, sidecar_present: true, full_node_id: { $node: member }, local_epoch: 0,
-      protocol_version: 1, kek_opened: true, raft_dek_loaded: true, group_count: 1, applied_index: `${this.applied}`,
-    };
+    const yes = capableReport(member, `${this.applied}`);
     return this.do('capability', { call: this.caller.name, of: member, says: instead && { ...yes, ...instead } });
   }
 }
