@@ -14,6 +14,8 @@ export const overlookedCaseMutants: readonly EditedMutant[] = [
       ['repair/members-keep-starting', 'configuration?.members.find(', `configuration?.${VOTERS}.find(`],
       ['repair/members-keep-starting', 'if (owner === fullNodeId) continue;',
         'if (owner === fullNodeId || configuration?.members.some((one) => one.fullNodeId === owner)) continue;']],
+    ['join-knows-learners-by-rows', 'repair/members-keep-starting', 'overlooks a learner without a registry row',
+      ['repair/members-keep-starting', 'configuration?.members.find(', `configuration?.${VOTERS}.find(`]],
     ['writer-ignores-learners', 'repair/members-keep-starting', "gives a learner's row to another node",
       ['repair/bound-evidence', 'members.find(', `${VOTERS}.find(`]],
     ['cutover-ignores-learners', 'repair/derived-identity', 'checks the ids and rows of voters only',
