@@ -10,6 +10,9 @@ import { actionAt, beatsOf, broughtUp, setUp, type Beat } from './narration.js';
 /** A sentence of a story, in Markdown, and the steps of the scenario that it sums up. */
 export type StoryStep = Pick<Beat, 'from' | 'to' | 'says'>;
 
+/** In characters. A longer step is cut off. */
+const LONGEST_STEP = 600;
+
 /**
  * The steps as the console, the report and the findings tell them. The set-up is one, and so is each run of
  * replication steps.
@@ -25,7 +28,8 @@ export function storySteps(run: Run, failing?: number): StoryStep[] {
   let isReplicating = false;
   for (const beat of beats.filter(({ from }) => from > folded)) {
     const replicates = beat.kind === 'carries' && beat !== alone;
-    const previous = isReplicating && replicates ? steps.pop() : undefined;
+    const fits = joinSentences(steps.at(-1)?.says ?? '', beat.says).length <= LONGEST_STEP;
+    const previous = isReplicating && replicates && fits ? steps.pop() : undefined;
     steps.push({ from: (previous ?? beat).from, to: beat.to, says: joinSentences(previous?.says ?? '', beat.says) });
     isReplicating = replicates;
   }
@@ -42,7 +46,7 @@ export const joinSentences = (first: string, second: string): string =>
 /** @param last the last step of the scenario to tell */
 export function storyOf(followed: readonly Followed[], played: Played, last: number): StoryStep[] {
   return storySteps({ steps: wentBy(followed, played) }, last)
-    .filter(({ from }) => from <= last).map((step) => ({ ...step, says: printable(plainText(step.says), 600) }));
+    .filter(({ from }) => from <= last).map((step) => ({ ...step, says: printable(plainText(step.says), LONGEST_STEP) }));
 }
 
 /** The action of each step, as `show`, `replay` and transcripts have it. */

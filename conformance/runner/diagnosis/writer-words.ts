@@ -2,27 +2,20 @@
 import { nodeId16 } from '../../suite/oracle/keys.js';
 import { nodeIdOf } from '../../suite/scenarios/expand.js';
 import { NODES, type Payload } from '../../suite/scenarios/payloads.js';
-import type { Standing } from '../../suite/scenarios/standing.js';
 import { KNOWN_WRITER } from '../../suite/tables/entries.js';
 
-interface Writer { readonly node: string; readonly epoch: number }
-
-export function payloadOf({ source }: Standing): Payload | undefined {
-  if (source === undefined) return undefined;
-  if ('sealed' in source) return source.sealed.payload;
-  return 'plain' in source ? source.plain : undefined;
-}
-
-/** Those that the suite has written. */
-export const payloadsIn = (log: readonly Standing[]): Payload[] => log.flatMap((entry) => payloadOf(entry) ?? []);
+interface Writer { readonly node: string; readonly epoch: number; readonly key?: string | undefined }
 
 function writersIn(payload: Payload): readonly Writer[] {
   if ('bootstrap' in payload) return payload.bootstrap.writers;
   if ('registration' in payload) return [payload.registration];
-  if ('rotation' in payload) return [payload.rotation.proposer];
-  if ('storage_cutover' in payload) return [payload.storage_cutover.proposer];
-  return 'cutover' in payload ? [payload.cutover.proposer] : [];
+  if ('rotation' in payload) return [proposerOf(payload.rotation)];
+  if ('storage_cutover' in payload) return [proposerOf(payload.storage_cutover)];
+  return 'cutover' in payload ? [proposerOf(payload.cutover)] : [];
 }
+
+const proposerOf = ({ key, proposer }: { key: string; proposer: Writer }): Writer =>
+  ({ ...proposer, key: proposer.key ?? key });
 
 const id16Of = (node: string): number => nodeId16(nodeIdOf(node));
 const isMember = (node: string): boolean => NODES.some((member) => member === node);
@@ -43,14 +36,14 @@ function bootstrapRows(rows: readonly Writer[]): string[] {
 
 /** The last earlier row that makes the registry refuse this writer. */
 function conflictOf(writer: Writer, earlier: readonly Payload[]): string[] {
-  const row = earlier.flatMap(writersIn).findLast(({ node, epoch }) =>
+  const row = earlier.flatMap(writersIn).filter(({ key }) => key === writer.key).findLast(({ node, epoch }) =>
     id16Of(node) === id16Of(writer.node) && (nodeIdOf(node) !== nodeIdOf(writer.node) || epoch > writer.epoch));
   if (row === undefined) return [];
   const collides = row.node !== writer.node && row.node.startsWith('n');
   return [`an earlier entry has registered ${writerText(row)}${collides ? ' and the same 16-bit id' : ''}`];
 }
 
-/** A parenthesis to follow the name of the entry, or nothing. @param earlier the payloads before it */
+/** A parenthesis to follow the name of the entry, or nothing. @param earlier the accepted payloads before it */
 export function writerWords(payload: Payload | undefined, earlier: readonly Payload[]): string {
   if (payload === undefined) return '';
   const writers = writersIn(payload);

@@ -4,7 +4,9 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
 import { groupOf, type Payload } from '../../suite/scenarios/payloads.js';
 import type { Step } from '../../suite/scenarios/schema.js';
+import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Moment, Played } from '../cluster/played.js';
+import { effectiveLogOf } from '../invariants/effective-log.js';
 import { lacksValidAnswer } from '../report/symptoms.js';
 
 /** One step as it went on one node. */
@@ -24,8 +26,8 @@ export interface Went {
   readonly origin: Moment | undefined;
   /** The node of that step. */
   readonly owner: string | undefined;
-  /** The payloads that earlier steps have proposed. */
-  readonly proposed: readonly Payload[];
+  /** The payloads that the scenario has given these entries of the node's log, except those that were rejected. */
+  readonly acceptedIn: (log: readonly Standing[]) => Payload[];
 }
 
 /** The steps of a play. */
@@ -35,6 +37,8 @@ export interface Run { readonly steps: readonly Went[] }
 export function wentBy(steps: readonly Followed[], { moments, stopped }: Pick<Played, 'moments' | 'stopped'>): Went[] {
   const wrapped = new Map<string, string>();
   const name = labelWords(steps.map(({ step }) => step));
+  const effectiveLog = effectiveLogOf(moments);
+  const proposed = new Map(steps.flatMap(({ step }) => 'source' in step ? [[step.ticket, step.payload] as const] : []));
   return steps.map((followed) => {
     const own = moments.filter(({ step, node }) => step === followed.number && node === followed.step.on);
     const [made] = own.flatMap((moment) => moment.made ?? []);
@@ -56,7 +60,8 @@ export function wentBy(steps: readonly Followed[], { moments, stopped }: Pick<Pl
       isUnanswered: stopped?.step === followed.number && stopped.node === followed.step.on && lacksValidAnswer(stopped),
       owner: source?.step.on,
       origin: moments.find(({ step }) => step === source?.number),
-      proposed: steps.flatMap(({ step, number }) => number < followed.number && 'payload' in step ? step.payload ?? [] : []),
+      acceptedIn: (log) => effectiveLog(followed.step.on, log)
+        .flatMap((entry) => payloadOf(entry) ?? proposed.get(entry.by ?? '') ?? []),
       asked: askedBefore(followed.step, steps, earlier),
     };
   });
@@ -76,4 +81,11 @@ function provides(earlier: Step, step: Step): boolean {
   }
   if (!('edit' in step) || !('edit' in earlier)) return false;
   return 'restore' in step.edit && 'keep' in earlier.edit && earlier.edit.keep === step.edit.restore;
+}
+
+/** Of an entry that the suite has written. */
+export function payloadOf({ source }: Standing): Payload | undefined {
+  if (source === undefined) return undefined;
+  if ('sealed' in source) return source.sealed.payload;
+  return 'plain' in source ? source.plain : undefined;
 }
