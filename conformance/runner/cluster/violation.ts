@@ -14,9 +14,10 @@ export interface Broken extends Unexpected {
    * `chain`: a wrong chain, which `chainDifference` can explain. `ended-term`: a caller whose term has ended.
    * `halt`: a halt at an entry that was applied before. `second-call`: a leader that has reported the cutover,
    * and is not writable while another cutover call is still in progress. `plaintext`: above the cutover.
-   * `acknowledgement`: of a write that another entry has replaced.
+   * `acknowledgement`: of a write that another entry has replaced. `false-success`: a reported cutover that has not
+   * taken effect.
    */
-  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext' | 'acknowledgement';
+  readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext' | 'acknowledgement' | 'false-success';
   /** Of a wrong chain: the state machine has got every payload, but one twice or too early. */
   readonly isLossless?: boolean;
   /** Of a registry that differs: the earlier state at the same index. */
@@ -24,6 +25,8 @@ export interface Broken extends Unexpected {
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */
   readonly since?: string | undefined;
 }
+
+export const isFalseSuccess = ({ about }: Broken): boolean => about === 'false-success';
 
 /** A violation that shows in no answer to `open` or `apply`: on a node of the audit, or behind a refusal. */
 export interface Violation { readonly invariant: Invariant; readonly expected: string; readonly got: string }

@@ -9,7 +9,7 @@ import type { Followed } from '../../suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
 import { nextHeal } from '../cluster/failed-writes.js';
 import { opOf, type Played } from '../cluster/played.js';
-import type { Broken } from '../cluster/violation.js';
+import { isFalseSuccess, type Broken } from '../cluster/violation.js';
 import type { Violations } from '../invariants/index.js';
 import { resultsOf } from '../invariants/watched.js';
 import { followsFailedWrite } from './failed-write.js';
@@ -64,7 +64,9 @@ export function excuseViolations(reference: HistoryPlay, store: HistoryPlay): {
   for (const [invariant, place] of store.violations) {
     const violation = { invariant, ...place };
     const ofReference = reference.violations.flatMap(([name, one]) =>
-      name === invariant && !followsFailedWrite(name, one, reference.played) ? one : []);
+      name === invariant && !followsFailedWrite(name, one, reference.played) ? one : [])
+      // The two rules of I11 do not excuse each other.
+      .filter((one) => isFalseSuccess(one) === isFalseSuccess(place));
     const setting = { reference, store, ofReference, illegalStep };
     const excuse = historyExcuse.options.find((name) => EXCUSES[name](violation, setting));
     if (excuse === undefined) counted.push(violation);

@@ -1,10 +1,12 @@
 /**
- * Watches what a leader owes to whom it told that the cutover is applied (I11): as long as it leads, it can seal, and it takes
- * writes.
+ * Watches a leader that reports a cutover (I11). That cutover has taken effect on it, and as long as it leads, it can
+ * seal, and it takes writes.
  */
+import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
+import { cutoverIn } from '../../suite/scenarios/standing.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
@@ -27,8 +29,26 @@ export class LeaderWatch implements Watcher {
   readonly #told = new Map<string, Told>();
   /** The calls that have their answer: it is told once. */
   readonly #answered = new Set<string>();
+  /** The names of the calls of `EnableRaftEnvelope`. */
+  readonly #rpcs = new Set<string>();
 
-  see({ moment, step, found }: Seen): void {
+  see(seen: Seen): void {
+    const reported = this.#reportedCutover(seen);
+    if (reported !== null) checkTookEffect(reported, seen);
+    this.#checkWritable(seen);
+  }
+
+  /** The index in the answer "applied" or "already active", of a cutover call or of the RPC. */
+  #reportedCutover({ moment: { outcome }, step }: Seen): bigint | null {
+    if (!('call' in step) || !('ok' in outcome)) return null;
+    if (step.op === 'admin' && step.rpc === 'EnableRaftEnvelope') this.#rpcs.add(step.call);
+    const { answer, next } = outcome['ok'] as { answer?: CutoverAnswerMessage; next?: AdminNextMessage };
+    if (answer?.is === 'applied') return BigInt(answer.index);
+    const isSuccess = this.#rpcs.has(step.call) && next?.is === 'answer' && next.code === 'OK';
+    return isSuccess ? BigInt(next.response?.applied_index ?? 0) : null;
+  }
+
+  #checkWritable({ moment, step, found }: Seen): void {
     const { node, op, outcome } = moment;
     if (op === 'role' && 'ok' in outcome && 'is' in step) {
       this.#told.delete(node);
@@ -74,4 +94,16 @@ export class LeaderWatch implements Watcher {
     this.#leads.delete(node);
     this.#told.delete(node);
   }
+}
+
+function checkTookEffect(reported: bigint, { moment, effective, watched, found }: Seen): void {
+  // A sidecar that the suite has put there may have the cutover of another log.
+  if (moment.log === null || watched.hasEditedSidecar) return;
+  // If the node has recorded an entry that should have had no effect, other invariants say so.
+  const recorded = moment.log.find(({ index, form }) => index === watched.cutover && form === 'cutover');
+  const cutover = recorded?.index ?? cutoverIn(effective.filter(({ index }) => index <= watched.applied));
+  if (cutover === reported) return;
+  const truth = cutover === null ? `no cutover has taken effect on ${moment.node}` : `the cutover is at ${cutover}`;
+  const got = `the call reports success with the index ${reported}, but ${truth}`;
+  found('I11', 'success only with the index of a cutover that has taken effect', got, 'false-success', '0.16.0');
 }

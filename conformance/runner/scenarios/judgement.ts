@@ -4,7 +4,7 @@ import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
-import { SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
+import { isFalseSuccess, SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
@@ -45,12 +45,13 @@ export function verdictsOn(
     const end = until?.[scenario.id];
     const first = broken.get(invariant);
     // What a profile requires of an audit or of a refused step, the checks of the scenario say.
-    const isUnrequired = first !== undefined && (first.since !== undefined || isEarlyAnswer(first));
+    const isUnrequired = first !== undefined && !isFalseSuccess(first)
+      && (first.since !== undefined || isEarlyAnswer(first));
     const found = end !== undefined && isUnrequired ? undefined : first;
     const wentWrongAt = found?.step ?? played.stopped?.step ?? Infinity;
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found !== undefined) {
-      const since = end === undefined ? found.since : requiredSince(scenario.id, invariant);
+      const since = end === undefined || isFalseSuccess(found) ? found.since : requiredSince(scenario.id, invariant);
       const words = found.about === 'chain' ? chainExplanation(plays, found.node, found.step) : null;
       const violation = { ...found, ...words, since: goKitSince(invariant, found, played) ?? since };
       const failure = { ...brokenFailure(violation, scenario), ...harmOfViolation(invariant, violation) };

@@ -42,8 +42,8 @@ export function joinResults(...plays: readonly Results[]): Results {
 
 /** As within one play, a violation that only a later version finds, or that `proposal` allows, comes last. */
 const byPrecedence = (left: Broken, right: Broken): number =>
-  Number(left.since !== undefined) - Number(right.since !== undefined)
-  || Number(isEarlyAnswer(left)) - Number(isEarlyAnswer(right)) || left.step - right.step;
+  Number(isEarlyAnswer(left)) - Number(isEarlyAnswer(right))
+  || Number(left.since !== undefined) - Number(right.since !== undefined) || left.step - right.step;
 
 /** All that went wrong in a play. */
 export const failuresIn = ({ verdicts, broken, stopped, failedReset }: Results): PlayFailure[] => [
