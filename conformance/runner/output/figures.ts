@@ -19,6 +19,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     ...gaps.length === 0 ? [] : ['To test more ("cutcheck book adapter-guide" explains each declaration):', ...gaps],
     ...labelled('declared: ', declarationLine(tallied)),
     ...undeclared.length === 0 ? [] : labelled('not declared: ', undeclared.join(', ')),
+    ...overlapLines(tallied),
     ...raceDetectorLines(tallied),
     requiredLine(report),
     ...missingClauses(tallied, report),
@@ -26,6 +27,16 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     ...scenarioLines(report, tallied),
     ...excusedList(report.excused ?? []),
   ];
+}
+
+const BESIDE_LOOP = [['apply.beside-loop', 'an apply'], ['compact.beside-loop', 'a compaction']] as const;
+
+/** They are no gap of a store that does all this in its Raft loop. */
+function overlapLines({ hello }: Tally): string[] {
+  if (hello?.caps.includes('preempt.pairs') !== true) return [];
+  return BESIDE_LOOP.filter(([capability]) => !hello.caps.includes(capability)).flatMap(([capability, what]) =>
+    labelled('not played: ', `races in which ${what} overlaps a step of the Raft loop. `
+      + `If any part of it runs beside that loop, declare "${capability}" in "caps"`));
 }
 
 /** It is no gap of the run, since one build has the detector and another plays the rest. */
