@@ -29,6 +29,8 @@ export interface Moment {
   readonly made: Standing | null;
   /** The plain payload that it was given to propose, as hex. */
   readonly proposed: string | null;
+  /** Of a restore of the log or the state that copied nothing: the role and its pattern, in words. */
+  readonly emptyRestore?: string;
   /** The schedules that the step has forced. */
   readonly schedules?: ScheduleCounts;
   /** The leader has put the step's request off. A `commit` or `apply` with this field is the suite's addition. */
