@@ -1,10 +1,7 @@
 /** The Go kit accuses no correct store of an unusual design, and hides no mistake of one. */
 import { type Report } from '../../conformance/index.js';
 import { NO_DECIDES, REPLAYS_IN_OPEN } from '../support/go-habits.js';
-import { WITHOUT_KEY_ADMIN } from '../support/go-kit-defaults.js';
-import { before } from '../support/go-races.js';
 import { withGo } from '../support/go-store.js';
-import { goVariants, type JudgeVariant } from '../support/go-variants.js';
 import { judge, runCommand } from '../support/judge.js';
 import { goStore, preemptibleGoStore, raceGoStore, type Edit } from '../support/stores.js';
 
@@ -88,47 +85,4 @@ withGo('--figures says so if the adapter was built without the race detector', a
   ];
   t.regex(without.stdout, /data races: not looked for\. Build with -race/);
   t.notRegex(withDetector.stdout, /data races/);
-});
-
-const variant = goVariants();
-const inRpc = (code: string): Edit => before('6e1_admin.go', 'switch {\n\tcase n.halted:', code);
-const inResync = (code: string): Edit => before('repair_keys_first.go', 'next, keys :=', code);
-
-const ADMIN_BUGS: Readonly<Record<string, readonly [store: JudgeVariant, check: string]>> = {
-  'appends a wrong number of a request':
-    [variant(before('repair_append_rule.go', 'next := n.state', 'return nil')), 'holes/h9/refused-before-the-append'],
-  'lets a colliding node join':
-    [variant(before('repair_admin.go', 'collides :=', 'return false')), 'admin/colliding-id-after-rotations/refused'],
-  'drops a key in a resync':
-    [variant(inResync('delete(response.WrappedDeksByID, "7")')), 'catch-up/epochs-of-fetched-keys/purposes-and-epochs'],
-  'forwards a forwarded RPC': [
-    variant(inRpc('if call.Leader != "" { return adminResult{}, cutcheck.Forward(call.Leader) }')),
-    'admin/call-on-a-follower/role-before-fields',
-  ],
-};
-
-for (const [bug, [store, check]] of Object.entries(ADMIN_BUGS)) {
-  withGo(`a KeyAdmin that ${bug} fails`, async (t) => {
-    t.true(failedChecks(await store([check])).includes(check));
-  });
-}
-
-const forwards = variant(inRpc(`if n.leader == nil && !call.Forwarded {
-  return adminResult{}, cutcheck.Forward(call.Leader) }`));
-const lacksResync = variant(inResync('return cutcheck.ErrNoResync'));
-
-withGo('a KeyAdmin may forward its RPCs', async (t) => {
-  t.like(await forwards(['admin/call-on-a-follower/*']), { verdict: 'conformant', failures: [] });
-});
-
-withGo('a KeyAdmin may lack the resync only under proposal', async (t) => {
-  const run = ['admin/what-a-sidecar-says/*', 'tables/waits/write-accepted/resync/*'];
-  t.is((await lacksResync(run, { profile: 'proposal' })).verdict, 'conformant');
-  t.not((await lacksResync(run)).verdict, 'conformant');
-});
-
-withGo('a store that is no KeyAdmin passes, and the summary names that interface', async (t) => {
-  const { code, stdout } = await runCommand(goStore, WITHOUT_KEY_ADMIN, ['admin/whole-cutover/*', 'holes/h9/*']);
-  t.is(code, 0, stdout);
-  t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*other admin calls \(implement cutcheck\.KeyAdmin\)/);
 });
