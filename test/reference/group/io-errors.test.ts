@@ -13,8 +13,8 @@ import { IO_STEPS } from '../../tools/simulate/io-errors.js';
 import { planRun } from '../../tools/simulate/plan.js';
 import { simulate } from '../../tools/simulate/run.js';
 
-/** In 0.14.0, a replica skipped a key entry with the first three, and a leader was stuck with the next two. */
-const SEEDS = [18, 81, 135, 180, 225, 9, 27];
+/** In 0.14.0, a replica skipped a key entry with the first three. */
+const SEEDS = [18, 81, 135, 9, 27];
 
 test('after I/O errors, a simulated group takes a write, and its replicas have the same keys', async (t) => {
   const lines: string[] = [];
@@ -23,6 +23,17 @@ test('after I/O errors, a simulated group takes a write, and its replicas have t
     t.is(finding, null, `seed ${seed}`);
   }
   t.deepEqual(IO_STEPS.filter((kind) => !lines.some((line) => line.includes(`gets EIO (${kind})`))), []);
+});
+
+test('a new leader that cannot write its fresh epoch halts, and its group recovers', async (t) => {
+  for (const seed of [63, 117]) {
+    const lines: string[] = [];
+    const { finding } = await simulate(planRun(seed, 'repaired'), (line) => lines.push(line));
+    t.is(finding, null, `seed ${seed}`);
+    // A change to the simulation can move a seed away from this case. Then choose another one.
+    const events = lines.filter((line) => / transfer leadership | halts: /.test(line)).join('\n');
+    t.regex(events, /transfer leadership (n\d): done.*\n.* \1 halts: write-failed/, `seed ${seed} reaches the halt`);
+  }
 });
 
 test('whichever file a new single node cannot write, its start is refused', async (t) => {
