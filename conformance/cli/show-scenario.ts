@@ -121,5 +121,6 @@ function checkWords(check: ScenarioCheckSpec): string[] {
     ...(check.expect === undefined ? [] : [`  expect  ${describeExpected(check.expect)}`]),
     ...(check.any_of ?? []).map((one, at) => `  ${at === 0 ? 'either' : '    or'}  ${describeExpected(one)}`),
     ...(check.never ?? []).map((one) => `  never   ${describeExpected(one)}`),
+    ...(check.under_proposal ? [`  under proposal, expect ${describeExpected(check.under_proposal)}`] : []),
   ];
 }

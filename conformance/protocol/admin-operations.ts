@@ -106,5 +106,5 @@ export const adminOperations = {
   'admin.expire': { args: adminCallArgs, ok: goesOn, needs: 'admin.enable', about: 'Cancel the call. If its entry is not in the log yet, never append it. An appended entry stays, and may still be applied.' },
   'members': { args: membersArgs, ok: done, needs: 'admin.enable', about: 'Tell the node the members of its group.' },
   'members.add': { args: addMemberArgs, ok: began, needs: 'admin', about: 'Run the checks and registrations that precede a membership change, and answer `OK` if it may go ahead. Do not append the change itself: the outcome of `OK` is `not-appended`, even if the call has appended registrations. Treat a node that is already a member, even the leader, as a learner that becomes a voter: check it, and register nothing.' },
-  'sidecar.resync': { args: resyncArgs, ok: done, needs: 'admin', about: 'Give a node the keys that the leader returned to `ResyncSidecar`. They must be durable before you answer.' },
+  'sidecar.resync': { args: resyncArgs, ok: done, needs: 'admin', about: 'Give a node the keys that the leader returned to `ResyncSidecar`. They must be durable before you answer. Under `proposal`, a store without a resync answers `unsupported`.' },
 } as const;

@@ -14,13 +14,16 @@ export interface Stop {
   readonly reasons?: readonly string[];
   /** The adapter has marked its fault as one that would end a real process. */
   readonly panic?: true;
-  /** An older kit cannot go on from here. The remaining checks are not run. */
-  readonly isKitLimit?: true;
+  /** The adapter cannot go on from here, and need not. The remaining checks are not run. */
+  readonly isPermitted?: true;
   /** The counts of the search for a race that it has ended. */
   readonly schedules?: ScheduleCounts;
   /** The schedule of that race which got no answer, in words. */
   readonly schedule?: string;
 }
+
+/** Why a play ends at the resync of a store that has none, as `repair/keys-first` permits under `proposal`. */
+export const NO_RESYNC = 'the store does not support "sidecar.resync", so the play ended there';
 
 /** The result of a request. */
 export type Told =

@@ -79,6 +79,8 @@ export interface Played {
   readonly failedReset?: Stop | undefined;
   /** The step behind which there is nothing more to see, since what it needs died with a node; null: it went to its end. */
   readonly over: number | null;
+  /** If the store has ended the play at that step in a permitted way: why the rest is not run. */
+  readonly whyOver?: string | undefined;
   /** So many indexes the logs of the nodes leave out before the first entry. */
   readonly before?: bigint;
   /** The results of the searches on the disks; null or absent: nothing was searched. */

@@ -23,9 +23,13 @@ type Members = Readonly<Record<string, unknown>>;
 
 const okOf = (told: Told): Members | null => 'outcome' in told && 'ok' in told.outcome ? told.outcome['ok'] as Members : null;
 
+/** What an admin call needs next, or its answer. Undefined for the outcome of any other operation. */
+export const nextOf = (outcome: Outcome): AdminNextMessage | undefined =>
+  okOf({ outcome })?.['next'] as AdminNextMessage | undefined;
+
 /** If an admin call has ended with an error and appended nothing, the same as a refusal of its proposal. */
 export function refusalOfCall(outcome: Outcome): Outcome | null {
-  const next = okOf({ outcome })?.['next'] as AdminNextMessage | undefined;
+  const next = nextOf(outcome);
   if (next?.is !== 'answer' || next.code === 'OK' || next.outcome !== 'not-appended') return null;
   return { refused: { reasons: next.reasons ?? [] } };
 }
@@ -58,7 +62,7 @@ export class Administering {
     const cancelsQueued = step.op === 'admin.expire' && this.#queued.has(step.call);
     const told = await this.#answerOwnProbe(step, await this.#do(step));
     if (!('outcome' in told)) return told;
-    const next = okOf(told)?.['next'] as AdminNextMessage | undefined;
+    const next = nextOf(told.outcome);
     const isUnanswered = cancelsQueued && next?.is === 'answer' && next.outcome === 'unknown';
     const rpc = 'call' in step ? this.#rpcs.get(step.call) : undefined;
     const outcome = next && rpc ? { ok: { ...okOf(told), next: withZeroValues(next, rpc) } } : told.outcome;

@@ -1,6 +1,6 @@
 /**
  * Plays a step whose request a leader may put off: until it has applied its no-op (`base/leader-role`), or until an
- * earlier write has returned, if it proposes in order.
+ * earlier write has returned, if it proposes in order. An RPC that waits for another cannot overtake it.
  *
  * The suite then commits and applies what the request waits for, and sends it again. It does so only where the scenario
  * is about to commit that entry anyway. Elsewhere it could commit an entry that a later leader overwrites, or apply one
@@ -13,7 +13,7 @@ import { waitOf, type Outcome } from '../../suite/scenarios/match.js';
 import { isAdminOp } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Acting } from './acting.js';
-import { refusalOfCall } from './administering.js';
+import { nextOf, refusalOfCall } from './administering.js';
 import { isUser } from '../cluster/callers.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { reasonsOf, type Told } from '../cluster/nodes.js';
@@ -21,6 +21,7 @@ import { opOf, type Delay, type Done, type Performed } from '../cluster/played.j
 import { IN_ORDER, isQueued } from './waits.js';
 
 const NO_OP_STAYS_UNCOMMITTED = 'its situation did not arise: the store waits for a no-op that is never committed';
+const ONE_AT_A_TIME = 'its situation did not arise: the store serves one admin RPC at a time';
 
 type Answered = Extract<Performed, { readonly outcome: Outcome }>;
 
@@ -28,6 +29,8 @@ export class Delays {
   readonly #cluster: Cluster;
   readonly #acting: Acting;
   readonly #steps: readonly Followed[];
+  /** By node, the outcome of its last step. */
+  readonly #lastOutcomes = new Map<string, Outcome>();
 
   constructor(cluster: Cluster, acting: Acting, steps: readonly Followed[]) {
     this.#cluster = cluster;
@@ -39,10 +42,21 @@ export class Delays {
   async perform(followed: Followed): Promise<Performed> {
     const performed = await this.#acting.perform(followed);
     if (!('outcome' in performed)) return performed;
+    if (this.#cannotOvertake(followed, performed)) return { impossible: ONE_AT_A_TIME };
+    this.#lastOutcomes.set(followed.step.on, performed.outcome);
     // A kit takes a caller that hangs for a queued one.
     if (performed.parts.some(({ violation }) => violation !== undefined)) return performed;
     if (isQueued(performed.outcome)) return this.#afterEarlierWrite(followed, performed);
     return isNotReady(performed) ? this.#afterNoOp(followed, performed) : performed;
+  }
+
+  /** Does an RPC wait for one that is asking the members (`6E-1/admin-checks`), where its entry has to come first? */
+  #cannotOvertake(followed: Followed, { outcome }: Answered): boolean {
+    const { step } = followed;
+    if (!('rpc' in step) || nextOf(outcome)?.is !== 'waits') return false;
+    const isAsking = nextOf(this.#lastOutcomes.get(step.on) ?? {})?.is === 'probes';
+    const next = this.#after(followed).find((later) => later.step.on === step.on)?.step;
+    return isAsking && next !== undefined && 'ticket' in next && next.ticket === step.call && next.if === undefined;
   }
 
   // ── A leader that waits for its no-op ─────────────────────────────────────────────────────────────────────

@@ -14,6 +14,10 @@ export function withZeroValues(next: AdminNextMessage, rpc: AdminRpc): AdminNext
   };
 }
 
+/** Is it a field of the response that the published design lacks? */
+export const isAddedField = (rpc: string, field: string): boolean =>
+  Object.entries(ADDED).some(([name, fields]) => name === rpc && Object.hasOwn(fields, field));
+
 const VERDICT = { full_node_id: '0', encryption_capable: false, build_sha: '', sidecar_present: false };
 const KEYS = { wrapped_deks_by_id: {}, active_storage_id: 0, active_raft_id: 0, writer_registry_for_caller: {} };
 const CUTOVERS = { storage_envelope_active: false, raft_envelope_cutover_index: '0' };

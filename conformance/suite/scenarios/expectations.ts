@@ -58,6 +58,7 @@ export interface ScenarioCheckSpec {
   readonly expect?: Expected | undefined;
   readonly any_of?: readonly Expected[] | undefined;
   readonly never?: readonly Expected[] | undefined;
+  readonly under_proposal?: Expected | undefined;
 }
 
 export const check: z.ZodType<ScenarioCheckSpec> = z.strictObject({
@@ -76,7 +77,12 @@ export const check: z.ZodType<ScenarioCheckSpec> = z.strictObject({
   expect: expected.optional(),
   any_of: z.array(expected).min(2).optional().describe('Several answers, each of which is correct.'),
   never: z.array(expected).min(1).optional().describe('The answer must be none of these. Alone, or with `expect` or `any_of`.'),
+  under_proposal: expected.optional().describe('Replaces `expect` or `any_of` under the profile `proposal`.'),
 }).meta({ id: 'ScenarioCheck' });
+
+/** The check as the profile `proposal` judges it. */
+export const underProposal = ({ under_proposal: expect, ...spec }: ScenarioCheckSpec): ScenarioCheckSpec =>
+  expect === undefined ? spec : { ...spec, expect, any_of: undefined };
 
 /** What a step says beside what it does. */
 export const checks = z.array(check).optional();

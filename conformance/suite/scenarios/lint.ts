@@ -137,7 +137,7 @@ function checkProblems(check: ScenarioCheckSpec, { step, number, before, after }
   if (check.clause.startsWith('repair/') && check.profile === 'proposal') {
     return [`profile: expected "repaired" or "both", since ${check.clause} belongs to the chapter repair, got "${check.profile}"`];
   }
-  const all = [...(expect === undefined ? [] : [expect]), ...(anyOf ?? []), ...(never ?? [])];
+  const all = [expect, anyOf, never, check.under_proposal].flatMap((one) => one ?? []);
   const [problem] = all.flatMap((one) => expectedProblems(one, step));
   if (problem !== undefined) return [problem];
   if (cannotFail(check, step)) return ['expected a check that can fail, got one that every answer passes'];
