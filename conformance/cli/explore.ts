@@ -6,7 +6,7 @@ import { Option, type Command } from 'commander';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { explore, type Explored, type Kind } from '../runner/explore/explore.js';
 import { FOLDER } from '../runner/explore/drawn.js';
-import { errorLines, excusedLines, kindText, placeOf, reachedText } from '../runner/explore/told.js';
+import { errorLines, excusedLines, kindText, placeOf, reachedText, untestedLines } from '../runner/explore/told.js';
 import { makeDirectory } from '../shared/make-directory.js';
 import type { Profile } from '../protocol/messages.js';
 import { count, printable, shellWords } from '../../spec/common/text.js';
@@ -124,7 +124,7 @@ async function found(command: readonly string[] | null, flags: Flags): Promise<n
   const { kinds, hello: { implementation: { name, version } } } = explored;
   print(kinds);
   const errors = errorLines(explored);
-  printLines([...errors, ...excusedLines(explored)]);
+  printLines([...errors, ...excusedLines(explored), ...untestedLines(explored)]);
   const failures = kinds.filter(({ isExcused }) => !isExcused).length + errors.length;
   printLines([reachedText(explored), `${printable([name, version].filter((word) => word !== undefined).join(' '), 100)}: ${failures === 0 ? 'no failure found' : `${count(failures, 'kind')} of failure`} · seeds ${seed} to ${seed + histories - 1}`]);
   return failures === 0 ? 0 : 1;

@@ -2,10 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../../spec/common/text.js';
 import type { StateMessage } from '../../protocol/operations.js';
+import { isUser } from '../cluster/callers.js';
 import { kindOf } from '../cluster/nodes.js';
 import type { Moment } from '../cluster/played.js';
+import { nextOf, refusalOfCall } from '../scenarios/administering.js';
 import type { OutcomeKind } from '../../suite/scenarios/follow.js';
+import { waitOf } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
+import { earlyRefusals, hasUnappliedKeyEntry } from './key-requests.js';
 import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';
 import { NodePast } from './node-past.js';
 import type { Told } from './player.js';
@@ -42,8 +46,21 @@ export interface Difference {
   readonly epoch?: number;
   /** The reasons with which the store refuses the request or the RPC. */
   readonly refusal?: readonly string[];
-  /** The step is about a key entry that the reference never appends. */
-  readonly neverAppended?: boolean;
+  /** Those with which the reference refuses it. */
+  readonly dueRefusal?: readonly string[];
+  /** The store refuses a key entry before the append, and the reference never appends that entry either. */
+  readonly refusesEarly?: boolean;
+  /** The store lets an admin's proposal or call wait. */
+  readonly adminWaits?: boolean;
+  /** The reference has accepted an earlier key entry, and has not applied it. */
+  readonly behindKeyEntry?: boolean;
+  /** The reference has not answered an earlier call on this node. */
+  readonly behindCall?: boolean;
+  readonly underProposal?: boolean;
+  /** Under `proposal`, the node takes keys from a response that lacks their purposes. */
+  readonly guessesPurposes?: boolean;
+  /** The node gets a snapshot at its applied index. */
+  readonly repeatsSnapshot?: boolean;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
   /** The step is about a call whose caller has cancelled. */
@@ -78,6 +95,7 @@ export function wordsOf({ on, op, of, path }: Difference): string {
 export function* differences(due: Told, came: Told): Generator<Difference> {
   const [expected, got] = [new Telling(due), new Telling(came)];
   const { stopped } = came.played;
+  const underProposal = due.hello.profile === 'proposal';
   const ownWire = came.hello.wire === 'own';
   const rpcs = new Map(due.followed.flatMap(({ step }) => 'op' in step && step.op === 'admin' ? [[step.call, step.rpc] as const] : []));
   /** The nodes that have applied nothing since they were started. */
@@ -93,7 +111,10 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
   const drained = new Set<string>();
   /** The calls, and the tickets of key changes, whose callers have left. */
   const cancelled = new Set<string>();
-  const appended = new Set(due.played.moments.map(({ made }) => made?.by));
+  const ofAdmins = due.followed.flatMap(({ step }) => 'source' in step && !isUser(step.source) ? step.ticket : []);
+  /** By node, the tickets in the last state of the reference. */
+  const tickets = new Map<string, Members>();
+  const snapshotIndexes = new Map<string, Meaning>();
   for (const { number, step } of due.followed) {
     // The store cannot be brought into this situation, so it was not asked for the rest.
     if (number === came.played.over) return;
@@ -107,10 +128,12 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
     const past = pasts.get(on) ?? new NodePast();
     pasts.set(on, past);
     const rpc = 'call' in step ? rpcs.get(step.call) : undefined;
+    const request = adminRequestOf(step);
     for (const [at, one] of mine.entries()) {
       const { moment: { op, outcome } } = one;
       const there = other[at];
       past.take(one.moment);
+      if (one.state !== null) tickets.set(on, (one.state['tickets'] ?? {}) as Members);
       const calls = waiting.get(on) ?? new Set();
       waiting.set(on, calls);
       if ('call' in step && 'ok' in one.answer && !isAnswered(one)) calls.add(step.call);
@@ -143,6 +166,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         yield { ...place, of: 'state', path: ['tickets'], expected: 'unknown', got: 'admitted' };
       }
       if ('call' in step && okIn(one)['phase'] === 'drained') drained.add(step.call);
+      if (op === 'snapshot.take' && 'snapshot' in step) snapshotIndexes.set(step.snapshot, okIn(one)['index']);
       const sidecarAhead = past.isSidecarAhead && findsIncapable(one) && { sidecarAhead: true as const };
       const haltedAtEpoch = past.hasHaltedAtEpoch;
       const context = {
@@ -153,7 +177,15 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         hasRotationRow: past.hasRotationRow,
         delayed: there.moment.delay !== undefined,
         refusal: refusalIn(there),
-        neverAppended: 'source' in step && isKeyEntry(step.payload) && !appended.has(step.ticket),
+        dueRefusal: refusalIn(one),
+        refusesEarly: request !== undefined && isRefusal(there)
+          && earlyRefusals(due, request).some((reason) => refusalIn(there).includes(reason)),
+        adminWaits: request !== undefined && isWaiting(there),
+        behindKeyEntry: hasUnappliedKeyEntry(one.moment, one.latest)
+          || ofAdmins.some((ticket) => ticket !== request && tickets.get(on)?.[ticket] === 'accepted'),
+        behindCall: [...calls].some((call) => call !== request),
+        underProposal,
+        repeatsSnapshot: 'snapshot' in step && snapshotIndexes.get(step.snapshot) === one.latest?.applied,
         afterDrain: 'call' in step && drained.has(step.call),
         cancelled: 'call' in step && cancelled.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,
@@ -166,7 +198,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       if (past.hasRotationRow && 'ok' in there.answer && registers !== appendsRegistration(there)) {
         yield { ...place, ...context, of: 'answer', path: ['registration'], expected: registers, got: !registers };
       }
-      const isRepaired = (found: Found): boolean => due.hello.profile === 'proposal' && isRepairedAnswer({
+      const isRepaired = (found: Found): boolean => underProposal && isRepairedAnswer({
         op, field: found.path.join('.'), got: found.got, refusal: refusalIn(there), state: there.latest,
         cutoverEntry: past.cutoverEntry,
         beginsCutover: (op === 'cutover.begin' && 'ok' in one.answer) || found.expected === 'cuts-over',
@@ -178,7 +210,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       for (const found of differing(one.state, there.state)) {
         const outlivesCaller = found.path[0] === 'tickets' && cancelled.has(found.path[1] ?? '');
         const repaired = isRepaired(found);
-        yield { ...place, haltedAtEpoch, of: 'state', kind: 'ok', ...found, outlivesCaller, repaired };
+        const guessesPurposes = underProposal && op === 'sidecar.resync' && !reportsPurposes(came);
+        yield { ...place, haltedAtEpoch, of: 'state', kind: 'ok', ...found, outlivesCaller, repaired, guessesPurposes };
       }
     }
     const [more] = mine.length === 0 ? other : [];
@@ -250,6 +283,12 @@ const findsIncapable = (one: Heard): boolean => isDeepStrictEqual(okIn(one)['rea
 const isAnswered = (one: Heard): boolean => okIn(one)['answer'] !== undefined || ['answer', 'forward'].includes(String(okIn(one)['is']));
 const refusalIn = (one: Heard): readonly string[] =>
   (((one.answer['refused'] ?? okIn(one)) as Members)['reasons'] ?? []) as readonly string[];
+
+const isRefusal = ({ moment: { outcome } }: Heard): boolean => 'refused' in outcome || refusalOfCall(outcome) !== null;
+const isWaiting = (one: Heard): boolean => waitOf(one.moment.outcome) !== undefined || okIn(one)['is'] === 'waits';
+
+const reportsPurposes = ({ played }: Told): boolean => played.moments.map(({ outcome }) => nextOf(outcome))
+  .some((next) => next?.is === 'answer' && Object.keys(next.response?.purposes_by_id ?? {}).length > 0);
 
 const REGISTRATION_TAG = '03';
 const appendsRegistration = ({ moment: { op, outcome, log } }: Heard): boolean =>
@@ -325,4 +364,8 @@ function differing(expected: Meaning, got: Meaning, path: readonly string[] = []
 
 const isMembers = (value: Meaning): value is Members => typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const isKeyEntry = (payload: object = {}): boolean => !('text' in payload || 'lease' in payload);
+/** The name of the admin's proposal that a step makes, or of the admin call that it makes or continues. */
+function adminRequestOf(step: Step): string | undefined {
+  if ('source' in step) return isUser(step.source) ? undefined : step.ticket;
+  return 'call' in step && !step.op.startsWith('cutover.') ? step.call : undefined;
+}

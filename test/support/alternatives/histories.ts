@@ -33,6 +33,7 @@ export const restart = (edit: Edit, file: 'sidecar' | 'fsm' = 'sidecar'): Step[]
 export const start: Step[] = [{ on, op: 'open' }, receive('boot', 'one'), ...sync()];
 const lead: Step[] = [elect('first'), ...sync(), { on, op: 'members', voters: [on] }];
 const call = 'call';
+const proposer = { proposer_node_id: { $node: on } };
 
 export const STATE_FROM_BEFORE_A_COMPACTION: Step[] = [
   ...start, ...restart({ keep: 'old' }, 'fsm'), ...sync(),
@@ -80,21 +81,56 @@ export const CANCELLED_CUTOVER: Step[] = [
 
 export const CUTOVER_BEHIND_A_ROTATION: Step[] = [
   ...start, ...lead, ...append('rotation', rotation),
-  { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: { proposer_node_id: { $node: on } } },
+  { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer },
 ];
 
-export const WRITE_AFTER_OWN_ROTATION: Step[] = [
+const encrypted: Step[] = [
   ...start, ...lead, { on, op: 'cutover.begin', call },
   { on, op: 'cutover.step', call, until: 'proposed', entry: 'cut' },
   ...sync(), { on, op: 'cutover.step', call, until: 'idle' },
-  ...propose('rotation', rotation), ...propose('client-write', { text: 'next' }),
+];
+const write = propose('client-write', { text: 'next' });
+
+export const WRITE_AFTER_OWN_ROTATION: Step[] = [...encrypted, ...propose('rotation', rotation), ...write];
+
+export const BEHIND_A_REGISTRATION: Step[] =
+  [...encrypted, ...append('registration'), ...append('rotation', rotation), ...write];
+
+const rotateTo = (key: string): Step[] => [
+  {
+    on, op: 'admin', rpc: 'RotateDEK', call: 'rotate',
+    request: { purpose: 2, new_dek_id: { $key: key }, wrapped_new_dek: { $wrapped: key }, ...proposer },
+  },
+  { on, op: 'admit', ticket: 'rotate', if: 'rotate', entry: 'rotated', may },
+];
+
+export const ROTATION_RPC: Step[] = [...start, ...lead, ...rotateTo('raft-2')];
+export const REJECTED_ROTATION_RPC: Step[] = [...start, ...lead, ...rotateTo('storage-1')];
+export const SECOND_ROTATION_RPC: Step[] = [...start, ...lead, ...append('rotation', rotation), ...rotateTo('raft-3')];
+
+export const ROTATION_WHILE_ASKING: Step[] = [
+  ...start, ...lead, { on, op: 'members', voters: [on, 'n2'] },
+  { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer }, ...rotateTo('raft-2'),
+];
+
+const join: Step = { on, op: 'members.add', member: 'n2', call };
+export const JOIN_WITHOUT_KEYS: Step[] = [{ on, op: 'open' }, ...lead, join];
+export const JOIN_BEHIND_A_BOOTSTRAP: Step[] =
+  [{ on, op: 'open' }, ...lead, { on, op: 'propose', source: 'bootstrap', ticket: 'keys', payload: bootstrap }, join];
+
+const catchUp: Step[] = [
+  { on, op: 'snapshot.take', snapshot: 'state' },
+  { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: { $node: 'n2' } } },
+  { on: 'n2', op: 'sidecar.resync', from: call }, { on: 'n2', op: 'snapshot.install', snapshot: 'state' },
+];
+
+export const REPEATED_INSTALL: Step[] = [
+  ...start, ...lead, { on: 'n2', op: 'open' }, ...catchUp, { on: 'n2', op: 'snapshot.install', snapshot: 'state', may },
 ];
 
 /** n2 knows a key as a raft key, and misses its time as a storage key. */
 export const RESYNC_OF_A_REUSED_KEY: Step[] = [
   ...start, receive('as-raft', 'raft-back'), ...sync(),
   { on: 'n2', op: 'open' }, { on: 'n2', op: 'replicate', from: on, apply: true },
-  receive('as-storage', 'storage-back'), ...lead, { on, op: 'snapshot.take', snapshot: 'state' },
-  { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: { $node: 'n2' } } },
-  { on: 'n2', op: 'sidecar.resync', from: call }, { on: 'n2', op: 'snapshot.install', snapshot: 'state' },
+  receive('as-storage', 'storage-back'), ...lead, ...catchUp,
 ];

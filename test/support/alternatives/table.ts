@@ -9,6 +9,7 @@ import type { Step } from '../../../conformance/suite/scenarios/schema.js';
 import type { ClauseId } from '../../../spec/clauses.js';
 import { waitsForItsNoOp } from '../leader-designs.js';
 import { callsOutliveTerms, replaysAtStart } from '../other-designs.js';
+import * as admin from './admin-wrappers.js';
 import {
   CORRECTS_SIDECAR, FETCHES_PURPOSES, HALTS_AT_BORDERLINE, HALTS_IN_RESYNC_AND_REPORT, IGNORES_ROWS_OF_OTHERS,
   KEEPS_WAITING, LOST_BY_TERM, PREFERS_KEY_CHANGE_PENDING, REFUSES_FAILED_COMPACTION, REGISTERS_AFTER_ROTATION,
@@ -49,6 +50,8 @@ interface Row extends ReferenceVariant {
 const onKits = (...kits: readonly KitVariant[]): Row => ({ kits });
 const byReading = (store: string): Row => ({ unobserved: `Only its code shows that ${store} does this.` });
 
+const ONLY_PROPOSAL: ReferenceVariant = { profile: 'proposal', apart: '`repaired` forbids it.' };
+const RESYNCS = '{catch-up/*,incidents/*,snapshot/*,tables/waits/*/resync,tables/writes/resync}/**';
 const STOPS_ADMINS: ReferenceVariant = { rules: { sourceTag: () => 'user' }, run: waits.ADMINS_IN_THE_BARRIER };
 const NEVER_HALTS: ReferenceVariant = {
   rules: { strayEnvelope: () => null }, wrap: declaresNoHalts, run: '{damage/header-*,dispatch/*}/*',
@@ -89,8 +92,7 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
   },
   'base/same-log-same-state': {
     'ignores-repeated-snapshot': {
-      wrap: ignoresRepeatedSnapshot, run: 'snapshot/{refused,below-a-later-term}/*', profile: 'proposal',
-      apart: '`repaired` forbids it.',
+      wrap: ignoresRepeatedSnapshot, run: 'snapshot/{refused,below-a-later-term}/*', ...ONLY_PROPOSAL,
     },
   },
   'base/halted-replica': {
@@ -113,7 +115,20 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
     'stream-truncated': { ...cutHeaderIs('stream-truncated'), apart: 'It excludes `stream-ended`.' },
   },
 
+  '6E-1/admin-messages': {
+    'omits-zeros': { wrap: admin.omitsZeros, run: 'admin/{what-a-sidecar-says,whom-it-registers,storage-envelope}/*' },
+    'published-fields': {
+      wrap: admin.hasPublishedFields, run: 'admin/{what-a-sidecar-says,whom-it-registers}/*', ...ONLY_PROPOSAL,
+    },
+  },
+  '6E-1/sidecar-reports': {
+    'internal-error': { wrap: admin.saysInternal, run: 'admin/what-a-sidecar-says/*', ...ONLY_PROPOSAL },
+  },
   '6E-1/admin-checks': {
+    'one-at-a-time': {
+      wrap: admin.servesOneAtATime, run: 'admin/**', history: histories.ROTATION_WHILE_ASKING,
+      apart: 'It hides what the others do with concurrent RPCs.',
+    },
     'answered': { oppositeOf: 'refused' },
     'refused': {
       edits: [['6E-1/admin-entries.js', 'hasFirstKeys(node, before, rows)', 'false']],
@@ -238,6 +253,7 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
     // A snapshot never takes keys or a cutover away, so no store can do without this.
     'ahead-of-snapshot': byReading('the reference'),
   },
+  'repair/keys-first': { 'no-resync': { wrap: admin.servesResyncs(0), run: RESYNCS, ...ONLY_PROPOSAL } },
   'repair/log-identity': { 'any-reason': onKits(halts.REFUSES_WITH_OWN_REASON) },
   'repair/log-decides': {
     'stops': onKits(halts.HALTS_IN_MEMORY),

@@ -8,6 +8,7 @@ import { serve } from '../../../conformance/adapters/serve.js';
 import { startsServed } from '../../../conformance/driver/process/in-process.js';
 import type { StartAdapter } from '../../../conformance/driver/process/process.js';
 import type { Profile } from '../../../conformance/protocol/messages.js';
+import { glance } from '../../../conformance/runner/explore/explore.js';
 import { tellFirst } from '../../../conformance/runner/explore/first.js';
 import { Player, type Told } from '../../../conformance/runner/explore/player.js';
 import type { Step } from '../../../conformance/suite/scenarios/schema.js';
@@ -56,14 +57,22 @@ export async function runVariants(variants: readonly Variant[], run: readonly st
 const withoutBytes = (field: string, value: unknown): unknown => field === 'data' ? undefined : value;
 
 /** Plays steps of `histories.ts` as `explore` does. */
-export async function playHistory(variants: readonly Variant[], steps: readonly Step[]): Promise<Told> {
-  const start = await adapterWith(variants, 'repaired');
-  const player = new Player({ command: ['-', '-'], start, profile: 'repaired', seed: '5e1f02', slow: 60 });
+export async function playHistory(
+  variants: readonly Variant[], steps: readonly Step[], profile: Profile = 'repaired',
+): Promise<Told> {
+  const start = await adapterWith(variants, profile);
+  const player = new Player({ command: ['-', '-'], start, profile, seed: '5e1f02', slow: 60 });
   try {
     return await player.play({ level: 'L2', entries, steps });
   } finally {
     await player.end();
   }
+}
+
+/** Plays the first random histories. */
+export async function exploreVariants(variants: readonly Variant[], histories: number, profile: Profile = 'repaired') {
+  const start = await adapterWith(variants, profile);
+  return glance({ command: ['-', '-'], start, profile, slow: 60, from: 1, histories });
 }
 
 export async function adapterWith(variants: readonly Variant[], profile: Profile): Promise<StartAdapter> {

@@ -4,7 +4,7 @@ import { QUEUED } from '../../../conformance/protocol/leader-operations.js';
 import type { StateMessage } from '../../../conformance/protocol/operations.js';
 import { differing, handled, type Design } from '../other-designs.js';
 
-const stateOf = async (adapter: AdapterHandlers, node: string): Promise<StateMessage> =>
+export const stateOf = async (adapter: AdapterHandlers, node: string): Promise<StateMessage> =>
   await handled(adapter, 'state')({}, node) as StateMessage;
 
 /** The same handler, with another reason in place of some. */
