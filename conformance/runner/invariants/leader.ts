@@ -7,6 +7,8 @@ import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
 import { cutoverIn } from '../../suite/scenarios/standing.js';
+import { waitOf } from '../../suite/scenarios/match.js';
+import { isUser } from '../cluster/callers.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import { changeOf } from './places.js';
 import type { Found, Seen, Watcher } from './watched.js';
@@ -22,6 +24,14 @@ interface Told {
 
 /** A leader that can seal, and whose gate is open, refuses no write for these reasons. */
 const UNABLE: ReadonlySet<string> = new Set(['writer-not-registered', 'key-not-loaded', 'cutover-in-progress', 'leader-not-ready']);
+
+/** A key entry may wait for an earlier proposal (`repair/refuse-before-append`). A kit takes that for a closed gate. */
+function waitsForItsTurn({ moment: { outcome, states, log }, step }: Pick<Seen, 'moment' | 'step'>): boolean {
+  const state = states.at(-1);
+  if (!('source' in step) || isUser(step.source) || waitOf(outcome) === undefined || state === undefined) return false;
+  const hasAccepted = state.tickets?.some((ticket) => ticket.state === 'accepted') === true;
+  return hasAccepted || (log?.at(-1)?.index ?? 0n) > BigInt(state.applied);
+}
 
 export class LeaderWatch implements Watcher {
   /** By leader, its cutover calls in progress. A cancelled call has its answer before its last step. */
@@ -74,7 +84,8 @@ export class LeaderWatch implements Watcher {
     const change = moment.made && changeOf(moment.made);
     if (change?.does === 'rotation' && change.purpose === PURPOSES.raft) told.ruledOut.delete('writer-not-registered');
     const about = told.otherCalls.some((call) => this.#leads.get(node)?.has(call)) ? 'second-call' : undefined;
-    if (op === 'propose' && 'refused' in outcome && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
+    const isRefused = op === 'propose' && 'refused' in outcome && !waitsForItsTurn({ moment, step });
+    if (isRefused && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
       const expected = `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`;
       found('I11', expected, outcome, about);
     }

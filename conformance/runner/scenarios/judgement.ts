@@ -3,6 +3,7 @@ import type { Failure } from '../../driver/events.js';
 import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
+import { NO_RESYNC } from '../cluster/answers.js';
 import type { Played } from '../cluster/played.js';
 import { isFalseSuccess, SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
@@ -78,11 +79,14 @@ const withHoles = (failure: Failure, scenario: Scenario): Failure => {
 };
 
 /** The selected checks that a play could not judge. They get no verdict. */
-export const checksNotRun = ({ batch }: Prepared, { notRun }: Played): { check: string; why: string }[] =>
-  batch.checks.flatMap(({ id, spec }) => {
+export function checksNotRun({ batch }: Prepared, { notRun, whyOver }: Played): { check: string; why: string }[] {
+  const ofSteps = batch.checks.flatMap(({ id, spec }) => {
     const why = notRun?.get(spec.check);
     return why === undefined ? [] : [{ check: id, why }];
   });
+  const ofResync = whyOver === NO_RESYNC ? batch.invariants.filter(({ invariant }) => invariant === 'I17') : [];
+  return [...ofSteps, ...ofResync.map(({ id }) => ({ check: id, why: NO_RESYNC }))];
+}
 
 export const isAboutChain = (failure: Failure | null): boolean =>
   failure?.kind === 'answer' && failure.member === 'chain' && !isAuditOp(failure.step?.op ?? '');
