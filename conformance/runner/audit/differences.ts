@@ -8,9 +8,9 @@
 import type { StateMessage } from '../../protocol/operations.js';
 import { STATE_FIELDS, stateFieldsWith, type StateField } from '../../protocol/state-fields.js';
 import { readSnapshotHeader } from '../../suite/oracle/chain.js';
-import { rowsOf } from '../invariants/catch-up.js';
+import { rowDifference } from '../invariants/catch-up.js';
 import type { KeyHistory } from '../invariants/key-history.js';
-import { short } from '../invariants/watched.js';
+import { short, shortBeside } from '../invariants/watched.js';
 
 /** The first field that differs, by its path in the answer. */
 export interface Difference { readonly member: string; readonly expected: string; readonly got: string }
@@ -37,7 +37,8 @@ type Value = string | boolean | undefined;
 /** Null if the values are equal, or one is omitted. */
 export function differenceIn(member: string, subject: string, due: Value, got: Value): Difference | null {
   if (due === undefined || got === undefined || due === got) return null;
-  return { member, expected: `${subject} is ${short(`${due}`)}`, got: `${subject} is ${short(`${got}`)}` };
+  const expected = `${subject} is ${short(`${due}`)}`;
+  return { member, expected, got: `${subject} is ${shortBeside(`${got}`, `${due}`)}` };
 }
 
 export function stateDifference(state: StateMessage, twin: Twin, leeway: Leeway): Difference | null {
@@ -120,15 +121,8 @@ function activeKeyDifference({ keys }: StateMessage, { active }: KeyHistory): Di
 
 function registryDifference(state: StateMessage, twin: StateMessage): Difference | null {
   if (state.registry === undefined || twin.registry === undefined) return null;
-  const [got, due] = [rowsOf(state), rowsOf(twin)];
-  const lacking = due.find((row) => !got.includes(row));
-  const surplus = got.find((row) => !due.includes(row));
-  if (lacking === undefined && surplus === undefined) return null;
-  return {
-    member: 'registry',
-    expected: lacking === undefined ? 'the writer registry has no further row' : `the writer registry has ${lacking}`,
-    got: surplus === undefined ? 'the writer registry lacks that row' : `the writer registry has ${surplus}`,
-  };
+  const difference = rowDifference(state, twin);
+  return difference === null ? null : { member: 'registry', ...difference };
 }
 
 /** @param data a header, or a snapshot that begins with one, as hex */

@@ -6,6 +6,7 @@
  */
 import type { StateMessage } from '../../protocol/operations.js';
 import { changes, type Change } from '../../shared/changes.js';
+import { cutOffDifference } from '../../suite/scenarios/words.js';
 
 /** Where two states part. */
 export interface Difference { readonly expected: string; readonly got: string }
@@ -57,7 +58,7 @@ export function sameState(uncrashed: StateMessage, found: StateMessage, switchTo
   for (const part of [storeOf, sidecarOf, rest]) {
     const [first] = differences(part(uncrashed), part(found));
     if (first === undefined) continue;
-    return { expected: `${first.member} as without the crash: ${short(first.before)}`, got: short(first.after) };
+    return { expected: `${first.member} as without the crash: ${short(first.before)}`, got: shown(first, 'after') };
   }
   return null;
 }
@@ -80,11 +81,14 @@ function fromNearest(name: string, allowed: readonly Part[], found: Part): Diffe
   const [nearest = []] = allowed.map((part) => differences(part, found))
     .sort((left, right) => left.length - right.length);
   const values = (side: 'before' | 'after'): string =>
-    nearest.slice(0, 3).map((change) => `${change.member} ${short(change[side])}`).join(', ');
+    nearest.slice(0, 3).map((change) => `${change.member} ${shown(change, side)}`).join(', ');
   return { expected: `a ${name} as before or after an entry of the step: ${values('before')}`, got: values('after') };
 }
 
 const said = (part: Part): string => Object.entries(part).filter(([, value]) => value !== undefined).map(([name, value]) => `${name} ${short(value)}`).join(', ');
+
+const shown = ({ before, after }: Change, side: 'before' | 'after'): string =>
+  side === 'before' ? short(before) : short(after) + cutOffDifference(before, after, short);
 
 function short(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';

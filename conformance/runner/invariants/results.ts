@@ -7,9 +7,12 @@ import type { StateMessage } from '../../protocol/operations.js';
 import { entryKind } from '../../suite/scenarios/entry-names.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
 import type { Moment } from '../cluster/played.js';
+import { rowDifference } from './catch-up.js';
 import type { Chains } from './chain.js';
 import { Places } from './places.js';
-import { isDuplicate, resultsOf, short, type Found, type Seen, type Watched, type Watcher } from './watched.js';
+import {
+  isDuplicate, resultsOf, short, shortBeside, type Found, type Seen, type Watched, type Watcher,
+} from './watched.js';
 
 /** What a node said of itself at a place. */
 interface Replica { readonly node: string; readonly chain: string | undefined; readonly mode: string }
@@ -94,7 +97,7 @@ export class ResultWatch implements Watcher {
     const place = this.#places.place(log, applied);
     if (state.chain !== undefined) {
       const expected = this.#chains.at(log, applied, watched.outcomes);
-      if (expected !== null && expected !== state.chain) found('I13', `the hash of the plaintext payloads up to ${applied}, ${short(expected)}`, short(state.chain), 'chain');
+      if (expected !== null && expected !== state.chain) found('I13', `the hash of the plaintext payloads up to ${applied}, ${short(expected)}`, shortBeside(state.chain, expected), 'chain');
       // What a snapshot brought was not replayed: such a node is compared with itself.
       const by = watched.installed === 0n ? place : `${place} by ${node}`;
       this.#same(`hash of the payloads up to ${applied}`, by, state, 'chain', found);
@@ -112,7 +115,9 @@ export class ResultWatch implements Watcher {
     const textOf = (one: StateMessage): string => field === 'chain' ? one.chain ?? '' : JSON.stringify(one.registry);
     if (textOf(before) === textOf(state)) return;
     const about = field === 'chain' ? field : before;
-    found('I10', `the ${what} as it was before: ${short(textOf(before))}`, short(textOf(state)), about);
+    const row = field === 'registry' ? rowDifference(state, before) : null;
+    const got = row?.got ?? shortBeside(textOf(state), textOf(before));
+    found('I10', `the ${what} as it was before: ${row?.expected ?? short(textOf(before))}`, got, about);
   }
 
   /** I3: two replicas that have applied the same entries dispatch the next one alike, and have come to the same. */
@@ -127,7 +132,7 @@ export class ResultWatch implements Watcher {
     }
     if (other.node === node) return;
     if (other.mode !== mode) found('I3', `entries after ${applied} treated as "${other.mode}", as on ${other.node}`, `as "${mode}"`);
-    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the same hash of the payloads up to ${applied} as on ${other.node}: ${short(other.chain)}`, short(chain), 'chain');
+    if (other.chain !== undefined && chain !== undefined && other.chain !== chain) found('I3', `the same hash of the payloads up to ${applied} as on ${other.node}: ${short(other.chain)}`, shortBeside(chain, other.chain), 'chain');
   }
 
   // ── What was acknowledged ─────────────────────────────────────────────────────────────────────────────────

@@ -8,7 +8,7 @@ import { isReason } from '../../../spec/reasons.js';
 import { chained, EMPTY_CHAIN, snapshotHeader } from '../oracle/chain.js';
 import { nodeIdOf, type ExpandedKey, type ExpandedScenario } from './expand.js';
 import { messageOf, type Standing } from './standing.js';
-import { describeExpected, operator, show, type Members } from './words.js';
+import { cutOffDifference, describeExpected, operator, show, type Members } from './words.js';
 import type { Expected, Pattern, ScenarioCheckSpec } from './schema.js';
 
 /** What patterns are looked up in. */
@@ -129,7 +129,8 @@ function difference(pattern: Pattern, value: unknown, path: string, context: Mat
     }
     return null;
   }
-  return same(pattern, value, context) ? null : differs(show(pattern));
+  if (same(pattern, value, context)) return null;
+  return { ...differs(show(pattern)), got: show(value) + cutOffDifference(pattern, value) };
 }
 
 /** A text may also stand for it under the implementation's own name of a reason. */

@@ -10,7 +10,7 @@ import { IDENTIFIERS, SUCCESSES } from './field-words.js';
 import { kindExpected } from './follow.js';
 import { judgeExpected, matchPattern, waitOf, type MatchContext, type Outcome } from './match.js';
 import type { Expected, Pattern, ScenarioCheckSpec, Step } from './schema.js';
-import { operator } from './words.js';
+import { cutOffDifference, operator } from './words.js';
 
 export interface Wording { readonly expected: string; readonly got: string }
 
@@ -127,7 +127,9 @@ class Mismatch {
   }
 
   #both(path: string, pattern: unknown, value: unknown): Wording {
-    return { expected: this.#words.statement(path, pattern), got: this.#words.statement(path, value) };
+    const expected = this.#words.statement(path, pattern);
+    const got = this.#words.statement(path, value);
+    return { expected, got: got === expected ? got + cutOffDifference(this.#words.resolved(pattern), value) : got };
   }
 
   /** The first field or item that differs; null if none does. */

@@ -52,3 +52,16 @@ export function show(value: unknown, most = SHOWN): string {
   const text = value === undefined ? 'nothing' : compact(short(value));
   return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 }
+
+/**
+ * Text to append to the second of two different values that `cut` gives the same text. Empty for any other pair.
+ * It names only the place, since the rest of a value may be a key.
+ */
+export function cutOffDifference<Value>(first: Value, second: Value, cut: (value: Value) => string = show): string {
+  const whole = (value: Value): string => typeof value === 'string' ? value : compact(value ?? null);
+  const [left, right] = [whole(first), whole(second)];
+  if (left === right || cut(first) !== cut(second)) return '';
+  let at = 0;
+  while (left[at] === right[at]) at += 1;
+  return ` (differs at character ${at + 1})`;
+}

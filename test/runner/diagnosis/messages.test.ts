@@ -53,6 +53,13 @@ test('matchers are resolved, and only the differing field or item is shown', (t)
     ['0', '1700000000000'].map((ceiling) => `a snapshot header with cutover index 0 and lease ceiling ${ceiling}`));
 });
 
+test('two long values that begin alike are told apart, and stay cut', (t) => {
+  const data = '01'.repeat(30);
+  const [expected, got] = wordsFor({ ok: { data: `${data}aa` } }, { ok: { data: `${data}ab` } });
+  t.is(got, `${expected} (differs at character 62)`);
+  t.false(got?.includes(data));
+});
+
 test('no check of the suite shows a raw matcher or a protocol path when it fails', (t) => {
   for (const { scenario } of suite.scenarios) {
     const expanded = expandScenario(scenario, { kek: new Uint8Array(32) });
