@@ -1,7 +1,7 @@
 /** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
 import { type Report } from '../../conformance/driver/report-schema.js';
 import { MISTAKES, withGo, type Mistake } from '../support/go-store.js';
-import { judge } from '../support/judge.js';
+import { judge, runCommand } from '../support/judge.js';
 import { goStore, type Edit } from '../support/stores.js';
 
 const failed = ({ failures }: Report): string[] => [...new Set(failures.map(({ check }) => check))].sort();
@@ -42,13 +42,33 @@ const IN_THE_CALL: Mistake = {
   fails: ['admin/order-of-the-cutover/proposer-before-epoch', 'admin/stale-member/incapable-learner'],
 };
 
-for (const { title, edits, fails } of [...Object.values<Mistake>(MISTAKES), IN_DECISIONS, IN_THE_CALL]) {
+for (const { title, edits, fails, cause } of [...Object.values<Mistake>(MISTAKES), IN_DECISIONS, IN_THE_CALL]) {
   withGo(`fails: ${title}`, async (t) => {
     const report = await judge(goStore, edits, fails);
     t.is(report.verdict, 'nonconformant');
     t.deepEqual(failed(report).filter((check) => fails.includes(check)), [...fails].sort());
+    if (cause !== undefined) t.is(report.causes?.[0]?.clause, cause);
   });
 }
+
+withGo('an entry that is applied twice is one cause, and neither it nor the summary claims a loss', async (t) => {
+  const anchor = 'if !isLease(payload) {';
+  const twice: Edit = ['6e2_apply_hook.go', anchor, `if index == n.state.Applied && payload != nil {
+    n.state.Chain = cutcheck.Chain(n.state.Chain, index, payload)
+  }
+  ${anchor}`];
+  const { stdout } = await runCommand(goStore, [twice], ['{cutover/recorded,compaction/goes-on,holes/n1}/**']);
+  t.deepEqual(stdout.match(/^FAIL \S+/gm), ['FAIL invariants/i13-no-sealed-bytes']);
+  t.notRegex(stdout, /was\slost/);
+});
+
+withGo('a pattern that finds no file is the first cause, and is named where it has spoilt a restore', async (t) => {
+  const typo: Edit = ['main.go', '"fsm/**"', '"state/**"'];
+  t.like((await judge(goStore, [typo], ['epochs/restored-image/**', 'holes/h11/**'])).causes, [
+    { clause: 'protocol', got: 'the role fsm (state/**) finds no file of n1, and this step needs one' },
+    { got: 'a refusal (sidecar-behind-log); the role fsm (state/**) found no file to restore' },
+  ]);
+});
 
 withGo('a missing guard is named, although a later guard refuses with the same reason', async (t) => {
   const checks = ['guards/order-of-the-sidecar/*', 'guards/cutover-divergence/*'];
@@ -64,7 +84,8 @@ withGo('a check that passes only because the kit answers it is marked', async (t
 
 withGo('a false success fails also if the store leaves outcomes to the kit', async (t) => {
   const { edits, fails } = MISTAKES[8];
-  t.deepEqual(failed(await judge(goStore, [...edits, ...LEAVES_ALL_TO_THE_KIT], fails)), [...fails].sort());
+  t.deepEqual(failed(await judge(goStore, [...edits, ...LEAVES_ALL_TO_THE_KIT], fails)),
+    [...fails, 'invariants/i11-ok-means-writable'].sort());
 });
 
 withGo('the kit refuses a compaction or a snapshot header of a halted store that does not decide that', async (t) => {

@@ -46,13 +46,17 @@ withGo('five independent mistakes in the Go store are five causes, and the panic
   const panics: Edit = ['base_log.go', 'return errCommitBeyondLog', 'panic("beyond the log")'];
   const mistakes = [MISTAKES[4], MISTAKES[5], MISTAKES[6], MISTAKES[7]];
   const all = [panics, ...mistakes.flatMap<Edit>(({ edits }) => edits)];
-  const scenarios = ['disk/log', ...mistakes.map(({ fails }) => scenarioOf(fails[0]))];
+  // A play has one cause, so each mistake needs a scenario in which it is the first fault.
+  const scenarios = [
+    'disk/log', 'barrier/{restart-when-applied,waits-one-by-one}', 'halt/again-after-restart',
+    'guards/order-of-the-sidecar',
+  ];
   const { groups: [first = '', ...others] } = await causesOf(goStore, all, scenarios);
   t.regex(first, /^exception at .*base_log\.go:\d+: disk\/log$/);
   t.deepEqual(others.sort(), [
     '6E-2/barrier-2-drain: barrier/waits-one-by-one',
     '6E-2/start-up-sets-switch: barrier/restart-when-applied invariants',
-    '6E-2/unwrap-failure-halts: halt/what-does-not-open invariants',
+    '6E-2/unwrap-failure-halts: halt/again-after-restart invariants',
     '6E-3/cutover-divergence: guards/order-of-the-sidecar',
   ]);
 });
@@ -106,5 +110,5 @@ withPython('Python: an exception shows its line, and a needless refusal its mess
     + 'raise Refused("local-epoch-rollback") from ValueError("old epoch in " + place.directory)');
   t.deepEqual(refused.groups, ['unexpected refusal (local-epoch-rollback): disk/log start/applies-nothing']);
   t.regex(refused.stdout, /^ +message +old epoch in/m);
-  t.notRegex(refused.stdout, /rule:/);
+  t.notRegex(refused.stdout, /(rule|check):/);
 });

@@ -141,7 +141,7 @@ async function checkAgain(t: ExecutionContext, kind: Kind, { again, case: id }: 
   if (again.startsWith('cutcheck explore')) {
     t.regex(stdout, /in 1 of 1 history/);
   } else {
-    const { causes, scenarios } = reportIn('cutcheck-report');
+    const { causes, scenarios } = reportIn('first/again');
     t.is(causes?.[0]?.case, id);
     // That of the snapshot has no required check, so one is added.
     t.true(scenarios.run <= (id.startsWith('snapshot/') ? 2 : 1), again);

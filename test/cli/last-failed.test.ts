@@ -143,7 +143,7 @@ test.serial('a rerun and "again:" keep --jobs and --data, and a rerun is not tol
   writeFileSync(list, '');
   await run(...SELECTION, '--data', data, '--baseline', list, ...FAULTY);
   const { stdout } = await run('--last-failed', ...FAULTY);
-  t.true(stdout.includes(` --jobs 1 --data ${data} -- `), stdout);
+  t.true(stdout.includes(` --jobs 1 --data ${data} --out `), stdout);
   t.regex(stdout, /^A run with --record in place of --last-failed /m);
   await run('--last-failed', '--jobs', '2', ...FAULTY);
   t.false(report().invocation?.options.includes('--jobs'));

@@ -30,7 +30,8 @@ test('exit codes of a run', async (t) => {
 
   t.is(wrong.code, 1);
   t.regex(wrong.stdout, /^FAIL proposal-envelope\/decode\/proposal-decode   base\/proposal-decode$/m);
-  t.true(wrong.stdout.includes(`again: cutcheck run --run proposal-envelope/decode/proposal-decode -- ${shellWords(liar)}`));
+  const target = shellWords(['--out', join(out, 'again'), '--', ...liar]);
+  t.true(wrong.stdout.includes(`again: cutcheck run --run proposal-envelope/decode/proposal-decode ${target}`));
 
   t.is(nothing.code, 5);
   t.is(copied.code, 5);

@@ -35,7 +35,7 @@ test('the usual mistakes with one entry are told apart', (t) => {
   for (const [got, links] of Object.entries(mistakes)) {
     t.deepEqual(chainExplanation([play(first, ['apply', 2, links])], 'n1', 2),
       { expected: 'the state machine gets the plaintext of entry 2 (a wrapped write)', got,
-        .../twice|off by one/.test(got) && { isLossless: true } });
+        showsLoss: !/twice|off by one|other bytes/.test(got) });
   }
 });
 

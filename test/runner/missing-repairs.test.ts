@@ -25,31 +25,30 @@ const PUBLISHED = ['--composition', 'proposal'];
 
 function summaryOf({ tallied, report }: Awaited<ReturnType<typeof runReference>>): string {
   const options = { out: null, records: false, figures: false, causes: report.causes?.length ?? 0 };
-  return summaryLines(tallied, report, pc.createColors(false), options).join('\n');
+  return summaryLines(tallied, report, pc.createColors(false), options).join(' ');
 }
 
-test.serial('the summary names the missing repairs of the earliest two stages, and then the causes', async (t) => {
+test.serial('the summary names the earliest stage, whole and with an "if", and then the first cause', async (t) => {
   const run = ['h13a', 'h2', 'h6-time-out', 'n6'].map((name) => `holes/${name}/*`);
   const played = await runReference(PUBLISHED, { run: ['barrier/six-steps/*', 'cutover/recorded/*', ...run] });
-  t.deepEqual(summaryOf(played).split('\n').slice(-5, -1), [
-    'Repair first, in stage 1: repair/append-rule (H2), repair/copies-apart (N6).',
-    'Then, in stage 2: repair/watermark (H13a).',
-    'Some repairs do harm alone. For their order, see "cutcheck book spec/repair/README.md".',
-    `This run requires a fix for the ${played.report.causes?.length} causes above. After each repair, run --last-failed.`,
-  ]);
+  t.is(/Failed scenarios.*(?=, then run)/.exec(summaryOf(played))?.[0], [
+    'Failed scenarios test stage 1 of the repairs: repair/append-rule, repair/switch-by-apply, repair/copies-apart.',
+    'If your store lacks any of these, first add whole stages in order, with --profile repaired.',
+    'Some repairs do harm alone: see "cutcheck book spec/repair/README.md".',
+    `Fix the first of the ${played.report.causes?.length} causes above`,
+  ].join(' '));
 });
 
-test.serial('a single stage is named too, but not by a green run without a selection', async (t) => {
+test.serial('a green run names a stage only if it has a selection', async (t) => {
   const played = await runReference(PUBLISHED, { profile: 'proposal', run: ['cutover/recorded/*', 'holes/h13e/*'] });
-  t.regex(summaryOf(played),
-    /^The failed scenarios test these repairs, in stage 7: repair\/sidecar-in-place \(H13e\)\.\nSome .*\nNo report/m);
+  t.regex(summaryOf(played), /Failed scenarios test stage 7 .*repair\/sidecar-in-place.*README\.md"\. No report/);
   const run = { ...played.tallied.run, selection: { run: [], skip: [], fail_fast: false } };
-  t.notRegex(summaryOf({ ...played, tallied: { ...played.tallied, run } }), /Repair first|Some repairs/);
+  t.notRegex(summaryOf({ ...played, tallied: { ...played.tallied, run } }), /Failed scenarios|Some repairs/);
 });
 
 test.serial('a store with a basic bug is sent to its first cause, and to no repair', async (t) => {
   const run = ['barrier/six-steps/*', 'cutover/recorded/*', 'holes/h2/*', 'holes/h13a/*'];
   const summary = summaryOf(await runReference(['--composition', '6e-2-unwrap'], { run }));
-  t.regex(summary, /^Fix the first of/m);
+  t.regex(summary, /Fix the first of/);
   t.notRegex(summary, /repair\//);
 });

@@ -37,7 +37,7 @@ test('a check that fails says at which step, what was due and what came, and sto
   t.regex(report.failures[0]?.again ?? '', /^cutcheck run --run extra\/toy\/one\/chain /);
   t.like(report, { verdict: 'nonconformant', scenarios: { run: 1, passed: 0 } });
   const tallied = tally(events);
-  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL extra\/toy\/one\/chain {3}base\/applied-index\n[^]* {7}expected .*\(a plaintext bootstrap\)\n {7}got[^]* {5}accounts for 2 checks: /);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false), { figures: true }), /^FAIL invariants\/i13\S+ {3}repair\/no-sealed-bytes\n[^]* {7}expected .*\(a plaintext bootstrap\)\n {7}got[^]* {5}accounts for 2 checks: /);
   t.regex(junitOf(tallied), /testsuite name="scenarios\/extra\/toy"[^]*fails on n1 in extra\/toy\/one/);
   const answers = events.flatMap((event) => event.type === 'verdict' ? event.failure?.answer ?? [] : []);
   t.deepEqual(answers, [{ result: 'ok', reasons: [] }, { result: 'broken', reasons: [] }]);

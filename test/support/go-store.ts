@@ -9,6 +9,8 @@ export interface Mistake {
   readonly edits: readonly Edit[];
   /** Checks that fail under the profile `repaired`. */
   readonly fails: readonly string[];
+  /** The clause of the first cause in a run of those checks. */
+  readonly cause?: string;
 }
 
 const DECODE_THEN_UNWRAP = `	_, payload, ok = decodeProposal(e)
@@ -37,11 +39,13 @@ export const MISTAKES = {
     title: 'the dispatch rule is not strict',
     edits: [['6e2_apply_hook.go', 'index > n.sidecar.Cutover', 'index >= n.sidecar.Cutover']],
     fails: ['replay/from-below-the-cutover/cutover-entry-plain-again'],
+    cause: 'repair/no-halt',
   },
   2: {
     title: 'the unwrap comes before the proposal is decoded',
     edits: [['6e2_apply_hook.go', DECODE_THEN_UNWRAP, UNWRAP_THEN_DECODE]],
     fails: ['dispatch/around-the-cutover/decoded-before-unwrapped'],
+    cause: '6E-2/decode-first',
   },
   3: {
     title: 'the gate does not exempt the source tag of the admin',
@@ -52,21 +56,25 @@ export const MISTAKES = {
     title: 'a start does not set the wrap switch',
     edits: [['6e3_guards.go', '		n.restoreWrapSwitch,\n', '']],
     fails: ['barrier/restart-when-applied/switch-on-at-the-start'],
+    cause: '6E-2/start-up-sets-switch',
   },
   5: {
     title: 'the barrier does not drain',
     edits: [['6e2_barrier.go', 'return n.inFlight() == 0', 'return true']],
     fails: ['barrier/waits-one-by-one/drain-waits-again'],
+    cause: '6E-2/barrier-2-drain',
   },
   6: {
     title: 'an entry that does not unwrap is skipped',
     edits: [['6e2_apply_hook.go', UNWRAP + HALT, UNWRAP]],
     fails: ['halt/what-does-not-open/flipped-tag'],
+    cause: '6E-2/unwrap-failure-halts',
   },
   7: {
     title: 'the guard against cutover divergence is missing',
     edits: [['6e3_guards.go', '		n.guardCutoverDivergence, // 1, 13\n', '']],
     fails: ['guards/order-of-the-sidecar/snapshot-before-flag'],
+    cause: '6E-3/cutover-divergence',
   },
   8: {
     title: 'the cutover reports success after losing its term',

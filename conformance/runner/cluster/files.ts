@@ -42,6 +42,17 @@ export class ScenarioFiles {
   readonly #kept = new Map<string, { readonly role: FileRole; readonly files: readonly Held[] }>();
   /** By node and role, what stands in the place of files that were made unreadable. */
   readonly #hidden = new Map<string, readonly string[]>();
+  /** The roles whose pattern has found a file at some edit. */
+  readonly #matched = new Set<FileRole>();
+
+  /**
+   * A remark for a later failure, if this edit was a restore that had no file to copy or remove. That is no failure by
+   * itself: the pattern may be wrong, but a store may also save its state only at snapshots.
+   */
+  emptyRestore(nodes: Nodes, role: FileRole, edit: Edit): { readonly emptyRestore?: string } {
+    if (!('restore' in edit) || this.#matched.has(role) || (role !== 'log' && role !== 'fsm')) return {};
+    return { emptyRestore: `the role ${role} (${printable(placeOf(nodes, role))}) found no file to restore` };
+  }
 
   /** Does an edit. Null: done. */
   async edit(nodes: Nodes, node: string, role: FileRole, edit: Edit): Promise<Stop | null> {
@@ -49,6 +60,7 @@ export class ScenarioFiles {
       const place = placeOf(nodes, role);
       const disk = filesOf(nodes, node);
       const there = await matching(disk, place);
+      if (there.length > 0) this.#matched.add(role);
       const missing = (): Trouble => trouble(`the role ${role} (${printable(place)}) finds no file of ${node}, and this step needs one`);
 
       if ('restore' in edit) {

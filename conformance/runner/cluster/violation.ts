@@ -18,8 +18,8 @@ export interface Broken extends Unexpected {
    * taken effect.
    */
   readonly about?: 'chain' | 'ended-term' | 'halt' | 'second-call' | 'plaintext' | 'acknowledgement' | 'false-success';
-  /** Of a wrong chain: the state machine has got every payload, but one twice or too early. */
-  readonly isLossless?: boolean;
+  /** Of a wrong chain: it proves that the state machine lacks a payload. Any other only shows a differing state. */
+  readonly showsLoss?: boolean;
   /** Of a registry that differs: the earlier state at the same index. */
   readonly comparedWith?: StateMessage;
   /** The version that first looked there, if earlier ones would have found the invariant unbroken. */

@@ -2,12 +2,11 @@
 import type { Palette } from '../../shared/print.js';
 import { causesOf, printedFailures, type Cause } from '../report/causes.js';
 import { causeBlocks } from './failure-text.js';
-import { harmSentence } from './flaw-text.js';
 import { answersOf, looksLike, type KnownFault } from '../report/likeness.js';
 import type { Report } from '../../driver/report-schema.js';
-import { SUMMARY_COLUMNS, summaryLines } from './summary.js';
+import { summaryLines } from './summary.js';
 import type { Tally } from '../report/tally.js';
-import { labelled, wrap } from './wrap.js';
+import { labelled } from './wrap.js';
 import { count } from '../../../spec/common/text.js';
 
 export interface ConsoleOptions {
@@ -27,11 +26,7 @@ export function consoleOf(tallied: Tally, report: Report, out: string | null, co
   const like = causes.length === 0 ? null : looksLike(answersOf(failing.filter(({ verdict }) => verdict === 'failed')), known());
   const hint = like === null ? []
     : labelled('     looks like: ', `${like.wrong} (a guess, under ${like.clause}; see "cutcheck explain ${like.id}")`);
-  // A pass has only its summary, which names the worst flaw.
-  const isBrief = causes.length === 0 && report.verdict !== 'nonconformant' && !figures;
-  const harm = isBrief ? '' : wrap(harmSentence(tallied), SUMMARY_COLUMNS).join('\n');
-  const blocks =
-    [...harm === '' ? [] : [harm], ...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
+  const blocks = [...causeBlocks(causes, tallied, colors, hint), ...absentParts(causes, absent)];
   const summary = summaryLines(tallied, report, colors, { out, records, figures, causes: causes.length });
   return [...blocks, summary.join('\n')].join('\n\n') + '\n';
 }

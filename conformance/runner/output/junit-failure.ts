@@ -48,14 +48,14 @@ const differenceLine = ([label, text]: Labelled): string => `  ${label.padEnd(8)
 /** Where the case first went wrong, as on the console. If that was not at this check, its own failure follows. */
 function scenarioLines(cause: Cause, { check, failure }: FailedCheck, tallied: Tally, withStory: boolean): string[] {
   const own = cause.shown.symptoms.find((symptom) => symptom.check === check.id);
-  const { rule, title, story, place, difference, remarks } =
+  const { rule, ruleLabel, title, story, place, difference, remarks } =
     caseText({ ...cause, symptom: own ?? cause.symptom }, tallied);
   const steps = story.map(([range, sentence]) => `${range.padStart(5)}. ${sentence}`);
   const isExplained = own !== undefined || cause.symptom === undefined || cause.shown.exception !== undefined;
   return [
     ...withStory && title !== undefined ? [title, ...steps] : [],
     place,
-    ...rule === undefined || !withStory ? [] : [differenceLine(['rule', rule])],
+    ...rule === undefined || !withStory ? [] : [differenceLine([ruleLabel, rule])],
     ...difference.map(differenceLine),
     ...remarks.map(([label, text]) => `${label}: ${text}`),
     ...isExplained ? [] : ownLines({ check, failure }),

@@ -4,7 +4,6 @@ import { sentence, text } from '../../shared/html.js';
 import { caseText, shownIn, type Labelled } from './case-text.js';
 import type { Cause } from '../report/causes.js';
 import type { FailedCase } from '../report/failed-cases.js';
-import { matchedFinding } from '../report/findings.js';
 import { gapsOf } from '../report/gaps.js';
 import { HARM_WORDS } from '../report/harms.js';
 import { remarksOn } from '../report/milestones.js';
@@ -38,9 +37,8 @@ export function gapsHtml(tallied: Tally): string[] {
 
 export function causeSections(causes: readonly Cause[], tallied: Tally): string[] {
   return causes.flatMap((cause, at) => {
-    const { clause, name = clause, guard, checks } = causeReport(cause, tallied);
-    const { rule } = caseText(cause, tallied);
-    const finding = matchedFinding(cause, tallied);
+    const { clause, name = clause, guard, checks, finding } = causeReport(cause, tallied);
+    const { rule, ruleLabel } = caseText(cause, tallied);
     const others = cause.cases.filter((one) => one !== cause.shown)
       .map((shown) => caseArticle(shownIn(cause, shown), tallied, rule));
     const more = `<summary>${count(others.length, 'more case')} with this cause</summary>`;
@@ -49,9 +47,9 @@ export function causeSections(causes: readonly Cause[], tallied: Tally): string[
       `<details${at < OPEN_CAUSES ? ' open' : ''}>`,
       `<summary><h2>${at + 1}. <code>${text(name)}</code></h2> ${count(checks.length, 'check')}`,
       cause.harm === undefined ? '' : `· <b class="harm">${HARM_WORDS[cause.harm]}</b>`,
-      finding === undefined ? '' : `<span class="finding">Compare ${text(finding.title)}</span>`,
+      finding === undefined ? '' : `<span class="finding">${text(finding)}</span>`,
       '</summary>',
-      ...rule === undefined ? [] : [`<blockquote>${sentence(rule)}</blockquote>`],
+      ...rule === undefined ? [] : [`<blockquote><b>${ruleLabel}:</b> ${sentence(rule)}</blockquote>`],
       ...guard === undefined ? [] : [
         `<p>The guard <code>${text(guard.clause)}</code> is missing, or runs too late.</p>`,
         `<blockquote>${sentence(guard.rule)}</blockquote>`,

@@ -14,7 +14,7 @@ import { packageRoot } from '../../../spec/common/package-root.js';
 import { knownBy } from '../report/baseline.js';
 import { causesOf, newCauses } from '../report/causes.js';
 import { errorLines, excusedSentence, invariantLines } from './excuse-text.js';
-import { findingList, flawSentence, harmSentence } from './flaw-text.js';
+import { findingList, flawSentence } from './flaw-text.js';
 import { CAUSES_STYLE, causeSections, gapsHtml, milestoneHtml } from './page-causes.js';
 import { pageHead, text } from '../../shared/html.js';
 import type { Recording } from '../scenarios/recording.js';
@@ -65,8 +65,8 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   const known = causeSections(causesOf(failing.filter(isKnown), tallied), tallied);
   const { excused = [] } = report;
   const excuses = [excusedSentence(excused), ...invariantLines(excused), ...errorLines(excused, tallied)];
-  const remarks = [excuses.join(' ').trim(), flawSentence(tallied, report), findingList(tallied, report)];
-  const harm = harmSentence(tallied);
+  const remarks = [excuses.join(' ').trim(), findingList(tallied, report)];
+  const flaws = flawSentence(tallied, report);
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;
@@ -77,8 +77,8 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     ...report.problem === null ? [] : [`<p class="problem">${text(report.problem)}</p>`],
     ...report.milestone_untested === true ? [`<p class="problem">${text(nextStep(tallied, report, 0))}</p>`] : [],
     ...notRepeatedLines(report.not_repeated ?? []).map((line) => `<p class="problem">${text(line)}</p>`),
-    ...harm === '' ? [] : [`<p class="problem">${text(harm)}</p>`],
     ...news,
+    ...flaws === '' ? [] : [`<p class="problem">${text(flaws)}</p>`],
     ...tallied.run.selection.run.length > 0 ? [] : milestoneHtml(report.milestones ?? [], tallied.run),
     ...gapsHtml(tallied),
     ...remarks.filter((remark) => remark !== '').map((remark) => `<p>${text(remark)}</p>`),

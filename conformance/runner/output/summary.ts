@@ -10,7 +10,7 @@ import { flawSentence } from './flaw-text.js';
 import { gapsOf } from '../report/gaps.js';
 import { levelLimit } from '../report/headline.js';
 import { milestoneTable, selectedChecks } from '../report/milestones.js';
-import { repairSentences } from './repair-text.js';
+import { repairSentence } from './repair-text.js';
 import { searchNotes } from '../report/report-json.js';
 import type { Report } from '../../driver/report-schema.js';
 import { notRepeatedLines, rerunSentence } from '../report/rerun.js';
@@ -18,7 +18,7 @@ import { isFailing, type Tally } from '../report/tally.js';
 import { scheduleSentence } from '../report/schedules.js';
 import { wrap } from './wrap.js';
 
-export const SUMMARY_COLUMNS = 100;
+const SUMMARY_COLUMNS = 100;
 const SHORTEST_NAME = 12;
 
 export interface SummaryOptions {
@@ -42,10 +42,9 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     limitSentences(tallied, figures || showsExcuses(tallied, causes) ? excused : [], figures),
   ];
   const isBrief = isGreen && tallied.run.selection.run.length === 0;
-  const repairs = isBrief || report.problem !== null ? [] : repairSentences(tallied, causes);
   const advice = tallied.plan === null ? [] : [
     flawSentence(tallied, report, figures ? 'full' : isBrief ? 'brief' : 'usual'),
-    ...repairs, nextStep(tallied, report, repairs.length > 0 ? 0 : causes),
+    isBrief || report.problem !== null ? '' : repairSentence(tallied),
     hasNews(baseline) ? ageSentence(tallied) : '',
   ];
   const facts = `seed ${report.seed}, ${Math.ceil(report.duration_ms / 1000)} s`;
@@ -57,6 +56,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
     ...errorLines(excused, tallied),
     ...advice.flatMap((sentence) => wrap(sentence, SUMMARY_COLUMNS)),
     ...baseline === undefined ? [] : comparedLines(baseline, tallied.run.repeats !== undefined),
+    ...tallied.plan === null ? [] : wrap(nextStep(tallied, report, causes), SUMMARY_COLUMNS),
     ...figures && tallied.plan !== null ? ['', ...figureLines(tallied, report)] : [],
     ...warnings(tallied, report, options).map((note) => `note: ${note}`),
     out === null ? `No report was written (${facts})` : `Report: ${out.replace(/^\.\//, '')}/report.html (${facts})`,

@@ -13,10 +13,6 @@ const BASIC_SCENARIOS: readonly string[] = ['barrier/six-steps', 'cutover/record
 /** In a basic scenario, a node halts, refuses to start, or fails a check outside `repair/`. */
 export const hasBasicBug = (run: Run): boolean => scenarioOfBasicBug(run) !== undefined;
 
-/** Both basic scenarios ran, and showed no basic bug. Only then may a report say that the store has a finding. */
-export const passesBasicScenarios = (run: Run): boolean =>
-  BASIC_SCENARIOS.every((id) => run.scenarios.some(({ scenario }) => scenario === id)) && !hasBasicBug(run);
-
 export const scenarioOfBasicBug = (run: Run): string | undefined =>
   BASIC_SCENARIOS.find((id) => showsBasicBug(id, run));
 

@@ -11,8 +11,8 @@ import { isAboutAbsent } from './design-parts.js';
 import { newsOf } from './baseline.js';
 import { NO_CLAUSE, type PlannedCheck, type Symptom } from '../../driver/events.js';
 import type { CauseHarm } from '../../driver/report-schema.js';
-import { failedCases, type FailedCase, type Run } from './failed-cases.js';
-import { forbidsHarm, harmIn, hasWrongBytes } from './harms.js';
+import { failedCases, failuresInCase, type FailedCase, type Run } from './failed-cases.js';
+import { harmIn, hasWrongBytes } from './harms.js';
 import { isUnreached } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
@@ -69,10 +69,13 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   });
 }
 
+const isRace = ({ checks }: FailedCase): boolean => checks.some(({ check }) => check.race === true);
+
 const harmOf = ({ shown, cases }: Group): CauseHarm | undefined => harmIn([shown, ...cases]);
 
 /**
- * Moves the harmful groups to the front. A harmless group stays before a harmful one that may be its consequence.
+ * Moves the harmful groups to the front, and races to the end. A harmless group stays before a harmful one that may be
+ * its consequence.
  *
  * @param groups the most suspect first
  */
@@ -80,25 +83,20 @@ function harmFirst(groups: readonly Group[]): Group[] {
   const harmful = groups.filter((group) => harmOf(group) !== undefined);
   const withCauses = harmful.flatMap((group) =>
     [...groups.slice(0, groups.indexOf(group)).filter((earlier) => mayCause(earlier, group)), group]);
-  return [...new Set([...groups.filter(breaksProtocol), ...withCauses, ...groups])];
+  const ordered = [...withCauses, ...groups];
+  const plain = ordered.filter(({ shown }) => !isRace(shown));
+  return [...new Set([...groups.filter(breaksProtocol), ...plain, ...ordered])];
 }
 
-/** The adapter hangs or answers garbage, so that it cannot be driven. */
+/** The adapter hangs, answers garbage, or declares a pattern that finds no file. */
 const breaksProtocol = ({ symptom }: Group): boolean => symptom?.clause === NO_CLAUSE && symptom.source === 'unreached';
 
 function mayCause(harmless: Group, harmful: Group): boolean {
   if (hasWrongBytes(harmless.shown)) return true;
   // Two groups of one clause blame the same rule, so neither explains the other.
   if (harmful.symptom?.clause === harmless.symptom?.clause) return false;
-  if (violatesClauseOf(harmful, harmless)) return true;
-  // An invariant about a node's state names no mistake. A vector, or a check in whose case it also breaks, may name it.
-  const isUnexplained = harmful.symptom?.source === 'invariant' && !forbidsHarm(harmful.symptom.clause);
-  return isUnexplained && (harmless.symptom?.source === 'vector' || violatesClauseOf(harmless, harmful));
+  return harmful.cases.flatMap(violatedClauses).some((clause) => clause === harmless.symptom?.clause);
 }
-
-/** Does a case of the first group also violate the clause that the second blames? */
-const violatesClauseOf = ({ cases }: Group, { symptom }: Group): boolean =>
-  cases.some((one) => violatedClauses(one).some((clause) => clause === symptom?.clause));
 
 function violatedClauses(one: FailedCase): string[] {
   // A needless refusal to start does not violate the clause that defines its reason.
@@ -117,11 +115,9 @@ export const reachedChecks = ({ id, checks }: FailedCase): PlannedCheck[] => che
 function isAcceptedAsRepaired({ id, checks, symptoms }: FailedCase, run: Run): boolean {
   const isOfProposal = ({ check }: TalliedCheck): boolean => check.proposal_only === true;
   if (!checks.every(isOfProposal) || !symptoms.some(({ source }) => source === 'check')) return false;
-  const failuresOf = (some: readonly TalliedCheck[]) =>
-    some.flatMap(({ cases }) => cases.find((one) => one.id === id)?.failure ?? []);
-  const own = failuresOf(checks);
+  const own = failuresInCase({ id, checks });
   if (own.some(({ kind, answer }) => kind !== 'answer' || answer?.result === 'halted')) return false;
-  const others = failuresOf(run.checks.filter((each) => !isOfProposal(each)));
+  const others = failuresInCase({ id, checks: run.checks.filter((each) => !isOfProposal(each)) });
   // A check that the selection leaves out may object too.
   const leftOut = run.scenarios?.find(({ scenario }) => scenario === id)?.excused ?? [];
   const objections = [...others, ...leftOut.filter(({ check }) =>
@@ -130,9 +126,8 @@ function isAcceptedAsRepaired({ id, checks, symptoms }: FailedCase, run: Run): b
 }
 
 function isAboutAbsentPart({ id, checks, symptoms }: FailedCase, absent: readonly string[]): boolean {
-  const first = checks.filter(({ check }) => symptoms.some((symptom) => symptom.check === check.id));
-  return first.length > 0 && first.every(({ check, cases }) => cases.some((one) =>
-    one.id === id && one.failure !== undefined && isAboutAbsent(check, one.failure, absent)));
+  const first = failuresInCase({ id, checks }).filter(({ check }) => symptoms.some((one) => one.check === check.id));
+  return first.length > 0 && first.every((failure) => isAboutAbsent(failure.check, failure, absent));
 }
 
 type Group = Pick<Cause, 'shown' | 'symptom' | 'cases'>;
@@ -144,8 +139,10 @@ function grouped(cases: readonly FailedCase[], checks: readonly TalliedCheck[]):
     if (verdict === 'passed') passed.set(check.clause, (passed.get(check.clause) ?? 0) + 1);
   }
   let remaining = cases;
-  for (let clause = mostSuspect(remaining, passed); clause !== undefined; clause = mostSuspect(remaining, passed)) {
-    const group = groupOf(clause, remaining);
+  while (remaining.length > 0) {
+    // A race suggests that its schedule matters, so it is shown only if it has joined no group of a plain scenario.
+    const candidates = remaining.every(isRace) ? remaining : remaining.filter((one) => !isRace(one));
+    const group = groupOf(mostSuspect(candidates, passed), candidates, remaining);
     groups.push(withoutBorrowedClause(group));
     remaining = remaining.filter((one) => !group.cases.includes(one));
   }
@@ -167,8 +164,9 @@ function withoutBorrowedClause(group: Group): Group {
   return isBorrowed ? { ...group, symptom: { ...symptom, clause: NO_CLAUSE } } : group;
 }
 
-function groupOf(clause: string, cases: readonly FailedCase[]): Group {
-  const examples = cases.flatMap((shown) => shown.symptoms
+/** @param candidates those of the cases that it may be shown in */
+function groupOf(clause: string | undefined, candidates: readonly FailedCase[], cases: readonly FailedCase[]): Group {
+  const examples = candidates.flatMap((shown) => shown.symptoms
     .filter((symptom) => symptom.clause === clause).map((symptom) => ({ shown, symptom })));
   const lengthOf = ({ shown, symptom }: typeof examples[number]): number =>
     shown.diagnosis?.story.length ?? (symptom.source === 'vector' ? UNTOLD - 1 : UNTOLD);
@@ -177,8 +175,17 @@ function groupOf(clause: string, cases: readonly FailedCase[]): Group {
     (weightOf(best) - weightOf(one) || lengthOf(one) - lengthOf(best)) < 0 ? one : best);
   const signatures = new Set(examples.filter(({ shown }) => shown === shortest.shown)
     .map(({ symptom }) => symptom.signature));
-  const alike = cases.filter(({ symptoms }) => symptoms.some(({ signature }) => signatures.has(signature)));
+  const alike = cases.filter((one) =>
+    one.symptoms.some(({ signature }) => signatures.has(signature)) || isRaceWithSameFailure(one, shortest));
   return { ...shortest, cases: alike };
+}
+
+/** A race has signatures of its own. So this compares the harm, and the clause or the reasons that the store gave. */
+function isRaceWithSameFailure(one: FailedCase, { shown, symptom }: Omit<Group, 'cases'>): boolean {
+  if (!isRace(one) || isRace(shown) || harmIn([one]) !== harmIn([shown])) return false;
+  const reasons = symptom?.unexpected?.match(/\(.+\)/)?.[0].replaceAll(', ', ' + ');
+  return failuresInCase(one).some(({ race, got }) =>
+    race !== undefined && (reasons === undefined ? race.clause === symptom?.clause : got.includes(reasons)));
 }
 
 /** A case without a story is shown only if no other has one. */

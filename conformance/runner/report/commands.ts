@@ -1,4 +1,5 @@
 /** The commands that repeat one failure on the user's adapter. Every output prints these. Pure. */
+import { join } from 'node:path';
 import { shellWords } from '../../../spec/common/text.js';
 import { DEATHS_CHECK, DRAWN, type PlannedCheck } from '../../driver/events.js';
 import { isHistory, scenarioOf } from '../plan/rerun.js';
@@ -14,9 +15,11 @@ export interface Commands {
 
 /** @param id the case in which the check has failed; none if it did not run */
 export function commandsFor(tallied: Tally, check: PlannedCheck, id = ''): Commands {
-  const { command } = tallied.run.again;
+  const { again: { command }, out } = tallied.run;
   const adapter = command === null ? [] : ['--', ...command];
-  const again = shellWords(['cutcheck', ...againArguments(tallied, check, id), ...adapter]);
+  // A run replaces the report and the transcripts in its folder.
+  const folder = out === undefined ? [] : ['--out', join(out, 'again')];
+  const again = shellWords(['cutcheck', ...againArguments(tallied, check, id), ...folder, ...adapter]);
   const replay = replayArguments(tallied, check, id);
   return replay === null ? { again } : { again, replay: shellWords(['cutcheck', ...replay, ...adapter]) };
 }

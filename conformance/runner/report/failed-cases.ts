@@ -96,12 +96,10 @@ function answerCase(id: string, failed: readonly FailedCheck[], run: Run): Faile
 
 /** The profile need not require the check of the finding: an invariant can report the same refused start. */
 function findingsAt(id: string, symptoms: readonly Symptom[], { checks }: Run): string[] {
-  return checks.filter(({ check }) => check.scenario === id).flatMap(({ check, cases }) => {
-    const failure = cases.find((one) => one.id === id)?.failure;
-    if (failure === undefined || isUnreached(failure) || failure.other_reasons === true) return [];
-    const isFirst = symptoms.some((one) => one.check === check.id || stepOf(one) === failure.step?.number);
-    return isFirst ? failure.holes ?? [] : [];
-  });
+  return failuresInCase({ id, checks: checks.filter(({ check }) => check.scenario === id) })
+    .filter((failure) => !isUnreached(failure) && failure.other_reasons !== true)
+    .filter(({ check, step }) => symptoms.some((one) => one.check === check.id || stepOf(one) === step?.number))
+    .flatMap(({ holes = [] }) => holes);
 }
 
 /** A play has one diagnosis. If it has new and known failures, that is not about both. */
@@ -131,3 +129,8 @@ function withMissingGuards(cases: readonly FailedCase[], refusals: readonly stri
 }
 
 const stepOf = ({ step }: Symptom): number => step?.number ?? Infinity;
+
+/** The failures of these checks in one play. */
+export const failuresInCase = ({ id, checks }: Pick<FailedCase, 'id' | 'checks'>) =>
+  checks.flatMap(({ check, cases }) =>
+    cases.flatMap((one) => one.id === id && one.failure !== undefined ? { check, ...one.failure } : []));

@@ -1,4 +1,4 @@
-/** The repairs that a store lacks, judged by the scenarios of known flaws, and their stages. Pure. */
+/** The repairs that the failed scenarios of known flaws test, and their stages. Pure. */
 import { REPAIR_STAGES } from '../../../spec/repair-order.js';
 import { findingPage } from '../../shared/finding-pages.js';
 import { hasBasicBug } from './basic-bug.js';

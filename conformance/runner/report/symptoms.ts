@@ -8,6 +8,11 @@ const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
   'garbage': 'output', 'line-too-long': 'output', 'stderr-flood': 'output',
 };
 
+/** A wrong pattern also spoils the restores of other scenarios. A store may rightly lack the files of other roles. */
+const NO_FILE = {
+  clause: NO_CLAUSE, unexpected: 'absence of files', expected: 'a file that matches the pattern in "files" of "hello"',
+};
+
 /** The signature of every failure at a gate that neither a call nor the log should keep closed. */
 export const GATE_LEFT_CLOSED = 'gate left closed';
 
@@ -28,6 +33,7 @@ export function symptomOf(check: PlannedCheck, failure: Failure): Symptom {
     signature: signatureOf(check, failure),
     ...(step !== undefined && { step }),
     ...(unexpected !== undefined && { unexpected, clause: NO_CLAUSE, expected: 'an answer that follows the protocol' }),
+    ...(/^the role (log|fsm) .* finds no file /.test(failure.got) && NO_FILE),
   };
 }
 

@@ -45,7 +45,10 @@ export class Acting {
     if ('op' in step && isLeaderOp(step.op) && this.#cluster.running.has(step.on)) return this.#leading.perform(followed, step);
     if ('op' in step && isAdminOp(step.op) && this.#cluster.running.has(step.on)) return this.#administering.perform(step as AdminStep);
     const told = await this.#done(followed);
-    return 'outcome' in told ? { outcome: told.outcome, parts: [this.#cluster.part(step.on, opOf(step), told.outcome, before, told.states)] } : told;
+    if (!('outcome' in told)) return told;
+    const part = this.#cluster.part(step.on, opOf(step), told.outcome, before, told.states);
+    const remark = 'file' in step && this.#files.emptyRestore(this.#cluster.nodes, step.file, step.edit);
+    return { outcome: told.outcome, parts: [{ ...part, ...remark }] };
   }
 
   /** The capability that a step needs, if it is optional for the scenario and the adapter lacks it. */

@@ -1,34 +1,48 @@
 /** The findings that a scenario was written for, and the harm that a store suffered in it. Pure. */
 import type { StateMessage } from '../../protocol/operations.js';
 import { lastOf } from '../../suite/scenarios/follow.js';
-import type { Invariant, Scenario } from '../../suite/scenarios/schema.js';
+import { INVARIANTS, type Invariant, type Scenario } from '../../suite/scenarios/schema.js';
 import { cutoverIn } from '../../suite/scenarios/standing.js';
+import { chainExplanation } from '../invariants/chain.js';
 import { effectiveLogOf } from '../invariants/effective-log.js';
 import type { BrokenInvariants } from '../invariants/index.js';
-import type { EventOf, Failure, Harm } from '../../driver/events.js';
+import { harm, type EventOf, type Failure } from '../../driver/events.js';
 import type { Moment, Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
+import { harmOfInvariant } from '../report/harms.js';
 
 /** Other scenarios also refer to a finding, but a store may fail them for another cause. */
 export const ownFindings = ({ id, hole }: Scenario): string[] =>
   hole.filter((name) => new RegExp(`(^|/)holes/${name}(-|$)`, 'i').test(id));
 
-/** Undefined if the scenario has no finding of its own, or nothing happened. */
-export function flawIn(scenario: Scenario, played: Played, broken: BrokenInvariants): EventOf<'scenario'>['flaw'] {
-  const breaks = (invariant: Invariant): boolean => broken.has(invariant) && !scenario.suspends.includes(invariant);
-  const harms: Harm[] = [];
-  // A refused start breaks I2 as well.
-  if (breaks('I2') && played.moments.some(({ outcome }) => 'halted' in outcome)) harms.push('halt');
-  if (breaks('I13')) harms.push('lost-write');
-  if (breaks('I14')) harms.push('repeated-nonce');
+/**
+ * Undefined if the scenario has no finding of its own, or nothing happened.
+ *
+ * @param stepwise the same scenario, played with `oneByOne`: it explains a wrong chain
+ */
+export function flawIn(
+  scenario: Scenario, played: Played, broken: BrokenInvariants, stepwise = played,
+): EventOf<'scenario'>['flaw'] {
   const findings = ownFindings(scenario);
-  return findings.length === 0 || harms.length === 0 ? undefined : { findings, harms };
+  if (findings.length === 0) return undefined;
+  const seen = [...broken].filter(([invariant]) => !scenario.suspends.includes(invariant)).map(([invariant, found]) => {
+    const violation = explainedViolation(found, [stepwise, played]);
+    return harmOfInvariant(INVARIANTS[invariant].clause, violation.op, harmOfViolation(invariant, violation).harm);
+  });
+  const harms = harm.options.filter((one) => seen.includes(one));
+  return harms.length === 0 ? undefined : { findings, harms };
 }
 
+/** A wrong chain gets the words of its first difference. @param plays as for `chainExplanation` */
+export const explainedViolation = (found: Broken, plays: readonly Played[]): Broken =>
+  found.about === 'chain' ? { ...found, ...chainExplanation(plays, found.node, found.step) } : found;
+
 /** For the invariants that a store can break with or without harm. */
-export function harmOfViolation(invariant: Invariant, { about, isLossless }: Broken): Pick<Failure, 'harm'> {
+export function harmOfViolation(
+  invariant: Invariant, { about, showsLoss }: Pick<Broken, 'about' | 'showsLoss'>,
+): Pick<Failure, 'harm'> {
   if (about === 'halt' || about === 'plaintext') return { harm: about };
-  return invariant === 'I13' && isLossless !== true ? { harm: 'lost-write' } : {};
+  return invariant === 'I13' && (about !== 'chain' || showsLoss === true) ? { harm: 'lost-write' } : {};
 }
 
 /**

@@ -11,7 +11,7 @@ import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
 import { UNVERIFIED_RESTORE } from '../report/unverified-restore.js';
 import { goKitSince, withKitVersion } from './go-kit-versions.js';
-import { harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
+import { explainedViolation, harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
 import { unexpectedOf } from '../cluster/unexpected.js';
 
@@ -28,7 +28,7 @@ export function verdictsOn(
     const words = failure.step && chainExplanation(plays, failure.step.node, failure.step.number);
     if (!words) return failure;
     const wording = { expected: words.expected, got: words.got };
-    return { ...failure, ...wording, wording };
+    return { ...failure, ...wording, wording, ...harmOfViolation('I13', { ...words, about: 'chain' }) };
   };
   const ofChecks = batch.checks.flatMap(({ id, says, spec }): ScenarioVerdict[] => {
     if (played.notRun?.has(spec.check) === true) return [];
@@ -53,8 +53,7 @@ export function verdictsOn(
     if (end !== undefined && wentWrongAt >= end) return [{ check: id, failure: null }];
     if (found !== undefined) {
       const since = end === undefined || isFalseSuccess(found) ? found.since : requiredSince(scenario.id, invariant);
-      const words = found.about === 'chain' ? chainExplanation(plays, found.node, found.step) : null;
-      const violation = { ...found, ...words, since: goKitSince(invariant, found, played) ?? since };
+      const violation = { ...explainedViolation(found, plays), since: goKitSince(invariant, found, played) ?? since };
       const failure = { ...brokenFailure(violation, scenario), ...harmOfViolation(invariant, violation) };
       return [{ check: id, failure }];
     }

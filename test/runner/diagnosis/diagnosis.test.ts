@@ -50,8 +50,14 @@ test.serial('a check that only reads the state of a wrongly halted node does not
 });
 
 test.serial('a valid cutover entry that is taken for stale is blamed, not the plaintext after it', async (t) => {
-  const { report } = await runMutant('cutover-by-the-storage-key', 'catch-up/ids-in-any-order/*');
+  const selection = { run: ['catch-up/ids-in-any-order/*'], skip: ['invariants/*'] };
+  const { report } = await runReference(['--mutant', 'cutover-by-the-storage-key'], selection);
   t.like(report.causes?.[0], { clause: '6E-1/cutover-recorded', step: { node: 'n1', op: 'cutover.step' } });
+});
+
+test.serial('an invariant that breaks first is the cause, without a later rule or halt', async (t) => {
+  const { report } = await runMutant('without-snap-carries-cutover', 'snapshot/at-the-cutover/**');
+  t.like(report.causes, [{ clause: 'repair/snapshot-carries-cutover', says: undefined, harm: undefined }]);
 });
 
 test.serial('a halt that the scenario expects is not blamed', async (t) => {
@@ -128,7 +134,10 @@ test.serial("a node's own entry that does not decrypt is not called plaintext", 
 });
 
 test.serial('a correct halt is told by what the node lacks, and a repeated error by its first step', async (t) => {
-  const causeOf = async (mutant: string, id: string) => (await runMutant(mutant, `${id}/**`)).report.causes?.[0];
+  // These would break before the halt.
+  const skip = ['invariants/i{3,7,8,16}-*'];
+  const causeOf = async (mutant: string, id: string) =>
+    (await runReference(['--mutant', mutant], { run: [`${id}/**`], skip })).report.causes?.[0];
   t.regex((await causeOf('cut-takes-the-rest', 'keys/complete-through'))?.expected ?? '', /^n1 has not lost entry 3/);
   t.regex((await causeOf('without-snap-carries-cutover', 'snapshot/at-the-cutover'))?.expected ?? '',
     /^n3 has recorded the cutover before entry 4/);

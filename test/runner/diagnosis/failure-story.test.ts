@@ -39,8 +39,7 @@ test('the console names the finding of one scenario once, and only --figures add
   for (const [profile, pattern, finding] of runs) {
     const { report, tallied } = await runReference(['--composition', 'proposal'], { run: [pattern], profile });
     const printed = (figures: boolean): string => consoleOf(tallied, report, null, pc.createColors(false), { figures });
-    const withoutRepairs = printed(false).replace(/^The failed scenarios test these repairs[^.]*\./m, '');
-    t.deepEqual(withoutRepairs.match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
+    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
     t.notRegex(printed(false), /excused|worst/i);
     t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
     t.true(profile === 'repaired' || report.excused !== undefined);
@@ -96,4 +95,14 @@ test('a story names the registry row, the epoch and the backup that decide it', 
   }
   t.regex(await storyOf(['--mutant', 'short-log-filled-up'], 'start/refused-starts/log-behind-what-is-applied'),
     /log of n1 as backup A\..*log of n1 as backup B\..*restores the log of n1 from backup A\./);
+});
+
+test('a check that reads the state fails after the last step of its story, and its sentence is no rule', async (t) => {
+  const { report, tallied } = await runReference(['--composition', 'upstream'],
+    { run: ['snapshot/across-the-cutover/adopts-the-cutover'], skip: ['invariants/*'] });
+  const printed = consoleOf(tallied, report, null, pc.createColors(false));
+  for (const text of [printed, junitOf(tallied), causeSections(newCauses(tallied), tallied).join('')]) {
+    t.true(text.includes(`, after step ${report.causes?.[0]?.story_steps?.at(-1)?.to}`), text);
+    t.regex(text, /\bcheck\S* +Installing a snapshot/);
+  }
 });

@@ -14,18 +14,18 @@ const BASIC = ['barrier/six-steps/*', 'cutover/recorded/*'];
 
 test('a correct halt is blamed on the append, with the finding and its repair', async (t) => {
   const run = ['holes/{h1,h2,h5}/*', 'epochs/row-with-more-digits/*'];
-  const { report, tallied } = await runReference(['--composition', 'proposal'], { run });
+  const { report, tallied } = await runReference(['--composition', 'proposal'], { run, skip: ['invariants/i8-*'] });
   const causeIn = (id: string) => report.causes?.find((cause) => cause.case === id);
   t.like(causeIn('holes/h1'), {
     check: 'holes/h1/no-replica-halts', clause: 'repair/no-halt', step: { node: 'n2', op: 'admit' },
     expected: 'n2 wraps every proposal after the cutover entry at 3',
   });
-  t.regex(causeIn('holes/h1')?.finding ?? '', /^The store fails the scenario of H1: /);
+  t.regex(causeIn('holes/h1')?.finding ?? '', /^This scenario tests H1: /);
   t.regex(causeIn('holes/h1')?.repair ?? '', /wrap switch.*\(repair\/switch-by-apply\)\.$/);
   t.regex(causeIn('holes/h2')?.expected ?? '', /appends no plaintext after the cutover entry/);
   t.regex(causeIn('holes/h5')?.expected ?? '', /appends no second cutover entry/);
   t.regex(causeIn('epochs/row-with-more-digits')?.got ?? '', /local-epoch-rollback/);
-  t.regex(consoleOf(tallied, report, null, pc.createColors(false)), /1 more cause.*\n.*\n +required: No replica halts/);
+  t.regex(consoleOf(tallied, report, null, pc.createColors(false)), /1 more cause.*\n.*\n +expected .*\n +got /);
 });
 
 /** The console with `--figures`, and the text of report.html. */
@@ -51,11 +51,12 @@ test.serial('a store with a basic bug is told of its harm, and of no known flaw 
   }
 });
 
-test('the published design and its implementation have their flaws, whatever else they fail', async (t) => {
+test('the published design and its implementation are told which scenarios of flaws they fail', async (t) => {
   const run = [...BASIC, 'holes/{h2,h5}/*', 'gate/ends-with-the-term/*'];
   for (const composition of ['proposal', 'upstream']) {
     for (const text of await outputsOf(['--composition', composition], run)) {
-      t.regex(text, /repair: Atomically .*This store has 2 known flaws/);
+      t.regex(text, /repair: Atomically .*This store fails the scenarios of 2 known flaws/);
+      t.notRegex(text, /store has|in this store|may be the cause/);
     }
   }
 });
@@ -63,11 +64,11 @@ test('the published design and its implementation have their flaws, whatever els
 test('without the basic scenarios, a store only fails the scenario of a finding', async (t) => {
   const flags = ['--composition', 'proposal'];
   for (const text of await outputsOf(flags, ['holes/h2/*'], 'proposal')) {
-    t.regex(text, /This store fails the scenario of H2: .* H2\S+ repair: .*\(repair\/append-rule\)/);
+    t.regex(text, /This store fails the scenario of H2: .* --profile repaired shows it/);
   }
   for (const text of await outputsOf(flags, ['holes/{h2,h5}/*'])) {
     t.regex(text, /This store fails the scenarios of 2 known flaws/);
-    t.notRegex(text, /store has|in this store|worst/);
+    t.notRegex(text, /store has|in this store/);
   }
 });
 
@@ -80,7 +81,7 @@ test('under proposal, a failing run names the harm, and an accepted deviation co
   const run = [...BASIC, 'holes/{h2,h3,h24}/*', 'intake/callers-at-a-hold/*', 'gate/ends-with-the-term/*'];
   const { report, tallied } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
   const printed = consoleOf(tallied, report, null, pc.createColors(false)).replaceAll('\n', ' ');
-  t.regex(printed, /^In .* halted \(H2.*lost \(H3\), a nonce repeated \(H24\)\. +FAIL .* The worst is H2: /);
+  t.regex(printed, /^FAIL .* halted, a write was lost, a nonce repeated\. The worst of those flaws is H2: /);
   t.deepEqual(report.causes?.map((cause) => [cause.case, cause.note !== undefined]),
     [['holes/h3', false], ['gate/ends-with-the-term', false], ['intake/callers-at-a-hold', true]]);
 });

@@ -6,7 +6,7 @@ import { unexpectedBy } from '../../../conformance/runner/cluster/unexpected.js'
 import { causesOf } from '../../../conformance/runner/report/causes.js';
 import { causeBlocks } from '../../../conformance/runner/output/failure-text.js';
 import { matchedFinding } from '../../../conformance/runner/report/findings.js';
-import { flawSentence, harmSentence } from '../../../conformance/runner/output/flaw-text.js';
+import { flawSentence } from '../../../conformance/runner/output/flaw-text.js';
 import { harmsOfRace } from '../../../conformance/runner/report/harms.js';
 import { listedCauses } from '../../../conformance/runner/report/listed-causes.js';
 import type { TalliedCheck } from '../../../conformance/runner/report/tally.js';
@@ -58,12 +58,13 @@ test('a halt is unexpected unless its check expects a halt or a halted replica',
   t.is(markOf({ refused: { exactly: ['replica-halted'] } }), undefined);
 });
 
-test('a wrong cutover index is a harm, and hides no worse one', (t) => {
+test('a wrong cutover index is a harm, and yields to a worse one only at its own step', (t) => {
   const wrong = failed('b/state/x', 'repair/replay', { harm: 'wrong-cutover-index' });
   const harmOf = (...checks: TalliedCheck[]) => causes(...deviations, ...checks)[0]?.harm;
   t.is(harmOf(wrong), 'wrong-cutover-index');
   const loss = failed('b/state/y', 'repair/replay', { ...late('state'), harm: 'lost-write' });
-  t.is(harmOf(wrong, loss), 'lost-write');
+  t.is(harmOf(wrong, loss), 'wrong-cutover-index');
+  t.is(harmOf(wrong, failed('b/state/y', 'repair/replay', { harm: 'lost-write' })), 'lost-write');
 });
 
 test('a closed gate has the title of H12 only after a call was cancelled after its append', async (t) => {
@@ -71,7 +72,7 @@ test('a closed gate has the title of H12 only after a call was cancelled after i
     const run = [pattern];
     const options = { run, profile, library: suiteOfRun(suite, { run }).library, start: filtered(fault), jobs: 1 };
     const { report } = await runReference(['--composition', 'upstream'], options);
-    return report.causes?.map(({ finding }) => /sign of (\w+)/.exec(finding ?? '')?.[1]);
+    return report.causes?.map(({ finding }) => /tested by the scenario of (\w+)/.exec(finding ?? '')?.[1]);
   };
   t.deepEqual(await signsIn('repaired', 'tables/waits/call-proposed/cancel/*'), ['H12']);
   t.deepEqual(await signsIn('proposal', 'gate/ends-with-the-term/*'), [undefined]);
@@ -122,25 +123,20 @@ test('no harm is hidden behind the count of further causes, and that of an excus
   t.regex(flawSentence(withRace, flawed.report, 'brief'), /a replica halted \(also in 1 race\)/);
 });
 
-test('a safe deviation, which cannot halt a replica, casts no doubt on the halt of a known flaw', async (t) => {
-  const run = ['barrier/six-steps/*', 'cutover/recorded/*', 'holes/h2/*', 'intake/callers-at-a-hold/*'];
-  const { tallied, report } = await runReference(['--composition', 'upstream'], { run, profile: 'proposal' });
-  t.true(report.causes?.some(({ note }) => note !== undefined));
-  const doubtWith = (...others: TalliedCheck[]): boolean =>
-    flawSentence({ ...tallied, checks: [...tallied.checks, ...others] }, report).includes('may be the cause.');
-  t.regex(flawSentence(tallied, report), /^This store has the known flaw H2: [^.]*\. --profile repaired shows it\.$/);
-  t.false(doubtWith(...deviations), 'nor does an epoch that a refused start uses up');
-  const halt = failed('b/halt/x', 'base/start', { unexpected: 'halted' });
-  t.true(doubtWith(halt));
-  const flaw = { findings: ['H1', 'H2'], harms: ['halt' as const] };
-  const scenarios = tallied.scenarios.map((one) => one.flaw === undefined ? one : { ...one, flaw });
-  t.regex(harmSentence({ ...tallied, scenarios, checks: [...tallied.checks, halt] }),
-    /^In the scenarios of known flaws, a replica halted \(H1, H2\)\. .* may be the cause\.$/);
+test('a race is shown only if no plain scenario has the same failure, and then after the others', (t) => {
+  const race = (clause: string, problem: 'halt' | 'plaintext' | 'wrong-state') =>
+    failed('race/a/safe', clause, { race: { clause, problems: [problem] } }, { race: true });
+  const groups = (other: TalliedCheck) => causes(other, HALT).map(({ shown, harm }) => `${shown.id} ${harm}`);
+  t.deepEqual(groups(race('repair/replay', 'halt')), ['b/halt halt']);
+  t.deepEqual(groups(race('repair/replay', 'plaintext')), ['b/halt halt', 'race/a plaintext']);
+  t.deepEqual(groups(race('base/start', 'halt')), ['b/halt halt', 'race/a halt']);
+  t.deepEqual(groups(race('base/start', 'wrong-state')), ['b/halt halt', 'race/a undefined']);
 });
 
 test('a cause has the title of its finding outside the scenario of that finding', async (t) => {
-  const { report, tallied } = await runReference(['--composition', 'upstream'], { run: ['compaction/at-once/*'] });
-  t.regex(report.causes?.[0]?.finding ?? '', /^It shows the sign of H13a: After its first log compaction/);
+  const selection = { run: ['compaction/at-once/*'], skip: ['invariants/i18-*'] };
+  const { report, tallied } = await runReference(['--composition', 'upstream'], selection);
+  t.regex(report.causes?.[0]?.finding ?? '', /^Such a failure is tested by the scenario of H13a: After its first/);
   t.regex(listedCauses(tallied)[0]?.summary ?? '', /^a node refused to start\. H13a: /);
 });
 
@@ -164,12 +160,12 @@ test('a cause has the title of a finding whose own check fails in it, but not if
   t.is(titleWith('intake/own-entry/y', {}), undefined, 'it may fail as a consequence of an unrelated flaw');
 });
 
-test.serial('a harm is named only if the play shows it', async (t) => {
+test.serial('a harm is named only if the first fault of the play shows it', async (t) => {
   const harms = [
     ['cancel-does-nothing', 'intake/what-callers-are-told', undefined],
     ['members-compared-before-the-queue', 'admin/members-change-before-the-append', undefined],
     ['begins-never', 'holes/h9', undefined],
-    ['starts-empty-after-a-gap', 'compaction/lost-plaintext-state', 'lost-write'],
+    ['starts-empty-after-a-gap', 'compaction/lost-plaintext-state', undefined],
     ['snapshot-drops-every-tail', 'snapshot/tail', 'wrong-log'],
     ['without-resolved-by-own-entry', 'intake/own-entry', 'wrong-answer'],
     ['plain-writes-from-the-second-term-on', 'keys/ids-before-the-cutovers', 'plaintext'],
