@@ -5,6 +5,7 @@ import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
+import { MODULES } from '../../conformance/models/models.js';
 import { configText, readConfig } from '../../conformance/models/tlc/config.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
@@ -60,6 +61,24 @@ Step == deaths' = deaths
   t.regex(ask('X --design proposal'), /^cutover, proposal: breaks X in \d+ steps\n.*\nchecker: .*\nexit 1$/m);
   t.regex(ask('Text --config'), /^SPECIFICATION Spec\n[^]*\nINVARIANT Text\n/);
   t.regex(ask('Step'), /got the action Step; define \[\]\[Step\]_vars\n[^]*exit 2$/);
+});
+
+withTlc("an edited module gets neither the bundled model's advice nor its scenario", async (t, folder) => {
+  const bundled = readFileSync(join(MODULES, 'Dispatch.tla'), 'utf8');
+  const ask = (more: string): string => run(folder, cutcheck(`model dispatch --module Dispatch.tla ${more}`));
+  write(folder, { 'Dispatch.tla': bundled });
+  const holds = ask('--drop strict-greater --bound forms=plain');
+  const refused = ask('--drop drain');
+  t.regex(holds, /holds in all [^]*exit 0$/);
+  t.regex(refused, /expected a rule that Dispatch\.tla [^]*exit 2$/);
+  t.notRegex(holds + refused, /cutcheck model \w/);
+
+  const forget = String.raw`Forget(n) == node' = [node EXCEPT ![n].recorded = None]
+  /\ UNCHANGED <<leaders, terms, log, call, committed, deaths>>
+Next ==
+    \/ \E n \in Node : Forget(n)`;
+  write(folder, { 'Dispatch.tla': bundled.replace(/^Next ==/m, forget) });
+  t.regex(ask('--to-scenario'), /--to-scenario: expected .* got others from Dispatch\.tla[^]*exit 2$/);
 });
 
 withTlc('cutover takes I11 and I12, and they can fail there', async (t, folder) => {
