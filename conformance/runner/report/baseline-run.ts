@@ -9,6 +9,8 @@ import {
 import type { ListedCause } from '../../driver/cause-groups.js';
 import type { PlannedCheck } from '../../driver/events.js';
 import type { Report } from '../../driver/report-schema.js';
+import { isOlder } from '../../shared/versions.js';
+import { UNSTAMPED } from './failure-age.js';
 
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {
@@ -28,10 +30,10 @@ interface Coverage {
   readonly isSelection: boolean;
 }
 
-/** Writes the failures of a run into the list. @throws InputError */
+/** Writes the failures of a run into the list, and returns notes for the user. @throws InputError */
 export function recordRun(
   file: BaselineFile, report: Report & { baseline: Compared }, coverage: Coverage, causes: readonly ListedCause[] = [],
-): void {
+): string[] {
   const { sent, isWhole, isSelection } = coverage;
   // A part of the suite must not make an older list demand the repairs that it has left out.
   const testedRepairs = sent.filter(({ row, implied }) => row === 'repairs' && implied !== true).map(({ id }) => id);
@@ -55,8 +57,12 @@ export function recordRun(
     if (problems !== undefined) list = withProblems(list, check, problems);
     if (race !== undefined) list = withDataRace(list, race);
   }
-  // Nor does it bring the list of a whole run up to date: the newer scenarios outside it are still unknown to the list.
-  const staysOlder = isSelection && notRunBefore !== undefined;
-  if (!staysOlder) list = stamped(list, packageVersion());
+  // A selection brings no earlier recording up to date: the newer scenarios outside it are still unknown to the list.
+  const version = versionOf(file) ?? (notRunBefore === undefined ? undefined : UNSTAMPED);
+  const keepsVersion = isSelection && version !== undefined;
+  if (!keepsVersion) list = stamped(list, packageVersion());
   writeBaselineText(file, baselineText(list, report.baseline, report.failures, causes));
+  if (!keepsVersion || !isOlder(version, packageVersion())) return [];
+  return [`${file.path} keeps its version, ${version}, since only a selection was recorded. `
+    + 'It guards no newer check that the profile allows to fail, until you record a whole run, without --run'];
 }

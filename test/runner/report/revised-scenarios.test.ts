@@ -8,6 +8,7 @@ import { report } from '../../../conformance/driver/report-schema.js';
 import { comparedWith, noLongerRun } from '../../../conformance/runner/report/baseline.js';
 import { failureAges } from '../../../conformance/runner/report/failure-age.js';
 import { tally } from '../../../conformance/runner/report/tally.js';
+import { UNVERIFIED_RESTORE } from '../../../conformance/runner/report/unverified-restore.js';
 import { cutcheck } from '../../support/command.js';
 import { suiteOf } from '../../support/puppet-run.js';
 import { runReference } from '../../support/reference-run.js';
@@ -78,6 +79,7 @@ test.serial('a failure that is newer than the list fails the job only if it is r
   const { code, stdout } = await runWith('0.13.0', [], ...ofVersion14, 'proposal');
   t.is(code, 0);
   t.regex(stdout, /is older than \d+ failures? that the profile allows; the same command with --record/);
+  t.regex(stdout, /up to date\n( +\S+\/\S+\n){1,10}( +and \d+ more checks?\n)? +.*record a whole run/);
   t.notRegex(stdout, /FAIL|new failure/);
   t.notRegex(readFileSync(join(home, 'out/junit.xml'), 'utf8'), /<failure/);
 
@@ -85,7 +87,9 @@ test.serial('a failure that is newer than the list fails the job only if it is r
   t.is((await runWith('0.14.0', [], ...ofVersion14, 'proposal')).code, 1);
   t.is((await runWith('0.13.0', [], ...ofVersion14, 'proposal', '--run', 'holes/h2/*')).code, 1);
 
-  await runWith('0.13.0', [], ...ofVersion14, 'proposal', '--record');
+  const recording = await runWith('0.13.0', [], ...ofVersion14, 'proposal', '--record');
+  t.regex(recording.stdout, /keeps its version, 0\.13\.0/);
+  t.regex(readFileSync(list, 'utf8'), /^# Recorded with cutcheck 0\.13\.0$/m);
   t.regex(readFileSync(list, 'utf8'), /^append\/malformed-key-entries\//m);
 });
 
@@ -164,6 +168,15 @@ test.serial('a restore that only a kit vouches for earns I13 no pass, and fails 
   t.deepEqual(await judged(false, '0.15.0'), { passes: 1, lapsed: 0 });
   t.deepEqual(await judged(true, '0.15.0'), { passes: 0, lapsed: 1 });
   t.deepEqual(await judged(true, '0.14.0'), { passes: 0, lapsed: 0 });
+});
+
+test.serial('an unverified restore fails a list of 0.14.0 where that version demanded a refusal', async (t) => {
+  const id = 'compaction/older-state/no-gap';
+  const baseline = { file: 'known.txt', version: '0.14.0', known: [], not_run: [] };
+  const { tallied } = await runReference([], { run: [id], baseline });
+  const checks = tallied.checks.filter(({ check }) => check.id === id)
+    .map((each) => ({ ...each, verdict: 'not-run' as const, why: UNVERIFIED_RESTORE }));
+  t.is(noLongerRun({ ...tallied, checks }).length, 1);
 });
 
 test.serial('a failure has the version of its step only if that step was appended later', async (t) => {
