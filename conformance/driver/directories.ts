@@ -19,6 +19,9 @@ const MARK = '.cutcheck-data';
 const MARK_TEXT = 'Directories of nodes, made by cutcheck and removed by its next run.\n';
 const OURS = /^run-\d{5,}$/;
 
+/** The worst failure of a play: whether the profile requires its check. */
+export type Severity = 'none' | 'optional' | 'required';
+
 export class Directories {
   /** What `hello` says as the data root. */
   readonly root: string;
@@ -26,6 +29,9 @@ export class Directories {
   readonly #kept: boolean;
   #unlock: (() => void) | undefined;
   #made = 0;
+  #lastFailed: { readonly directory: string; readonly severity: Severity } | undefined;
+  /** The directories that have not been released. */
+  readonly #inUse = new Set<string>();
 
   private constructor(root: string, kept: boolean, unlock?: () => void) {
     this.root = root;
@@ -71,31 +77,46 @@ export class Directories {
   /** A path for one run of one scenario; nothing is there. */
   next(): string {
     this.#made += 1;
-    return join(this.root, `run-${String(this.#made).padStart(5, '0')}`);
+    const directory = join(this.root, `run-${String(this.#made).padStart(5, '0')}`);
+    if (this.#kept) this.#inUse.add(directory);
+    return directory;
   }
 
   /**
-   * The nodes of a run are closed. What a failed run left is kept where the user named the place.
+   * The nodes of a play are closed. Where the user named the place, its directory stays until `release`.
    *
-   * @param said the message of whatever went wrong, even if the directory need not be kept
+   * @param said the message of whatever went wrong
    * @throws InputError if something went wrong on a full disk
    */
-  done(directory: string, failed: boolean, said?: string): void {
-    if (failed || said !== undefined) this.space.throwIfFull(said);
+  done(directory: string, said?: string): void {
+    if (said !== undefined) this.space.throwIfFull(said);
     else this.space.measure();
-    if (!failed || !this.#kept) remove(directory);
+    if (!this.#kept) remove(directory);
+  }
+
+  /**
+   * The play is judged. Only the last failed one is kept, or the run would fill the disk itself. An optional failure
+   * displaces no required one. A second call changes nothing.
+   */
+  release(directory: string, severity: Severity): void {
+    if (!this.#inUse.delete(directory) || !existsSync(directory)) return;
+    const isOutranked = severity === 'optional' && this.#lastFailed?.severity === 'required';
+    if (severity === 'none' || isOutranked) return remove(directory);
+    if (this.#lastFailed !== undefined) remove(this.#lastFailed.directory);
+    this.#lastFailed = { directory, severity };
   }
 
   /** The run is over. */
   end(): void {
     if (!this.#kept) remove(this.root);
+    for (const directory of this.#inUse) this.release(directory, 'none');
     this.#unlock?.();
     this.#unlock = undefined;
   }
 }
 
 /** @throws InputError */
-function temporaryDirectory(parent: string): string {
+export function temporaryDirectory(parent: string): string {
   try {
     return mkdtempSync(join(parent, 'cutcheck-'));
   } catch (error) {

@@ -2,6 +2,7 @@
 import { statfsSync } from 'node:fs';
 import { InputError, UsageError } from '../../spec/common/errors.js';
 import { Interrupted } from '../shared/processes.js';
+import { NO_SPACE, OVER_QUOTA } from './process/space-errors.js';
 
 /** With less than this, a disk is full. A store may have removed a temporary file since its write failed. */
 const [LEAST_BYTES, LEAST_FILES] = [2 ** 20, 64];
@@ -26,8 +27,8 @@ export class DiskSpace {
    */
   throwIfFull(said = ''): void {
     this.measure();
-    const needed = /ENOSPC|no space left on device/i.test(said) ? NEEDED_BYTES : LEAST_BYTES;
-    if (this.#least < needed || /EDQUOT|dis[ck] quota exceeded/i.test(said)) throw this.#noVerdict();
+    const needed = NO_SPACE.test(said) ? NEEDED_BYTES : LEAST_BYTES;
+    if (this.#least < needed || OVER_QUOTA.test(said)) throw this.#noVerdict();
   }
 
   /** The same for an error that ends the command, such as a failed write of the runner itself. */

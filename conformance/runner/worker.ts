@@ -62,8 +62,13 @@ export class AdapterWorker implements Worker {
     this.#ofScenario = 'group' in piece ? null : [];
     const { sessions } = this;
     const common = { sessions, emit: this.#emit, probation: this.#probation };
-    if ('group' in piece) return runGroup(piece.group, { ...common, ledger: this.#ledger });
     const { directories, kek, brief, syncs, record, rule } = this.#work;
+    if ('group' in piece) {
+      await runGroup(piece.group, { ...common, ledger: this.#ledger });
+      const spaceError = sessions.spaceErrors.take();
+      if (spaceError !== undefined) directories.space.throwIfFull(spaceError);
+      return;
+    }
     const ledger = this.#scenarios;
     return runScenario(piece.scenario, { ...common, directories, kek, brief, syncs, record, rule, ledger });
   }

@@ -11,6 +11,7 @@ import { HandshakeError, openSession, type Session, type SessionOptions } from '
 import { FAILED_STARTS } from './limits.js';
 import type { Asked } from './current-case.js';
 import { SpawnError } from './process.js';
+import { SpaceErrors } from './space-errors.js';
 import { Interrupted } from '../../shared/processes.js';
 import { pagePath } from '../../shared/manual.js';
 
@@ -30,6 +31,7 @@ export interface SessionsOptions extends Omit<SessionOptions, 'number' | 'onAnsw
 const HELP = `see ${pagePath('docs/adapter-guide.md')}`;
 
 export class Sessions {
+  readonly spaceErrors = new SpaceErrors();
   readonly #options: SessionsOptions;
   #current: Session | null = null;
   #first: HelloReply | null;
@@ -39,7 +41,11 @@ export class Sessions {
   onAnsweredTwice: (item: Asked) => boolean = () => false;
 
   constructor(options: SessionsOptions) {
-    this.#options = options;
+    const onEvent = (event: RunEvent): void => {
+      this.spaceErrors.see(event);
+      options.onEvent(event);
+    };
+    this.#options = { ...options, onEvent };
     this.#first = options.declared ?? null;
   }
 

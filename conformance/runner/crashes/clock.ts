@@ -1,4 +1,5 @@
 /** How far the crash runs are, and how long the rest will take, as far as the scenarios that are done can tell. */
+import { createHash } from 'node:crypto';
 import type { ScenarioBatch } from '../plan/plan.js';
 
 export interface CrashProgress {
@@ -54,3 +55,9 @@ export class CrashClock {
     this.#onProgress({ done: this.#done, of: this.#of, crashes: this.#crashes, leftMs: left === null ? Number.isFinite(most) ? most : null : Math.min(left, most) });
   }
 }
+
+/** The same scenarios, the same order from the same seed. */
+export const inOrderOf = (seed: string, batches: readonly ScenarioBatch[]): readonly ScenarioBatch[] => {
+  const place = ({ loaded: { scenario } }: ScenarioBatch): string => createHash('sha256').update(`${seed} ${scenario.id}`).digest('hex');
+  return [...batches].sort((left, right) => place(left) < place(right) ? -1 : 1);
+};

@@ -12,12 +12,11 @@
  *
  * Several processes run side by side. The transcript of a run that held is not kept: there are thousands.
  */
-import { createHash } from 'node:crypto';
 import type { HelloReply } from '../../protocol/messages.js';
 import { isTranscript, type Failure, type RunEvent } from '../../driver/events.js';
 import { printable } from '../../../spec/common/text.js';
 import { INVARIANTS } from '../../suite/scenarios/schema.js';
-import { CrashClock, type CrashProgress } from './clock.js';
+import { CrashClock, inOrderOf, type CrashProgress } from './clock.js';
 import { firstDeparture, type Uncrashed } from './departure.js';
 import { CrashRecovery } from './recovery.js';
 import { brokenInvariants, isRefusedAfterCut } from '../excuses/published-design.js';
@@ -31,6 +30,7 @@ import { brokeDown, playOnce, prepared, type Prepared } from '../scenarios/play-
 import type { ScenarioContext } from '../scenarios/run.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { ScenarioAsked } from '../scenarios/ledger.js';
+import { severityOf } from '../scenarios/severity.js';
 import type { Sessions } from '../../driver/process/sessions.js';
 import { unexpectedOf } from '../cluster/unexpected.js';
 
@@ -141,12 +141,6 @@ export async function runCrashes(options: CrashOptions): Promise<number> {
   return unfinished.size;
 }
 
-/** The same scenarios, the same order from the same seed. */
-const inOrderOf = (seed: string, batches: readonly ScenarioBatch[]): readonly ScenarioBatch[] => {
-  const place = ({ loaded: { scenario } }: ScenarioBatch): string => createHash('sha256').update(`${seed} ${scenario.id}`).digest('hex');
-  return [...batches].sort((left, right) => place(left) < place(right) ? -1 : 1);
-};
-
 /** The crashes of one scenario on one disk. */
 class Enumeration {
   readonly #ready: Prepared;
@@ -159,6 +153,8 @@ class Enumeration {
   /** The cases of single crashes that were not survived: a second one would say the same. */
   readonly #lost = new Set<string>();
   #brokenInARow = 0;
+  /** That of the last play. */
+  #directory = '';
 
   constructor(ready: Prepared, disk: Disk, known: Passed | null, options: CrashOptions, work: Work) {
     this.#ready = ready;
@@ -169,7 +165,11 @@ class Enumeration {
   }
 
   /** What was seen; null where it was given up. */
-  async run(): Promise<Passed | null> {
+  run(): Promise<Passed | null> {
+    return this.#enumerate().finally(() => this.#release([]));
+  }
+
+  async #enumerate(): Promise<Passed | null> {
     const { scenario } = this.#ready;
     const uncrashed = await this.#play(new ScenarioAsked(`${scenario.id}@uncrashed`), { play: { oneByOne: true } });
     this.#work.flush(this.#addFailures(uncrashed) || uncrashed.stopped !== null);
@@ -307,6 +307,7 @@ class Enumeration {
       this.#options.context.emit(event.type === 'diagnosis'
         ? { ...event, title: `${event.title.replace(/\.$/, '')}. ${crash}` } : event);
     }
+    this.#release(verdicts.filter(({ check }) => !before.has(check)));
     this.#options.context.ledger.settle(asked, verdicts);
     // A dead adapter must not cost hours.
     this.#brokenInARow = brokeDown(played) ? this.#brokenInARow + 1 : 0;
@@ -367,12 +368,21 @@ class Enumeration {
   }
 
   async #play(asked: ScenarioAsked, more: Partial<Parameters<typeof playOnce>[2]>): Promise<Played> {
-    const { context: { directories } } = this.#options;
-    const { played } = await playOnce(this.#ready, { sessions: this.#work.sessions, directories }, { disk: this.#disk, sync: true, impatient: false, asked, ...more });
+    this.#release([]);
+    const context = { sessions: this.#work.sessions, directories: this.#options.context.directories };
+    const once = { disk: this.#disk, sync: true, impatient: false, asked, ...more };
+    const { played, directory } = await playOnce(this.#ready, context, once);
+    this.#directory = directory;
     return played;
   }
 
+  #release(verdicts: readonly ScenarioVerdict[]): void {
+    const { context: { directories }, required } = this.#options;
+    directories.release(this.#directory, severityOf(verdicts, (check) => required.has(check)));
+  }
+
   #settle(id: string, verdicts: readonly ScenarioVerdict[]): void {
+    if (verdicts.length > 0) this.#release(verdicts);
     this.#options.context.ledger.settle(new ScenarioAsked(id), verdicts);
   }
 

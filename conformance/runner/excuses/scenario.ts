@@ -81,6 +81,11 @@ export class VerdictRule {
     return { verdicts, excused };
   }
 
+  /** The checks of the adapter are in no plan, and always required. */
+  isRequired(id: string): boolean {
+    return this.#planned.get(id)?.required ?? true;
+  }
+
   /** Null: a failure of this check fails the run, unless it is a known one. */
   #excuseOf(id: string): Excuse | null {
     const check = this.#planned.get(id);

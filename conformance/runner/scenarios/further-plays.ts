@@ -10,6 +10,7 @@ import { isAboutChain } from './judgement.js';
 import { failuresWhere, joinResults, type JudgedPlay, type PlayFailure } from './play-failures.js';
 import { brokeDown, playOnce, type Once, type PlayContext, type Prepared } from './play-once.js';
 import { withRepairSteps } from './repair-steps.js';
+import { hasFailure } from './severity.js';
 
 export interface FurtherPlays extends PlayContext {
   /** On after a scenario has timed out twice. The next ones then get the soft limit, until one is answered. */
@@ -68,9 +69,13 @@ export async function playAgainWhereNeeded(
 /** Plays steps of the scenario again. A process that breaks down in such a play is replaced. */
 export function replayable(ready: Prepared, context: PlayContext, once: Once): Replayable {
   const play = async (followed: readonly Followed[]): Promise<JudgedPlay> => {
-    const { played } = await playOnce({ ...ready, followed }, context, { ...once, discarded: true });
+    const { played, directory } = await playOnce({ ...ready, followed }, context, once);
     if (brokeDown(played)) await context.sessions.close();
-    return withInvariants({ followed }, played);
+    const judged = withInvariants({ followed }, played);
+    // The first play's directory shows every failure, except those of the steps that only test a repair.
+    const testsRepair = followed.some((step) => !ready.followed.includes(step));
+    context.directories.release(directory, testsRepair && hasFailure(judged) ? 'optional' : 'none');
+    return judged;
   };
   return { batch: ready.batch, followed: ready.followed, profile: context.sessions.profile, play };
 }

@@ -13,13 +13,14 @@ import { checksAnsweredByKit } from '../plan/kit-checks.js';
 import type { ScenarioBatch } from '../plan/plan.js';
 import type { Gap } from '../report/gaps.js';
 import { totalSchedules } from '../report/schedules.js';
-import { playAgainWhereNeeded, type FurtherPlays } from './further-plays.js';
+import { playAgainWhereNeeded, withInvariants, type FurtherPlays } from './further-plays.js';
 import { flawIn } from './harm.js';
 import { checksNotRun, verdictsOn } from './judgement.js';
 import type { ScenarioLedger } from './ledger.js';
 import { throwIfOversized } from './line-limit.js';
 import { diskOf, playOnce, prepared, type Once, type Prepared } from './play-once.js';
 import { mainSteps } from './repair-steps.js';
+import { hasFailure, severityOf } from './severity.js';
 import { withStepVersion } from './step-version.js';
 
 export interface ScenarioContext extends FurtherPlays {
@@ -45,7 +46,7 @@ export type Recorder = (id: string, scenario: Scenario, played: Played, verdicts
  * @throws NotDriven, Interrupted, InputError
  */
 export async function runScenario(batch: ScenarioBatch, context: ScenarioContext): Promise<void> {
-  const { ledger, emit } = context;
+  const { directories, ledger, emit } = context;
   const { ready, main, once } = await setUp(batch, context);
   const { id } = ready.scenario;
   const begun = performance.now();
@@ -54,10 +55,12 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   const asked = ledger.asked(id);
   const first = await playOnce(main, context, { ...once, asked });
   if (id.startsWith('extra/')) throwIfOversized(ready, first.played);
+  const judged = withInvariants(main, first.played);
+  if (!hasFailure(judged)) directories.release(first.directory, 'none');
 
   // 2. Play again where needed.
   const onceMore = { ...once, asked: ledger.asked(id + ONCE_MORE) };
-  const plays = await playAgainWhereNeeded(first.played, main, ready.followed, context, onceMore);
+  const plays = await playAgainWhereNeeded(judged, main, ready.followed, context, onceMore);
   const { played } = plays;
 
   // 3. Judge the selected checks and invariants.
@@ -71,6 +74,8 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
   emit(scenarioEvent(ready, played, account, { disk: once.disk, sync: once.sync, ms }));
   const hasFailed = account.verdicts.some(({ failure }) => failure !== null);
   if (hasFailed) context.record?.(id, ready.scenario, played, account.verdicts).forEach((event) => emit(event));
+  const isRequired = (check: string): boolean => context.rule?.isRequired(check) ?? true;
+  directories.release(first.directory, severityOf(account.verdicts, isRequired));
   ledger.settle(asked, account.verdicts.map((verdict) => withStepVersion(verdict, ready.scenario)));
 }
 

@@ -111,7 +111,9 @@ export class Player {
     const played = play.result(violation);
     const isShown = options.onFrame !== undefined;
     if (isShown && violation !== null) await play.tellSecondStart(violation, this.#connection);
-    this.#directories.done(root, violation !== null || played.leaks.length > 0, violation?.message);
+    const hasFailed = violation !== null || played.leaks.length > 0;
+    this.#directories.done(root, hasFailed ? violation?.message ?? '' : undefined);
+    this.#directories.release(root, hasFailed ? 'required' : 'none');
     return atReset === null || atReset === violation ? played : { ...played, atReset: newlyCounted(atReset) };
   }
 }

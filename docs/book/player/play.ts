@@ -20,7 +20,7 @@ const SEED = '5e1f02';
 /** The limits of an answer, times this: they end what hangs, and a busy machine does not reach them. */
 const SLOW = 60;
 /** Names alone: nodes on virtual disks have no directory. */
-const directories = { root: '/virtual', next: () => '/virtual/run', done: () => {} };
+const directories = { root: '/virtual', next: () => '/virtual/run', done: () => {}, release: () => {} };
 
 /** How a scenario went on a composition. */
 export interface Run {
