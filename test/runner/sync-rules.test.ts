@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { failsEarlierVersions, SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
+import { SYNC_RULES } from '../../conformance/driver/process/sync-rules.js';
 import { systemCallsIn } from '../../conformance/driver/process/system-calls.js';
 import { WatchedRequests } from '../../conformance/driver/process/watched-requests.js';
 
@@ -77,7 +77,6 @@ for (const [title, earlier, lines, expected] of [
     for (const files of ['keys/*', 'keys/ring']) {
       const missing = SYNC_RULES.log.judge(request, files)?.join() ?? 'not judged';
       t.regex(missing, expected);
-      if (missing !== '') t.false(failsEarlierVersions('log', request, files));
     }
   });
 }
@@ -87,7 +86,6 @@ test('a file that replaces the log is synced before its rename', (t) => {
   const request = { op: 'append', directory: '/n1', calls, addsEntries: true };
   t.deepEqual(SYNC_RULES.log.judge(request, 'keys/ring'),
     ['append replaced keys/ring by a rename before the new file was synced']);
-  t.false(failsEarlierVersions('log', request, 'keys/ring'));
 });
 
 test('a renamed file vouches for no smaller write in place, unless the role leaves that file out', (t) => {
@@ -97,9 +95,20 @@ test('a renamed file vouches for no smaller write in place, unless the role leav
   t.deepEqual(SYNC_RULES.log.judge(request, 'keys/ring'), []);
 });
 
-test('a log without any fsync is no news to an older list', (t) => {
-  t.true(failsEarlierVersions('log', { op: 'append', directory: '/n1', calls: callsIn([write('ring')]) }, 'keys/*'));
-});
+for (const [title, lines, expected] of [
+  ['an unsynced hint', [write('hint'), MSYNC], /^not judged$/],
+  ['an unsynced hint, and no msync', [write('hint')], /before keys\/hint was synced$/],
+  ['a write to it after the msync', [MSYNC, write('map')], /before keys\/map was synced$/],
+  ['a rename without the directory', [write('hint'), MSYNC, ...REPLACE], DIRECTORY],
+  ['a rename of an unsynced file', [MSYNC, write('new'), RENAME, SYNC_DIRECTORY], UNSYNCED],
+] as const) {
+  test(`a mapped log under strace: ${title}`, (t) => {
+    const request = { op: 'append', directory: '/n1', calls: callsIn([mmap('keys/map'), ...lines]), addsEntries: true };
+    for (const files of ['keys/*', 'keys/{map,hint,ring}']) {
+      t.regex(SYNC_RULES.log.judge(request, files)?.join() ?? 'not judged', expected);
+    }
+  });
+}
 
 test('a lock file that matches the pattern of the sidecar needs no fsync', (t) => {
   t.is(judged([write('lock'), write('new'), fsync('new'), RENAME, SYNC_DIRECTORY], 'keys/*'), '');

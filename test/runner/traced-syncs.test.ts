@@ -87,3 +87,16 @@ withStrace('"Not tested" names a file of the log that is never synced, if anothe
   t.is(code, 0);
   t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*log files that were written and never synced \(.*log\/side\)/);
 });
+
+withStrace('a trace that was cut off gives no verdict', async (t) => {
+  // The parent of the adapter is strace, and the argument after its -o is the trace.
+  const trace = `"$(tr '\\0' '\\n' < /proc/$PPID/cmdline | grep -x -m1 -A1 -e -o | tail -1)"`;
+  const endsEarly = `cp ${trace} head && mv head ${trace}`;
+  const losesLines = `echo strace: ${trace}: No space left on device >&2`;
+  for (const damage of [endsEarly, losesLines]) {
+    const store = program('sh', '-c', `${damage}; exec "$@"`, 'sh', process.execPath, adapter, '--sync');
+    const { code, stderr } = await runCommand(store, [], ['cutover/recorded/*'], '--strace');
+    t.is(code, 2);
+    t.regex(stderr, /--strace: the trace .* was cut off/);
+  }
+});

@@ -35,14 +35,14 @@ interface SyncResults { readonly verdicts: EventOf<'verdict'>[]; readonly unsync
 /** Call it once the processes of the adapter have ended. A check that has seen no write gets no verdict. */
 export function syncResults(traced: TracedSyncs, hello: HelloReply): SyncResults {
   const seen = SYNC_CHECKS.filter(({ role }) => hasRealFiles(hello, role))
-    .map((check) => ({ ...check, ...traced.seen(hello.files[check.role] ?? '', check.role) }))
-    .filter(({ answers }) => answers > 0);
-  const verdicts = seen.map(({ id, expected, answers, early, scenario, since }): EventOf<'verdict'> => {
+    .map((check) => ({ ...check, ...traced.seen(hello.files[check.role] ?? '', check.role) }));
+  const judged = seen.filter(({ answers }) => answers > 0);
+  const verdicts = judged.map(({ id, expected, answers, early, scenario }): EventOf<'verdict'> => {
     const event = { type: 'verdict', check: id, case: 'strace' } as const;
     if (early.length === 0) return { ...event, verdict: 'passed' };
     const got = `${early.length} of ${answers} answers came earlier; ${early[0]}`;
     const answer = { result: 'broken', reasons: [] };
-    return { ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario, since } };
+    return { ...event, verdict: 'failed', failure: { kind: 'answer', expected, got, answer, scenario } };
   });
   return { verdicts, unsyncedFiles: seen.flatMap(({ unsynced }) => unsynced) };
 }

@@ -38,7 +38,7 @@ const hasSync = (calls: readonly SystemCall[], file: string): boolean => calls.s
 /** base/log-append. A store may have files beside its log that need no fsync, so one durable file is enough. */
 function judgeLog(request: TracedRequest, files: string): string[] | null {
   const { op, directory, addsEntries = false } = request;
-  const writes = withoutMetadata(logWritesIn(request, files));
+  const writes = withoutMetadata(logWritesIn(request, files).filter((one) => !isBesideMappedLog(one, request, files)));
   // A truncation may replace a file whose entries it discards anyway.
   const risksOldEntries = ({ replacesEarly }: WriteAtReply): boolean => replacesEarly && addsEntries;
   if (writes.some((one) => one.isSynced && one.hasDurableName && !risksOldEntries(one))) return [];
@@ -48,6 +48,14 @@ function judgeLog(request: TracedRequest, files: string): string[] | null {
   if (!write.isSynced) return [`${op} was answered before ${name} was synced`];
   if (!write.hasDurableName) return [unsyncedDirectory(op, name)];
   return [`${op} replaced ${name} by a rename before the new file was synced`];
+}
+
+/** The entries may be in an msynced file, whose writes strace cannot see. That excuses no faulty rename. */
+function isBesideMappedLog(write: WriteAtReply, { directory, calls }: TracedRequest, files: string): boolean {
+  const isRenamed = calls.some(({ does, path }) => does === 'rename' && path === write.path);
+  if (write.isSynced || isRenamed || !write.hasDurableName) return false;
+  const isLog = matcher(directory, files);
+  return calls.some(({ does, path }) => does === 'msync' && path !== write.path && isLog(path));
 }
 
 /** A file that is renamed from outside the role may be only metadata, so it vouches for no file written inside it. */
@@ -149,13 +157,3 @@ export const SYNC_RULES = {
   sidecar: { operations: ['open', 'apply', 'compact', 'snapshot.install', 'sidecar.resync'], judge: judgeSidecar },
 } satisfies Record<string, SyncRule>;
 export type SyncedRole = keyof typeof SYNC_RULES;
-
-/** The version that first followed descriptors, memory maps and the renames of a log. */
-export const FILES_FOLLOWED_SINCE = '0.15.0';
-
-/** Would an earlier version have failed this request too? */
-export function failsEarlierVersions(role: SyncedRole, request: TracedRequest, files: string): boolean {
-  const calls = request.calls.filter(({ does }) => role === 'sidecar' || does !== 'rename')
-    .map((call) => ({ ...call, does: call.does === 'apparent-sync' ? 'sync' : call.does, hasUnsyncedName: false }));
-  return (SYNC_RULES[role].judge({ ...request, calls }, files) ?? []).length > 0;
-}

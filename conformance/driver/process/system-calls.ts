@@ -13,11 +13,8 @@ export const STRACE_FLAGS = ['-ttt', '-s', '8', '-e', `trace=${TRACED}`];
 export interface SystemCall {
   /** By the clock of the system, in seconds. */
   readonly at: number;
-  /**
-   * `ring`: a submission to io_uring, whose writes and fsyncs strace cannot see. `apparent-sync`: it proves nothing,
-   * but versions before 0.15.0 took it for a sync of this path, so their lists of known failures rely on it.
-   */
-  readonly does: 'write' | 'sync' | 'msync' | 'apparent-sync' | 'rename' | 'reply' | 'ring';
+  /** `ring`: a submission to io_uring, whose writes and fsyncs strace cannot see. */
+  readonly does: 'write' | 'sync' | 'msync' | 'rename' | 'reply' | 'ring';
   /** For a rename, the new name. Empty for a sync that may cover any file. */
   readonly path: string;
   readonly oldPath?: string;
@@ -72,6 +69,13 @@ export function systemCallsIn(trace: string): SystemCall[] {
   });
 }
 
+/** The time of the last complete line; 0 if there is none. */
+export function endOfTrace(trace: string): number {
+  const end = trace.lastIndexOf('\n');
+  const line = trace.substring(trace.lastIndexOf('\n', end - 1) + 1, end);
+  return Number(LINE.exec(line)?.[2] ?? 0);
+}
+
 type Effect = Omit<SystemCall, 'at'>;
 
 /** @param files is kept up to date */
@@ -101,7 +105,7 @@ function effectsOf(call: string, files: TracedFiles): Effect[] {
   if (!isAbsolute(path)) return [];
   const write: Effect = { does: 'write', path, ...files.write(path) };
   if (files.isSynchronous(descriptor) || /\bRWF_D?SYNC\b/.test(call)) return [write, { does: 'sync', path }];
-  return files.wasEverSynchronous(path) ? [write, { does: 'apparent-sync', path }] : [write];
+  return [write];
 }
 
 function effectsOnMaps(name: string, call: string, files: TracedFiles): Effect[] {
@@ -117,8 +121,7 @@ function effectsOnMaps(name: string, call: string, files: TracedFiles): Effect[]
     if (path !== undefined) files.map(start, newLength, path);
     return [];
   }
-  const apparent: Effect = { does: 'apparent-sync', path: '' };
-  return path !== undefined && /\bMS_SYNC\b/.test(call) ? [{ does: 'msync', path }, apparent] : [apparent];
+  return path !== undefined && /\bMS_SYNC\b/.test(call) ? [{ does: 'msync', path }] : [];
 }
 
 /** Its path is empty if the call has none there. */

@@ -27,10 +27,6 @@ export class TracedFiles {
     return this.#synchronous.get(path)?.has(number) === true;
   }
 
-  wasEverSynchronous(path: string): boolean {
-    return this.#synchronous.has(path);
-  }
-
   map(start: number, length: number, path: string): void {
     this.#mappings = this.#mappings.filter((older) => older.start !== start);
     this.#mappings.push({ start, end: start + length, path });

@@ -2,28 +2,28 @@
  * Durability on real files, seen from outside. The adapter runs under `strace`, and its system calls are assigned to
  * the requests by their time. sync-rules.ts judges each request.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { InputError } from '../../../spec/common/errors.js';
+import { temporaryDirectory } from '../directories.js';
 import type { RunEvent } from '../events.js';
 import { AdapterProcess, type StartAdapter } from './process.js';
 import { requireStrace, underStrace } from './strace.js';
-import {
-  failsEarlierVersions, FILES_FOLLOWED_SINCE, logWritesIn, SYNC_RULES, type SyncedRole, type TracedRequest,
-} from './sync-rules.js';
-import { realPath, STRACE_FLAGS, systemCallsIn, type SystemCall } from './system-calls.js';
+import { logWritesIn, SYNC_RULES, type SyncedRole, type TracedRequest } from './sync-rules.js';
+import { endOfTrace, realPath, STRACE_FLAGS, systemCallsIn, type SystemCall } from './system-calls.js';
 import { WatchedRequests, type WatchedRequest } from './watched-requests.js';
 
 /** From a request to its answer, by the clock of the system in seconds. */
 interface Window extends WatchedRequest { readonly from: number; to: number }
+
+interface TracedProcess { readonly file: string; readonly windows: Window[]; hasLostLines: boolean }
 
 export interface SyncsSeen {
   /** Answers before which a write to the files was seen. */
   readonly answers: number;
   /** Those among them that came before those were synced, in words. */
   readonly early: readonly string[];
-  /** The version that first finds any of them, if the check is older. */
-  readonly since?: string;
   /** The files of the log that were written before an accepted answer, and were never synced before one. */
   readonly unsynced: readonly string[];
   /** The case of the first early answer. */
@@ -68,26 +68,44 @@ function noteLogWrites(everSynced: Map<string, boolean>, request: TracedRequest,
   }
 }
 
+/** @throws InputError if the trace is incomplete: a missing line could hide an fsync, or a write without one */
+function readTrace({ file, windows, hasLostLines }: TracedProcess): SystemCall[] {
+  const last = windows.at(-1);
+  if (last === undefined) return [];
+  const trace = existsSync(file) ? readFileSync(file, 'latin1') : '';
+  if (hasLostLines || endOfTrace(trace) < last.from) {
+    throw new InputError(`--strace: the trace in "${tmpdir()}" was cut off, so there is no verdict. `
+      + 'If that disk is full, free some space, or choose another disk with TMPDIR');
+  }
+  return systemCallsIn(trace);
+}
+
 export class TracedSyncs {
   readonly #directory: string;
-  readonly #processes: { readonly file: string; readonly windows: Window[] }[] = [];
+  readonly #processes: TracedProcess[] = [];
   /** By the directory of a node. */
   readonly #cases = new Map<unknown, string | undefined>();
 
   /** @throws UsageError if `strace` is missing, or the system does not let it trace */
   constructor() {
     requireStrace('--strace', STRACE_FLAGS);
-    this.#directory = mkdtempSync(join(tmpdir(), 'cutcheck-strace-'));
+    this.#directory = temporaryDirectory(tmpdir());
   }
 
   /** Starts a command under the tool. */
   readonly start: StartAdapter = async (command, listener, env) => {
-    const traced = { file: join(this.#directory, `${this.#processes.length}`), windows: [] as Window[] };
+    const file = join(this.#directory, `${this.#processes.length}`);
+    const traced: TracedProcess = { file, windows: [], hasLostLines: false };
     this.#processes.push(traced);
     const requests = new WatchedRequests();
     let open: Window | null = null;
     const child = await AdapterProcess.start(underStrace(STRACE_FLAGS, traced.file, command), {
       ...listener,
+      onStderr: (chunk) => {
+        // strace names a file that it cannot write, and goes on.
+        traced.hasLostLines ||= chunk.includes(`strace: ${file}: `);
+        listener.onStderr(chunk);
+      },
       onStdout: (chunk) => {
         if (open !== null) {
           open.to = (Date.now() + 1) / 1000;
@@ -122,28 +140,24 @@ export class TracedSyncs {
     let answers = 0;
     let scenario: string | undefined;
     const early: string[] = [];
-    let isOldFailure = false;
     const everSynced = new Map<string, boolean>();
-    for (const { file, windows } of this.#processes) {
-      const all = windows.length > 0 && existsSync(file) ? systemCallsIn(readFileSync(file, 'latin1')) : [];
+    for (const traced of this.#processes) {
+      const all = readTrace(traced);
       const seconds = bySecond(all);
       const written = new Set(all.filter(({ does }) => does === 'write' || does === 'rename').map(({ path }) => path));
-      for (const window of windows.filter(({ op }) => operations.includes(op))) {
+      for (const window of traced.windows.filter(({ op }) => operations.includes(op))) {
         const calls = callsIn(seconds, window);
         const request = { ...window, directory: realPath(window.directory), calls, written };
         const missing = judge(request, files);
-        if (missing === null) continue;
-        answers += 1;
-        early.push(...missing.slice(0, 1));
-        if (missing.length > 0) {
+        if (missing !== null) answers += 1;
+        if (missing?.[0] !== undefined) {
+          early.push(missing[0]);
           scenario ??= this.#cases.get(window.directory);
-          isOldFailure ||= failsEarlierVersions(role, request, files);
         } else if (role === 'log') noteLogWrites(everSynced, request, files);
       }
     }
     const unsynced = [...everSynced.keys()].filter((name) => !everSynced.get(name)).sort();
-    const version = !isOldFailure && { since: FILES_FOLLOWED_SINCE };
-    return { answers, early, unsynced, ...version, ...scenario !== undefined && { scenario } };
+    return { answers, early, unsynced, ...scenario !== undefined && { scenario } };
   }
 
   end(): void {
