@@ -10,6 +10,8 @@ import { mutantCommand as mutant } from '../support/bundled-adapters.js';
 import { cutcheck } from '../support/command.js';
 import { stepsOf } from '../support/replay-command.js';
 import { home, judged, replica, suiteOf, type Small } from '../support/puppet-run.js';
+import { runReference } from '../support/reference-run.js';
+import { filtered } from '../support/reply-filter.js';
 import { boot, keys } from '../support/small-scenarios.js';
 
 test.serial('a failing case is kept, and its replay fails in the same way with the mutant, and not with the reference', async (t) => {
@@ -118,6 +120,20 @@ test.serial('behind a failure that came out in another way nothing counts as the
   t.is(other.code, 0, other.stdout);
   t.regex(other.stdout, /^ {4}different now barrier\/six-steps\/holds-users · /m);
   t.regex(other.stdout, /^ {4}different before it barrier\/six-steps\/all-equal · /m);
+});
+
+test.serial('a fault that the recording lacks fails a replay, unless a repair invalidates the request', async (t) => {
+  const out = join(home, 'faults');
+  await runReference(['--composition', 'proposal'], { run: ['holes/{h7,h11}/*'], out });
+  for (const name of ['holes_h7', 'holes_h11']) {
+    const text = readFileSync(join(out, 'fail', `${name}.ndjson`), 'utf8');
+    const withFaultAt = (faulty: string) => resent(text, ['cutcheck', 'reference', '--virtual'],
+      { start: filtered(({ op }) => op === faulty ? { fault: { message: 'a new bug' } } : undefined) });
+    const repaired = await withFaultAt('none');
+    t.true(repaired.events.some((event) => event.type === 'reply' && event.reply?.['fault'] !== undefined));
+    t.false(repaired.failed);
+    for (const op of ['commit', 'reset']) t.true((await withFaultAt(op)).failed, `${name} ${op}`);
+  }
 });
 
 test('a ticket is asked for under the name that the node gives it now', async (t) => {

@@ -8,6 +8,7 @@ import test from 'ava';
 import { InputError } from '../../spec/common/errors.js';
 import type { RunEvent } from '../../conformance/driver/events.js';
 import { readTranscript, Transcripts } from '../../conformance/driver/transcripts.js';
+import { ReplayedIds } from '../../conformance/runner/replay/ids.js';
 import { changes } from '../../conformance/shared/changes.js';
 import { cutcheck } from '../support/command.js';
 import { stepsOf } from '../support/replay-command.js';
@@ -97,4 +98,15 @@ test('differences are told member by member', (t) => {
   t.deepEqual(changes({ keys: [{ id: 1, epoch: 0 }] }, { keys: [{ id: 1, epoch: 1 }] }), [{ member: 'keys[0].epoch', before: 0, after: 1 }]);
   t.deepEqual(changes({ rows: ['a', 'b'] }, { rows: ['b', 'c', 'd'] }), [{ member: 'rows[0]', before: 'a' }, { member: 'rows[1]', after: 'c' }, { member: 'rows[2]', after: 'd' }]);
   t.deepEqual(changes([1, 1], [1]), [{ member: '', before: [1, 1], after: [1] }]);
+});
+
+test('a replay keeps the ids of tickets, cutover calls and admin calls apart', (t) => {
+  const ids = new ReplayedIds();
+  const request = (op: string) => ({ type: 'request', process: 1, id: 1, op, node: 'n1', args: {} } as const);
+  ids.learn(request('admin'), { call: '7', next: { cutover: '7' } }, { call: 'a', next: { cutover: 'c' } });
+  ids.learn(request('state'), { tickets: [{ ticket: '7' }] }, { tickets: [{ ticket: 't' }] });
+  t.deepEqual(ids.translate(request('admin.poll'), { call: '7' }), { call: 'a' });
+  t.deepEqual(ids.translate(request('cutover.step'), { call: '7' }), { call: 'c' });
+  t.deepEqual(ids.translate(request('state'), { cutover: '7', tickets: [{ ticket: '7' }] }),
+    { cutover: '7', tickets: [{ ticket: 't' }] });
 });

@@ -8,6 +8,8 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Directories } from '../../driver/directories.js';
+import type { DiskSpace } from '../../driver/disk-space.js';
 import type { EventOf } from '../../driver/events.js';
 import type { Exchange, Transcript, TranscriptHead } from '../../driver/transcripts.js';
 import { readScenario } from '../../suite/scenarios/load.js';
@@ -16,17 +18,25 @@ import { changes, type Change } from '../../shared/changes.js';
 import type { Answer } from '../../driver/process/client.js';
 import { Nodes } from '../cluster/nodes.js';
 import type { Asked } from '../../driver/process/current-case.js';
+import { ReplayedIds } from './ids.js';
 import { replayScenario, withSessions, type Replayed, type ReplayEvent, type ReplayOptions } from './replay.js';
 import { ScenarioFiles } from '../cluster/files.js';
 import type { Sessions } from '../../driver/process/sessions.js';
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** What nodes name by themselves. */
-const NAMES: readonly string[] = ['ticket', 'call'];
+interface Difference {
+  readonly step: number | null;
+  readonly op: string;
+  readonly node: string | undefined;
+  readonly changes: readonly Change[];
+}
+
+/** These requests are valid only for a certain log, or a certain state of a ticket or call. */
+const DEPENDENT_OPS: readonly string[] = ['append', 'commit', 'admit', 'capability'];
 
 /** What no answer is judged by: words for people. */
-const WORDS = /^(refused|halted|unknown|ok\.next|ok\.answer)\.detail$|^fault\.(message|trace)$/;
+const WORDS = /^(refused|halted|unknown|ok\.next|ok\.answer)\.detail$|^(fault|halted)\.(message|trace)$/;
 
 /** @throws NotDriven, Interrupted */
 export async function replayTranscript(transcript: Transcript, options: ReplayOptions): Promise<Replayed> {
@@ -36,7 +46,7 @@ export async function replayTranscript(transcript: Transcript, options: ReplayOp
     const source = { name: `the transcript's ${scenario}.json`, bytes: Buffer.from(JSON.stringify(race)) };
     return replayScenario(readScenario(source, '', ''), options);
   }
-  return withSessions(options, (sessions, directories, tell) => new Resending(transcript, options, sessions, directories.next(), tell).toTheEnd());
+  return withSessions(options, (sessions, directories, tell) => new Resending(transcript, options, sessions, directories, tell).toTheEnd());
 }
 
 /** The requests of a transcript, sent again. */
@@ -45,21 +55,22 @@ class Resending {
   readonly #options: ReplayOptions;
   readonly #sessions: Sessions;
   readonly #directory: string;
+  readonly #space: DiskSpace;
   readonly #tell: ReplayOptions['onEvent'];
   readonly #asked: Asked;
   readonly #files = new ScenarioFiles();
-  readonly #differences: { readonly step: number | null; readonly changes: readonly Change[] }[] = [];
-  /** The names that nodes gave, as recorded, and as they are now. */
-  readonly #given = new Map<string, string>();
+  readonly #differences: Difference[] = [];
+  readonly #ids = new ReplayedIds();
   /** The process of the recorded run. */
   #process: number | null = null;
   #nodes: Nodes | null = null;
 
-  constructor(transcript: Transcript, options: ReplayOptions, sessions: Sessions, directory: string, tell: ReplayOptions['onEvent']) {
+  constructor(transcript: Transcript, options: ReplayOptions, sessions: Sessions, directories: Directories, tell: ReplayOptions['onEvent']) {
     this.#transcript = transcript;
     this.#options = options;
     this.#sessions = sessions;
-    this.#directory = directory;
+    this.#directory = directories.next();
+    this.#space = directories.space;
     this.#tell = tell;
     this.#asked = { case: { id: transcript.head.case } };
   }
@@ -102,18 +113,38 @@ class Resending {
     const { client } = await this.#sessions.current();
     const answer = await client.request(op, this.#readdressed(request), client.limits.hardMs, this.#asked, node);
     this.#sessions.throwIfInterrupted();
+    const spaceError = this.#sessions.spaceErrors.take();
+    if (spaceError !== undefined) this.#space.throwIfFull(spaceError);
     if (answer.kind === 'suite-fault' || answer.kind === 'not-sent') return `not sent: ${answer.detail}`;
     if (recorded === null) return answer.kind === 'breakdown' ? `the adapter ${answer.breakdown.detail}` : null;
     const was = recordedAnswer(recorded);
     const is = givenAnswer(answer);
-    this.#learn(request, was, is);
-    const found = changes(was, is).filter((change) => !WORDS.test(change.member) && !this.#isName(request, change));
+    const isNewFault = 'fault' in is && !('fault' in was) && this.#stillFits(request);
+    this.#ids.learn(request, was, is);
+    const found = changes(this.#ids.translate(request, was), is).filter((change) => !WORDS.test(change.member));
     if (found.length > 0) {
+      this.#space.throwIfFull();
       const step = request.step ?? null;
-      this.#differences.push({ step, changes: found });
+      this.#differences.push({ step, op, node, changes: found });
       this.#tell({ type: 'differs', step, op, changes: found });
     }
+    if (isNewFault) return `the adapter answered ${op} with a fault that the recording lacks`;
     return answer.kind === 'breakdown' && recorded.type === 'reply' ? `the adapter ${answer.breakdown.detail}, but it answered in the recording` : null;
+  }
+
+  /**
+   * A repaired store may refuse a start or a proposal on which later requests build. An adapter rightly answers those
+   * with a fault.
+   */
+  #stillFits(request: EventOf<'request'>): boolean {
+    if (this.#ids.lacksIdOf(request)) return false;
+    // Random nonces change the bytes of entries, and nothing else.
+    const earlier = this.#differences.flatMap(({ op, node, changes: all }) => all
+      .filter(({ member }) => op !== 'state' && !member.endsWith('.data')).map(({ member }) => ({ op, node, member })));
+    if (DEPENDENT_OPS.includes(request.op)) return earlier.length === 0;
+    const startsAndCrashes = earlier.filter(({ op, member }) =>
+      (op === 'open' && member === 'ok') || member === 'ok.crashed' || member === 'broke');
+    return startsAndCrashes.every(({ node }) => node !== request.node);
   }
 
   /** Does to files what was done to them. */
@@ -142,26 +173,13 @@ class Resending {
   }
 
   /** With directories of this replay, and the names that nodes gave in it. */
-  #readdressed({ op, args, node }: EventOf<'request'>): Readonly<Record<string, unknown>> {
-    const renamed = Object.fromEntries(Object.entries(args).map(([name, value]) => [name, NAMES.includes(name) ? this.#given.get(`${node} ${name} ${String(value)}`) ?? value : value]));
+  #readdressed(request: EventOf<'request'>): Members {
+    const { op, args, node } = request;
+    const renamed = this.#ids.translate(request, args);
     if (op !== 'open' || args['disk'] !== 'dir' || node === undefined) return renamed;
     const directory = join(this.#directory, node);
     mkdirSync(directory, { recursive: true });
     return { ...renamed, directory };
-  }
-
-  /** Tickets and calls are the node's own: what it gave is what it is asked for. */
-  #learn({ op, node }: EventOf<'request'>, was: Members, is: Members): void {
-    for (const name of NAMES) {
-      const [recorded, given] = [was, is].map(({ ok }) => typeof ok === 'object' && ok !== null && Object.hasOwn(ok, name) ? (ok as Members)[name] : undefined);
-      if ((op === 'propose' || op === 'cutover.begin') && typeof recorded === 'string' && typeof given === 'string') this.#given.set(`${node} ${name} ${recorded}`, given);
-    }
-  }
-
-  /** Another name for the same ticket or call. */
-  #isName({ node }: EventOf<'request'>, { member, before, after }: Change): boolean {
-    const name = NAMES.find((each) => member.endsWith(`.${each}`));
-    return name !== undefined && after !== undefined && this.#given.get(`${node} ${name} ${String(before)}`) === after;
   }
 
   /** A failure is there again when nothing of what it was about came out in another way. `through`: the last step that was gone through. */
