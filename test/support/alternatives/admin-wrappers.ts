@@ -16,6 +16,7 @@ export const refusal = (reason: string): Next =>
 /** Changes what each call needs next, or its answer. */
 export const replying = (change: (next: Next, kind?: Kind) => Next): Design => (adapter) => {
   const kinds = new Map<string, Kind>();
+  const kindOf = ({ call }: OperationArgs<'admin.poll'>, node: string) => kinds.get(`${node} ${call}`);
   const changed = <Reply extends object>(reply: Reply, kind?: Kind): Reply =>
     'next' in reply ? { ...reply, next: change(reply.next as Next, kind) } : reply;
   const begun = <Reply extends object>(reply: Reply, node: string, kind: Kind): Reply => {
@@ -25,8 +26,10 @@ export const replying = (change: (next: Next, kind?: Kind) => Next): Design => (
   return differing(adapter, {
     'admin': async (args, node) => begun(await handled(adapter, 'admin')(args, node), node, args.rpc),
     'members.add': async (args, node) => begun(await handled(adapter, 'members.add')(args, node), node, 'join'),
-    'admin.poll': async (args, node) =>
-      changed(await handled(adapter, 'admin.poll')(args, node), kinds.get(`${node} ${args.call}`)),
+    'capability': async (args, node) => changed(await handled(adapter, 'capability')(args, node), kindOf(args, node)),
+    'admin.poll': async (args, node) => changed(await handled(adapter, 'admin.poll')(args, node), kindOf(args, node)),
+    'admin.expire': async (args, node) =>
+      changed(await handled(adapter, 'admin.expire')(args, node), kindOf(args, node)),
   });
 };
 

@@ -51,7 +51,7 @@ const onKits = (...kits: readonly KitVariant[]): Row => ({ kits });
 const byReading = (store: string): Row => ({ unobserved: `Only its code shows that ${store} does this.` });
 
 const ONLY_PROPOSAL: ReferenceVariant = { profile: 'proposal', apart: '`repaired` forbids it.' };
-const RESYNCS = '{catch-up/*,incidents/*,snapshot/*,tables/waits/*/resync,tables/writes/resync}/**';
+const RESYNCS = '{catch-up/*,incidents/*,snapshot/*,tables/waits/*/resync,tables/{writes,pasts}/resync}/**';
 const STOPS_ADMINS: ReferenceVariant = { rules: { sourceTag: () => 'user' }, run: waits.ADMINS_IN_THE_BARRIER };
 const NEVER_HALTS: ReferenceVariant = {
   rules: { strayEnvelope: () => null }, wrap: declaresNoHalts, run: '{damage/header-*,dispatch/*}/*',
