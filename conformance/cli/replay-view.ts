@@ -56,6 +56,8 @@ function linesOf(name: string, words: unknown): string[] {
 function changeWords({ member, ...change }: Change): string {
   const [before, after] = ['before' in change ? value(change.before) : null, 'after' in change ? value(change.after) : null];
   if (before === null) return `${member} ${after ?? ''}`;
+  // Long values are cut, perhaps before their difference.
+  if (before === after) return `${member} has changed`;
   return `${member} ${before} → ${after ?? 'gone'}`;
 }
 
