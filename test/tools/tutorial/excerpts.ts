@@ -19,7 +19,7 @@ export function excerptOf({ command, output, expectedClause, shown }: TutorialRu
   if (comparison === undefined) throw new Error(`${command}: expected a failure of ${expectedClause}, got:\n${output}`);
   const heading = `${failure.split('\n')[0]}\n`;
   if (shown?.trimEnd().split('\n').length === 1) return heading;
-  const rule = /^ +rule: .*\n(?: {11}.*\n)*/m.exec(failure)?.[0] ?? '';
+  const rule = /^ +(?:rule|check): .*\n(?: {11}.*\n)*/m.exec(failure)?.[0] ?? '';
   const omitted = steps.length > LAST_STEPS ? '      …\n' : '';
   return [heading, rule, omitted, ...steps.slice(-LAST_STEPS), comparison].join('');
 }
