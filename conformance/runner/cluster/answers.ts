@@ -22,9 +22,6 @@ export interface Stop {
   readonly schedule?: string;
 }
 
-/** Why a play ends at the resync of a store that has none, as `repair/keys-first` permits under `proposal`. */
-export const NO_RESYNC = 'the store does not support "sidecar.resync", so the play ended there';
-
 /** The result of a request. */
 export type Told =
   | {

@@ -1,5 +1,5 @@
 /** What histories came to on the reference: one that never has a key, or never cuts over, shows little. */
-import { NO_RESYNC } from '../cluster/answers.js';
+import { NO_RESYNC } from '../report/no-resync.js';
 import type { Told } from './player.js';
 
 export interface Reached {

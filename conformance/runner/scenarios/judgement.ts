@@ -3,7 +3,7 @@ import type { Failure } from '../../driver/events.js';
 import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
-import { NO_RESYNC } from '../cluster/answers.js';
+import { NO_RESYNC } from '../report/no-resync.js';
 import type { Played } from '../cluster/played.js';
 import { isFalseSuccess, SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
