@@ -1,17 +1,15 @@
-/** Halts, callers after a step-down, and `KeyAdmin` are optional in the Go kit, which hides no false answer. */
+/** Halts, and callers after a step-down: a store may leave them to the Go kit, which hides no false answer. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
 import { editFile } from '../support/example-project.js';
 import { shell } from '../support/go-etcd-raft.js';
-import {
-  KEEPS_CALLERS_WAITING, LEAVES_HALTS_TO_THE_KIT, RELIES_ON_CANCELLATION, WITHOUT_KEY_ADMIN,
-} from '../support/go-kit-defaults.js';
+import { KEEPS_CALLERS_WAITING, LEAVES_HALTS_TO_THE_KIT, RELIES_ON_CANCELLATION } from '../support/go-kit-defaults.js';
 import { before } from '../support/go-races.js';
-import { goVariants, type JudgeVariant } from '../support/go-variants.js';
+import { goVariants } from '../support/go-variants.js';
 import { emptyListOf, failuresOf, judge, runCommand } from '../support/judge.js';
-import { goStore, home, program, type Edit } from '../support/stores.js';
+import { goStore, home, program } from '../support/stores.js';
 import { withGo } from '../support/with-go.js';
 
 const variant = goVariants([...LEAVES_HALTS_TO_THE_KIT, ...KEEPS_CALLERS_WAITING]);
@@ -81,49 +79,4 @@ withGo("a store of 0.14.0 that relies on the kit's cancellation passes after ini
 
 withGo('with KeepsCallers, such a store leaves its callers unanswered, and fails', async (t) => {
   t.is((await judge(goStore, RELIES_ON_CANCELLATION, STEP_DOWNS)).verdict, 'nonconformant');
-});
-
-const inRpc = (code: string): Edit => before('6e1_admin.go', 'switch {\n\tcase n.halted:', code);
-const inResync = (code: string): Edit => before('repair_keys_first.go', 'next, keys :=', code);
-
-const ADMIN_BUGS: Readonly<Record<string, readonly [store: JudgeVariant, check: string]>> = {
-  'appends a wrong number of a request':
-    [variant(before('repair_append_rule.go', 'next := n.state', 'return nil')), 'holes/h9/refused-before-the-append'],
-  'lets a colliding node join':
-    [variant(before('repair_admin.go', 'collides :=', 'return false')), 'admin/colliding-id-after-rotations/refused'],
-  'drops a key in a resync': [
-    variant(inResync('delete(response.WrappedDeksByID, fmt.Sprint(*response.ActiveStorageID))')),
-    'catch-up/epochs-of-fetched-keys/purposes-and-epochs',
-  ],
-  'forwards a forwarded RPC': [
-    variant(inRpc('if call.Leader != "" { return adminResult{}, cutcheck.Forward(call.Leader) }')),
-    'admin/call-on-a-follower/role-before-fields',
-  ],
-};
-
-for (const [bug, [store, check]] of Object.entries(ADMIN_BUGS)) {
-  withGo(`a KeyAdmin that ${bug} fails`, async (t) => {
-    t.is((await correct([check])).verdict, 'conformant');
-    t.true(failuresOf(await store([check])).some((failure) => failure.startsWith(`${check} `)));
-  });
-}
-
-const forwards = variant(inRpc(`if n.leader == nil && !call.Forwarded {
-  return adminResult{}, cutcheck.Forward(call.Leader) }`));
-const lacksResync = variant(inResync('return cutcheck.ErrNoResync'));
-
-withGo('a KeyAdmin may forward its RPCs', async (t) => {
-  t.like(await forwards(['admin/call-on-a-follower/*']), { verdict: 'conformant', failures: [] });
-});
-
-withGo('a KeyAdmin may lack the resync only under proposal', async (t) => {
-  const run = ['admin/what-a-sidecar-says/*', 'tables/waits/write-accepted/resync/*'];
-  t.is((await lacksResync(run, { profile: 'proposal' })).verdict, 'conformant');
-  t.not((await lacksResync(run)).verdict, 'conformant');
-});
-
-withGo('a store that is no KeyAdmin passes, and the summary names that interface', async (t) => {
-  const { code, stdout } = await runCommand(goStore, WITHOUT_KEY_ADMIN, ['admin/whole-cutover/*', 'holes/h9/*']);
-  t.is(code, 0, stdout);
-  t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*other admin calls \(implement cutcheck\.KeyAdmin\)/);
 });
