@@ -2,8 +2,8 @@
  * The layout of the state machine's metadata in its store: the applied index, the active keys, the newest snapshot's
  * header, and the record of an unfinished snapshot install. Registry rows and clients' values have other keys.
  *
- * Invariant: the fields of `KeptState` describe the same applied index. Each has its own key, and `changesBetween`
- * returns all changed ones for one atomic batch.
+ * Invariant: the fields of `KeptState` change atomically. Each has its own key, and `changesBetween` returns all
+ * changed ones for one batch.
  *
  * Implements the layout of base/applied-index (spec/base/replica.md).
  */
@@ -23,9 +23,9 @@ export interface KeptState {
   readonly applied: RaftIndex;
   /** A digest over all payloads that were applied. */
   readonly chain: Uint8Array;
-  /** The index of the last entry that wrote to the writer registry; 0 if none did. */
+  /** The spec's *row index*: the last entry that wrote to the writer registry; 0 if none did. */
   readonly rowsMark: RaftIndex;
-  /** The index of the last entry whose effect the sidecar must have; 0 if there is none. */
+  /** The spec's *key index*: the last entry whose effect the sidecar must have; 0 if there is none. */
   readonly sidecarMark: RaftIndex;
   /** The cutover index that an applied entry has recorded in the sidecar; 0 if none has. */
   readonly cutover: RaftIndex;
