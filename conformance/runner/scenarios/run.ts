@@ -13,7 +13,7 @@ import { checksAnsweredByKit } from '../plan/kit-checks.js';
 import type { ScenarioBatch } from '../plan/plan.js';
 import type { Gap } from '../report/gaps.js';
 import { totalSchedules } from '../report/schedules.js';
-import { playAgainWhereNeeded, withInvariants, type FurtherPlays } from './further-plays.js';
+import { playAgainWhereNeeded, withInvariants, type FurtherPlays, type JoinedPlays } from './further-plays.js';
 import { flawIn } from './harm.js';
 import { checksNotRun, verdictsOn } from './judgement.js';
 import type { ScenarioLedger } from './ledger.js';
@@ -71,7 +71,7 @@ export async function runScenario(batch: ScenarioBatch, context: ScenarioContext
 
   // 5. Report.
   const ms = Math.round(performance.now() - begun);
-  emit(scenarioEvent(ready, played, account, { disk: once.disk, sync: once.sync, ms }));
+  emit(scenarioEvent(ready, plays, account, { disk: once.disk, sync: once.sync, ms }));
   const hasFailed = account.verdicts.some(({ failure }) => failure !== null);
   if (hasFailed) context.record?.(id, ready.scenario, played, account.verdicts).forEach((event) => emit(event));
   const isRequired = (check: string): boolean => context.rule?.isRequired(check) ?? true;
@@ -105,14 +105,15 @@ function asFarAsChecked(ready: Prepared): Prepared {
 }
 
 function scenarioEvent(
-  ready: Prepared, played: Played, { excused }: Account, how: Pick<EventOf<'scenario'>, 'disk' | 'sync' | 'ms'>,
+  ready: Prepared, { played, stepwise }: JoinedPlays, { excused }: Account,
+  how: Pick<EventOf<'scenario'>, 'disk' | 'sync' | 'ms'>,
 ): EventOf<'scenario'> {
   const { stopped } = played;
   const notRun = checksNotRun(ready, played);
   const byKit = checksAnsweredByKit(ready.batch.checks, played.moments);
   const notTested = [...notTestedIn(played), ...lacksCount(played.moments) ? [UNCOUNTED_WRITES] : []];
   const failedWrites = failedWritesByRole(ready.followed, played.moments);
-  const flaw = flawIn(ready.scenario, played, brokenIn(ready, played));
+  const flaw = flawIn(ready.scenario, played, brokenIn(ready, played), stepwise);
   return {
     type: 'scenario', scenario: ready.scenario.id, ...how,
     ...(stopped !== null && { stopped: printable(`step ${stopped.step}: ${stopped.got}`, 400) }),
