@@ -5,14 +5,19 @@ import { report } from '../../conformance/driver/report-schema.js';
 import { cutcheck, home, json } from '../support/released-files.js';
 import { exampleOf } from '../support/released-kits.js';
 
-/** The lists were recorded with the same options. */
-const OPTIONS = ['--profile', 'proposal', '--skip', 'preempt/**', '--skip', 'race/**', '--seed', '01', '--slow', '10'];
+/** The lists were recorded with the same options and selection. */
+const OPTIONS = ['--profile', 'proposal', '--seed', '01', '--slow', '10', '--jobs', '1'];
+const NO_RACES = ['--skip', 'preempt/**', '--skip', 'race/**'];
+const LISTS = [
+  ['8398840', 'example', []], ['8398840', 'upstream', NO_RACES],
+  ['79508d9', 'example', NO_RACES], ['79508d9', 'upstream', NO_RACES], ['ef697f3', 'example', NO_RACES],
+] as const;
 
-for (const [release, store] of [['ef697f3', 'example'], ['79508d9', 'example'], ['79508d9', 'upstream']] as const) {
+for (const [release, store, selection] of LISTS) {
   test.serial(`${store} meets its list of ${release}, and one line counts the newer failures`, async (t) => {
     const list = join(home, release, `lists/${store}.txt`);
     const adapter = store === 'example' ? ['--', ...exampleOf(release).build(false)] : ['--composition', store];
-    const { stdout } = await cutcheck('run', ...OPTIONS, '--jobs', '1', '--baseline', list, '--out', 'out', ...adapter);
+    const { stdout } = await cutcheck('run', ...OPTIONS, ...selection, '--baseline', list, '--out', 'out', ...adapter);
     const { baseline, failures } = report.parse(json('out/report.json'));
     const required = new Set(failures.filter((one) => one.required).map(({ check }) => check));
     // The example conforms. A new required check may find another fault of upstream.
