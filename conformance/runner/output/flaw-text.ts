@@ -1,6 +1,6 @@
 /** What the console and report.html say about the known flaws of the published design, and about their harm. Pure. */
 import { count } from '../../../spec/common/text.js';
-import { causeHarm, type CauseHarm, type Report } from '../../driver/report-schema.js';
+import { causeHarm, type CauseHarm } from '../../driver/report-schema.js';
 import { findingPage } from '../../shared/finding-pages.js';
 import { hasBasicBug, scenarioOfBasicBug } from '../report/basic-bug.js';
 import { excusedRacesWith, failedFindings, harmsIn, worstFinding } from '../report/findings.js';
@@ -10,38 +10,23 @@ import type { Tally } from '../report/tally.js';
 /**
  * For the summary: the known flaws, and the harm that excused races did. Empty if there is nothing to say.
  *
- * @param detail `brief` fits several findings with a halt into two lines. `full` also repeats a finding that a cause
- * has named
+ * @param isBrief fits several findings with a halt into two lines
  */
-export function flawSentence(tallied: Tally, report: Report, detail: 'brief' | 'usual' | 'full' = 'usual'): string {
+export function flawSentence(tallied: Tally, isBrief = false): string {
   if (hasBasicBug(tallied)) return joined(basicBugSentence(tallied), raceSentence(tallied));
   const reportsHalt = harmsIn(tallied).some(({ harm }) => harm === 'halt');
-  if (detail === 'brief' && reportsHalt && failedFindings(tallied).length > 1) return findingSentence(tallied, true);
-  const isRepeated = detail !== 'full' && isNamedByCause(tallied, report);
-  return joined(isRepeated ? '' : findingSentence(tallied), raceSentence(tallied));
+  if (isBrief && reportsHalt && failedFindings(tallied).length > 1) return findingSentence(tallied, true);
+  return joined(findingSentence(tallied), raceSentence(tallied));
 }
 
-/** For report.html: the ids of the findings. Empty if there is none, or another line names the only one. */
-export function findingList(tallied: Tally, report: Report): string {
+/** For report.html: the ids of the findings. Empty if there is none. */
+export function findingList(tallied: Tally): string {
   const failed = failedFindings(tallied);
-  const isNamed = failed.length === 1 && (findingSentence(tallied) !== '' || isNamedByCause(tallied, report));
-  if (failed.length === 0 || isNamed) return '';
+  if (failed.length === 0) return '';
   return `Known flaws of the published design whose scenarios this store fails: ${failed.join(', ')}`;
 }
 
 const joined = (...sentences: string[]): string => sentences.filter((sentence) => sentence !== '').join(' ');
-
-/** The findings whose checks fail, and then those in whose scenarios the store has only suffered harm. */
-const findingsIn = (tallied: Tally): string[] =>
-  [...new Set([...failedFindings(tallied), ...harmsIn(tallied).flatMap(({ findings }) => findings)])];
-
-/** The run has only one finding, and a cause names it and any harm. No other line needs to repeat it. */
-function isNamedByCause(tallied: Tally, report: Report): boolean {
-  const [only, ...others] = findingsIn(tallied);
-  const title = only === undefined || others.length > 0 ? undefined : findingPage(only)?.title;
-  const causes = report.causes?.filter(({ harm }) => harm !== undefined || harmsIn(tallied).length === 0) ?? [];
-  return title !== undefined && causes.some(({ finding }) => finding?.includes(title));
-}
 
 /** Nothing if there is no case. */
 function harmInCases(harm: CauseHarm, [first, ...others]: readonly string[]): string[] {
@@ -74,7 +59,7 @@ function findingSentence(tallied: Tally, isBrief = false): string {
   // --last-failed refuses another profile.
   const advice = profile !== 'proposal' || repeats !== undefined ? ''
     : `--profile repaired shows ${failed.length > 1 ? 'them' : 'it'}.`;
-  const [first = '', ...others] = findingsIn(tallied);
+  const [first = '', ...others] = new Set([...failed, ...seen.flatMap(({ findings }) => findings)]);
   const where = others.length === 0 ? `the scenario of the known flaw ${first}` : 'the scenarios of known flaws';
   const harmed = `In ${where}, ${happened}.`;
   if (failed.length === 0) return joined(harmed, advice);

@@ -65,8 +65,8 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
   const known = causeSections(causesOf(failing.filter(isKnown), tallied), tallied);
   const { excused = [] } = report;
   const excuses = [excusedSentence(excused), ...invariantLines(excused), ...errorLines(excused, tallied)];
-  const remarks = [excuses.join(' ').trim(), findingList(tallied, report)];
-  const flaws = flawSentence(tallied, report);
+  const remarks = [excuses.join(' ').trim(), findingList(tallied)];
+  const flaws = flawSentence(tallied);
   const plays = tallied.checks.some(({ check }) => check.scenario !== undefined) ? player() : null;
   const data = jsonText({ profile: report.profile, recordings: Object.fromEntries(recordings), scenarios: own }).replaceAll('<', '\\u003c');
   const { implementation: by, summary } = report;

@@ -43,7 +43,7 @@ export function summaryLines(tallied: Tally, report: Report, colors: Palette, op
   ];
   const isBrief = isGreen && tallied.run.selection.run.length === 0;
   const advice = tallied.plan === null ? [] : [
-    flawSentence(tallied, report, figures ? 'full' : isBrief ? 'brief' : 'usual'),
+    flawSentence(tallied, isBrief && !figures),
     isBrief || report.problem !== null ? '' : repairSentence(tallied),
     hasNews(baseline) ? ageSentence(tallied) : '',
   ];

@@ -31,7 +31,7 @@ test('all three outputs blame the same node at the same step', async (t) => {
   t.is(html.match(/<li /g)?.length, story.length);
 });
 
-test('the console names the finding of one scenario once, and only --figures adds the excuses', async (t) => {
+test('the console names only the finding of its one scenario, and only --figures adds the excuses', async (t) => {
   const runs = [
     ['repaired', 'holes/h1/*', 'H1'], ['repaired', 'holes/h3/no-replica-halts', 'H3'],
     ['repaired', 'holes/h13e/*', 'H13e'], ['proposal', 'holes/h2/*', 'H2'],
@@ -39,7 +39,7 @@ test('the console names the finding of one scenario once, and only --figures add
   for (const [profile, pattern, finding] of runs) {
     const { report, tallied } = await runReference(['--composition', 'proposal'], { run: [pattern], profile });
     const printed = (figures: boolean): string => consoleOf(tallied, report, null, pc.createColors(false), { figures });
-    t.deepEqual(printed(false).match(/\b[HN]\d+[a-z]?\b(?!'s\srepair)/g), [finding], printed(false));
+    t.deepEqual([...new Set(printed(false).match(/\b[HN]\d+[a-z]?\b/g))], [finding], printed(false));
     t.notRegex(printed(false), /excused|worst/i);
     t.is(/Excused by/.test(printed(true)), report.excused !== undefined, pattern);
     t.true(profile === 'repaired' || report.excused !== undefined);

@@ -104,7 +104,7 @@ test('an exception, a hang and wrong bytes stay before a halt, and a lenient par
 });
 
 test('no harm is hidden behind the count of further causes, and that of an excused race is named', async (t) => {
-  const { tallied, report } = await runReference([], { run: ['cutover/first-wins/*'] });
+  const { tallied } = await runReference([], { run: ['cutover/first-wins/*'] });
   const names = [...'ghijklmnopqrstuvwxyz'];
   const halts = names.map((name) => failed(`b/${name}/x`, 'repair/replay', { got: name, unexpected: 'halted' }));
   const printed = causeBlocks(causes(...halts, ...deviations), tallied, pc.createColors(false), []).join('\n');
@@ -113,14 +113,13 @@ test('no harm is hidden behind the count of further causes, and that of an excus
 
   const race = { race: { clause: 'repair/gate', problems: ['halt' as const] } };
   const sentence = (required: boolean): string =>
-    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] },
-      report);
+    flawSentence({ ...tallied, checks: [failed('preempt/a/b', 'repair/gate', race, { required, row: 'repairs' })] });
   t.is(sentence(false), 'In excused races, a replica halted (preempt/a).');
   t.is(sentence(true), '');
   const flawed = await runReference(['--composition', 'proposal'], { run: ['holes/{h1,h2}/*'], profile: 'proposal' });
   const lostRace = failed('preempt/a/b', 'repair/gate', race, { required: false, row: 'repairs' });
   const withRace = { ...flawed.tallied, checks: [...flawed.tallied.checks, lostRace] };
-  t.regex(flawSentence(withRace, flawed.report, 'brief'), /a replica halted \(also in 1 race\)/);
+  t.regex(flawSentence(withRace, true), /a replica halted \(also in 1 race\)/);
 });
 
 test('a race is shown only if no plain scenario has the same failure, and then after the others', (t) => {
