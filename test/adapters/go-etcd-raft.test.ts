@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
-import { LOOP_BUGS, STORAGE_BUGS } from '../support/go-etcd-raft-bugs.js';
+import { DROPS_LOG_AT_SNAPSHOT, LOOP_BUGS, STORAGE_BUGS } from '../support/go-etcd-raft-bugs.js';
 import { copyExample, ETCD_RAFT, shell, withEtcdRaft } from '../support/go-etcd-raft.js';
 import { failuresOf, judge, runCommand, type JudgeOptions } from '../support/judge.js';
 import { blocksOf } from '../support/page-blocks.js';
@@ -45,7 +45,8 @@ withEtcdRaft('the example shows H2 and both traps on real RawNodes, and passes g
   ]);
   shell(t, join(clone, ETCD_RAFT), 'go vet ./...');
   const halts = ['halt/again-after-restart/*', 'tables/writes/raised-epoch/**'];
-  const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', ...halts, ...RACES]);
+  const admin = ['holes/h9/*', 'admin/members-that-join/*', 'admin/*-after-each-append/*'];
+  const report = await judgeExample(clone, [...SELECTION, 'snapshot/**', ...halts, ...admin, ...RACES]);
   t.deepEqual(failuresOf(report), []);
   t.is(report.verdict, 'conformant');
   t.true((report.schedules?.played ?? 0) > 20);
@@ -112,6 +113,14 @@ withEtcdRaft('the suite finds three bugs in the handling of a Ready, and a plain
   t.regex(shell(t, join(clone, ETCD_RAFT), '! BUG=apply-first go test -count 1 -run Lagging ./example'), /^panic: /m);
 });
 
+withEtcdRaft('a loop may drop its whole log at a snapshot, and fails if it keeps a conflicting tail', async (t) => {
+  const clone = copyExample(home, DROPS_LOG_AT_SNAPSHOT);
+  shell(t, clone, `sh ${ETCD_RAFT}/example.sh -run none`);
+  const judged = (BUG: string) => judgeExample(clone, ['snapshot/tail/*', 'holes/h3/*'], { env: { BUG } });
+  t.like(await judged(''), { verdict: 'conformant', failures: [] });
+  t.regex(failuresOf(await judged('keeps-tail')).join(), /snapshot\/tail\/tail-goes/);
+});
+
 withEtcdRaft('a plain test finds each of three bugs in the storage', (t) => {
   const clone = copyExample(home, STORAGE_BUGS);
   const failedTests = (bug: string) => shell(t, clone, `! BUG=${bug} sh ${ETCD_RAFT}/example.sh -count 1 -run Survives`)
@@ -131,7 +140,9 @@ withEtcdRaft('a loop that ends at a failed write of an install leaves the refusa
 async function passesOnBothKits(t: ExecutionContext, release: string): Promise<string> {
   const folder = mkdtempSync(join(home, 'released-'));
   shell(t, folder, `tar -xzf '${root}/test/released/etcdkit-${release}.tar.gz' --strip-components 1`);
-  const selection = ['append/**', 'halt/again-after-restart/*', 'gate/transfer/*', 'compaction/at-once/*', ...RACES];
+  const selection = [
+    'append/**', 'halt/again-after-restart/*', 'gate/transfer/*', 'compaction/at-once/*', 'snapshot/tail/*', ...RACES,
+  ];
   const run = async (): Promise<string> => {
     shell(t, folder, 'sh go-etcd-raft/example.sh -run none');
     const { code, stdout } = await runCommand(program(join(folder, 'go-etcd-raft/adapter')), [], selection);
@@ -150,9 +161,11 @@ withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which
   t.regex(await passesOnBothKits(t, 'ef697f3'), /Not tested: .*batches of committed entries.*\(set Loop\.Batches\)/);
 });
 
-withEtcdRaft('the example of 0.14.0 passes on its own kit and on this one', async (t) => {
-  t.notRegex(await passesOnBothKits(t, '79508d9'), /set Loop\.Batches/);
-});
+for (const [version, release] of Object.entries({ '0.14.0': '79508d9', '0.15.0': '8398840' })) {
+  withEtcdRaft(`the example of ${version} passes on its own kit and on this one`, async (t) => {
+    t.notRegex(await passesOnBothKits(t, release), /set Loop\.Batches/);
+  });
+}
 
 const GUIDE = blocksOf(`${ETCD_RAFT}/README.md`)
   .filter(({ before }) => before.match(/^## .*/gm)?.at(-1) === '## Keep your loop on etcd\'s raft');
