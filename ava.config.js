@@ -16,17 +16,17 @@ export default async function configuration({ projectDir }) {
 
   const { status } = spawnSync('npm', ['run', '--silent', 'build'], { cwd: projectDir, stdio: 'inherit' });
   if (status !== 0) process.exit(1);
-  const { LONG } = await import('./dist/test/long.js');
+  const { testFiles, tiersOf } = await import('./dist/test/tools/test-run/tiers.js');
   const { buildBookFor } = await import('./dist/test/tools/test-run/book.js');
   const { rebuildOnChange } = await import('./dist/test/tools/test-run/rebuild.js');
   const named = args.filter((arg) => arg.includes('.test.ts')).map((arg) => basename(arg).split('.')[0]);
   buildBookFor(projectDir, named);
   if (args.includes('--watch') || args.includes('-w')) rebuildOnChange(projectDir);
-  // A long file runs only if files are named.
-  const leftOut = named.length > 0 ? [] : Object.keys(LONG).map((name) => `!test/**/${name}.test.ts`);
+  // Unless files are named, only the short ones run.
+  const names = named.length > 0 ? ['*'] : tiersOf([...testFiles(projectDir).keys()]).short.files;
   return {
     ...common,
-    files: ['test/**/*.test.ts', '!test/released/**', ...leftOut],
+    files: [...names.map((name) => `test/**/${name}.test.ts`), '!test/released/**'],
     typescript: { rewritePaths: { './': 'dist/' }, compile: false },
     watchMode: { ignoreChanges: ['dist/**/.*', 'dist/**/*.d.ts', 'dist/suite.json', 'cutcheck-report/**'] },
   };

@@ -1,38 +1,40 @@
 /**
- * The tier of each long test file, and what it shows. A file is long above ten CPU seconds; `npm test` runs all others.
+ * The home of each test file that `npm test` leaves out, and what a long one shows. Each is in exactly one of `MEDIUM`,
+ * `PRESUBMIT`, `LARGE_RUNS` and `REST`. CONTRIBUTING.md says how to choose.
  *
  * Files start in this order. Keep the longest first, so that no processor is idle in the end. Files that compile the
  * same Go or Rust dependencies stand apart, so that the later one finds them in the cache.
  */
 type TestFiles = Readonly<Record<string, string>>;
 
-/** `.ci/run` runs these on every push, and must end within 30 minutes on two cores. */
+/** Files of two to ten CPU seconds. They run in presubmit, count for the coverage, and are repeated on Node 26. */
+export const MEDIUM: readonly string[] = [
+  'audit', 'command', 'crash-search', 'deposed-leader', 'diagnosis', 'docs', 'empty-event-loop', 'environment',
+  'example-mutations', 'exports', 'failed-writes', 'failure-story', 'flaws', 'harms', 'harness', 'kit-probes',
+  'l2-adapter', 'main-code', 'plaintext', 'race-hangs', 'race-search', 'race-table', 'readme-adapter', 'reference',
+  'rehearse', 'revised-scenarios', 'rule-answers', 'run-suite', 'runner', 'safety-own-log', 'saved-files',
+  'scenario-run', 'scenarios', 'selftest', 'short-answers', 'short-commands', 'spelling', 'start-up',
+  'store-differences', 'tables', 'test-run', 'tlc', 'vector-cases', 'vectors', 'verdict-rule',
+];
+
+/** `.ci/run` runs these on every push. */
 export const PRESUBMIT: TestFiles = {
   'install': 'both ways to install, and every command from there',
   'models': 'the models, checked by TLC',
   'mutants': 'every wrong implementation is found out, and the runner survives every misbehaviour',
-  'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
-  'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'go-store-whole': 'the Go store conforms under repaired',
   'repair-order': 'no stage of the repairs adds a harm, and each dependency between repairs shows',
   'kit-races': 'races through the TypeScript kit catch faulty barriers, and accuse no correct one',
   'kit-interface': 'the types, errors and process of the TypeScript kit',
-  'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',
-  'go-kit-races': 'races through the Go kit, which has no data race itself',
   'go-kit': 'adapters in Go, from the kit, the template and two stores',
-  'go-etcd-raft': "the glue for etcd's RawNode on both versions, H2 on real nodes, and a misplaced append rule",
   'safety': 'the profile safety passes correct designs, and finds planted bugs',
   'walk-node': 'the reference does what the models of a replica and of a leader do',
   'released': 'the programs of the releases compile and run, and their data opens',
   'go-store-mistakes': 'each mistake in the Go store fails, and crashes accuse no correct variant',
-  'write-mistakes': 'a store that mishandles a failed write fails, and one that has written nothing passes',
   'go-silent-damage': 'a Go store that silently loses state in a race, a restart or a failing write fails',
   'example-silent-damage': 'the same for the TypeScript example',
   'go-kit-verdicts': 'the Go kit accuses no correct store of an unusual design, and hides no mistake of one',
-  'go-kit-defaults': 'a store may leave halts and deposed callers to the Go kit, which hides no false answer',
-  'go-file-races': 'a race preempts a Go store between reading a file and replacing it',
   'released-kits': 'a store is not blamed for what its released kit omits',
-  'go-habits': 'a store with the habits of elastickv fails only where its flaw is triggered, in a selection',
   'crash-counterexamples': 'a counterexample with a crash keeps its bug, and a list hides none',
   'released-commands': 'adapters of the release are judged as before, and commands end with the same exit codes',
   'sweep': 'an injected fault fails the run, or has a named excuse, in each kind of play',
@@ -47,7 +49,6 @@ export const PRESUBMIT: TestFiles = {
   'other-designs': 'stores of other designs are judged fairly',
   'milestones': 'what each milestone requires, on the variants of the reference that stop there',
   'released-stage-6e': 'kits, scenarios, reports and known failures that a release wrote for Stage 6E',
-  'safety-rare-states': 'bugs that need a rare state, each beside the same store without it',
   'released-safety': 'counterexamples, reports and known failures that a release wrote under the profile safety',
   'typescript-store': 'the TypeScript kit passes on what a leader answers, right or wrong',
   'operator-command': 'the commands of an operator on running nodes',
@@ -72,41 +73,55 @@ export const PRESUBMIT: TestFiles = {
   'replay-scenarios': 'more scenarios that are replayed, and what cannot be',
 };
 
-/** Only `.ci/run --full` and `npm run test:all` run these. */
-export const FULL_ONLY: TestFiles = {
-  'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass the fixed selection',
+/** `.ci/run --large-runs`: the Stage 6E suite on whole tables, on variants of our stores, and on released kits. */
+export const LARGE_RUNS: TestFiles = {
   'released-kits-whole': 'on each released Go and TypeScript kit, no failure is caused by the kit',
-  'released-projects': 'the projects of the other releases, on their own kit and on the updated one',
-  'go-store-proposal': 'the Go store conforms under proposal',
+  'released-lists': 'the example and upstream meet the lists of known failures that earlier releases have recorded',
+  'alternatives': 'each alternative that the spec permits passes, and one store with all compatible ones a whole run',
+  'all-races': 'the reference passes every race, and race-flaws.json is fresh',
+  'all-cells': 'the reference passes every cell of the tables, and their recorded flaws are fresh',
+  'kit-helpers': 'stores that use every helper of the TypeScript and Python kits pass the fixed selection',
   'go-kit-defaults-whole': 'a store that leaves everything to the Go kit passes a default run without races',
   'go-habits-whole': 'the required failures of a store with the habits of elastickv all follow from its flaw',
   'go-etcd-raft-whole': 'the Go store behind a Ready loop passes a whole run',
+  'tutorial': 'the tutorial builds the example store, which passes each milestone; each planted mistake fails',
   'kit-delays': 'a mutex, a wait for the no-op and a wait at the gate pass, and hide no mistake',
-  'alternatives': 'each alternative that the spec permits passes, and one store with all compatible ones a whole run',
-  'released-lists': 'the example and upstream meet the lists of known failures that earlier releases have recorded',
   'kit-alternatives': 'each permission about callers, waits and halts passes on both kits, and each faulty twin fails',
+  'example-cells': 'the example passes every required cell, and meets its list of 0.9.0',
+  'shown-runs': 'pages say what comes of their runs',
+  'page-commands': 'the commands on the pages, as they stand there',
+  'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass the fixed selection',
+  'released-projects': 'the projects of the other releases, on their own kit and on the updated one',
+  'go-store-proposal': 'the Go store conforms under proposal',
+  'go-etcd-raft': "the glue for etcd's RawNode on both versions, H2 on real nodes, and a misplaced append rule",
+  'kits': 'the kits in TypeScript and Python, with the reference behind their five functions',
+  'write-mistakes': 'a store that mishandles a failed write fails, and one that has written nothing passes',
+  'go-kit-defaults': 'a store may leave halts and deposed callers to the Go kit, which hides no false answer',
+  'go-habits': 'a store with the habits of elastickv fails only where its flaw is triggered, in a selection',
+};
+
+/** `.ci/run --rest`: the other files of the full tier, with all that only it runs for the coverage. */
+export const REST: TestFiles = {
+  'go-kit-races': 'races through the Go kit, which has no data race itself',
+  'explore-profiles': 'what explore excuses under each profile, and its findings as regression tests',
+  'go-file-races': 'a race preempts a Go store between reading a file and replacing it',
+  'safety-rare-states': 'bugs that need a rare state, each beside the same store without it',
   'explore-freedoms': 'explore accuses no store for a choice after which its logs or files differ',
   'older-disk': 'simulated groups in which a member gets an older disk back',
   'failure-kinds': 'each kind of failure can be repeated, looked up, and opened in a browser',
-  'go-kit-helpers': 'correct stores that use the helpers of the Go kit pass the fixed selection',
   'go-preemptions': 'forced preemptions find races without a delay, and accuse no correct store',
-  'page-commands': 'the commands on the pages, as they stand there',
   'safety-rust-openraft': 'a store on openraft gets the same verdict on the real crate as under the suite',
   'safety-go': 'the profile safety in Go: the example of the kit, and stores on two real Raft libraries',
   'walk-through': 'the walk-through from hashicorp/raft to a CI job: its commands, and their output',
   'real-stores': 'the adapters of real stores build, their findings replay, and a few cases fail as recorded',
   'safety-etcd-raft': "the glue for etcd's raft.Node keeps the library's contract",
-  'all-races': 'the reference passes every race, and race-flaws.json is fresh',
   'go-race-table': 'each row and column of the table of races finds a planted mistake',
-  'all-cells': 'the reference passes every cell of the tables, and their recorded flaws are fresh',
-  'example-cells': 'the example passes every required cell, and meets its list of 0.9.0',
   'sweep-whole': 'every error fails the run, in each kind of play',
   'safety-sweep-whole': 'the same under the profile safety, with every fault at more places',
   'safety-own-scenarios': "under the profile safety, a user's scenario is played or named",
   'cell-audit': 'what the audit of a cell finds, and that it changes no older verdict',
   'upgrade': 'a group whose members become new ones, one after the other',
   'simulate': 'groups that are simulated from a seed',
-  'shown-runs': 'pages say what comes of their runs',
   'safety-verdict': 'the verdict of the profile safety says what a run has tested',
   'true-causes': 'each cause of two whole runs comes from one failure',
   'stage-6e-tests': 'Stage 6E inside a test runner',
@@ -192,8 +207,6 @@ export const FULL_ONLY: TestFiles = {
   'player': 'the script of the player',
   'finding-symptoms': 'each case in the table of symptoms shows its finding, and explain leads there',
 };
-
-export const LONG: TestFiles = { ...PRESUBMIT, ...FULL_ONLY };
 
 /** The tests of the TypeScript kit, which depends on how Node schedules work. Both tiers repeat them on Node 26. */
 export const TYPESCRIPT_KIT: readonly string[] = [

@@ -10,12 +10,21 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 90
+    name: ${{ matrix.part || 'presubmit' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Presubmit takes no argument. The weekly run and a manual one add both parts of the full tier.
+        part: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+          && '["", "--large-runs", "--rest"]' || '[""]') }}
     container:
       # .ci/run installs Debian's packages, as root.
       image: node:20-bookworm
       # Tests leave orphans for init to reap, run strace, and keep their files in /dev/shm.
-      options: --init --cap-add SYS_PTRACE --shm-size 4g
+      # They use it only if it has 8 GiB free and can run programs; with --shm-size, Docker mounts it noexec.
+      options: --init --cap-add SYS_PTRACE --tmpfs /dev/shm:rw,exec,size=10g
     steps:
       - uses: actions/checkout@v6
         with:
@@ -29,9 +38,4 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - name: Presubmit tier
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: bash .ci/run
-      - name: Full tier
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: bash .ci/run --full
+      - run: bash .ci/run ${{ matrix.part }}

@@ -2,21 +2,17 @@
  * Runs the tests. The last lines name each failure with the command that runs it alone, and give the count
  * `N passed, N failed` (and `, N skipped`). dist/test-times.txt has the CPU time of each worker.
  *
- * Without arguments it leaves out the long files (test/long.ts). `--presubmit` adds those of that tier. `--all` runs
- * everything, and checks the coverage floor. Both repeat the TypeScript kit's tests with the executable that
- * CUTCHECK_SECOND_NODE names, and `--all` also repeats the short files.
- * With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
- * The list is made from the sources, so that the output of a deleted test is never run again.
+ * Without arguments it runs the short files. `--presubmit`, `--large-runs`, `--rest` and `--all` choose another tier or
+ * part (test-run/tiers.ts). With names of test files it runs those: `node dist/test/tools/test.js runner vectors`.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { findJar } from '../../conformance/models/tlc/jar.js';
 import { findJava } from '../../conformance/models/tlc/java.js';
-import { COUNTED, FULL_ONLY, LONG, PRESUBMIT, TYPESCRIPT_KIT } from '../long.js';
 import { SMALL } from '../small.js';
 import { SEED } from '../support/seed.js';
 import { notCovered } from './covered.js';
@@ -27,23 +23,25 @@ import { FAILURE_LOG } from './test-run/failure-log.js';
 import { Results } from './test-run/results.js';
 import { useTmpfs } from './test-run/scratch.js';
 import { writeSharedWorkers } from './test-run/shared-workers.js';
+import { testFiles, tiersOf, type Tier } from './test-run/tiers.js';
+
+/** `npm test` may take 150 CPU seconds, of which its first build needs up to 25. `.ci/run` has the other budgets. */
+const SHORT_BUDGET_CPU_SECONDS = 125;
 
 const root = packageRoot();
-const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => path.endsWith('.test.ts'));
-/** The built test files by name. A name has no folder, and is unique. */
-const built = new Map(files.map((path) => [basename(path, '.test.ts'), `dist/test/${path.replace(/\.ts$/, '.js')}`]));
-if (built.size < files.length) throw new Error('two test files have the same name; rename the new one');
+const built = testFiles(root);
 const known = [...built.keys()].sort();
-const [first, ...more] = process.argv.slice(2);
-const all = first === '--all';
-const presubmit = first === '--presubmit';
-const named = first === undefined || all || presubmit ? more : [first, ...more];
-for (const name of [...named, ...Object.keys(LONG), ...SMALL, ...TYPESCRIPT_KIT]) {
-  if (!known.includes(name)) {
-    console.error(`no test file "${name}"; there are: ${known.join(', ')}`);
-    process.exit(2);
-  }
+const tiers = tiersOf(known);
+const args = process.argv.slice(2);
+const options = new Map<string, Tier>(Object.entries(tiers).map(([name, one]) => [`--${name}`, one]));
+/** Undefined if the arguments name test files. */
+const tier = args.length === 0 ? tiers.short : options.get(args.join(' '));
+const names = tier?.files ?? args;
+const unknown = names.find((name) => !known.includes(name));
+if (unknown !== undefined) {
+  console.error(`no test file "${unknown}"; there are: ${known.join(', ')}`);
+  console.error(`expected names of test files, or just one of ${[...options.keys()].join(', ')}`);
+  process.exit(2);
 }
 
 // Node would read these certificates at each of its many starts, which takes a tenth of a second. Only downloads need
@@ -63,17 +61,17 @@ for (const variable of ['CUTCHECK_TEST_BUILDS', 'CUTCHECK_CARGO_TARGET']) {
 }
 
 writeFileSync(join(root, FAILURE_LOG), '');
-if (all || presubmit) console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);
+if (tier !== undefined && tier !== tiers.short) {
+  console.log(`${FAILURE_LOG} has the details of each failure as soon as it happens`);
+}
 
 const results = new Results();
-const long = Object.keys(LONG);
-const short = known.filter((name) => !long.includes(name));
 const pathsOf = (names: readonly string[]): string[] => names.map((name) => built.get(name) ?? name);
 
-/** Runs the short files after these long ones. Beside them, the small ones run in their shared workers. */
-async function runWithShort(longFirst: readonly string[], env: NodeJS.ProcessEnv, into = results): Promise<void> {
-  const shared = writeSharedWorkers(root, pathsOf(short.filter((name) => SMALL.includes(name))));
-  const alone = pathsOf([...longFirst, ...short.filter((name) => !SMALL.includes(name))]);
+/** Starts the files in their order. Beside them, the small ones run in their shared workers. */
+async function runFiles(files: readonly string[], env: NodeJS.ProcessEnv, into = results): Promise<void> {
+  const shared = writeSharedWorkers(root, pathsOf(files.filter((name) => SMALL.includes(name)).sort()));
+  const alone = pathsOf(files.filter((name) => !SMALL.includes(name)));
   // A serial ava runs one worker at a time, so each shared worker has its own.
   await Promise.all([
     ...shared.map((worker) => runAva(root, [worker], into, { env, serial: true })), runAva(root, alone, into, { env }),
@@ -95,21 +93,21 @@ async function reportCoverage(): Promise<void> {
 }
 
 /** The covered files come first, so that their report is made while the others run. */
-async function runAll(): Promise<void> {
+async function runWithCoverage({ files, covered }: Tier): Promise<void> {
   rmSync(join(root, 'coverage'), { recursive: true, force: true });
   const preload = `--require ${JSON.stringify(join(root, 'test/tools/test-run/without-source-maps.cjs'))}`;
-  await runWithShort(long.filter((name) => COUNTED.includes(name)), {
+  await runFiles(covered, {
     ...process.env,
     NODE_V8_COVERAGE: join(root, 'coverage/tmp'),
     NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`.trim(),
   });
-  await Promise.all([reportCoverage(), runAva(root, pathsOf(long.filter((name) => !COUNTED.includes(name))), results)]);
+  await Promise.all([reportCoverage(), runFiles(files.filter((name) => !covered.includes(name)), process.env)]);
 }
 
 const fewerCases = { ...process.env, CUTCHECK_FEWER_CASES: '1' };
 
-/** Repeats the TypeScript kit's tests, and for `--all` the short files. Ava and adapters find `node` on the path. */
-async function runOnSecondNode(): Promise<void> {
+/** Ava and adapters find `node` on the path. */
+async function runOnSecondNode(files: readonly string[]): Promise<void> {
   const node = process.env['CUTCHECK_SECOND_NODE'] ?? '';
   if (node === '') {
     console.log(`the tests ran only on Node ${process.version}; CUTCHECK_SECOND_NODE adds another`);
@@ -118,8 +116,7 @@ async function runOnSecondNode(): Promise<void> {
   const runtime = `Node ${execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()}`;
   const PATH = `${dirname(node)}${delimiter}${process.env['PATH']}`;
   const repeated = new Results();
-  if (all) await runWithShort(TYPESCRIPT_KIT.filter((name) => long.includes(name)), { ...fewerCases, PATH }, repeated);
-  else await runAva(root, pathsOf(TYPESCRIPT_KIT), repeated, { env: { ...process.env, PATH } });
+  await runFiles(files, { ...fewerCases, PATH }, repeated);
   console.log(`${repeated.passed} tests passed on ${runtime}`);
   results.passed += repeated.passed;
   results.skipped += repeated.skipped;
@@ -127,32 +124,25 @@ async function runOnSecondNode(): Promise<void> {
   results.times.push(...repeated.times.map((time) => ({ ...time, name: `${time.name} (${runtime})` })));
 }
 
-let leftOut: readonly string[] = [];
-if (all) {
-  buildBookFor(root, known);
-  await runAll();
-  await runOnSecondNode();
-} else if (presubmit) {
-  buildBookFor(root, known);
-  await runWithShort(Object.keys(PRESUBMIT), fewerCases);
-  await runOnSecondNode();
-  leftOut = Object.keys(FULL_ONLY);
-} else if (named.length > 0) {
-  buildBookFor(root, named);
-  await runAva(root, pathsOf(named), results);
-} else {
-  buildBookFor(root, short);
-  await runWithShort([], fewerCases);
-  leftOut = long;
-}
+const hasFewerCases = tier === tiers.short || tier === tiers.presubmit;
+const secondNode = tier?.secondNode ?? [];
+buildBookFor(root, [...names, ...secondNode]);
+if (tier === undefined) await runAva(root, pathsOf(names), results);
+else if (tier.covered.length > 0) await runWithCoverage(tier);
+else await runFiles(names, hasFewerCases ? fewerCases : process.env);
+if (secondNode.length > 0) await runOnSecondNode(secondNode);
 if (results.passed + results.failures.length === 0) results.failures.push({ what: 'no test ran' });
 
 const times = results.timeLines();
 writeFileSync(join(root, 'dist/test-times.txt'), `${times.join('\n')}\n`);
 if (results.failures.length === 0) console.log(['most expensive files:', ...times.slice(0, 10)].join('\n'));
 console.log(`property tests ran with CUTCHECK_SEED=${SEED}`);
-const omission = `left out: ${leftOut.length} long test files, and most random cases; "npm run test:all" runs them`;
-const summary = [...leftOut.length > 0 ? [omission] : [], ...results.summaryLines()].join('\n');
+if (tier === tiers.short && cpuSeconds() > SHORT_BUDGET_CPU_SECONDS) {
+  console.log(`above budget: ${Math.round(cpuSeconds())} s of CPU, where ${SHORT_BUDGET_CPU_SECONDS} are allowed`);
+}
+const leftOut = known.length - names.length;
+const omission = `left out: ${leftOut} longer test files, and most random cases; "npm run test:all" runs them`;
+const summary = [...hasFewerCases ? [omission] : [], ...results.summaryLines()].join('\n');
 // CI repeats it after its other steps.
 writeFileSync(join(root, 'dist/test-summary.txt'), `${summary}\n`);
 console.log(summary);
