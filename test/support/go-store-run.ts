@@ -3,7 +3,6 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test from 'ava';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { GO_ENV, withGo } from './go-store.js';
@@ -12,7 +11,8 @@ import { keepWholeRun } from '../tools/stores/stage-6e.js';
 
 const root = packageRoot();
 export const home = mkdtempSync(join(tmpdir(), 'cutcheck-go-store-'));
-test.after.always(() => rmSync(home, { recursive: true, force: true }));
+// A hook of AVA would start the file's tests before an import with a top-level await has loaded.
+process.on('exit', () => rmSync(home, { recursive: true, force: true }));
 
 /** The commands run in a copy, so that they leave nothing in the repository. */
 for (const part of ['go.mod', 'go-kit', 'go-store']) {
