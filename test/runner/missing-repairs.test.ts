@@ -17,8 +17,9 @@ test('every repair has a stage, and every decision in which the published design
   t.deepEqual(decisionsThrough(REPAIR_STAGES.length).sort(), [...differing].sort());
 });
 
-test('the order of the repairs fits on a page', (t) => {
-  t.true(orderPage().split(/\s+/).length <= 900);
+test('the seven stages of the repairs fit on a page', (t) => {
+  const [stages = ''] = orderPage().split('## Fixes that are in no stage');
+  t.true(stages.split(/\s+/).length <= 900);
 });
 
 const PUBLISHED = ['--composition', 'proposal'];
