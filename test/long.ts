@@ -15,6 +15,7 @@ export const MEDIUM: readonly string[] = [
   'rehearse', 'revised-scenarios', 'rule-answers', 'run-suite', 'runner', 'safety-own-log', 'saved-files',
   'scenario-run', 'scenarios', 'selftest', 'short-answers', 'short-commands', 'spelling', 'start-up',
   'store-differences', 'tables', 'test-run', 'tlc', 'vector-cases', 'vectors', 'verdict-rule',
+  'disk-model', 'safety-ava', 'safety-connection', 'safety-page', 'safety-protocol', 'tlc-setup',
 ];
 
 /** `.ci/run` runs these on every push. */
