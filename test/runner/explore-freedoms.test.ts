@@ -19,13 +19,30 @@ const CHOICES: readonly Edit[] = [
   ['6e3_guards.go', 'if n.sidecar.Index == 0 ||', 'if n.repaired || n.sidecar.Index == 0 ||'],
   // repair/refuse-before-append: a leader need not refuse a repeated bootstrap that replicas accept.
   ['repair_append_rule.go', 'case payload[0] == opBootstrap &&', 'case false && payload[0] == opBootstrap &&'],
+  // The same clause: it may accept a key entry while an earlier one waits for its append.
+  ['6e1_admin.go', 'if p.index == 0 &&', 'if false &&'],
 ];
+
+const lead: Step[] = [...start, elect('first'), ...sync(), { on, op: 'members', voters: [on] }];
+const register: Step = {
+  on, op: 'admin', rpc: 'RegisterEncryptionWriter', call: 'register',
+  request: { dek_id: { $key: 'raft-1' }, writers: [{ full_node_id: '5' }] },
+};
 
 const HISTORIES: Readonly<Record<string, Step[]>> = {
   'its own rotation, and then a re-election': [
     ...start, elect('first'), ...sync(), ...propose('rotation', rotation),
     stepDown, elect('second'), ...sync(), ...propose('registration'),
   ],
+  'an RPC behind an accepted key entry': [
+    ...lead, { on, op: 'propose', source: 'rotation', ticket: 'first', payload: rotation }, register,
+  ],
+  'an RPC behind an unapplied cutover entry': [
+    ...lead, { on, op: 'admin', rpc: 'EnableRaftEnvelope', request: { proposer_node_id: { $node: on } }, call: 'cut' },
+    { on, op: 'cutover.step', call: 'cut', until: 'proposed', entry: 'cutover' }, register,
+  ],
+  'a join before the no-op': [{ on, op: 'open' }, elect('first'), { on, op: 'members.add', member: on, call: 'join' }],
+  'a leader that promotes itself': [...lead, { on, op: 'members.add', member: on, call: 'join' }],
   'a sidecar from before a compaction': [
     ...start, ...restart({ keep: 'old' }), { on, op: 'append', entries: ['two'] }, ...sync(), { on, op: 'compact' },
     ...restart({ restore: 'old' }), { on, op: 'commit', to: '3', may },
@@ -38,7 +55,7 @@ const HISTORIES: Readonly<Record<string, Step[]>> = {
   ],
 };
 
-withGo('a store that makes three permitted choices differs, and is not accused', async (t) => {
+withGo('a store that makes permitted choices differs, and is not accused', async (t) => {
   const options = { profile: 'repaired', seed: '5e1f02', slow: 10 } as const;
   const inProcess = startsInProcess(servedInProcess);
   const reference = new Player({ ...options, command: baseCommand('repaired'), start: inProcess });

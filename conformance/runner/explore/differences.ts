@@ -56,6 +56,8 @@ export interface Difference {
   readonly behindKeyEntry?: boolean;
   /** The reference has not answered an earlier call on this node. */
   readonly behindCall?: boolean;
+  /** The step asks a node to make itself a voter. */
+  readonly promotesItself?: boolean;
   readonly underProposal?: boolean;
   /** Under `proposal`, the node takes keys from a response that lacks their purposes. */
   readonly guessesPurposes?: boolean;
@@ -183,6 +185,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         adminWaits: request !== undefined && isWaiting(there),
         behindKeyEntry: hasUnappliedKeyEntry(one.moment, one.latest)
           || ofAdmins.some((ticket) => ticket !== request && tickets.get(on)?.[ticket] === 'accepted'),
+        promotesItself: 'op' in step && step.op === 'members.add' && step.member === on,
         behindCall: [...calls].some((call) => call !== request),
         underProposal,
         repeatsSnapshot: 'snapshot' in step && snapshotIndexes.get(step.snapshot) === one.latest?.applied,
