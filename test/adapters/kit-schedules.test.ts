@@ -209,6 +209,10 @@ test.serial('a store with one loop gets no append during its compaction, and is 
   const report =
     await judge(example, [...compactsStaleCopy, oneLoop], ['race/pairs/compaction/*/plaintext/stepwise/*']);
   t.like(report, { failures: [], not_run: undefined, summary: { passed: 18 } });
+  const overlapsOf = async (...edits: Edit[]) =>
+    (await runCommand(example, edits, ['cutover/stale-key/*'], '--figures')).stdout
+      .match(/(?<=")\w+(?=\.beside-loop")/g);
+  t.deepEqual([await overlapsOf(), await overlapsOf(oneLoop)], [['apply'], ['apply', 'compact']]);
 });
 
 test.serial('the search goes on after a closed gate', async (t) => {

@@ -13,7 +13,7 @@ import { suiteOfRun } from '../../conformance/suite/tables/subset.js';
 import { packageVersion } from '../../spec/common/package-root.js';
 import { greedyCover } from '../tools/greedy-cover.js';
 
-const SEARCHES_FOR_PLAINTEXT = ['disk/nothing-readable/*', 'snapshot/nothing-readable/*'];
+const SEARCHES_FOR_PLAINTEXT = ['*/nothing-readable/*'];
 
 /**
  * Runs all vectors, the selected scenarios and the first random history. `--run` cannot select a history, so the runner

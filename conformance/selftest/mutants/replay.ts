@@ -27,6 +27,16 @@ export const replayMutants = [
       ['repair/replicated-view', 'return state && sidecarBefore(index, state, replicated);', 'return state;'],
       ['node/replica', 'replicatedRaftKey: () => machine.raftKey,',
         'replicatedRaftKey: () => machine.raftKey || (sidecar.read()?.active.raft ?? 0),']],
+    ['duplicate-cuts-over', 'repair/replay', 'records a stale cutover entry that a restart delivers again',
+      ['node/log-applier', 'const cold =', `const { sidecar: file } = this.#parts;
+        const state = file.read();
+        const [opcode, , subTag] = entry.data.subarray(9);
+        if (entry.index <= machine.applied && opcode === 5 && subTag === 5 && state?.raftEnvelopeCutover === 0n) {
+          file.write({ ...state, raftEnvelopeCutover: entry.index });
+          file.settle();
+          this.#cutover = entry.index;
+        }
+        const cold =`]],
     ['adopted-keys-count', 'repair/replicated-verdict', 'lets the keys of an adopted sidecar replace the bootstrap',
       ['repair/replicated-view', 'replicated === undefined ||',
         'replicated === undefined || (sidecar?.read()?.raftAppliedIndex ?? 0n) < index ||']],

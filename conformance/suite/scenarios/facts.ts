@@ -74,10 +74,11 @@ export function unnatural(expanded: ExpandedScenario): string[] {
   const started = steps.flatMap((step, at) => 'op' in step && step.op === 'open' && step.as !== undefined ? [`step ${at + 1} starts ${[step.on].flat().join(', ')} with other options than the run`] : []);
   const failing = steps.flatMap((step, at) => 'op' in step && (step.op === 'disk.fail' || (step.op === 'open' && step.fails !== undefined))
     ? [`step ${at + 1} makes writes fail`] : []);
+  const forged = steps.flatMap((step, at) => 'cutover' in step ? [`step ${at + 1} changes a snapshot's cutover`] : []);
   const zero = Object.entries(keys).flatMap(([name, id]) => id === 0 ? [`the key "${name}" has the id 0`] : []);
   const proposed = steps.flatMap((step): [string, ScenarioEntry][] => 'op' in step && step.op === 'propose' && step.payload !== undefined ? [[step.ticket, { plain: step.payload }]] : []);
   const strange = [...Object.entries(entries), ...proposed].flatMap(([name, entry]) => strangeness(entry).map((what) => `"${name}" ${what}`));
-  return [...new Set([...edits, ...started, ...failing, ...zero, ...strange, ...wrongLogs(expanded)])];
+  return [...new Set([...edits, ...started, ...failing, ...forged, ...zero, ...strange, ...wrongLogs(expanded)])];
 }
 
 /** Why no correct leader could have left these logs, in words. */

@@ -73,11 +73,11 @@ export function adminTrial(cell: PastScript): Script {
   cell.livePast({ ...ROWS, 'own-row': row('storage-1', 'n1', 7) }).elect().sync();
   withLearners(cell, 'n4', 'n5');
   reportsItsKeys(cell);
-  refusesWriters(cell);
   if (cell.isEncrypted) {
     register(cell, 'raft-1', { node: 'n3', epoch: 0 });
     succeeds(cell, ANSWERED, 'registers itself, and then a writer under an earlier key', 2);
   }
+  refusesWriters(cell);
   refusesKeyEntries(cell);
   refusesJoins(withLearners(cell, 'n4'));
   enablesStorageEnvelope(cell);

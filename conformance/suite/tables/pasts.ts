@@ -58,7 +58,6 @@ const CONFLICTS: readonly (readonly [what: string, source: Source, payload: Payl
   ['a new key with the id of an earlier storage key', 'rotation', rotation('storage', { key: 'storage-impostor' })],
   ['a rotation of the Raft key to the active storage key', 'rotation', rotation('raft', { key: 'storage-2' })],
   ['a rotation of the storage key to the active Raft key', 'rotation', rotation('storage', { key: 'raft-2' })],
-  ['a new key that does not unwrap', 'rotation', rotation('raft', { key: 'raft-4', wrapped: 'broken' })],
   ['a second bootstrap', 'bootstrap', bootstrap({ storage: 'storage-4', raft: 'raft-4' })],
 ];
 
@@ -74,7 +73,8 @@ function replicaTrial(cell: PastScript): Script {
   const [open, done] = cell.isEncrypted ? ['storage', 'raft'] as const : ['raft', 'storage'] as const;
   hasNoEffect(cell, `a ${open} cutover whose proposer's registry row another node has`,
     cutover(open, { key: `${open}-2`, proposer: COLLIDING_WRITER }));
-  hasNoEffect(cell, `a ${open} cutover under a replaced key`, cutover(open, { key: `${open}-3`, proposer: STRANGER }));
+  hasNoEffect(cell, `a ${open} cutover under a replaced key`,
+    cutover(open, { key: `${open}-3`, proposer: STRANGER }), 'stale');
   hasNoEffect(cell, `a second ${done} cutover`, cutover(done, { key: `${done}-2`, proposer: STRANGER }));
 
   refusesSnapshots(cell);
@@ -84,10 +84,10 @@ function replicaTrial(cell: PastScript): Script {
   return cell.isEncrypted ? haltsAtPlaintext(cell) : cell;
 }
 
-function hasNoEffect(cell: PastScript, what: string, payload: Payload): void {
+function hasNoEffect(cell: PastScript, what: string, payload: Payload, entry = cell.name('conflict')): void {
   const says = `the replica neither halts nor changes at ${what}`;
   const rejected = { check: 'rejected', clause: 'repair/replicated-verdict', says } as const;
-  cell.send([payload]).apply().amend({ may: ['ok'] }).demand({ ...rejected, expect: { ok: {} } });
+  cell.send({ [entry]: payload }).apply().amend({ may: ['ok'] }).demand({ ...rejected, expect: { ok: {} } });
   cell.do('state').demand({ ...rejected, expect: { ok: sameAs('before', 'keys', 'registry', 'cutover') } });
 }
 
@@ -110,11 +110,13 @@ function refusesSnapshots(cell: PastScript): void {
 /** No write follows the conflicts, so a store whose key entries do not advance its applied index replays them all. */
 function staysRejected(cell: PastScript): void {
   cell.send([rotation('storage', { key: 'storage-3' }), rotation('raft', { key: 'raft-3' })]).apply();
-  cell.do('state', { save: 'changed-back' }).restart().apply().do('state').check({
+  const verdicts = {
     check: 'verdicts', clause: 'repair/replay',
     says: 'A rejected or stale entry has no effect after a restart either, although the keys have changed back.',
-    expect: { ok: sameAs('changed-back', 'registry', 'cutover') },
-  });
+  } as const;
+  cell.do('state', { save: 'changed-back' }).restart().commit().do('apply', { to: 'stale' });
+  cell.do('state').check({ ...verdicts, expect: { ok: sameAs('changed-back', 'cutover') } });
+  cell.apply().do('state').check({ ...verdicts, expect: { ok: sameAs('changed-back', 'registry', 'cutover') } });
 }
 
 const haltsAtPlaintext = (cell: PastScript): Script =>
@@ -150,6 +152,7 @@ function refusesConflicts(cell: PastScript): void {
   const refuses = (what: string, source: Source, payload: Payload): Script =>
     cell.tryPropose(source, payload).demand({ ...REFUSED, says: `the leader does not append ${what}` });
   for (const conflict of CONFLICTS) refuses(...conflict);
+  refuses('a new key that does not unwrap', 'rotation', rotation('raft', { key: 'raft-4', wrapped: 'broken' }));
   refuses('a malformed storage cutover', 'storage-cutover',
     cutover('storage', { key: 'storage-2', proposer: { ...STRANGER, key: 'raft-2' } }));
   cell.propose('pre-registration', registration('raft', STRANGER));

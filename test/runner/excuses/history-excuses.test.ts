@@ -2,6 +2,7 @@
 import test from 'ava';
 import type { Profile } from '../../../conformance/protocol/messages.js';
 import type { Moment } from '../../../conformance/runner/cluster/played.js';
+import type { Broken } from '../../../conformance/runner/cluster/violation.js';
 import { excuseViolations, type HistoryPlay } from '../../../conformance/runner/excuses/history.js';
 import { scenarioOf } from '../../../conformance/runner/explore/drawn.js';
 import { joinResults } from '../../../conformance/runner/scenarios/play-failures.js';
@@ -118,4 +119,13 @@ test('such an answer hides no violation of another play', (t) => {
   const plays = [earlyAnswer, unwritable]
     .map((one) => ({ verdicts: new Map(), stopped: null, broken: new Map([['I11', one] as const]) }));
   t.is(joinResults(...plays).broken.get('I11'), unwritable);
+});
+
+test('such an answer neither excuses nor hides a false success', (t) => {
+  const falseSuccess = { ...unwritable, about: 'false-success', since: '0.16.0' } as const;
+  const playWith = (one: Broken): HistoryPlay => ({ ...playOf('proposal', []), violations: [['I11', one]] });
+  t.is(excuseViolations(playWith(earlyAnswer), playWith(falseSuccess)).counted.length, 1);
+  const plays = [earlyAnswer, falseSuccess]
+    .map((one) => ({ verdicts: new Map(), stopped: null, broken: new Map([['I11', one] as const]) }));
+  t.is(joinResults(...plays).broken.get('I11'), falseSuccess);
 });

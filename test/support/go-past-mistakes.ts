@@ -1,0 +1,54 @@
+/** Mistakes in the Go store that show only on a node with a past, in a second cutover RPC, or at a failed write. */
+import { before } from './go-races.js';
+import { goVariants, type JudgeVariant } from './go-variants.js';
+
+const variant = goVariants([['past.go', null, `package main
+  import "os"
+  func (n *node) isCompacted() bool { return n.log.SnapshotIndex > 0 }
+  func (n *node) isOpen() bool { return n.gateOpen(sourceUser) }
+  func (n *node) warn(request []byte) { _ = os.WriteFile(n.disk.path("server.log"), request, 0o600) }`]]);
+
+const onceCompacted = (file: string, text: string, code: string, node = 'n'): JudgeVariant =>
+  variant(before(file, text, `if ${node}.isCompacted() { ${code} }`));
+
+const afterWaiting = (code: string): JudgeVariant => variant(
+  before('6e2_barrier.go', '// 1. Block users.', 'defer n.notify()'),
+  before('6e1_enable.go', 'if err := n.checkMayCutOver(); err != nil || n.sidecar.Cutover != 0 { // 3',
+    `if !n.isOpen() { if err := n.await(ctx, n.isOpen); err != nil { return response, err }; ${code} }`));
+
+const atCutoverEntry = (code: string): JudgeVariant =>
+  onceCompacted('6e1_cutover_entry.go', 'if err := a.rejectAgain(', code, 'a.node');
+
+/** By the checks that each must fail, without `tables/`. */
+export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
+  'pasts/*/plaintext/{replica/rejected,stale-cutover/not-applied}': atCutoverEntry('c.Key = a.active().Raft'),
+  'pasts/each/*/*/verdicts': atCutoverEntry('c.Key = 0'),
+  'pasts/*/*/replica/refused': onceCompacted('repair_snapshot.go', 'theirs, ours :=', 'return nil'),
+  'pasts/*/*/replica/halts':
+    onceCompacted('6e2_apply_hook.go', 'return nil, false, because(errUnwrapFailed', 'return nil, false, nil'),
+  'pasts/*/*/{leader,admin}/refused': onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
+  'pasts/*/encrypted/*/not-due': onceCompacted('repair_append_rule.go', 'var dueKey', 'return nil'),
+  'pasts/*/plaintext/*/{not-due,transfer}':
+    onceCompacted('repair_append_rule.go', 'for _, e := range n.log.between(', 'return false'),
+  'pasts/*/*/admin/{reports,joins,members}':
+    onceCompacted('base_join.go', 'return slices.ContainsFunc(keys', 'return false'),
+  'pasts/*/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
+  'pasts/*/*/admin/answered':
+    onceCompacted('6e1_admin.go', 'return n.state.StorageCutover != 0', 'return false'),
+  'pasts/*/plaintext/cutover/{answered,writes}':
+    onceCompacted('6e1_cutover_entry.go', 'return cutcheck.Change{', 'proposer.Key = n.state.Keys[0]'),
+  'pasts/*/encrypted/cutover/answered': onceCompacted('6e1_enable.go', 'return cutcheck.EnableResponse{AppliedIndex',
+    'return cutcheck.EnableResponse{AppliedIndex: n.log.SnapshotIndex, WasAlreadyActive: true}'),
+  'pasts/*/*/cutover/identity': onceCompacted('repair_evidence.go', 'owners := map', 'return nil'),
+  'pasts/*/*/cutover/epoch': onceCompacted('6e1_capability.go', 'behindItsRow :=', 'row.LastSeen = 0'),
+  'pasts/*/*/*/evidence': onceCompacted('repair_evidence.go', 'return canTakeKeys(r) &&', 'return true'),
+  'second-rpc/{cancelled,refused,stale,cancelled-and-stale}/*/{members,settled}':
+    afterWaiting('response.AppliedIndex, err = n.runBarrier(ctx, &cutoverCall{}, reached); return response, err'),
+  'second-rpc/{applied,stale}/*/answered': afterWaiting('for ctx.Err() == nil { n.askMembers(ctx, n.configuration) }'),
+};
+
+export const reportsFalseSuccess = afterWaiting('return n.alreadyActive(), nil');
+
+/** It logs only a write that has failed before its append, which no entry has. */
+export const logsCancelledWrite = variant(before('6e2_intake.go', 'if err := n.submit(wait, p); err != nil {',
+  'defer func() { if p.index == 0 { n.warn(payload) } }()'));
