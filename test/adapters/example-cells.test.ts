@@ -8,23 +8,23 @@ import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { cutcheck } from '../support/command.js';
-import { transcriptsByFamily } from '../support/family-transcripts.js';
+import { FamilyTranscripts } from '../support/family-transcripts.js';
 import { judge } from '../support/judge.js';
 import { built, example, home, type Edit } from '../support/stores.js';
 
 test.serial('the example passes every required cell, meets its list of 0.9.0, and replays alike', async (t) => {
   const list = readFileSync(join(packageRoot(), 'test/adapters/example-known-failures-0.9.0.txt.gz'));
   writeFileSync(join(home, 'known.txt'), gunzipSync(list));
-  const out = join(home, 'report');
+  const families = new FamilyTranscripts(home);
   const { failures, baseline, notes } =
-    await judge(example, [], [], { cells: 'all', baseline: join(home, 'known.txt'), slow: 30, out });
+    await judge(example, [], [], { cells: 'all', baseline: join(home, 'known.txt'), slow: 30, onEvent: families.see });
   t.deepEqual(failures.filter(({ required }) => required), []);
 
   t.deepEqual(baseline?.differing, []);
   t.regex(notes.join(), /is older than \d+ failures/);
 
   const { folder, command } = built(example);
-  const transcripts = await transcriptsByFamily(out);
+  const transcripts = families.write();
   t.true(['admin', 'barrier', 'tables'].every((family) => transcripts.has(family)));
   for (const [family, file] of transcripts) {
     const { stdout } = await cutcheck(['replay', file, '--', ...command], { cwd: folder });

@@ -4,6 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunEvent } from '../../conformance/driver/events.js';
 import type { SuiteOptions } from '../../conformance/driver/options.js';
 import type { Report } from '../../conformance/driver/report-schema.js';
 import type { Profile } from '../../conformance/protocol/messages.js';
@@ -18,6 +19,7 @@ export interface JudgeOptions extends Omit<SuiteOptions, 'command' | 'adapter' |
   readonly env?: Readonly<Record<string, string>>;
   /** Arguments of the adapter. */
   readonly args?: readonly string[];
+  readonly onEvent?: (event: RunEvent) => void;
 }
 
 /** Patterns as for `--run`, none for a whole run, or the fixed selection and the scenarios of some patterns. */
@@ -46,7 +48,7 @@ export async function judge(
     return await judgeStage6E({
       profile: store.profile, seed: '01', slow: 10, jobs: 1, ...options,
       command: adapter, run, signal: new AbortController().signal,
-    }, { cache: true });
+    }, { cache: true, ...options.onEvent && { onEvent: options.onEvent } });
   } finally {
     process.chdir(directory);
   }
