@@ -1,7 +1,8 @@
 /** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
 import { type Report } from '../../conformance/driver/report-schema.js';
+import { logsCancelledWrite, PAST_MISTAKES, reportsFalseSuccess } from '../support/go-past-mistakes.js';
 import { MISTAKES, withGo, type Mistake } from '../support/go-store.js';
-import { judge, runCommand } from '../support/judge.js';
+import { emptyListOf, failuresOf, judge, runCommand } from '../support/judge.js';
 import { goStore, type Edit } from '../support/stores.js';
 
 const failed = ({ failures }: Report): string[] => [...new Set(failures.map(({ check }) => check))].sort();
@@ -126,4 +127,27 @@ withGo('a log that crosses 2^32 passes, unless the store reads its indexes as 32
     ['base_node.go', loadState, `	n.log.SnapshotIndex = uint64(uint32(n.log.SnapshotIndex))\n${loadState}`];
   t.like(await judge(goStore, BEGINS_BELOW_2_32, scenarios), { verdict: 'conformant', failures: [] });
   t.is((await judge(goStore, [...BEGINS_BELOW_2_32, narrows], scenarios)).verdict, 'nonconformant');
+});
+
+for (const [checks, judgeMistake] of Object.entries(PAST_MISTAKES)) {
+  withGo(`a mistake fails all of ${checks}`, async (t) => {
+    const { summary, failures } = await judgeMistake([`tables/${checks}`]);
+    t.is(summary.passed, 0);
+    t.true(failures.some(({ check, kind }) => check.startsWith('tables/') && kind === 'answer'));
+  });
+}
+
+withGo('a false success and a logged write fail under both profiles, and are new to a list of 0.15.0', async (t) => {
+  const mistakes = [
+    [reportsFalseSuccess, 'admin/waiting-for-a-cancelled-call/*', /ok-means-writable.* no cutover has taken effect/],
+    [logsCancelledWrite, 'intake/nothing-readable/*', /i15-.* server\.log has the plaintext/],
+  ] as const;
+  for (const [judgeMistake, checks, failure] of mistakes) {
+    for (const profile of ['repaired', 'proposal'] as const) {
+      const report = await judgeMistake([checks], { profile, baseline: emptyListOf('0.15.0') });
+      t.regex(failuresOf(report).join('\n'), failure);
+      const invariants = report.baseline?.differing.filter(({ check }) => check.startsWith('invariants/'));
+      t.deepEqual([...new Set(invariants?.map(({ since }) => since))], ['0.16.0']);
+    }
+  }
 });

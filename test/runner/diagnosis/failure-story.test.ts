@@ -11,7 +11,7 @@ import { reportPage } from '../../../conformance/runner/output/page.js';
 import { allCells, idOf, withCells } from '../../../conformance/suite/tables/cells.js';
 import { runReference, suite } from '../../support/reference-run.js';
 
-const CELLS = /stale-epoch\/rotation\/raft\/l|call-draining\/re-election/;
+const CELLS = /stale-epoch\/rotation\/raft\/l|call-draining\/re-election|restart\/plaintext\/replica/;
 const library = withCells(suite, allCells().filter((cell) => CELLS.test(idOf(cell))));
 
 const asProposed = (...run: string[]) => runReference(['--composition', 'proposal'], { run });
@@ -105,4 +105,13 @@ test('a check that reads the state fails after the last step of its story, and i
     t.true(text.includes(`, after step ${report.causes?.[0]?.story_steps?.at(-1)?.to}`), text);
     t.regex(text, /\bcheck\S* +Installing a snapshot/);
   }
+});
+
+test('a story counts no refused or rejected writer, nor a row under another key, and is not cut off', async (t) => {
+  const { report } = await runReference(['--mutant', 'without-stale-key-no-op'],
+    { library, run: ['tables/pasts/restart/plaintext/replica/rejected'] });
+  const story = report.causes?.[0]?.story?.join(' ') ?? '';
+  t.regex(story, /compacts its log.*n784 with epoch 9 at 14 \(an earlier entry has registered n498 with epoch 5 and/);
+  t.regex(story, /storage key 9 at 9 \(it registers n498 with epoch 5\)/);
+  t.notRegex(story, /has registered n784|characters\)/);
 });
