@@ -48,9 +48,15 @@ export function cutoverTrial(cell: PastScript): Script {
   withLearners(enable('n4'), 'n4', 'n5').interrupt().until('proposed');
   refuses(cell, EVIDENCE, 'the cutover if the members have changed since it asked', 'configuration-changed');
 
-  const rpc = enable('n4').until('proposed').caller;
+  // The block lets an admin's proposal pass, so only the append rule stops these two.
+  const rpc = enable('n4').until('drained').caller;
+  const early = cell.tryAccept('pre-registration', row('raft-2', 'n4')).caller;
+  const late = cell.tryAccept('pre-registration', row('storage-2', 'n4')).caller;
+  cell.until('proposed', rpc);
   const response = { applied_index: { $index: cell.lastEntry } };
+  cell.admit(early).demand({ ...NOT_DUE, says: 'the leader appends no accepted proposal behind the cutover entry' });
   cell.refusesBehindCutover().sync().until('idle', rpc);
+  cell.admit(late).demand({ ...NOT_DUE, says: 'the leader appends no plaintext that it accepted before the cutover' });
   answers(cell, ANSWERED, 'cuts over under the active key, above its own registry row', { code: 'OK', response }, rpc);
   return cell.wrapsWrite();
 }

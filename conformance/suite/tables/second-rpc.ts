@@ -21,6 +21,8 @@ const appended: Action = (cell) => cell.rpc('EnableRaftEnvelope').until('propose
 
 /** A leader may wait for the rotation instead. Then there is nothing to test. */
 function appendedBehindRotation(cell: Script): Script {
+  // The leader must notice a stale entry in a compacted log too.
+  cell.mayLack('compact').do('compact');
   cell.propose('rotation', rotation('raft')).tryCall().until('proposed');
   cell.onlyIf = cell.lastEntry;
   return cell;
