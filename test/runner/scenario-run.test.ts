@@ -14,7 +14,7 @@ import { report as reportSchema } from '../../conformance/driver/report-schema.j
 import { tally } from '../../conformance/runner/report/tally.js';
 import { home, kinds, suiteOf, type Small } from '../support/puppet-run.js';
 import { runReference } from '../support/reference-run.js';
-import { both, filtered, type Fault } from '../support/reply-filter.js';
+import { both, changing, failedIn, filtered, type Fault } from '../support/reply-filter.js';
 import { begin, DISKS, keys, ofLeaders, one, run, still, unopenable } from '../support/small-scenarios.js';
 
 test('a scenario is played step by step, judged, watched, and reported', async (t) => {
@@ -28,6 +28,20 @@ test('a scenario is played step by step, judged, watched, and reported', async (
   const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
   t.regex(text, /scenarios 2\/2/);
   t.regex(text, /syncs asked for in 0 of 2 scenarios · crash points: not run/);
+});
+
+test('an omitted field of an admin response is zero, and $absent still sees that it was omitted', async (t) => {
+  const patterns = { 'zero': false, 'set': true, 'absent': { $absent: true }, 'present': { $absent: false } };
+  const calls = Object.entries(patterns).map(([check, pattern]) => {
+    const expect = { ok: { next: { response: { sidecar_present: pattern } } } };
+    const checks = [{ check, clause: '6E-1/capability-check', says: 'It reports its sidecar.', expect }];
+    return { on: 'n1', op: 'admin', rpc: 'GetCapability', call: check, checks } as const;
+  });
+  const steps = [{ on: 'n1', op: 'open' } as const, ...calls];
+  const library = suiteOf({ id: 'toy/zeros', level: 'L2', needs: ['admin'], keys: {}, entries: {}, steps });
+  const start = filtered(changing('n1', 'admin', (ok) => Object.assign(ok['next'] as object, { response: {} })));
+  const { report } = await runReference([], { library, start, run: ['extra/toy/zeros/*'] });
+  t.deepEqual(failedIn(report), ['set', 'present']);
 });
 
 test('a check that fails says at which step, what was due and what came, and stops nothing', async (t) => {

@@ -65,7 +65,8 @@ export class Administering {
     const next = nextOf(told.outcome);
     const isUnanswered = cancelsQueued && next?.is === 'answer' && next.outcome === 'unknown';
     const rpc = 'call' in step ? this.#rpcs.get(step.call) : undefined;
-    const outcome = next && rpc ? { ok: { ...okOf(told), next: withZeroValues(next, rpc) } } : told.outcome;
+    const filled = next && rpc && withZeroValues(next, rpc, step.checks);
+    const outcome = filled ? { ok: { ...okOf(told), next: filled } } : told.outcome;
     const parts = [this.#cluster.part(step.on, step.op, outcome, before)];
     return { outcome, parts, ...isUnanswered && { unjudged: OUTLIVES_ITS_CALLER } };
   }

@@ -1,17 +1,35 @@
 /** The fields of each admin RPC's response, and what an omitted one counts as (`6E-1/admin-messages`). Pure. */
 import type { AdminNextMessage, AdminResponseMessage, AdminRpc } from '../../protocol/admin-operations.js';
+import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 
-/** As in proto3, an omitted field is 0, false or empty. A missing entry of a map, or a missing message, stays so. */
-export function withZeroValues(next: AdminNextMessage, rpc: AdminRpc): AdminNextMessage {
+/**
+ * As in proto3, an omitted field is 0, false or empty. A missing entry of a map, or a missing message, stays so.
+ *
+ * @param checks those of the step. A field that one of them tests with `$absent` stays as the store has sent it
+ */
+export function withZeroValues(
+  next: AdminNextMessage, rpc: AdminRpc, checks: readonly ScenarioCheckSpec[] = [],
+): AdminNextMessage {
   if (next.is !== 'answer') return next;
+  const asSent = fieldsTestedForAbsence(checks);
+  const filled = <Message extends object>(message: Message, zeros: object): Message =>
+    ({ ...Object.fromEntries(Object.entries(zeros).filter(([field]) => !asSent.includes(field))), ...message });
   const { response, proposer } = next;
-  const verdicts = response?.capability_summary?.map((verdict) => ({ ...VERDICT, ...verdict }));
+  const verdicts = response?.capability_summary?.map((verdict) => filled(verdict, VERDICT));
   const summary = verdicts && { capability_summary: verdicts };
   return {
     ...next,
-    ...response && { response: { ...PUBLISHED[rpc], ...ADDED[rpc], ...response, ...summary } },
-    ...proposer && { proposer: { full_node_id: '0', local_epoch: 0, ...proposer } },
+    ...response && { response: filled({ ...response, ...summary }, { ...PUBLISHED[rpc], ...ADDED[rpc] }) },
+    ...proposer && { proposer: filled(proposer, { full_node_id: '0', local_epoch: 0 }) },
   };
+}
+
+/** @param field the one that this pattern is about */
+function fieldsTestedForAbsence(pattern: unknown, field = ''): string[] {
+  if (typeof pattern !== 'object' || pattern === null) return [];
+  if ('$absent' in pattern) return [field];
+  return Object.entries(pattern).flatMap(([name, inner]) =>
+    fieldsTestedForAbsence(inner, Array.isArray(pattern) || name.startsWith('$') ? field : name));
 }
 
 /** Is it a field of the response that the published design lacks? */
