@@ -74,6 +74,22 @@ test.serial('a relaxed check may pass, unlike another check of its scenario', as
   t.is(await codeOf('0.14.0', 'wrong-request'), 3);
 });
 
+for (const check of ['admin/what-a-sidecar-says/row-of-another-caller', 'admin/rotation-while-asking/stale-yes']) {
+  test.serial(`${check} may pass with a list of 0.15.0`, async (t) => {
+    t.is((await runWith('0.15.0', [`${check} answer`], '--run', check)).code, 0);
+    t.is((await runWith('0.16.0', [`${check} answer`], '--run', check)).code, 3);
+  });
+}
+
+test.serial('a store that loses its resync fails a list by the checks of scenarios, and not by I17', async (t) => {
+  const baseline = { file: 'known.txt', version: '0.15.0', known: [], not_run: [], repairs: 'all' as const };
+  const start = filtered(({ op }) => op === 'sidecar.resync' ? { unsupported: { what: op } } : undefined);
+  const run = ['snapshot/keys-from-the-leader/*', 'invariants/i17-*'];
+  const { tallied } = await runReference([], { profile: 'proposal', start, run, baseline });
+  t.is(tallied.checks.find(({ check }) => check.id.startsWith('invariants/i17-'))?.verdict, 'not-run');
+  t.deepEqual([...new Set(noLongerRun(tallied).map(({ check }) => check.kind))], ['scenario']);
+});
+
 test.serial('a failure that is newer than the list fails the job only if it is required', async (t) => {
   const ofVersion14 = ['--composition', 'proposal', '--run', 'append/malformed-key-entries/*', '--profile'];
   const { code, stdout } = await runWith('0.13.0', [], ...ofVersion14, 'proposal');
