@@ -113,6 +113,8 @@ const REPLIES = [
     histories.SECOND_ROTATION_RPC, histories.REJECTED_ROTATION_RPC, 'admin answer is'],
   ['an RPC that waits', always('RotateDEK', admin.WAITS),
     histories.ROTATION_WHILE_ASKING, histories.ROTATION_RPC, 'admin answer is'],
+  ['a cutover RPC that waits', always('EnableRaftEnvelope', admin.WAITS),
+    histories.CUTOVER_BEHIND_A_ROTATION, histories.CUTOVER_RPC, 'admin answer is'],
   ['a join that waits', always('join', admin.WAITS),
     histories.JOIN_BEHIND_A_BOOTSTRAP, histories.JOIN_WITHOUT_KEYS, 'members.add answer is'],
   ['a key change that waits', admin.delaying((source) => source === 'rotation'),
@@ -133,6 +135,11 @@ for (const [reply, wrap, permits, forbids, kind] of REPLIES) {
 test.serial('explore accepts no write that waits for a key change', async (t) => {
   const delaysAll = admin.delaying((_source, isKeyEntryPending) => isKeyEntryPending);
   t.is(await findingIn(histories.BEHIND_A_REGISTRATION, delaysAll), 'breaks I11');
+});
+
+test.serial('explore tells a row with epoch 0 from no row', async (t) => {
+  const omitsRows = admin.omitting((_, value) => value === 0);
+  t.regex(await findingIn(histories.OWN_ROWS, omitsRows) ?? '', /writer_registry_for_caller/);
 });
 
 const swapsPurposes: Design = (adapter) => differing(adapter, {

@@ -139,7 +139,10 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
       const calls = waiting.get(on) ?? new Set();
       waiting.set(on, calls);
       if ('call' in step && 'ok' in one.answer && !isAnswered(one)) calls.add(step.call);
-      const place = { step: number, on, op, kind: kindOf(outcome) as OutcomeKind, pending: calls.size > 0 || isPending(one, changes), ...rpc !== undefined && { rpc }, ...op === 'open' && copies.isOlder(on) && { older: true as const } };
+      // An RPC that has only just arrived cannot be in its own way.
+      const hasOpenCall = [...calls].some((call) => op !== 'admin' || call !== request);
+      const pending = hasOpenCall || isPending(one, changes);
+      const place = { step: number, on, op, kind: kindOf(outcome) as OutcomeKind, pending, ...rpc !== undefined && { rpc }, ...op === 'open' && copies.isOlder(on) && { older: true as const } };
       if (op === 'apply' && one.state?.['cutover'] !== '0') for (const call of calls) openAtCutover.add(call);
       const afterCutover = 'call' in step && openAtCutover.has(step.call) && { afterCutover: true as const };
       if (op === 'open') starting.add(on);
@@ -299,9 +302,16 @@ const appendsRegistration = ({ moment: { op, outcome, log } }: Heard): boolean =
 
 const CHANGES_KEYS: ReadonlySet<string> = new Set(['bootstrap', 'rotation', 'storage-cutover']);
 
-/** A call of the cutover holds the gate, or a change of keys was accepted and is not applied. */
-const isPending = ({ moment: { log }, state }: Heard, changes: ReadonlySet<string>): boolean => (state?.['gate'] as Members | undefined)?.['users'] === 'closed'
-  || Object.entries(state?.['tickets'] ?? {}).some(([ticket, is]) => changes.has(ticket) && (is === 'accepted' || is === 'admitted')) || (log ?? []).some(({ encryptionEntry, index }) => encryptionEntry && index > BigInt(String(state?.['applied'] ?? 0)));
+/**
+ * A call of the cutover holds the gate, or a change of keys was accepted and is not applied. No state is read after an
+ * admin call, so there any open ticket of the last state counts.
+ */
+function isPending({ moment, state, latest }: Heard, changes: ReadonlySet<string>): boolean {
+  const named = (state?.['tickets'] ?? {}) as Members;
+  const tickets = state === null ? latest?.tickets?.map((one) => one.state) : [...changes].map((name) => named[name]);
+  const hasOpenTicket = tickets?.some((is) => is === 'accepted' || is === 'admitted') === true;
+  return latest?.gate?.users === 'closed' || hasOpenTicket || hasUnappliedKeyEntry(moment, latest);
+}
 
 /** What the step needs did not come about. */
 const LEFT_OUT: Members = { refused: { reasons: [] } };

@@ -19,12 +19,12 @@ const picked = (value: unknown, names: readonly string[]): Members | undefined =
   typeof value !== 'object' || value === null ? undefined : Object.fromEntries(names.flatMap((name) => name in value ? [[name, (value as Ok)[name] as Meaning]] : []));
 const entry = (value: unknown): Members | undefined => picked(value, ['index', 'term', 'form', 'key']);
 
-/** In a message of the service, what is left out is 0, false or empty. */
-function filled(value: unknown): Meaning {
-  if (typeof value !== 'object' || value === null) return value as Meaning;
-  const members = Object.entries(value).map(([name, inner]) => [name, filled(inner)] as const);
-  return Object.fromEntries(members.filter(([, inner]) => !['', '0', 0, false, undefined, null].includes(inner as string) && !(typeof inner === 'object' && Object.keys(inner ?? {}).length === 0)));
-}
+/** An omitted field of a response is 0, false or empty. An entry of a map counts, whatever its value. */
+const withoutZeros = (response: object): Members =>
+  Object.fromEntries(Object.entries(response as Members).filter(([, value]) => !isZero(value)));
+
+const isZero = (value: Meaning): boolean =>
+  !value || value === '0' || (typeof value === 'object' && Object.keys(value).length === 0);
 
 function next({ next: found }: Ok): Members {
   const given = found as AdminNextMessage;
@@ -34,7 +34,7 @@ function next({ next: found }: Ok): Members {
       const { build_sha: _build, capability_summary: summary = [], ...response } = given.response ?? {};
       return {
         is: 'answer', code, outcome, ...reasons !== undefined && { reasons: [...reasons].sort() },
-        ...given.response !== undefined && { response: { ...filled(response) as Members, ...summary.length > 0 && { members: summary.length } } },
+        ...given.response !== undefined && { response: { ...withoutZeros(response), ...summary.length > 0 && { members: summary.length } } },
       };
     }
     case 'probes': return { is: 'probes', members: [...given.members].sort() };

@@ -79,6 +79,9 @@ export const CANCELLED_CUTOVER: Step[] = [
   { on, op: 'cutover.expire', call },
 ];
 
+export const CUTOVER_RPC: Step[] =
+  [...start, ...lead, { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer }];
+
 export const CUTOVER_BEHIND_A_ROTATION: Step[] = [
   ...start, ...lead, ...append('rotation', rotation),
   { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer },
@@ -117,6 +120,9 @@ const join: Step = { on, op: 'members.add', member: 'n2', call };
 export const JOIN_WITHOUT_KEYS: Step[] = [{ on, op: 'open' }, ...lead, join];
 export const JOIN_BEHIND_A_BOOTSTRAP: Step[] =
   [{ on, op: 'open' }, ...lead, { on, op: 'propose', source: 'bootstrap', ticket: 'keys', payload: bootstrap }, join];
+
+export const OWN_ROWS: Step[] =
+  [...start, ...lead, { on, op: 'admin', rpc: 'ResyncSidecar', call, request: { caller_full_node_id: { $node: on } } }];
 
 const catchUp: Step[] = [
   { on, op: 'snapshot.take', snapshot: 'state' },
