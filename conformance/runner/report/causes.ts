@@ -13,7 +13,7 @@ import { NO_CLAUSE, type PlannedCheck, type Symptom } from '../../driver/events.
 import type { CauseHarm } from '../../driver/report-schema.js';
 import { failedCases, failuresInCase, type FailedCase, type Run } from './failed-cases.js';
 import { harmIn, hasWrongBytes } from './harms.js';
-import { isUnreached } from './symptoms.js';
+import { isUnreached, NO_FILE } from './symptoms.js';
 import type { TalliedCheck, Tally } from './tally.js';
 
 export interface Cause {
@@ -40,8 +40,8 @@ export const printedFailures = (tallied: Tally): TalliedCheck[] =>
 export const newCauses = (tallied: Tally): Cause[] => causesOf(printedFailures(tallied), tallied);
 
 /**
- * Exceptions come first, then what did harm, then other failures. Last come absent parts of the design, what was not
- * run, and accepted deviations.
+ * A pattern that finds no file comes first, then exceptions, what did harm, and other failures. Last come absent parts
+ * of the design, what was not run, and accepted deviations.
  */
 export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
   const all = failedCases(failing, run);
@@ -58,7 +58,8 @@ export function causesOf(failing: readonly TalliedCheck[], run: Run): Cause[] {
     ...grouped(deviations, run.checks),
   ];
   const counted = new Set<TalliedCheck>();
-  return groups.map((group) => {
+  const ofPatterns = groups.filter(({ symptom }) => symptom?.unexpected === NO_FILE.unexpected);
+  return [...new Set([...ofPatterns, ...groups])].map((group) => {
     const checks = [...new Set(group.cases.flatMap((one) => one.checks))];
     // An invariant fails in many cases, and counts for the first cause.
     const own = checks.filter((check) => !counted.has(check));

@@ -35,6 +35,3 @@ export function repairShownBy(failedClause: string, finding: string): string | u
 /** From 1, or 0 if the clause is no repair. Of a clause in two stages, the findings' scenarios test the first half. */
 export const stageOf = (clause: string): number =>
   1 + REPAIR_STAGES.findIndex(({ repairs }) => repairs.some((repair) => repair.clause === clause));
-
-export const findingsOfRepair = (clause: string, missing: readonly MissingRepair[]): string[] =>
-  [...new Set(missing.filter((one) => one.clause === clause).map(({ finding }) => finding))];

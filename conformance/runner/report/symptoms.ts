@@ -9,7 +9,7 @@ const PROTOCOL_ERRORS: Partial<Record<FailureKind, string>> = {
 };
 
 /** A wrong pattern also spoils the restores of other scenarios. A store may rightly lack the files of other roles. */
-const NO_FILE = {
+export const NO_FILE = {
   clause: NO_CLAUSE, unexpected: 'absence of files', expected: 'a file that matches the pattern in "files" of "hello"',
 };
 

@@ -49,6 +49,18 @@ test('each harm comes before a deviation that is more suspect', (t) => {
   ]);
 });
 
+test('a pattern that finds no file comes before an exception', (t) => {
+  const thrown = failed('a/thrown/x', 'base/start', { kind: 'fault', got: 'panic', answer: undefined });
+  const got = 'the role fsm (state/**) finds no file of n1, and this step needs one';
+  const typo = failed('b/typo/x', 'base/start', { kind: 'setup', got });
+  t.deepEqual(causes(HALT, thrown, typo).map(({ shown }) => shown.id), ['b/typo', 'a/thrown', 'b/halt']);
+});
+
+test('a differing hash after a raced install is no lost write, unlike an acknowledgement without an entry', (t) => {
+  t.deepEqual(harmsOfRace({ clause: 'repair/snapshot-adoption', problems: ['lost-write'] }), []);
+  t.deepEqual(harmsOfRace({ clause: '6E-2/proposal-resolved-once', problems: ['lost-write'] }), ['lost-write']);
+});
+
 test('a halt is unexpected unless its check expects a halt or a halted replica', (t) => {
   const [check] = suite.scenarios.flatMap(({ scenario }) => scenario.steps.flatMap(checksOf));
   const markOf = (expect: Expected) => check && unexpectedBy({ ...check, expect }, { halted: {} }).unexpected;
