@@ -1,6 +1,8 @@
 /** Mistakes in the Go store fail: neither the suite nor the kit hides one. Crashes accuse no correct variant. */
 import { type Report } from '../../conformance/driver/report-schema.js';
-import { logsCancelledWrite, PAST_MISTAKES, reportsFalseSuccess } from '../support/go-past-mistakes.js';
+import {
+  INVARIANT_MISTAKES, logsCancelledWrite, PAST_MISTAKES, reportsFalseSuccess,
+} from '../support/go-past-mistakes.js';
 import { MISTAKES, withGo, type Mistake } from '../support/go-store.js';
 import { emptyListOf, failuresOf, judge, runCommand } from '../support/judge.js';
 import { goStore, type Edit } from '../support/stores.js';
@@ -134,6 +136,12 @@ for (const [checks, judgeMistake] of Object.entries(PAST_MISTAKES)) {
     const { summary, failures } = await judgeMistake([`tables/${checks}`]);
     t.is(summary.passed, 0);
     t.true(failures.some(({ check, kind }) => check.startsWith('tables/') && kind === 'answer'));
+  });
+}
+
+for (const [mistake, [invariant, scenario, judgeMistake]] of Object.entries(INVARIANT_MISTAKES)) {
+  withGo(`an invariant catches a store that ${mistake}`, async (t) => {
+    t.regex(failed(await judgeMistake([`${scenario}/*`])).join(), new RegExp(`invariants/${invariant}-`));
   });
 }
 

@@ -47,6 +47,18 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'second-rpc/{applied,stale}/*/answered': afterWaiting('for ctx.Err() == nil { n.askMembers(ctx, n.configuration) }'),
 };
 
+/** Mistakes that only an invariant sees: its name, the scenario, and the store. */
+export const INVARIANT_MISTAKES: Readonly<Record<string, readonly [string, string, JudgeVariant]>> = {
+  'appends accepted plaintext after the cutover, once compacted': ['i1', 'tables/pasts/install/plaintext/cutover',
+    onceCompacted('repair_append_rule.go', 'var dueKey', 'if p.key == 0 && n.wrap { return nil }')],
+  'reports a stale cutover entry as applied, once compacted': ['i11', 'tables/pasts/install/plaintext/leader',
+    onceCompacted('6e2_barrier.go', 'return 0, errCutoverKeyStale', 'return p.index, nil')],
+  'logs a write that its append rule refuses': ['i15', 'intake/nothing-readable',
+    variant(before('repair_append_rule.go', 'return errFormNotDue', 'n.warn(p.payload)'))],
+  'logs a write that it cannot wrap': ['i15', 'intake/nothing-readable',
+    variant(before('6e2_intake.go', 'return nil, err\n', 'n.warn(payload)'))],
+};
+
 export const reportsFalseSuccess = afterWaiting('return n.alreadyActive(), nil');
 
 /** It logs only a write that has failed before its append, which no entry has. */

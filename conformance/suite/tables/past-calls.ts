@@ -48,17 +48,23 @@ export function cutoverTrial(cell: PastScript): Script {
   withLearners(enable('n4'), 'n4', 'n5').interrupt().until('proposed');
   refuses(cell, EVIDENCE, 'the cutover if the members have changed since it asked', 'configuration-changed');
 
-  // The block lets an admin's proposal pass, so only the append rule stops these two.
-  const rpc = enable('n4').until('drained').caller;
-  const early = cell.tryAccept('pre-registration', row('raft-2', 'n4')).caller;
-  const late = cell.tryAccept('pre-registration', row('storage-2', 'n4')).caller;
-  cell.until('proposed', rpc);
-  const response = { applied_index: { $index: cell.lastEntry } };
-  cell.admit(early).demand({ ...NOT_DUE, says: 'the leader appends no accepted proposal behind the cutover entry' });
+  return cutsOver(enable('n4'));
+}
+
+/** The cutover entry overtakes two accepted proposals. Only those reach the append rule: the gate stops later ones. */
+function cutsOver(cell: PastScript): Script {
+  const rpc = cell.until('drained').caller;
+  const early = cell.tryAccept('pre-registration', row('raft-2', 'n11')).caller;
+  const late = cell.tryAccept('pre-registration', row('storage-2', 'n11')).caller;
+  const ifItWaits = { unless: cell.interrupt().until('proposed', rpc).lastEntry };
+  for (const caller of [early, late]) cell.cancel(caller).amend(ifItWaits);
+  cell.until('proposed', rpc).amend(ifItWaits);
+
+  cell.admit(early).demand({ ...NOT_DUE, says: 'the leader appends no admin entry behind an unapplied cutover entry' });
   cell.refusesBehindCutover().sync().until('idle', rpc);
-  cell.admit(late).demand({ ...NOT_DUE, says: 'the leader appends no plaintext that it accepted before the cutover' });
-  answers(cell, ANSWERED, 'cuts over under the active key, above its own registry row', { code: 'OK', response }, rpc);
-  return cell.wrapsWrite();
+  // The invariant I11 verifies the index in the answer, and I1 that the late proposal is refused or wrapped.
+  answers(cell, ANSWERED, 'cuts over under the active key, above its own registry row', { code: 'OK' }, rpc);
+  return cell.admit(late).sync().wrapsWrite();
 }
 
 /** n1 knows the cutover only from its past. */

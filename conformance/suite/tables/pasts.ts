@@ -137,7 +137,7 @@ function leaderTrial(cell: PastScript): Script {
   if (cell.isEncrypted) cell.tryPropose().sync().propose('registration').sync();
   refusesConflicts(cell);
   if (cell.isEncrypted) refusesOutdatedWrite(cell);
-  else inheritsCutover(cell);
+  else inheritsCutover(proposesStaleCutover(cell));
   cell.sync().propose('registration').sync().wrapsWrite();
   if (cell.past === 'install') return cell;
 
@@ -166,8 +166,15 @@ function refusesOutdatedWrite(cell: PastScript): Script {
   return cell.admit(accepted).demand({ ...NOT_DUE, says: 'the leader appends no write under a replaced key' });
 }
 
+/** The invariant I11 sees a call that reports success. One that waits for the rotation instead is cancelled. */
+function proposesStaleCutover(cell: PastScript): PastScript {
+  cell.propose('rotation', rotation('raft', { key: 'raft-3' })).tryCall().until('proposed');
+  cell.raftKey = 'raft-3';
+  return cell.cancel().amend({ unless: cell.lastEntry }).sync().until('idle');
+}
+
 function inheritsCutover(cell: PastScript): void {
-  cell.send([cutover('raft', { key: 'raft-2' })]).elect().refusesBehindCutover();
+  cell.send([cutover('raft', { key: cell.raftKey })]).elect().refusesBehindCutover();
   if (cell.past === 'restart') cell.do('compact').refusesBehindCutover();
 }
 
