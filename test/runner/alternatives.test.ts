@@ -142,6 +142,14 @@ test.serial('explore tells a row with epoch 0 from no row', async (t) => {
   t.regex(await findingIn(histories.OWN_ROWS, omitsRows) ?? '', /writer_registry_for_caller/);
 });
 
+test.serial('under proposal, explore lets a drain end at the append, and no earlier', async (t) => {
+  const neverWaits = [{ rules: { drained: () => true } }];
+  const kindIn = async (history: readonly Step[]) =>
+    findingOf(await playHistory([], history, 'proposal'), await playHistory(neverWaits, history, 'proposal'))?.kind;
+  t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE), undefined);
+  t.is(await kindIn(histories.DRAIN_OF_AN_ACCEPTED_WRITE), 'cutover.step answer phase');
+});
+
 const swapsPurposes: Design = (adapter) => differing(adapter, {
   'sidecar.resync': ({ response }, node) =>
     handled(adapter, 'sidecar.resync')({ response: { ...response, purposes_by_id: { 7: 2, 8: 1 } } }, node),

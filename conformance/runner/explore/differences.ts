@@ -63,6 +63,8 @@ export interface Difference {
   readonly guessesPurposes?: boolean;
   /** The node gets a snapshot at its applied index. */
   readonly repeatsSnapshot?: boolean;
+  /** The reference waits in its drain, although it has appended every user proposal. */
+  readonly drainAwaitsApply?: boolean;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
   /** The step is about a call whose caller has cancelled. */
@@ -192,6 +194,8 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         behindCall: [...calls].some((call) => call !== request),
         underProposal,
         repeatsSnapshot: 'snapshot' in step && snapshotIndexes.get(step.snapshot) === one.latest?.applied,
+        drainAwaitsApply: okIn(one)['phase'] === 'gated' && okIn(one)['waits'] === true
+          && Object.entries(tickets.get(on) ?? {}).every(([name, is]) => is !== 'accepted' || ofAdmins.includes(name)),
         afterDrain: 'call' in step && drained.has(step.call),
         cancelled: 'call' in step && cancelled.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,

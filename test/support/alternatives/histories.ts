@@ -94,6 +94,12 @@ const encrypted: Step[] = [
 ];
 const write = propose('client-write', { text: 'next' });
 
+const drain: Step[] = [{ on, op: 'cutover.begin', call }, { on, op: 'cutover.step', call, until: 'drained' }];
+export const DRAIN_OF_AN_APPENDED_WRITE: Step[] =
+  [...start, ...lead, ...append('client-write', { text: 'next' }), ...drain];
+export const DRAIN_OF_AN_ACCEPTED_WRITE: Step[] =
+  [...start, ...lead, { on, op: 'propose', source: 'client-write', ticket: 'w', payload: { text: 'next' } }, ...drain];
+
 export const WRITE_AFTER_OWN_ROTATION: Step[] = [...encrypted, ...propose('rotation', rotation), ...write];
 
 export const BEHIND_A_REGISTRATION: Step[] =
