@@ -3,7 +3,7 @@ import type { Profile } from '../../protocol/messages.js';
 import type { PreemptRestart } from '../../protocol/preempt-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { opOf, type Played } from '../cluster/played.js';
-import type { Broken } from '../cluster/violation.js';
+import { isFalseSuccess, type Broken } from '../cluster/violation.js';
 import { firstOfEach, violationsIn, type BrokenInvariants, type Violations } from '../invariants/index.js';
 import { haltsAtDamagedSidecar } from './damaged-sidecar.js';
 import { followsFailedWrite } from './failed-write.js';
@@ -12,9 +12,18 @@ export function violationsUnderProfile(followed: readonly Followed[], played: Pl
   const all = violationsIn(followed, played);
   if (played.profile === 'repaired') return all;
   // A proposal may outlive its term, and its caller may still wait then (finding H8).
-  const kept = all.filter(([, { about }]) => about !== 'ended-term');
-  // Only the first violation of an invariant is judged, so an early answer must not hide a later violation.
-  return [...kept.filter(([, one]) => !isEarlyAnswer(one)), ...kept.filter(([, one]) => isEarlyAnswer(one))];
+  return requiredFirst(all.filter(([, { about }]) => about !== 'ended-term'));
+}
+
+/**
+ * Only the first violation of an invariant is judged, so one that `proposal` excuses must hide no other. An early
+ * answer goes last. A false success goes before the violations of later steps, which a known flaw may excuse.
+ */
+export function requiredFirst(violations: Violations): Violations {
+  const counted = violations.filter(([, one]) => !isEarlyAnswer(one));
+  const firstStep = Math.min(...counted.flatMap(([invariant, { step }]) => invariant === 'I11' ? step : []));
+  const falseSuccesses = counted.filter(([, one]) => isFalseSuccess(one) && one.step === firstStep);
+  return [...new Set([...falseSuccesses, ...counted, ...violations])];
 }
 
 /** One cutover call may report success while another still holds the gate (repair/ok-means-writable). */

@@ -4,6 +4,7 @@ import type { Profile } from '../../../conformance/protocol/messages.js';
 import type { Moment } from '../../../conformance/runner/cluster/played.js';
 import type { Broken } from '../../../conformance/runner/cluster/violation.js';
 import { excuseViolations, type HistoryPlay } from '../../../conformance/runner/excuses/history.js';
+import { requiredFirst } from '../../../conformance/runner/excuses/published-design.js';
 import { scenarioOf } from '../../../conformance/runner/explore/drawn.js';
 import { joinResults } from '../../../conformance/runner/scenarios/play-failures.js';
 import { follow } from '../../../conformance/suite/scenarios/follow.js';
@@ -128,4 +129,11 @@ test('such an answer neither excuses nor hides a false success', (t) => {
   const plays = [earlyAnswer, falseSuccess]
     .map((one) => ({ verdicts: new Map(), stopped: null, broken: new Map([['I11', one] as const]) }));
   t.is(joinResults(...plays).broken.get('I11'), falseSuccess);
+});
+
+test('a false success is judged before a later violation of I11, and after an earlier one', (t) => {
+  const firstWith = (step: number) =>
+    requiredFirst([['I11', unwritable], ['I11', { ...unwritable, step, about: 'false-success' }]])[0]?.[1].step;
+  t.is(firstWith(unwritable.step - 1), unwritable.step - 1);
+  t.is(firstWith(unwritable.step + 1), unwritable.step);
 });
