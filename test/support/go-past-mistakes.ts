@@ -27,7 +27,7 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
   'pasts/*/*/replica/halts':
     onceCompacted('6e2_apply_hook.go', 'return nil, false, because(errUnwrapFailed', 'return nil, false, nil'),
   'pasts/*/*/{leader,admin}/refused': onceCompacted('repair_append_rule.go', 'next := n.state', 'return nil'),
-  'pasts/*/{encrypted/leader,*/cutover}/not-due': onceCompacted('repair_append_rule.go', 'var dueKey', 'return nil'),
+  'pasts/*/encrypted/{leader,cutover}/not-due': onceCompacted('repair_append_rule.go', 'var dueKey', 'return nil'),
   'pasts/*/plaintext/*/{not-due,transfer}':
     onceCompacted('repair_append_rule.go', 'for _, e := range n.log.between(', 'return false'),
   'pasts/*/*/admin/{reports,joins,members}':
