@@ -32,9 +32,10 @@ function next({ next: found }: Ok): Members {
     case 'answer': {
       const { outcome, code, reasons } = given;
       const { build_sha: _build, capability_summary: summary = [], ...response } = given.response ?? {};
+      const fields = withoutZeros({ ...response, members: summary.length });
       return {
         is: 'answer', code, outcome, ...reasons !== undefined && { reasons: [...reasons].sort() },
-        ...given.response !== undefined && { response: { ...withoutZeros(response), ...summary.length > 0 && { members: summary.length } } },
+        ...(code === 'OK' || given.response !== undefined) && { response: fields },
       };
     }
     case 'probes': return { is: 'probes', members: [...given.members].sort() };
