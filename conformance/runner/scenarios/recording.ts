@@ -21,7 +21,7 @@ export function recordingOf(scenario: Scenario, { moments, stopped }: Played, ve
     ...moment, commit: `${commit}`, before: null, proposed: null, states: states.slice(-1),
     log: log?.map((one) => ({
       index: `${one.index}`, term: `${one.term}`, entry: one.entry, form: one.form,
-      noun: entryNoun(one), kind: entryKind(one),
+      noun: entryNoun(one), kind: entryKind(one), by: one.by, encryptionEntry: one.encryptionEntry,
     })) ?? null,
   }));
   return { scenario, stopped, verdicts: shown, moments: JSON.parse(JSON.stringify(seen, (name, value: unknown) => bytes.has(name) ? undefined : typeof value === 'bigint' ? `${value}` : value)) as object[] };
