@@ -118,7 +118,7 @@ async function writeSmallStore(): Promise<void> {
 withGo('npm run stores records a failure without a finding, and fails until a finding explains it', async (t) => {
   await writeSmallStore();
   t.regex((await stores(t, 1, '--record')).stdout, /NO FINDING EXPLAINS \d+ failures?, such as safety\//);
-  t.regex(pages(), /fails: \*\*\d+ unexplained\*\*[^]*## Unexplained failures[^]*in plaintext/);
+  t.regex(pages(), /## Unexplained failures[^]*in plaintext[^]*fails: \*\*\d+ unexplained\*\*/);
   await stores(t, 1, '--run', 'safety/leader/unapplied');
 
   declare(FINDING);
@@ -127,7 +127,8 @@ withGo('npm run stores records a failure without a finding, and fails until a fi
   const digest = store?.runs[0] && readDigest(store, store.runs[0]);
   t.true(digest !== null && digest !== undefined && digest.seconds.runner + (digest.seconds.adapter ?? 0) > 0);
   t.is(digest?.failures.reduce((sum, { cases }) => sum + cases, 0), digest?.played.failed);
-  t.regex(pages(), /## Failures that are not bugs[^]*fails: P1 \|[^]*1\. n1 is elected/);
+  t.regex(pages(), /## Failures that are not bugs[^]*1\. n1 is elected/);
+  t.regex(pages(), /fails: P1 \|/);
   await stores(t, 0, 'store', '--run', 'safety/leader/unapplied');
 });
 

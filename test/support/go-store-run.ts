@@ -40,7 +40,9 @@ const runs = new Map<string, SpawnSyncReturns<string>>();
 
 /** Runs the README's command for a profile once. The report is in the folder of that name. */
 export function runUnder(profile: (typeof PROFILES)[number]): SpawnSyncReturns<string> {
-  const command = (commands[PROFILES.indexOf(profile)] ?? '')
+  // The README builds the store only in its first block.
+  const [build] = commands[0]?.split('\n') ?? [];
+  const command = (profile === 'repaired' ? `${commands[0]}` : `${build}\n${commands[1]}`)
     .replace(/(npx )?cutcheck run/, () => `node "$CLI" run --slow 10 --out ${profile}`);
   const run = runs.get(profile) ?? spawnSync('bash', ['-ec', command], { cwd: home, env, encoding: 'utf8' });
   runs.set(profile, run);
