@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { report as reportSchema } from '../../conformance/driver/report-schema.js';
+import type { Profile } from '../../conformance/protocol/messages.js';
 import { packageRoot } from '../../spec/common/package-root.js';
 import { GO_ENV, withGo } from './go-store.js';
 import { blocksOf, isRun } from './page-blocks.js';
@@ -21,7 +22,7 @@ for (const part of ['go.mod', 'go-kit', 'go-store']) {
 export const env = { ...GO_ENV, CLI: join(root, 'dist/conformance/cli/main.js') };
 export const commands = blocksOf('conformance/adapters/go-store/README.md').filter(isRun).map(({ text }) => text);
 
-export function testWholeRun(profile: (typeof PROFILES)[number]): void {
+export function testWholeRun(profile: Profile): void {
   withGo(`the Go store conforms under the profile ${profile}`, (t) => {
     const { status, stdout, stderr } = runUnder(profile);
     t.is(status, 0, stdout + stderr);
@@ -35,11 +36,10 @@ export function testWholeRun(profile: (typeof PROFILES)[number]): void {
   });
 }
 
-const PROFILES = ['repaired', 'proposal'] as const;
 const runs = new Map<string, SpawnSyncReturns<string>>();
 
 /** Runs the README's command for a profile once. The report is in the folder of that name. */
-export function runUnder(profile: (typeof PROFILES)[number]): SpawnSyncReturns<string> {
+export function runUnder(profile: Profile): SpawnSyncReturns<string> {
   // The README builds the store only in its first block.
   const [build] = commands[0]?.split('\n') ?? [];
   const command = (profile === 'repaired' ? `${commands[0]}` : `${build}\n${commands[1]}`)
