@@ -88,6 +88,12 @@ withStrace('"Not tested" names a file of the log that is never synced, if anothe
   t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*log files that were written and never synced \(.*log\/side\)/);
 });
 
+withStrace('some synced writes give no pass to unsynced ones beside an msynced file', async (t) => {
+  const store = program(process.execPath, adapter, '--sync', '--mapped-index');
+  const { stdout } = await runCommand(store, [], ['cutover/recorded/*', 'cutover/stale-key/*'], '--strace');
+  t.regex(stdout.replace(/\s+/g, ' '), /Not tested: .*fsyncs of the log/);
+});
+
 withStrace('a trace that was cut off gives no verdict', async (t) => {
   // The parent of the adapter is strace, and the argument after its -o is the trace.
   const trace = `"$(tr '\\0' '\\n' < /proc/$PPID/cmdline | grep -x -m1 -A1 -e -o | tail -1)"`;

@@ -1,7 +1,9 @@
 /**
  * The reference on real files, which never asks the disk to sync. With `--sync` it does, but `--except=PATTERN` drops
  * the fsync of each path that matches. `--side-file` also writes a file of the log in each append, without an fsync.
+ * `--mapped-index` msyncs a file of the log in each append, and syncs only until the second `open`.
  */
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { serve } from '../../conformance/adapters/serve.js';
@@ -20,6 +22,8 @@ if (except !== undefined) {
 // Its files take hold of fsyncSync when they are loaded.
 const { referenceAdapter } = await import('../../conformance/adapters/reference/adapter.js');
 const adapter = referenceAdapter(nodeAead, designOf());
+const hasMappedIndex = process.argv.includes('--mapped-index');
+const MSYNC = 'import mmap, sys; f = open(sys.argv[1], "w+"); f.truncate(1); mmap.mmap(f.fileno(), 1).flush()';
 const directories = new Map<string, string | undefined>();
 await serve({
   ...adapter,
@@ -30,12 +34,13 @@ await serve({
   operations: {
     ...adapter.operations,
     'open': async (args, node) => {
+      const sync = process.argv.includes('--sync') && args.sync && !(hasMappedIndex && directories.size > 0);
       directories.set(node, args.directory);
-      const sync = process.argv.includes('--sync') && args.sync;
       return await adapter.operations?.open?.({ ...args, sync }, node) ?? {};
     },
     'append': async (args, node) => {
       if (process.argv.includes('--side-file')) fs.writeFileSync(`${directories.get(node)}/log/side`, 'x');
+      if (hasMappedIndex) execFileSync('python3', ['-c', MSYNC, `${directories.get(node)}/log/index`]);
       return await adapter.operations?.append?.(args, node) ?? { last: '0' };
     },
   },

@@ -32,11 +32,12 @@ export function planSyncChecks(hello: HelloReply): { checks: PlannedCheck[]; not
 
 interface SyncResults { readonly verdicts: EventOf<'verdict'>[]; readonly unsyncedFiles: string[] }
 
-/** Call it once the processes of the adapter have ended. A check that has seen no write gets no verdict. */
+/** Call it once the processes of the adapter have ended. A check without evidence gets no verdict. */
 export function syncResults(traced: TracedSyncs, hello: HelloReply): SyncResults {
   const seen = SYNC_CHECKS.filter(({ role }) => hasRealFiles(hello, role))
     .map((check) => ({ ...check, ...traced.seen(hello.files[check.role] ?? '', check.role) }));
-  const judged = seen.filter(({ answers }) => answers > 0);
+  // A store may fsync only some of its writes, so the judged answers vouch for no other.
+  const judged = seen.filter((one) => one.early.length > 0 || (one.answers > 0 && !one.hasUnjudgedWrite));
   const verdicts = judged.map(({ id, expected, answers, early, scenario }): EventOf<'verdict'> => {
     const event = { type: 'verdict', check: id, case: 'strace' } as const;
     if (early.length === 0) return { ...event, verdict: 'passed' };

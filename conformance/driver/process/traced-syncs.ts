@@ -26,6 +26,8 @@ export interface SyncsSeen {
   readonly early: readonly string[];
   /** The files of the log that were written before an accepted answer, and were never synced before one. */
   readonly unsynced: readonly string[];
+  /** An answer came before a write was synced, and was not judged, since the log also has an msynced file. */
+  readonly hasUnjudgedWrite: boolean;
   /** The case of the first early answer. */
   readonly scenario?: string;
 }
@@ -138,6 +140,7 @@ export class TracedSyncs {
   seen(files: string, role: SyncedRole = 'log'): SyncsSeen {
     const { operations, judge } = SYNC_RULES[role];
     let answers = 0;
+    let hasUnjudgedWrite = false;
     let scenario: string | undefined;
     const early: string[] = [];
     const everSynced = new Map<string, boolean>();
@@ -150,6 +153,7 @@ export class TracedSyncs {
         const request = { ...window, directory: realPath(window.directory), calls, written };
         const missing = judge(request, files);
         if (missing !== null) answers += 1;
+        else if (role === 'log' && logWritesIn(request, files).length > 0) hasUnjudgedWrite = true;
         if (missing?.[0] !== undefined) {
           early.push(missing[0]);
           scenario ??= this.#cases.get(window.directory);
@@ -157,7 +161,7 @@ export class TracedSyncs {
       }
     }
     const unsynced = [...everSynced.keys()].filter((name) => !everSynced.get(name)).sort();
-    return { answers, early, unsynced, ...scenario !== undefined && { scenario } };
+    return { answers, early, unsynced, hasUnjudgedWrite, ...scenario !== undefined && { scenario } };
   }
 
   end(): void {
