@@ -115,6 +115,10 @@ const REPLIES = [
     histories.ROTATION_WHILE_ASKING, histories.ROTATION_RPC, 'admin answer is'],
   ['a cutover RPC that waits', always('EnableRaftEnvelope', admin.WAITS),
     histories.CUTOVER_BEHIND_A_ROTATION, histories.CUTOVER_RPC, 'admin answer is'],
+  ['a cutover RPC that waits for the no-op', always('EnableRaftEnvelope', admin.WAITS),
+    histories.CUTOVER_BEFORE_THE_NO_OP, histories.CUTOVER_RPC, 'admin answer is'],
+  ['a leader that finds its own report lagging', always('join', admin.refusal('member-not-capable')),
+    histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'members.add answer is'],
   ['a join that waits', always('join', admin.WAITS),
     histories.JOIN_BEHIND_A_BOOTSTRAP, histories.JOIN_WITHOUT_KEYS, 'members.add answer is'],
   ['a key change that waits', admin.delaying((source) => source === 'rotation'),
@@ -144,8 +148,10 @@ test.serial('explore tells a row with epoch 0 from no row', async (t) => {
 
 test.serial('under proposal, explore lets a drain end at the append, and no earlier', async (t) => {
   const neverWaits = [{ rules: { drained: () => true } }];
-  const kindIn = async (history: readonly Step[]) =>
-    findingOf(await playHistory([], history, 'proposal'), await playHistory(neverWaits, history, 'proposal'))?.kind;
+  const givesUp: Design = (adapter) => differing(adapter, { 'cutover.step': handled(adapter, 'cutover.expire') });
+  const kindIn = async (history: readonly Step[], store: Parameters<typeof playHistory>[0] = neverWaits) =>
+    findingOf(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))?.kind;
+  t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: givesUp }]), 'cutover.step answer phase');
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE), undefined);
   t.is(await kindIn(histories.DRAIN_OF_AN_ACCEPTED_WRITE), 'cutover.step answer phase');
 });

@@ -9,6 +9,7 @@ import { nextOf, refusalOfCall } from '../scenarios/administering.js';
 import type { OutcomeKind } from '../../suite/scenarios/follow.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import type { Step } from '../../suite/scenarios/schema.js';
+import { Copies } from './copies.js';
 import { earlyRefusals, hasUnappliedKeyEntry } from './key-requests.js';
 import { meaningOf, standingOf, ticketOf, type Meaning, type Members } from './meaning.js';
 import { NodePast } from './node-past.js';
@@ -52,6 +53,8 @@ export interface Difference {
   readonly refusesEarly?: boolean;
   /** The store lets an admin's proposal or call wait. */
   readonly adminWaits?: boolean;
+  /** The reference leads, and has not applied the no-op of its term. */
+  readonly beforeNoOp?: boolean;
   /** The reference has accepted an earlier key entry, and has not applied it. */
   readonly behindKeyEntry?: boolean;
   /** The reference has not answered an earlier call on this node. */
@@ -65,6 +68,8 @@ export interface Difference {
   readonly repeatsSnapshot?: boolean;
   /** The reference waits in its drain, although it has appended every user proposal. */
   readonly drainAwaitsApply?: boolean;
+  /** The store ends the cutover call as expired. */
+  readonly expires?: boolean;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
   /** The step is about a call whose caller has cancelled. */
@@ -188,6 +193,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         refusesEarly: request !== undefined && isRefusal(there)
           && earlyRefusals(due, request).some((reason) => refusalIn(there).includes(reason)),
         adminWaits: request !== undefined && isWaiting(there),
+        beforeNoOp: hasUnappliedNoOp(one),
         behindKeyEntry: hasUnappliedKeyEntry(one.moment, one.latest)
           || ofAdmins.some((ticket) => ticket !== request && tickets.get(on)?.[ticket] === 'accepted'),
         promotesItself: 'op' in step && step.op === 'members.add' && step.member === on,
@@ -196,6 +202,7 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         repeatsSnapshot: 'snapshot' in step && snapshotIndexes.get(step.snapshot) === one.latest?.applied,
         drainAwaitsApply: okIn(one)['phase'] === 'gated' && okIn(one)['waits'] === true
           && Object.entries(tickets.get(on) ?? {}).every(([name, is]) => is !== 'accepted' || ofAdmins.includes(name)),
+        expires: hasExpired(there),
         afterDrain: 'call' in step && drained.has(step.call),
         cancelled: 'call' in step && cancelled.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,
@@ -227,39 +234,6 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
     const [more] = mine.length === 0 ? other : [];
     if (more !== undefined && 'ok' in more.moment.outcome) yield { step: number, on, op: more.moment.op, of: 'answer', kind: 'refused', pending: false, path: [], expected: LEFT_OUT, got: more.answer };
     if (stopped?.step === number) return;
-  }
-}
-
-/** Whether a node has an older copy of a file. It has none any more when it has applied again what it had applied before. */
-class Copies {
-  readonly #applied = new Map<string, bigint>();
-  /** So often a node was started on its newest files. */
-  readonly #newest = new Map<string, number>();
-  readonly #kept = new Map<string, number>();
-  /** By node, the roles of which it has an older copy. */
-  readonly #older = new Map<string, Set<string>>();
-
-  take(step: Step, heard: readonly Heard[]): void {
-    const { on } = step;
-    const older = this.#older.get(on) ?? new Set();
-    this.#older.set(on, older);
-    const newest = this.#newest.get(on) ?? 0;
-    if ('file' in step) {
-      if ('keep' in step.edit) this.#kept.set(step.edit.keep, older.has(step.file) ? -1 : newest);
-      else if ('restore' in step.edit && this.#kept.get(step.edit.restore) === newest) older.delete(step.file);
-      else if ('restore' in step.edit) older.add(step.file);
-      return;
-    }
-    const before = this.#applied.get(on) ?? 0n;
-    for (const { moment: { op, states } } of heard) {
-      for (const { applied } of states) if (BigInt(applied) >= before) this.#applied.set(on, BigInt(applied));
-      if (op === 'apply' && states.some(({ applied }) => BigInt(applied) >= before)) older.clear();
-    }
-    if ('op' in step && step.op === 'open' && older.size === 0) this.#newest.set(on, newest + 1);
-  }
-
-  isOlder(on: string): boolean {
-    return (this.#older.get(on)?.size ?? 0) > 0;
   }
 }
 
@@ -296,6 +270,16 @@ const refusalIn = (one: Heard): readonly string[] =>
 
 const isRefusal = ({ moment: { outcome } }: Heard): boolean => 'refused' in outcome || refusalOfCall(outcome) !== null;
 const isWaiting = (one: Heard): boolean => waitOf(one.moment.outcome) !== undefined || okIn(one)['is'] === 'waits';
+
+function hasExpired(one: Heard): boolean {
+  const { reasons = [] } = (okIn(one)['answer'] ?? {}) as { reasons?: readonly string[] };
+  return reasons.includes('call-expired') || reasons.includes('hold-expired');
+}
+
+function hasUnappliedNoOp({ moment: { log }, latest }: Heard): boolean {
+  const noOp = log?.find(({ term }) => term === log.at(-1)?.term);
+  return latest?.role?.is === 'leader' && noOp !== undefined && noOp.index > BigInt(latest.applied);
+}
 
 const reportsPurposes = ({ played }: Told): boolean => played.moments.map(({ outcome }) => nextOf(outcome))
   .some((next) => next?.is === 'answer' && Object.keys(next.response?.purposes_by_id ?? {}).length > 0);

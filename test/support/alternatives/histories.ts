@@ -82,6 +82,14 @@ export const CANCELLED_CUTOVER: Step[] = [
 export const CUTOVER_RPC: Step[] =
   [...start, ...lead, { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer }];
 
+const leadBeforeNoOp: Step[] = [...start, elect('first'), { on, op: 'members', voters: [on] }];
+export const CUTOVER_BEFORE_THE_NO_OP: Step[] =
+  [...leadBeforeNoOp, { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer }];
+
+const promoteItself: Step = { on, op: 'members.add', member: on, call };
+export const OWN_PROMOTION: Step[] = [...start, ...lead, promoteItself];
+export const OWN_PROMOTION_BEFORE_THE_NO_OP: Step[] = [...leadBeforeNoOp, promoteItself];
+
 export const CUTOVER_BEHIND_A_ROTATION: Step[] = [
   ...start, ...lead, ...append('rotation', rotation),
   { on, op: 'admin', rpc: 'EnableRaftEnvelope', call, request: proposer },
