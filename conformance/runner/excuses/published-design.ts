@@ -18,12 +18,14 @@ export function violationsUnderProfile(followed: readonly Followed[], played: Pl
 /**
  * Only the first violation of an invariant is judged, so one that `proposal` excuses must hide no other. An early
  * answer goes last. A false success goes before the violations of later steps, which a known flaw may excuse.
+ * In its own step it follows a violation that earlier versions found too, so that the failure is not marked as new.
  */
 export function requiredFirst(violations: Violations): Violations {
   const counted = violations.filter(([, one]) => !isEarlyAnswer(one));
   const firstStep = Math.min(...counted.flatMap(([invariant, { step }]) => invariant === 'I11' ? step : []));
-  const falseSuccesses = counted.filter(([, one]) => isFalseSuccess(one) && one.step === firstStep);
-  return [...new Set([...falseSuccesses, ...counted, ...violations])];
+  const required = counted.filter(([invariant, one]) =>
+    invariant === 'I11' && one.step === firstStep && (one.since === undefined || isFalseSuccess(one)));
+  return [...new Set([...required, ...counted, ...violations])];
 }
 
 /** One cutover call may report success while another still holds the gate (repair/ok-means-writable). */

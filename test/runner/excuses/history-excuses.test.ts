@@ -132,8 +132,11 @@ test('such an answer neither excuses nor hides a false success', (t) => {
 });
 
 test('a false success is judged before a later violation of I11, and after an earlier one', (t) => {
-  const firstWith = (step: number) =>
-    requiredFirst([['I11', unwritable], ['I11', { ...unwritable, step, about: 'false-success' }]])[0]?.[1].step;
-  t.is(firstWith(unwritable.step - 1), unwritable.step - 1);
-  t.is(firstWith(unwritable.step + 1), unwritable.step);
+  const falseSuccess = { ...unwritable, about: 'false-success', since: '0.16.0' } as const;
+  const firstBeside = (other: Broken) => requiredFirst([['I11', other], ['I11', falseSuccess]])[0]?.[1];
+  t.is(firstBeside({ ...unwritable, step: unwritable.step + 1 }), falseSuccess);
+  t.like(firstBeside({ ...unwritable, step: unwritable.step - 1 }), { step: unwritable.step - 1 });
+  // In one step, only a violation that earlier versions required goes first.
+  t.is(firstBeside(unwritable), unwritable);
+  t.is(firstBeside({ ...unwritable, since: '0.15.0' }), falseSuccess);
 });
