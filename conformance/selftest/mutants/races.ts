@@ -16,5 +16,8 @@ export const raceMutants = edited({ format: 'races' }, [
       'if (entries.length > 0) this.changed();\n    }\n    // A cutover']],
   ['install-not-awaited', 'repair/snapshot-adoption', 'takes the entries after a snapshot while it still installs it',
     ['group/member-loop', 'await replica.installSnapshot(arrived);',
-      'replica.installSnapshot(arrived).catch((error) => this.end(error));']],
+      'this.install = replica.installSnapshot(arrived).catch((error) => this.end(error));'],
+    // A compaction during the install would throw, and a fault counts as no kill.
+    ['group/member-loop', 'await this.run(({ replica }) => this.#compactLog(replica, 0n));',
+      'await this.run(async ({ replica }) => { await this.install; await this.#compactLog(replica, 0n); });']],
 ]);
