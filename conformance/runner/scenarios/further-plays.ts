@@ -34,12 +34,12 @@ export interface JoinedPlays {
  * @throws NotDriven, Interrupted
  */
 export async function playAgainWhereNeeded(
-  first: Played, main: Prepared, all: readonly Followed[], context: FurtherPlays, once: Once,
+  first: JudgedPlay, main: Prepared, all: readonly Followed[], context: FurtherPlays, once: Once,
 ): Promise<JoinedPlays> {
   const { sessions, probation } = context;
   const onceMore = { ...once, impatient: once.impatient || brokeDown(first) };
   const again = replayable(main, context, onceMore);
-  let played = withInvariants(main, first);
+  let played = first;
 
   // 1. After a breakdown, a fresh process tells whether the scenario fails only after others.
   let isOrderDependent = false;
