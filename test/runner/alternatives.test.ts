@@ -117,6 +117,8 @@ const REPLIES = [
     histories.CUTOVER_BEHIND_A_ROTATION, histories.CUTOVER_RPC, 'admin answer is'],
   ['a cutover RPC that waits for the no-op', always('EnableRaftEnvelope', admin.WAITS),
     histories.CUTOVER_BEFORE_THE_NO_OP, histories.CUTOVER_RPC, 'admin answer is'],
+  ['a join that waits for the no-op', always('join', admin.WAITS),
+    histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'members.add answer is'],
   ['a leader that finds its own report lagging', always('join', admin.refusal('member-not-capable')),
     histories.OWN_PROMOTION_BEFORE_THE_NO_OP, histories.OWN_PROMOTION, 'members.add answer is'],
   ['a join that waits', always('join', admin.WAITS),
@@ -148,10 +150,17 @@ test.serial('explore tells a row with epoch 0 from no row', async (t) => {
 
 test.serial('under proposal, explore lets a drain end at the append, and no earlier', async (t) => {
   const neverWaits = [{ rules: { drained: () => true } }];
-  const givesUp: Design = (adapter) => differing(adapter, { 'cutover.step': handled(adapter, 'cutover.expire') });
+  const aborts = (reason: string): Design => (adapter) => differing(adapter, {
+    'cutover.step': async (args, node) => ({
+      ...await handled(adapter, 'cutover.expire')(args, node), answer: { is: 'not-appended', reasons: [reason] },
+    }),
+  });
   const kindIn = async (history: readonly Step[], store: Parameters<typeof playHistory>[0] = neverWaits) =>
     findingOf(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))?.kind;
-  t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: givesUp }]), 'cutover.step answer phase');
+  for (const reason of ['call-expired', 'cutover-in-progress']) {
+    t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts(reason) }]), 'cutover.step answer phase');
+  }
+  t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts('local-epoch-exhausted') }]), undefined);
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE), undefined);
   t.is(await kindIn(histories.DRAIN_OF_AN_ACCEPTED_WRITE), 'cutover.step answer phase');
 });

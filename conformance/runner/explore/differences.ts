@@ -68,8 +68,8 @@ export interface Difference {
   readonly repeatsSnapshot?: boolean;
   /** The reference waits in its drain, although it has appended every user proposal. */
   readonly drainAwaitsApply?: boolean;
-  /** The store ends the cutover call as expired. */
-  readonly expires?: boolean;
+  /** The reasons with which the store ends the cutover call before its append. */
+  readonly abortReasons?: readonly string[] | undefined;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
   /** The step is about a call whose caller has cancelled. */
@@ -197,12 +197,12 @@ export function* differences(due: Told, came: Told): Generator<Difference> {
         behindKeyEntry: hasUnappliedKeyEntry(one.moment, one.latest)
           || ofAdmins.some((ticket) => ticket !== request && tickets.get(on)?.[ticket] === 'accepted'),
         promotesItself: 'op' in step && step.op === 'members.add' && step.member === on,
-        behindCall: [...calls].some((call) => call !== request),
+        behindCall: [...calls].some((call) => call !== ('call' in step ? step.call : request)),
         underProposal,
         repeatsSnapshot: 'snapshot' in step && snapshotIndexes.get(step.snapshot) === one.latest?.applied,
         drainAwaitsApply: okIn(one)['phase'] === 'gated' && okIn(one)['waits'] === true
           && Object.entries(tickets.get(on) ?? {}).every(([name, is]) => is !== 'accepted' || ofAdmins.includes(name)),
-        expires: hasExpired(there),
+        abortReasons: abortReasonsOf(there),
         afterDrain: 'call' in step && drained.has(step.call),
         cancelled: 'call' in step && cancelled.has(step.call),
         halted: (one.latest?.halted ?? null) !== null,
@@ -271,9 +271,9 @@ const refusalIn = (one: Heard): readonly string[] =>
 const isRefusal = ({ moment: { outcome } }: Heard): boolean => 'refused' in outcome || refusalOfCall(outcome) !== null;
 const isWaiting = (one: Heard): boolean => waitOf(one.moment.outcome) !== undefined || okIn(one)['is'] === 'waits';
 
-function hasExpired(one: Heard): boolean {
-  const { reasons = [] } = (okIn(one)['answer'] ?? {}) as { reasons?: readonly string[] };
-  return reasons.includes('call-expired') || reasons.includes('hold-expired');
+function abortReasonsOf(one: Heard): readonly string[] | undefined {
+  const { is, reasons = [] } = (okIn(one)['answer'] ?? {}) as { is?: string; reasons?: readonly string[] };
+  return is === 'not-appended' ? reasons : undefined;
 }
 
 function hasUnappliedNoOp({ moment: { log }, latest }: Heard): boolean {
