@@ -23,9 +23,10 @@ export function violationsUnderProfile(followed: readonly Followed[], played: Pl
 export function requiredFirst(violations: Violations): Violations {
   const counted = violations.filter(([, one]) => !isEarlyAnswer(one));
   const firstStep = Math.min(...counted.flatMap(([invariant, { step }]) => invariant === 'I11' ? step : []));
-  const required = counted.filter(([invariant, one]) =>
-    invariant === 'I11' && one.step === firstStep && (one.since === undefined || isFalseSuccess(one)));
-  return [...new Set([...required, ...counted, ...violations])];
+  const earliest = counted.filter(([invariant, { step }]) => invariant === 'I11' && step === firstStep);
+  const hasOldViolation = earliest.some(([, { since }]) => since === undefined);
+  const falseSuccesses = hasOldViolation ? [] : earliest.filter(([, one]) => isFalseSuccess(one));
+  return [...new Set([...falseSuccesses, ...counted, ...violations])];
 }
 
 /** One cutover call may report success while another still holds the gate (repair/ok-means-writable). */

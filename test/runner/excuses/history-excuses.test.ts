@@ -139,4 +139,5 @@ test('a false success is judged before a later violation of I11, and after an ea
   // In one step, only a violation that earlier versions required goes first.
   t.is(firstBeside(unwritable), unwritable);
   t.is(firstBeside({ ...unwritable, since: '0.15.0' }), falseSuccess);
+  t.is(requiredFirst([['I8', unwritable], ['I11', unwritable]])[0]?.[0], 'I8');
 });
