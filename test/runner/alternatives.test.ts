@@ -157,7 +157,7 @@ test.serial('under proposal, explore lets a drain end at the append, and no earl
   });
   const kindIn = async (history: readonly Step[], store: Parameters<typeof playHistory>[0] = neverWaits) =>
     findingOf(await playHistory([], history, 'proposal'), await playHistory(store, history, 'proposal'))?.kind;
-  for (const reason of ['call-expired', 'cutover-in-progress']) {
+  for (const reason of ['call-expired', 'cutover-in-progress', 'leader-not-ready']) {
     t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts(reason) }]), 'cutover.step answer phase');
   }
   t.is(await kindIn(histories.DRAIN_OF_AN_APPENDED_WRITE, [{ wrap: aborts('local-epoch-exhausted') }]), undefined);

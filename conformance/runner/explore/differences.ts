@@ -68,7 +68,7 @@ export interface Difference {
   readonly repeatsSnapshot?: boolean;
   /** The reference waits in its drain, although it has appended every user proposal. */
   readonly drainAwaitsApply?: boolean;
-  /** The reasons with which the store ends the cutover call before its append. */
+  /** The reasons with which the store ends the cutover call, without success and without an entry. */
   readonly abortReasons?: readonly string[] | undefined;
   /** The step is about a call whose drain is over. */
   readonly afterDrain?: boolean;
@@ -273,7 +273,8 @@ const isWaiting = (one: Heard): boolean => waitOf(one.moment.outcome) !== undefi
 
 function abortReasonsOf(one: Heard): readonly string[] | undefined {
   const { is, reasons = [] } = (okIn(one)['answer'] ?? {}) as { is?: string; reasons?: readonly string[] };
-  return is === 'not-appended' ? reasons : undefined;
+  const hasFailed = is === 'not-appended' || is === 'unknown';
+  return hasFailed && okIn(one)['entry'] === undefined ? reasons : undefined;
 }
 
 function hasUnappliedNoOp({ moment: { log }, latest }: Heard): boolean {
