@@ -25,8 +25,9 @@ export function requiredFirst(violations: Violations): Violations {
   const firstStep = Math.min(...counted.flatMap(([invariant, { step }]) => invariant === 'I11' ? step : []));
   const earliest = counted.filter(([invariant, { step }]) => invariant === 'I11' && step === firstStep);
   const hasOldViolation = earliest.some(([, { since }]) => since === undefined);
-  const falseSuccesses = hasOldViolation ? [] : earliest.filter(([, one]) => isFalseSuccess(one));
-  return [...new Set([...falseSuccesses, ...counted, ...violations])];
+  const falseSuccess = hasOldViolation ? undefined : earliest.find(([, one]) => isFalseSuccess(one));
+  const leading = falseSuccess === undefined ? [] : counted.filter((one) => one[0] !== 'I11' || one === falseSuccess);
+  return [...new Set([...leading, ...counted, ...violations])];
 }
 
 /** One cutover call may report success while another still holds the gate (repair/ok-means-writable). */

@@ -6,6 +6,8 @@ import type { Broken } from '../../../conformance/runner/cluster/violation.js';
 import { excuseViolations, type HistoryPlay } from '../../../conformance/runner/excuses/history.js';
 import { requiredFirst } from '../../../conformance/runner/excuses/published-design.js';
 import { scenarioOf } from '../../../conformance/runner/explore/drawn.js';
+import { firstViolations } from '../../../conformance/runner/explore/findings.js';
+import type { Told } from '../../../conformance/runner/explore/player.js';
 import { joinResults } from '../../../conformance/runner/scenarios/play-failures.js';
 import { follow } from '../../../conformance/suite/scenarios/follow.js';
 import type { Invariant, Step } from '../../../conformance/suite/scenarios/schema.js';
@@ -139,5 +141,10 @@ test('a false success is judged before a later violation of I11, and after an ea
   // In one step, only a violation that earlier versions required goes first.
   t.is(firstBeside(unwritable), unwritable);
   t.is(firstBeside({ ...unwritable, since: '0.15.0' }), falseSuccess);
-  t.is(requiredFirst([['I8', unwritable], ['I11', unwritable]])[0]?.[0], 'I8');
+  for (const tied of [unwritable, falseSuccess]) t.is(requiredFirst([['I8', unwritable], ['I11', tied]])[0]?.[0], 'I8');
+});
+
+test('a second violation of a history keeps the version of a newer rule', (t) => {
+  const counted = [{ ...unwritable, invariant: 'I8' }, { ...unwritable, invariant: 'I11', since: '0.16.0' }] as const;
+  t.like(firstViolations({ violations: [] } as unknown as Told, counted), [{ since: undefined }, { since: '0.16.0' }]);
 });
