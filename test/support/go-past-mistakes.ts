@@ -32,6 +32,8 @@ export const PAST_MISTAKES: Readonly<Record<string, JudgeVariant>> = {
     onceCompacted('repair_append_rule.go', 'for _, e := range n.log.between(', 'return false'),
   'pasts/*/*/admin/{reports,joins,members}':
     onceCompacted('base_join.go', 'return slices.ContainsFunc(keys', 'return false'),
+  'pasts/*/plaintext/admin/reports':
+    variant(before('6e1_sidecar_reports.go', 'response.PurposesByID =', 'response.StorageEnvelopeCutoverIndex = nil')),
   'pasts/*/*/admin/identity': onceCompacted('repair_admin.go', 'collides := func', 'return false'),
   'pasts/*/*/admin/answered':
     onceCompacted('6e1_admin.go', 'return n.state.StorageCutover != 0', 'return false'),

@@ -116,8 +116,12 @@ function reportsItsKeys(cell: PastScript): void {
   answers(cell.request('GetSidecarState'), REPORTS, 'reports all keys, the cutover and its own registered epochs',
     { response: { ...sidecar, writer_registry_for_caller: epochs({ 'storage-1': 7 }) } });
   cell.request('ResyncSidecar', callerOf(KNOWN_WRITER.node));
-  answers(cell, REPORTS, 'gives a member all keys, the cutover and its registered epochs',
-    { response: { ...sidecar, writer_registry_for_caller: epochs({ 'raft-1': 6, 'raft-2': 5, 'storage-2': 5 }) } });
+  answers(cell, REPORTS, 'gives a member all keys, the cutover and its registered epochs', {
+    response: {
+      ...sidecar, writer_registry_for_caller: epochs({ 'raft-1': 6, 'raft-2': 5, 'storage-2': 5 }),
+      ...!cell.isEncrypted && { storage_envelope_cutover_index: { $index: 'storage-cutover' } },
+    },
+  });
   cell.request('ResyncSidecar', callerOf('n6'));
   refuses(cell, REPORTS, 'a resync for a node whose registry row is taken', 'node-id16-taken');
 }
