@@ -161,7 +161,7 @@ withEtcdRaft('the example of 0.13.0 passes on its own kit and on this one, which
   t.regex(await passesOnBothKits(t, 'ef697f3'), /Not tested: .*batches of committed entries.*\(set Loop\.Batches\)/);
 });
 
-for (const [version, release] of Object.entries({ '0.14.0': '79508d9', '0.15.0': '8398840' })) {
+for (const [version, release] of Object.entries({ '0.14.0': '79508d9', '0.15.0': '8398840', '0.16.0': '701d135' })) {
   withEtcdRaft(`the example of ${version} passes on its own kit and on this one`, async (t) => {
     t.notRegex(await passesOnBothKits(t, release), /set Loop\.Batches/);
   });
