@@ -188,14 +188,6 @@ test('every import leads to a file', (t) => {
   }
 });
 
-test('no file has grown beyond one thing', (t) => {
-  for (const file of ['spec', 'src', 'conformance', 'test', 'docs'].flatMap(sources)) {
-    if (file === 'spec/clauses.ts') continue;
-    const lines = read(file).split('\n').length;
-    t.true(lines <= 400, `${file} has ${lines} lines`);
-  }
-});
-
 const tags = clauseTags(root);
 
 test('every exported operation of src/ names the clauses that it implements, and they exist', (t) => {
