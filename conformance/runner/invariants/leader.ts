@@ -1,17 +1,17 @@
 /**
  * Watches a leader that reports a cutover (I11). That cutover has taken effect on it, and as long as it leads, it can
- * seal, and it takes writes.
+ * wrap, and it accepts writes until its Raft key changes.
  */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import { PURPOSES } from '../../suite/oracle/entries.js';
-import { cutoverIn } from '../../suite/scenarios/standing.js';
+import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import { waitOf } from '../../suite/scenarios/match.js';
 import { isUser } from '../cluster/callers.js';
 import { reasonsOf } from '../cluster/nodes.js';
 import { changeOf } from './places.js';
-import type { Found, Seen, Watcher } from './watched.js';
+import type { Seen, Watcher } from './watched.js';
 
 /** What was told, by the node that leads since. */
 interface Told {
@@ -25,14 +25,6 @@ interface Told {
 /** A leader that can seal, and whose gate is open, refuses no write for these reasons. */
 const UNABLE: ReadonlySet<string> = new Set(['writer-not-registered', 'key-not-loaded', 'cutover-in-progress', 'leader-not-ready']);
 
-/** A key entry may wait for an earlier proposal (`repair/refuse-before-append`). A kit takes that for a closed gate. */
-function waitsForItsTurn({ moment: { outcome, states, log }, step }: Pick<Seen, 'moment' | 'step'>): boolean {
-  const state = states.at(-1);
-  if (!('source' in step) || isUser(step.source) || waitOf(outcome) === undefined || state === undefined) return false;
-  const hasAccepted = state.tickets?.some((ticket) => ticket.state === 'accepted') === true;
-  return hasAccepted || (log?.at(-1)?.index ?? 0n) > BigInt(state.applied);
-}
-
 export class LeaderWatch implements Watcher {
   /** By leader, its cutover calls in progress. A cancelled call has its answer before its last step. */
   readonly #leads = new Map<string, Set<string>>();
@@ -41,11 +33,21 @@ export class LeaderWatch implements Watcher {
   readonly #answered = new Set<string>();
   /** The names of the calls of `EnableRaftEnvelope`. */
   readonly #rpcs = new Set<string>();
+  /** The node of each admin RPC or join that has not returned. */
+  readonly #pendingRpcs = new Map<string, string>();
 
   see(seen: Seen): void {
+    this.#trackRpc(seen);
     const reported = this.#reportedCutover(seen);
     if (reported !== null) checkTookEffect(reported, seen);
     this.#checkWritable(seen);
+  }
+
+  #trackRpc({ moment: { node, outcome }, step }: Seen): void {
+    const next = (outcome['ok'] as { readonly next?: AdminNextMessage } | undefined)?.next;
+    if (next === undefined || !('call' in step)) return;
+    if (next.is === 'answer' || next.is === 'forward') this.#pendingRpcs.delete(step.call);
+    else this.#pendingRpcs.set(step.call, node);
   }
 
   /** The index in the answer "applied" or "already active", of a cutover call or of the RPC. */
@@ -58,7 +60,8 @@ export class LeaderWatch implements Watcher {
     return isSuccess ? BigInt(next.response?.applied_index ?? 0) : null;
   }
 
-  #checkWritable({ moment, step, found }: Seen): void {
+  #checkWritable(seen: Seen): void {
+    const { moment, step, effective, watched, found } = seen;
     const { node, op, outcome } = moment;
     if (op === 'role' && 'ok' in outcome && 'is' in step) {
       this.#told.delete(node);
@@ -81,30 +84,55 @@ export class LeaderWatch implements Watcher {
     const told = this.#told.get(node);
     if (told === undefined) return;
     // Under a new Raft key, the leader has to register again.
-    const change = moment.made && changeOf(moment.made);
-    if (change?.does === 'rotation' && change.purpose === PURPOSES.raft) told.ruledOut.delete('writer-not-registered');
+    if (moment.made && rotatesRaftKey(moment.made)) told.ruledOut.delete('writer-not-registered');
     const about = told.otherCalls.some((call) => this.#leads.get(node)?.has(call)) ? 'second-call' : undefined;
-    const isRefused = op === 'propose' && 'refused' in outcome && !waitsForItsTurn({ moment, step });
-    if (isRefused && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason))) {
+    const isRefused = op === 'propose' && 'refused' in outcome && !this.#waitsForItsTurn(seen);
+    const isRuledOut = isRefused && reasonsOf(outcome).some((reason) => told.ruledOut.has(reason));
+    if (isRuledOut && !hasKeyChanged(effective, told, watched.applied)) {
       const expected = `a leader that accepts writes, since the cutover call returned "applied at ${told.at}"`;
       found('I11', expected, outcome, about);
     }
-    for (const state of moment.states) this.#state(state, told, found, about);
+    for (const state of moment.states) this.#state(state, told, seen, about);
   }
 
-  #state({ wrap, gate, keys, role }: StateMessage, { at }: Told, found: Found, about?: 'second-call'): void {
+  /**
+   * A key entry may wait for an earlier proposal (`repair/refuse-before-append`), or for an admin RPC
+   * (`one-at-a-time`). A kit reports either wait as a closed gate.
+   */
+  #waitsForItsTurn({ moment: { node, outcome, states, log }, step }: Seen): boolean {
+    const state = states.at(-1);
+    if (!('source' in step) || isUser(step.source) || waitOf(outcome) === undefined || state === undefined) return false;
+    const hasAccepted = state.tickets?.some((ticket) => ticket.state === 'accepted') === true;
+    const hasUnapplied = (log?.at(-1)?.index ?? 0n) > BigInt(state.applied);
+    return hasAccepted || hasUnapplied || [...this.#pendingRpcs.values()].includes(node);
+  }
+
+  #state(state: StateMessage, told: Told, { effective, found }: Seen, about?: 'second-call'): void {
+    const { wrap, gate, keys, role } = state;
     if (role?.is === 'follower') return;
-    const since = `since the cutover call returned "applied at ${at}"`;
+    const since = `since the cutover call returned "applied at ${told.at}"`;
     if (wrap === false) found('I11', `the wrap switch on, ${since}`, 'the wrap switch is off', about);
     if (gate?.users === 'closed') found('I11', `the gate open, ${since}`, 'the gate is closed', about);
     const key = keys?.find(({ purpose, active }) => purpose === 'raft' && active);
-    if (key !== undefined && !key.loaded) found('I11', `the active Raft key ${key.id} loaded, ${since}`, 'the key is not loaded');
+    if (key === undefined || key.loaded || hasKeyChanged(effective, told, BigInt(state.applied))) return;
+    found('I11', `the active Raft key ${key.id} loaded, ${since}`, 'the key is not loaded');
   }
 
   #gone(node: string): void {
     this.#leads.delete(node);
     this.#told.delete(node);
+    for (const [call, on] of this.#pendingRpcs) if (on === node) this.#pendingRpcs.delete(call);
   }
+}
+
+function rotatesRaftKey(entry: Standing): boolean {
+  const change = changeOf(entry);
+  return change?.does === 'rotation' && change.purpose === PURPOSES.raft;
+}
+
+/** The leader has applied a rotation of the Raft key since the cutover, which ends its promise to accept writes. */
+function hasKeyChanged(log: readonly Standing[], { at }: Told, applied: bigint): boolean {
+  return log.some((entry) => entry.index > BigInt(at) && entry.index <= applied && rotatesRaftKey(entry));
 }
 
 function checkTookEffect(reported: bigint, { moment, effective, watched, found }: Seen): void {
