@@ -124,6 +124,11 @@ const ALTERNATIVES: Readonly<Partial<Record<ClauseId, Readonly<Record<string, Ro
   '6E-1/sidecar-reports': {
     'internal-error': { wrap: admin.saysInternal, run: 'admin/what-a-sidecar-says/*', ...ONLY_PROPOSAL },
   },
+  '6E-1/admin-codes': {
+    'unknown-code': {
+      rules: { codeOfUnknown: () => 'UNKNOWN' }, run: 'tables/waits/rpc-appended/cancel/*', profile: 'proposal',
+    },
+  },
   '6E-1/admin-checks': {
     'one-at-a-time': {
       wrap: admin.servesOneAtATime, run: 'admin/**', history: histories.ROTATION_WHILE_ASKING,
