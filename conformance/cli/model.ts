@@ -94,7 +94,7 @@ async function model(given: string | undefined, options: Options, { args }: Comm
     if (short !== undefined) return await askShortModel(short, options);
     const asks = options.design ?? options.property ?? options.module ?? options.simulate ?? options.for ?? options.distributed;
     if (name === undefined || (configurations.some((one) => one.name === name) && asks === undefined && options.drop.length + options.bound.length === 0 && options.config !== true && options.itf === undefined && options.mermaid !== true && options.toScenario !== true)) {
-      if (name === undefined && (asks !== undefined || options.drop.length + options.bound.length > 0)) throw new UsageError(`a question needs the name of a model: ${MODEL_NAMES.join(', ')}`);
+      if (name === undefined && (asks !== undefined || options.drop.length + options.bound.length > 0)) throw new UsageError(`these options need the name of a model: ${MODEL_NAMES.join(', ')}`);
       return await checkSet(name, options);
     }
     return await ask(name, options);
@@ -121,7 +121,7 @@ function checkArguments(args: readonly string[], options: Options): void {
   const unknown = args.filter((one) => nameIn(NAMES, one) === undefined && !shortConfigurationNamed(one));
   const userFile = args.length === 0 ? module : [...args, ...unknown.map((one) => `${one}.tla`)].find(isUserFile);
   if (userFile !== undefined && args.length <= 1 && !lists) {
-    throw new UsageError(`a question needs the name of a model, got only the file ${userFile}. `
+    throw new UsageError(`these options need the name of a model, got only the file ${userFile}. `
       + adviceForFile(userFile, options));
   }
   if (args.length > 1) throw new UsageError(`expected one name, got ${args.length}: ${args.join(' ')}`);
@@ -235,7 +235,7 @@ const natural = (flag: string, value: string): number => {
 async function ask(name: string, options: Options): Promise<void> {
   const question = await questionOf(name, options);
   if (options.config === true) return printText(readableConfigurationText(question));
-  if (options.distributed !== undefined && 'liveness' in question.asks) throw new UsageError('--distributed: this mode of TLC cannot check what must happen eventually; run it on one machine');
+  if (options.distributed !== undefined && 'liveness' in question.asks) throw new UsageError('--distributed: this mode of TLC cannot check liveness properties; run it on one machine');
   checkOutputFile('--itf', options.itf);
   const workers = options.workers === undefined ? undefined : natural('--workers', options.workers);
   const flags = [

@@ -65,7 +65,7 @@ export function scenarioPage(shown: ShownScenario): string[] {
   if (shown.what === 'item') {
     const { scenarios } = shown;
     return [
-      `verification item ${shown.id}`, `The proposal asks for it; ${scenarios.length === 1 ? 'a scenario answers' : `${scenarios.length} scenarios answer`} it:`, '',
+      `verification item ${shown.id}`, `The design document requires this test; ${scenarios.length === 1 ? 'a scenario covers' : `${scenarios.length} scenarios cover`} it:`, '',
       ...columns(['', ''], scenarios.map(({ id, title }) => [`  ${id}`, title])).slice(1), '', `Run it: ${shown.run}`,
     ];
   }

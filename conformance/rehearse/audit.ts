@@ -30,7 +30,7 @@ const sidecar = inAnySpelling({ raft_envelope_cutover_index: u64, group: groupNa
 interface Recorded { readonly file: string; readonly index: bigint; readonly group: string }
 
 const KINDS = { form: logEntry, does: clientCall, raft_envelope_cutover_index: sidecar } as const;
-const EXPECTED = 'expected log entries (with "form"), calls of clients (with "does") or a sidecar (with "raft_envelope_cutover_index")';
+const EXPECTED = 'expected log entries (with "form"), client calls (with "does") or a sidecar (with "raft_envelope_cutover_index")';
 
 /** An entry, or a call with all that its judge notes of it, takes no more bytes of memory. */
 const BYTES = 400;
@@ -113,10 +113,10 @@ function judgeSidecars(sidecars: readonly Recorded[], logs: Logs): readonly Chec
 
 function sameCutover(sidecars: readonly Recorded[], inLogs: bigint | null): Omit<Check, 'check'> {
   const cutover = inLogs ?? sidecars.find(({ index }) => index > 0n)?.index;
-  if (cutover === undefined) return { verdict: 'undecided', what: 'no sidecar knows of a cutover' };
+  if (cutover === undefined) return { verdict: 'undecided', what: 'no sidecar records a cutover' };
   const other = sidecars.find(({ index }) => index !== cutover);
-  if (other === undefined) return { verdict: 'passed', what: `all know of the cutover at ${cutover}` };
-  return { verdict: 'failed', what: `${other.file} ${other.index === 0n ? 'knows of no cutover' : `has the cutover at ${other.index}`}, and it is at ${cutover}` };
+  if (other === undefined) return { verdict: 'passed', what: `all sidecars record the cutover at index ${cutover}` };
+  return { verdict: 'failed', what: `${other.file} ${other.index === 0n ? 'records no cutover' : `records the cutover at index ${other.index}`}, but the cutover is at index ${cutover}` };
 }
 
 /** Windows adds .txt to a name, and hides it. */
@@ -128,7 +128,7 @@ function filesAt(paths: readonly string[]): { readonly files: ReadonlySet<string
   const [files, left] = [new Set<string>(), [] as string[]];
   for (const path of paths) {
     const stat = statSync(path, { throwIfNoEntry: false });
-    if (stat === undefined) throw new InputError(`${path}: expected a file or a directory, and there is none`);
+    if (stat === undefined) throw new InputError(`${path}: no such file or directory`);
     if (!stat.isDirectory()) {
       files.add(path);
       continue;
@@ -139,7 +139,7 @@ function filesAt(paths: readonly string[]): { readonly files: ReadonlySet<string
     if (found.length === 0) throw new InputError(`${path}: expected .json, .jsonl or .ndjson files in it, got none`);
     for (const name of found) files.add(name);
     const others = there.filter((name) => !found.includes(name) && statSync(name, { throwIfNoEntry: false })?.isDirectory() !== true);
-    if (others.length > 0) left.push(`${others.slice(0, 3).join(', ')}${others.length > 3 ? ` and ${count(others.length - 3, 'other file')}` : ''} ${others.length === 1 ? 'was' : 'were'} not read: of a directory, only .json, .jsonl and .ndjson files are`);
+    if (others.length > 0) left.push(`${others.slice(0, 3).join(', ')}${others.length > 3 ? ` and ${count(others.length - 3, 'other file')}` : ''} ${others.length === 1 ? 'was' : 'were'} not read: in a directory, only .json, .jsonl and .ndjson files are read`);
   }
   return { files, left };
 }

@@ -74,8 +74,8 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
     ...lastLines.length > 0 && { last_lines: lastLines },
   }, rounds().map(({ timeline }) => timeline));
   const onSignal = (signal: string): void => {
-    report(verdictOf([...verdicts(), 'undecided']), `${signal} has ended it`);
-    tell(`ended by ${signal}; what was done before is in ${out}`);
+    report(verdictOf([...verdicts(), 'undecided']), `interrupted by ${signal}`);
+    tell(`interrupted by ${signal}; the results so far are in ${out}`);
   };
   const possible = faults.filter((fault) => {
     const why = impossible(file, stepsFor(file, fault, seed));
@@ -97,7 +97,7 @@ export async function run(path: string, { faults, seed, forMs, repeat, out, anyA
       const { round } = rehearsed;
       // Other clusters beside it may have been the reason.
       if (!alone && (round.verdict === 'undecided' || (round.verdict === 'nothing-ran' && round.checks.some(({ check }) => check === FAULT)))) {
-        say(`${fault}: ${round.verdict === 'undecided' ? 'undecided' : 'not tested'} beside other clusters; it runs again alone`);
+        say(`${fault}: ${round.verdict === 'undecided' ? 'undecided' : 'not tested'} while other clusters ran in parallel; it will be repeated alone`);
         late.push({ fault, seed: own, nth });
         return;
       }

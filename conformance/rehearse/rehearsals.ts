@@ -57,7 +57,7 @@ export class Rehearsals {
   async run(fault: FaultName, seed: number, nth: number, say: (what: string) => void): Promise<Rehearsed | string> {
     const { file, path, repeat } = this.#ways;
     const took = await this.#times.of(fault);
-    if (took === null) return 'a cutover on such links is not confirmed without a fault either';
+    if (took === null) return 'even without this fault, no cutover was confirmed at this link latency';
     const steps = stepsFor(file, fault, seed, took);
     say(`${fault}, seed ${seed}`);
     const begun = performance.now();
@@ -74,7 +74,7 @@ export class Rehearsals {
     const halted = halt !== null;
     if (round.verdict !== 'nonconformant' || !repeat) return { round, timeline, halted };
     if (halt !== null && fault === 'none') {
-      say('the change is tried once more: all nodes are stopped, and then started');
+      say('retrying the change with downtime: all nodes are stopped, and then started');
       const again = file.downtime === true ? null : await this.#play(steps, seed, { tell: say }, { ...file, downtime: true }).catch(notDriven);
       const advice = adviceOn(halt, again);
       return { round: { ...round, ...advice !== null && { advice } }, timeline, halted };
@@ -85,12 +85,12 @@ export class Rehearsals {
   /** Does it fail again, in how few steps, and without the cutover too? */
   async #worth(steps: readonly Step[], seed: number, failed: readonly string[], took: number, say: (what: string) => void): Promise<Pick<Round, 'repeats' | 'fewest' | 'without_cutover'>> {
     const failsIn = async (fewer: readonly Step[], instead: number | null): Promise<readonly string[]> => failedOf((await this.#play(fewer, seed, { instead, tell: say }).catch(notDriven))?.checks ?? []);
-    say(steps.length > 1 ? 'it is run again, with fewer and fewer faults' : 'it is run again');
+    say(steps.length > 1 ? 'repeating the failed rehearsal, and shrinking its faults' : 'repeating the failed rehearsal');
     const reduced = await reduce(steps, failed, (fewer) => failsIn(fewer, null));
     // Runs that pass without the cutover prove nothing if the failure does not repeat with it either.
     if (!reduced.repeats) return { repeats: false };
     const compared = await withoutCutover(failed, () => {
-      say('it is run without the cutover');
+      say('repeating the rehearsal without the cutover');
       return failsIn(steps, took);
     });
     return { repeats: true, fewest: [...reduced.steps], ...compared !== null && { without_cutover: compared } };

@@ -112,7 +112,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const [ended, answers, faults]: [(Ended & { readonly at: number })[], Answered[], Span[]] = [[], [], []];
   cluster.onEnded = (one) => {
     ended.push({ ...one, at: clients.now });
-    happened(`${one.id} has ended: ${one.why}`);
+    happened(`${one.id} exited: ${one.why}`);
   };
   const work = new Steps({ cluster, clients, store, answers, faults, happened, instead, seed, load });
   /** Since the change, or since the last success or fault after it, all calls have failed. */
@@ -124,10 +124,10 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   };
   const brokenOff = (): string | null => {
     if (cluster.portConflict !== null) return 'a port was in use';
-    if (ended.length > 0) return 'a node had ended';
+    if (ended.length > 0) return 'a node had exited';
     if (cluster.crashes.fatal !== null) return 'a program had crashed';
     if (work.halt !== null) return 'the change had stopped';
-    return silentFor() >= LOCKED_OUT_MS ? 'all calls of the clients failed' : null;
+    return silentFor() >= LOCKED_OUT_MS ? 'all client calls failed' : null;
   };
   /** @param what is told again and again; left out: the wait belongs to the plan */
   const until = async (holds: () => boolean, ms: number, what?: string): Promise<boolean> => {
@@ -141,7 +141,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   happened('all nodes are ready');
   const old = new OldKeys(store, new Draws(seed, 'old keys'));
   await old.write();
-  happened(old.values.size === 0 ? `no write has succeeded yet: ${refusals.last}` : `${old.values.size} keys are written, and nobody writes them again`);
+  happened(old.values.size === 0 ? `no write has succeeded yet: ${refusals.last}` : `${old.values.size} keys are written, and will not be overwritten`);
   const alone = await answerAlone(cluster, old);
   clients.begin();
   const written = (): number => clients.since(0, 'write').length;
@@ -149,7 +149,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const refused = (): boolean => clients.now > LOCKED_OUT_MS && written() === 0 && clients.failed.length >= REFUSED;
   await until(() => written() >= WRITES || refused(), patient(60_000), 'the first writes');
   if (written() < WRITES) {
-    throw (ended.length === 0 ? cluster.crashes.unresolved : null) ?? cluster.notDriven(ended[0] === undefined ? `only ${written()} of ${WRITES} writes were confirmed before the cutover${refusals.most(1).map(({ what }) => `; most calls failed with: ${what}`).join('')}` : `${ended[0].id} ended before the cutover: ${ended[0].why}`);
+    throw (ended.length === 0 ? cluster.crashes.unresolved : null) ?? cluster.notDriven(ended[0] === undefined ? `only ${written()} of ${WRITES} writes were acknowledged before the cutover${refusals.most(1).map(({ what }) => `; most calls failed with: ${what}`).join('')}` : `${ended[0].id} exited before the cutover: ${ended[0].why}`);
   }
   cluster.printed.endBaseline();
   const links = steps.some(needsLinks) ? await linksFail(cluster, clients) : null;
@@ -188,7 +188,7 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const lags = why !== null ? null : await withProgress(tell, () => 'all nodes have to catch up', lagging(cluster));
   const asked = askLeaders(cluster, old, () => store.leader());
   const led = why !== null ? { of: [], why } : { ...await leadInTurn(cluster, store, clients, old, () => ended.length > 0, alone ? undefined : asked.ask), from: stopped };
-  if (why === null && ended.length === 0) await withProgress(tell, () => 'all keys are read', readInTheEnd(cluster, clients, old));
+  if (why === null && ended.length === 0) await withProgress(tell, () => 'reading all keys', readInTheEnd(cluster, clients, old));
   const unchanged = why !== null || ended.length > 0 || instead !== null ? null : await unchangedNodes(cluster, back);
   const logs = instead === null ? await exportLogs(cluster) : new Map();
   const own = why !== null || ended.length > 0 ? null : alone ? await ownAnswers(cluster, clients, old, seed, happened) : asked.found;
@@ -202,13 +202,13 @@ async function judged({ cluster, refusals, store, clients, load, events, happene
   const seen: Seen = {
     configurations, faulted: faults.length > 0,
     clients, nodes: cluster.members.length, ended, answers, halt: work.halt, lockedOut: silent < LOCKED_OUT_MS ? null : { ms: silent, said: refusals.last },
-    brokenOff: why ?? (ended.length > 0 ? 'a node had ended' : null), gap, lastFault, recovered, led, own, lags, searched, old, unchanged, back, leftOut: back ? [] : cluster.members.filter(({ round }) => round !== roundsOf(file).length).map(({ id }) => id), confirmedAt, missed: work.missed, unled: work.unled, logs, links,
+    brokenOff: why ?? (ended.length > 0 ? 'a node had exited' : null), gap, lastFault, recovered, led, own, lags, searched, old, unchanged, back, leftOut: back ? [] : cluster.members.filter(({ round }) => round !== roundsOf(file).length).map(({ id }) => id), confirmedAt, missed: work.missed, unled: work.unled, logs, links,
     lost: (from, to) => load.lost(from, Math.min(to, clients.now)),
   };
   const wrong = firstUnexplained(judgedCalls(file, clients));
   const timeline: Timeline = {
     clients, faults, requests: answers.map(({ start, end, said }) => ({ what: said, from: start, until: end })), rounds: work.rounds, leaders: await leaders(), until: clients.now, gap,
-    firstError: [...ended.map(({ id, at }) => ({ at, what: `${id} ended by itself` })), ...wrong === null ? [] : [{ ...wrong, what: `the answers for ${wrong.key} contradict each other` }]]
+    firstError: [...ended.map(({ id, at }) => ({ at, what: `${id} exited unexpectedly` })), ...wrong === null ? [] : [{ ...wrong, what: `the history of ${wrong.key} is not linearizable` }]]
       .sort((left, right) => left.at - right.at)[0] ?? null,
   };
   if (printed !== null) writeFileSync(join(printed, 'calls.jsonl'), clients.calls.map((call) => `${JSON.stringify(call)}\n`).join(''));

@@ -35,9 +35,9 @@ export async function checkBatches(store: string, logs: readonly string[], synce
       }),
     }));
     if (cutShort !== null && size > 0) throw cutShort;
-    if (gap >= 0) throw endingAt(gap, `no batch before the one at ${gap}`);
+    if (gap >= 0) throw endingAt(gap, `a missing batch before offset ${gap}`);
     const length = broken?.at ?? size;
-    const fault = endingAt(length, broken === null ? `${size} bytes` : `others from ${length} on`);
+    const fault = endingAt(length, broken === null ? `${size} bytes` : `corrupt data from offset ${length} on`);
     if (broken?.torn === false || (synced !== null && synced.log === parseInt(name, 10) && synced.length > length)) throw fault;
     if (broken !== null) cutShort = fault;
   }

@@ -91,7 +91,7 @@ async function namesIn(store: string): Promise<readonly string[]> {
 async function manifestOf(store: string, names: readonly string[]): Promise<string | null> {
   if (names.includes(CURRENT)) {
     const name = /^(MANIFEST-\d+)\n$/.exec(await readFile(join(store, CURRENT), 'latin1'))?.[1];
-    if (name === undefined) throw new DamagedStore({ file: CURRENT, got: 'others' });
+    if (name === undefined) throw new DamagedStore({ file: CURRENT, got: 'corrupt data' });
     return name;
   }
   if (await hasRows(store, names)) throw new DamagedStore({ file: CURRENT, got: 'no file' });

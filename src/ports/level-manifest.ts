@@ -49,6 +49,6 @@ export async function readManifest(file: LevelFile): Promise<LevelFiles | string
     }
   });
   // If the process died while it wrote the last record, that record does not count.
-  if (broken !== null && !broken.torn) return `others from ${broken.at} on`;
-  return log === null ? 'only its beginning' : { tables: new Map(tables.values()), log };
+  if (broken !== null && !broken.torn) return `corrupt data from offset ${broken.at} on`;
+  return log === null ? 'a truncated file' : { tables: new Map(tables.values()), log };
 }

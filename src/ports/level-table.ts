@@ -30,20 +30,20 @@ const placeIn = (bytes: LevelBytes): Place => ({ at: bytes.varint(), length: byt
  */
 export async function faultOfTable(file: LevelFile): Promise<string | null> {
   const foot = await file.copy(Math.max(0, file.size - FOOT), FOOT);
-  if (foot.length < FOOT || foot.readBigUInt64LE(FOOT - 8) !== MAGIC) return 'others at its end';
+  if (foot.length < FOOT || foot.readBigUInt64LE(FOOT - 8) !== MAGIC) return 'a corrupt footer';
   const bytes = new LevelBytes(foot);
   const lists = [placeIn(bytes), placeIn(bytes)] as const;
   // The lists first, since they say where the others are.
   for (const list of lists) {
-    if (!await isWhole(file, list)) return `others in the block at ${list.at}`;
+    if (!await isWhole(file, list)) return `corrupt data in the block at ${list.at}`;
   }
   const [filters, rows] = [await placesIn(file, lists[0]), await placesIn(file, lists[1])];
   let end = 0;
   for (const block of [...rows, ...filters, ...lists]) {
-    if (block.at !== end || !await isWhole(file, block)) return `others in the block at ${end}`;
+    if (block.at !== end || !await isWhole(file, block)) return `corrupt data in the block at ${end}`;
     end += block.length + TRAIL;
   }
-  return end === file.size - FOOT ? null : `others from ${end} on`;
+  return end === file.size - FOOT ? null : `corrupt data from offset ${end} on`;
 }
 
 async function isWhole(file: LevelFile, { at, length }: Place): Promise<boolean> {

@@ -26,7 +26,7 @@ export function groupHandlers(
     const known = network.addressOf(id);
     if (!comesIn && (given === '' || given === known)) return;
     const text = given === '' ? known : given;
-    if (text === null) throw new CallError(status.FAILED_PRECONDITION, `nobody knows where ${id} is: expected its address`, outcome('not-appended'));
+    if (text === null) throw new CallError(status.FAILED_PRECONDITION, `the address of ${id} is unknown: pass it as ID=HOST:PORT`, outcome('not-appended'));
     const why = await network.take({ name: id, address: addressOf('address', text) });
     if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `${id} does not answer at ${text}: ${why}. Nothing has changed`, outcome('not-appended'));
   };
@@ -68,7 +68,7 @@ export function groupHandlers(
     },
 
     Forward: async ({ call, request }, gone) => {
-      if (!Object.hasOwn(ADMIN_RPCS, call)) throw new CallError(status.UNIMPLEMENTED, `a call of the admin service was expected, and "${call}" came`, outcome('not-appended'));
+      if (!Object.hasOwn(ADMIN_RPCS, call)) throw new CallError(status.UNIMPLEMENTED, `expected a call of the admin service, got "${call}"`, outcome('not-appended'));
       const { requestDeserialize, responseSerialize } = adminService.definition[call as AdminRpc];
       const answer = await node.admin(call as AdminRpc, requestDeserialize(Buffer.from(request)) as AdminRequest, gone, true);
       const { 'cutcheck-outcome': became, 'cutcheck-proposer': proposer = '' } = answer.trailers;
@@ -106,7 +106,7 @@ export function groupHandlers(
 
     ChangeMembers: ({ change, id, address }, gone) => withCallErrors(node, network, async () => {
       const name = (Object.keys(CHANGE) as (keyof typeof CHANGE)[]).find((one) => CHANGE[one] === change);
-      if (name === undefined || id === '') throw new CallError(status.INVALID_ARGUMENT, 'a change and the id of a member were expected', outcome('not-appended'));
+      if (name === undefined || id === '') throw new CallError(status.INVALID_ARGUMENT, 'expected a change and the id of a member', outcome('not-appended'));
       await checkAddress(id, address, name === 'add' && !belongs(id));
       return { response: { appliedIndex: await node.changeMember(name, id, gone) }, trailers: outcome('applied') };
     }),

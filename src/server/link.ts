@@ -226,6 +226,6 @@ export async function whyNotAt({ name, address }: Peer, ways: Pick<LinkWays, 'se
 function reasonOf({ code, message }: CallFailed): string {
   if (code === status.DEADLINE_EXCEEDED) return `no answer within ${TIMEOUT_MS / 1000} s`;
   if (code !== status.UNAVAILABLE) return message;
-  if (message.includes('ECONNREFUSED')) return 'nobody listens there';
-  return message.includes('Name resolution') ? 'nobody knows this host name' : 'no connection';
+  if (message.includes('ECONNREFUSED')) return 'connection refused';
+  return message.includes('Name resolution') ? 'unknown host name' : 'no connection';
 }

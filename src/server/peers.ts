@@ -180,7 +180,7 @@ export class PeerNetwork implements Network, Peers {
 
   async forward<Rpc extends AdminRpc>(to: string, rpc: Rpc, request: AdminRequest<Rpc>, gone: AbortSignal): Promise<AdminAnswer<Rpc>> {
     const link = this.#links.get(to);
-    if (link === undefined) return noAnswer(`nobody knows where ${to} is`, 'not-appended');
+    if (link === undefined) return noAnswer(`the address of ${to} is unknown`, 'not-appended');
     const { requestSerialize, responseDeserialize } = adminService.definition[rpc];
     const client = new NodeClient(link.peer.address, { ...this.#way, timeoutMs: CALL_TIMEOUT_MS });
     try {

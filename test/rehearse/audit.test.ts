@@ -29,8 +29,8 @@ test('sound logs pass, and each mistake is named with its node and place', (t) =
   t.is(found({ 'n1.jsonl': log(...SOUND), 'n2.jsonl': log([1, 'plain'], [2, 'cutover'], [3, 'plain']) }), 'failed encrypted-after: n2.jsonl has a plaintext entry at 3, after the cutover at 2');
   t.is(found({ 'n1.jsonl': log([1, 'sealed'], ...SOUND.slice(1)) }), 'failed plaintext-before: n1.jsonl has an encrypted entry at 1, before the cutover at 2');
   t.is(found({ 'n1.jsonl': log(...SOUND, [5, 'cutover']) }), 'failed one-cutover: n1.jsonl has 2 cutover entries: at 2, 5');
-  t.is(found({ 'n1.jsonl': log(...SOUND), 'n2.jsonl': log([2, 'sealed'], [3, 'cutover'], [4, 'sealed']) }), 'failed one-cutover: n2.jsonl has the cutover entry at 3, and another has it at 2');
-  t.is(found({ 'n1.jsonl': log(...SOUND, [9, 'sealed', 1, 'a3']) }), 'failed no-nonce-twice: n1.jsonl at 3 and n1.jsonl at 9 have the nonce a3: who has both can decrypt them');
+  t.is(found({ 'n1.jsonl': log(...SOUND), 'n2.jsonl': log([2, 'sealed'], [3, 'cutover'], [4, 'sealed']) }), 'failed one-cutover: n2.jsonl has the cutover entry at 3, but another node has it at 2');
+  t.is(found({ 'n1.jsonl': log(...SOUND, [9, 'sealed', 1, 'a3']) }), 'failed no-nonce-twice: n1.jsonl at 3 and n1.jsonl at 9 have the nonce a3: reusing a nonce under one key leaks plaintext');
   t.is(found({ 'n1.jsonl': log([1, 'plain']) }), 'undecided one-cutover: no log has a cutover entry\nnot-tested no-nonce-twice: no entry has a nonce');
 });
 
@@ -42,7 +42,7 @@ test('an entry that a later leader has replaced is nobody\'s mistake', (t) => {
 test('a log without the cutover entry is judged by that of a sidecar, and a sidecar that knows of none fails', (t) => {
   const sidecar = (index: number): string => JSON.stringify({ version: 2, raft_envelope_cutover_index: index }, null, 2);
   t.is(found({ 'n1.jsonl': log([7, 'sealed'], [8, 'plain']), 'keys.json': sidecar(2) }), 'failed encrypted-after: n1.jsonl has a plaintext entry at 8, after the cutover at 2');
-  t.is(found({ 'n1.jsonl': log(...SOUND), 'keys.json': sidecar(0) }), 'failed sidecars: keys.json knows of no cutover, and it is at 2');
+  t.is(found({ 'n1.jsonl': log(...SOUND), 'keys.json': sidecar(0) }), 'failed sidecars: keys.json records no cutover, but the cutover is at index 2');
 });
 
 /** The same entries in a Raft group. */
@@ -61,7 +61,7 @@ test('a sidecar is compared with the log of its own Raft group', (t) => {
   const sidecar = (index: number, group?: string): string => JSON.stringify({ raft_envelope_cutover_index: index, group });
   const logs = `${inGroup('a', ...SOUND)}\n${inGroup('b', [4, 'plain'], [5, 'cutover'], [6, 'sealed'])}`;
   t.is(found({ 'n1.jsonl': logs, 'keys-a.json': sidecar(2, 'a'), 'keys-b.json': sidecar(5, 'b') }), 'passed');
-  t.is(found({ 'n1.jsonl': logs, 'keys-a.json': sidecar(2, 'a'), 'keys-b.json': sidecar(2, 'b') }), 'failed sidecars: group b: keys-b.json has the cutover at 2, and it is at 5');
+  t.is(found({ 'n1.jsonl': logs, 'keys-a.json': sidecar(2, 'a'), 'keys-b.json': sidecar(2, 'b') }), 'failed sidecars: group b: keys-b.json records the cutover at index 2, but the cutover is at index 5');
   t.is(found({ 'n1.jsonl': logs, 'keys-b.json': sidecar(5) }), 'not-tested sidecars: keys-b.json does not say to which group it belongs: add "group"');
 });
 
@@ -70,7 +70,7 @@ const call = (does: string, value: string | null, start: number, end: number | n
 test('calls in several files are one history', (t) => {
   const writes = [call('write', 'a', 1, 2), call('write', 'b', 3, null)].join('\n');
   t.is(found({ 'c1.jsonl': writes, 'c2.jsonl': call('read', 'b', 4, 5) }), 'passed');
-  t.regex(found({ 'c1.jsonl': writes, 'c2.jsonl': call('read', null, 4, 5) }), /^failed history: a value is lost: k had no value at 5, though [ab] was there at 2, and it did not come back$/);
+  t.regex(found({ 'c1.jsonl': writes, 'c2.jsonl': call('read', null, 4, 5) }), /^failed history: a value is lost: k had no value at 5, though [ab] was already stored at 2, and it did not come back$/);
 });
 
 test('files come as they come: an array, other line ends, empty rows, a mark at the start, UTF-16', (t) => {
@@ -114,7 +114,7 @@ test('what was not read is named, and how much was judged', (t) => {
   const bad = log([1, 'plain'], [2, 'cutover'], [3, 'plain']);
   t.is(found({ 'n1.jsonl': log(...SOUND), 'n2.jsonl': '' }), 'not-tested files: n2.jsonl is empty');
   t.is(found({ 'n1.jsonl': log(...SOUND), 'n2.jsonl.txt': bad }), 'failed encrypted-after: n2.jsonl.txt has a plaintext entry at 3, after the cutover at 2');
-  t.is(found({ 'n1.jsonl': log(...SOUND), 'n3.log': bad, '._n1.jsonl': Buffer.from([0, 5, 22, 7]) }), 'not-tested files: n3.log was not read: of a directory, only .json, .jsonl and .ndjson files are');
+  t.is(found({ 'n1.jsonl': log(...SOUND), 'n3.log': bad, '._n1.jsonl': Buffer.from([0, 5, 22, 7]) }), 'not-tested files: n3.log was not read: in a directory, only .json, .jsonl and .ndjson files are read');
   const place = join(home, 'counted');
   mkdirSync(place);
   writeFileSync(join(place, 'n1.jsonl'), log(...SOUND));
@@ -136,13 +136,13 @@ test('more than the memory holds is refused with a sentence', (t) => {
 
 test('what is no such file gets a sentence that names the place', (t) => {
   const said = (text: string | Buffer): string => t.throws(() => found({ 'x.json': text }))?.message.replace(/^.*x\.json/, '') ?? '';
-  t.regex(said('{"a": 1}'), /^: expected log entries \(with "form"\), calls of clients/);
+  t.regex(said('{"a": 1}'), /^: expected log entries \(with "form"\), client calls/);
   t.regex(said(`${log(...SOUND)}\n{"index"`), /^: line 5: expected JSON, got the end after '"'$/);
   t.regex(said(log([1, 'plain'], [2, 'clear'])), /^: line 2: form: expected one of "plain"\|"sealed"\|"cutover", got "clear"$/);
   t.is(said(call('write', 'a', 2, 1)), ': line 1: expected an end after the start');
   t.regex(said([call('write', 'a', 1, 2), call('write', 'a', 3, 4)].join('\n')), /^the value a was written twice/);
   t.regex(said([call('write', 'a', 1, 2), call('write', null, 3, 4), call('read', null, 5, 6)].join('\n')), /^: line 2: expected the value that was written, got null: a key that was deleted/);
-  t.is(said(`[${log(...SOUND).replaceAll('\n', ',\n')}`), ': line 4: expected "]" behind the last entry, got the end: is the file whole?');
+  t.is(said(`[${log(...SOUND).replaceAll('\n', ',\n')}`), ': line 4: expected "]" after the last entry, got the end of the file: is it truncated?');
   t.is(said('{\n  "version": 1,\n  "raft_envelope_cutover_index": 7,\n}'), ': line 4: expected JSON, got "}" after ","');
   t.is(said(`${log(...SOUND)}\n${call('write', 'a', 1, 2)}`), ': line 5: index: expected a whole number, got nothing');
   t.is(said('{"index": "8.0", "form": "plain"}'), ': line 1: index: expected a whole number, got "8.0"');
@@ -154,5 +154,5 @@ test('a history of any length is judged', (t) => {
   writeFileSync(join(home, 'long.jsonl'), calls.join('\n'));
   // In a process of its own: a thread, as tests have it, may hand over more arguments.
   const { status, stdout } = spawnSync(process.execPath, [COMMAND, 'audit', join(home, 'long.jsonl')], { encoding: 'utf8' });
-  t.deepEqual([status, stdout], [0, 'judged: 0 logs, 130000 calls of clients\npassed     history: 1 writes and 129999 reads are linearizable\nconformant\n']);
+  t.deepEqual([status, stdout], [0, 'judged: 0 logs, 130000 client calls\npassed     history: 1 writes and 129999 reads are linearizable\nconformant\n']);
 });

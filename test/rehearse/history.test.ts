@@ -55,8 +55,8 @@ test('a lost write, a value of nobody, and a value from later are named', (t) =>
   const read = (value: string | null, start: number, end: number): ClientCall => ({ key: 'k', does: 'read', value, start, end });
   const why = (...calls: readonly ClientCall[]): string | undefined => judgeHistory(calls)?.why;
   t.is(why(write('a', 1, 2), write('b', 3, 4), read('b', 5, 6)), undefined);
-  t.is(why(write('a', 1, 2), read(null, 3, 4)), 'nothing and a were each current before and after the other');
-  t.is(why(write('a', 1, 2), write('b', 3, 4), read('a', 5, 6)), 'a and b were each current before and after the other');
+  t.is(why(write('a', 1, 2), read(null, 3, 4)), 'nothing and a cannot be linearized: each would have to precede the other');
+  t.is(why(write('a', 1, 2), write('b', 3, 4), read('a', 5, 6)), 'a and b cannot be linearized: each would have to precede the other');
   t.is(why(read('a', 1, 2)), 'a was read, and nobody wrote it');
   t.is(why(read('a', 1, 2), write('a', 3, 4)), 'a was read before it was written');
   // It is not known when the first write took effect, if it did.

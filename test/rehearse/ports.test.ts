@@ -71,6 +71,6 @@ test('a failure that does not repeat is not blamed on the cutover', async (t) =>
   const { output, report } = await ran;
   t.like(report.rounds[0], { verdict: 'nonconformant', repeats: false, without_cutover: undefined }, output);
   t.regex(output, /It did not fail again, so the cause is unknown/);
-  t.notRegex(output, /takes the cutover/);
+  t.notRegex(output, /the cutover is probably the cause/);
   t.regex(readFileSync(join(out, 'report.html'), 'utf8'), /<h1[^>]*>toy failed, but the failure did not repeat</);
 });

@@ -19,17 +19,17 @@ const [A, B] = [write('a', 1, 2), write('b', 3, 4)];
 
 test('each kind of wrong answer has its name, its key and its times', (t) => {
   t.is(said(A, B, read('b', 5, 6)), undefined);
-  t.is(said(A, B, read('a', 5, 6), read('b', 7, 8)), '1 stale read: k had a at 6, though b was there at 4, and was read again at 7');
-  t.is(said(A, B, read('a', 5, 6), read('a', 7, 8)), 'an older value came back, and stayed: k had a at 6, though b was there at 4');
-  t.is(said(A, read(null, 5, 6)), 'a value is lost: k had no value at 6, though a was there at 2, and it did not come back');
-  t.is(said(A, B, read('a', 5, 6), write('c', 7, 8), read('c', 9, 10)), 'an older value came back: k had a at 6, though b was there at 4; nobody read the newer one again');
+  t.is(said(A, B, read('a', 5, 6), read('b', 7, 8)), '1 stale read: k had a at 6, though b was already stored at 4, and was read again at 7');
+  t.is(said(A, B, read('a', 5, 6), read('a', 7, 8)), 'an older value came back, and stayed: k had a at 6, though b was already stored at 4');
+  t.is(said(A, read(null, 5, 6)), 'a value is lost: k had no value at 6, though a was already stored at 2, and it did not come back');
+  t.is(said(A, B, read('a', 5, 6), write('c', 7, 8), read('c', 9, 10)), 'an older value came back: k had a at 6, though b was already stored at 4; no later read returned the newer value');
   // A write that was not confirmed was there for certain once a client had read it.
-  t.is(said(A, write('b', 3, null), read('b', 4, 5), read('a', 6, 7), read('b', 8, 9)), '1 stale read: k had a at 7, though b was there at 5, and was read again at 8');
+  t.is(said(A, write('b', 3, null), read('b', 4, 5), read('a', 6, 7), read('b', 8, 9)), '1 stale read: k had a at 7, though b was already stored at 5, and was read again at 8');
   // What stays is worse than what comes back.
   t.regex(said(A, B, read('a', 5, 6), read('b', 7, 8), read('a', 9, 10)) ?? '', /^an older value came back, and stayed: k had a at 10/);
   // It is not known which of the two writes came last, and both cannot have come last.
   t.is(said(write('a', 1, 9), write('b', 1, 9), read('a', 2, 3), read('b', 4, 5), read('a', 6, 7)), 'a stale read: k had a at 3, then b at 5, then a at 7');
-  t.is(said(read('x', 1, 2)), 'no order of the calls explains the answers for k: x was read, and nobody wrote it');
+  t.is(said(read('x', 1, 2)), 'the history of k is inconsistent: x was read, and nobody wrote it');
 });
 
 test('a store whose reads may be stale is forgiven an old value, and not one that is left in the end', (t) => {

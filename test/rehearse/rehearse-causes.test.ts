@@ -51,7 +51,7 @@ test('audit accuses no correct log, and finds a repeated nonce in any spelling',
 
 test('audit judges 80,000 values of 1 kB in 64 MB', (t) => {
   const { stdout, stderr } = spawnSync('sh', [join(INPUTS, 'audit/long-values.sh')], { cwd: home, encoding: 'utf8', env: { ...process.env, CUTCHECK: COMMAND } });
-  t.regex(stdout, /^judged: 0 logs, 80000 calls/, stderr);
+  t.regex(stdout, /^judged: 0 logs, 80000 client calls/, stderr);
 });
 
 test('an adapter can open /dev/stderr', (t) => {

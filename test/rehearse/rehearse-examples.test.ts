@@ -35,6 +35,6 @@ function example(name: string, program: string, shown: string, leads: CheckVerdi
 }
 
 example('nats', 'nats-server --version', 'no-plaintext shows it');
-example('etcd', 'etcd --version', 'all nodes work in the new way');
+example('etcd', 'etcd --version', 'the change took effect on all nodes');
 // It cannot hand the leadership over.
-example('zookeeper', 'test -e /usr/share/java/zookeeper.jar && /usr/bin/python3 -c "import kazoo"', 'all nodes work in the new way', 'not-tested');
+example('zookeeper', 'test -e /usr/share/java/zookeeper.jar && /usr/bin/python3 -c "import kazoo"', 'the change took effect on all nodes', 'not-tested');

@@ -46,8 +46,8 @@ test('a fault during the cutover may come at any part of it, however long it tak
 test('a timetable says what a person has to do, and a step that the cluster file does not declare is named', (t) => {
   const steps: readonly Step[] = [{ at: 500, does: 'slow', to: 'all', lasts: 2_000, by: 600 }, { at: 2_000, does: 'cutover', to: '', lasts: 300 }, { at: 2_100, does: 'kill', to: 'leader', lasts: 1_000 }];
   t.deepEqual(stepsText(steps), [
-    '   0.500 s  delay all that nodes send to each other by 300 ms, for 2000 ms at most',
-    '   2.000 s  request the cutover, and end the client 300 ms later',
+    '   0.500 s  delay all messages between nodes by 300 ms, for 2000 ms at most',
+    '   2.000 s  request the cutover, and kill the client 300 ms later',
     '   2.100 s  kill the leader, and start it again 1000 ms later, once another node leads',
   ]);
   const file: ClusterFile = { name: 'toy', start: '', cutover: '', leader: 'echo n1' };
@@ -90,8 +90,8 @@ test('two faults at once start no node twice: who is down is passed over, and th
   cluster.leader = members[2];
   await Promise.all([first, steps.take(kill('follower', 20)), steps.take(kill('n1', 20))]);
   t.deepEqual([did.slice(0, 2), did.slice(2).sort()], [['kill n1', 'kill n2'], ['start n1', 'start n2']]);
-  t.true(events.includes('passed over, since n1 is down: kill n1, and start it again 20 ms later'), events.join('\n'));
-  t.deepEqual(steps.missed, ['passed over, since n1 is down: kill n1, and start it again 20 ms later']);
+  t.true(events.includes('skipped, since n1 is down: kill n1, and start it again 20 ms later'), events.join('\n'));
+  t.deepEqual(steps.missed, ['skipped, since n1 is down: kill n1, and start it again 20 ms later']);
 });
 
 test('the directory of a node is copied without its sockets and pipes', async (t) => {
@@ -132,7 +132,7 @@ test('who is cut off stays so until the others have another leader, and others t
   t.deepEqual([replaced.steps.missed, replaced.steps.unled], [[], []]);
   const unled = (await run(Infinity, 0)).steps;
   // A busy machine is an excuse.
-  t.regex([...unled.unled, ...unled.missed].join(), /^n1 frozen: n2 and n3 elected no other leader within \d+ s, and confirmed no write$/);
+  t.regex([...unled.unled, ...unled.missed].join(), /^n1 frozen: n2 and n3 elected no other leader within \d+ s, and acknowledged no write$/);
   // A confirmed write needs a leader, also when the nodes name none.
   const silent = (await run(Infinity, 1)).steps;
   t.deepEqual([silent.missed, silent.unled], [[], []]);
@@ -195,5 +195,5 @@ test('a repeated error ends the wait for a restarted node, unless the machine is
   };
   t.is(await restart(0.4), 'n1 repeats the same error for half a minute: i/o timeout');
   t.is(await restart(0.6), null);
-  t.is(await restart(0.6, 'n1 has ended with 1'), 'n1 has ended with 1');
+  t.is(await restart(0.6, 'n1 exited with 1'), 'n1 exited with 1');
 });

@@ -41,7 +41,7 @@ test('a node that exits is quoted with its last error and its last lines, at the
   const run = rehearse('wrong-cause');
   const { code, output, report } = await run.ran;
   t.is(code, 1, output);
-  t.regex(output, /n1 ended by itself: exit code 1: \[ERROR\] the key has 64 bytes, expected 32\n/);
+  t.regex(output, /n1 exited unexpectedly: exit code 1: \[ERROR\] the key has 64 bytes, expected 32\n/);
   t.is(report.rounds[0]?.last_lines?.[0]?.lines.at(-1), 'closed segment 30');
   t.regex(readFileSync(join(run.out, 'report.html'), 'utf8'), /<\/h1>\n<p>.*without a fault.*\n<dl class="failed">.*64 bytes[^]*Not tested/);
 });
@@ -53,7 +53,7 @@ test('a node that runs and refuses reads is quoted with the body of its error, a
     start: `exec node ${store}`, restart: `exec node --import ${INPUTS}/denies.mjs ${store}`,
   }).ran;
   t.is(code, 1, output);
-  t.regex(output, /n2, asked alone, refuses .*status 403: permission denied/);
+  t.regex(output, /n2, queried directly, refuses .*status 403: permission denied/);
   t.regex(output, /n2: WARN the user does not exist \(\d+ times\)/);
   t.notRegex(output, /the disk is slow|got SIGTERM/);
 });

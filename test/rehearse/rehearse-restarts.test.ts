@@ -24,11 +24,11 @@ const what = ({ report }: Ran, name: string): string => report.rounds[0]?.checks
 test('each round gives all nodes its configuration, a fault comes in any of them, and a node starts again with what it had last', async (t) => {
   const run = await start('rounds', { ...NODES, restart: [configured('both'), configured('new')] }, 'all-restarted').ran;
   t.is(run.code, 0, run.output);
-  const events = run.report.rounds[0]?.events.flatMap(({ what: one }) => /^(round|n\d is ended|all nodes killed)/.test(one) ? [one.replace(/ (begins|is ended).*/, '')] : []) ?? [];
+  const events = run.report.rounds[0]?.events.flatMap(({ what: one }) => /^(round|n\d is restarted|all nodes killed)/.test(one) ? [one.replace(/ (begins|is restarted).*/, '')] : []) ?? [];
   t.deepEqual(events.filter((one) => one !== 'all nodes killed'), ['round 1 of 2', 'n1', 'n2', 'round 2 of 2', 'n1', 'n2']);
   t.true(events.includes('all nodes killed'));
   t.true(Array.from({ length: 20 }, (_, seed) => stepsFor({ ...NODES, restart: ['a', 'b'] } as ClusterFile, 'all-restarted', seed)[1]?.round).includes(1));
-  t.is(what(run, 'cutover-effect'), 'passed: all nodes work in the new way');
+  t.is(what(run, 'cutover-effect'), 'passed: the change took effect on all nodes');
 });
 
 test('a node that cannot work with the others is named, the faults are not tried, and the change is tried with downtime', async (t) => {
@@ -37,8 +37,8 @@ test('a node that cannot work with the others is named, the faults are not tried
     start('never', { ...NODES, restart: 'echo flag provided but not defined: -tls; echo usage of {port} {dir}; exit 2' }, 'none', []).ran,
   ]);
   t.is(alone.code, 1, alone.output);
-  t.regex(what(alone, 'nodes-return'), /^failed: n1 did not come back from its restart in round 1: n1 has ended with 1: tls: first record does not look like a TLS handshake. The change stopped there: n2 runs the original configuration$/);
-  t.is(alone.report.rounds[0]?.advice, 'With all nodes stopped and then started, no check failed. In the rolling restart, n1 failed in round 1 (n2 runs the original configuration). Stop all nodes, or look for a mode that takes both configurations.');
+  t.regex(what(alone, 'nodes-return'), /^failed: n1 did not come back from its restart in round 1: n1 exited with 1: tls: first record does not look like a TLS handshake. The change stopped there: n2 runs the original configuration$/);
+  t.is(alone.report.rounds[0]?.advice, 'With all nodes stopped and then started, no check failed. In the rolling restart, n1 failed in round 1 (n2 runs the original configuration). Stop all nodes, or look for a mode that accepts both configurations.');
   t.deepEqual(alone.report.rounds[0]?.quotes, ['n1: tls: first record does not look like a TLS handshake']);
   t.true(alone.report.not_tested.includes('all-restarted: the change fails without a fault'));
   t.regex(what(never, 'nodes-return'), /flag provided but not defined: -tls/);
@@ -49,8 +49,8 @@ test('the way back ends where it began, and an operator may forget a node or a r
   const { code, output, report } = await start('back', { ...NODES, restart: [configured('both'), configured('new')] }, 'back-after-first,back-after-last,round-too-early,round-skipped,node-left-out', ['--no-repeat', '--jobs', '3']).ran;
   t.is(code, 0, output);
   t.deepEqual(report.rounds.map(({ fault, checks }) => [fault, checks.find(({ check }) => check === 'cutover-effect')?.what]), [
-    ['back-after-first', 'all nodes work in the old way again'], ['back-after-last', 'all nodes work in the old way again'],
-    ...['round-too-early', 'round-skipped'].map((fault) => [fault, 'all nodes work in the new way']), ['node-left-out', 'all nodes work in the new way, but for n1, which had no restart'],
+    ['back-after-first', 'all nodes are back on the old configuration'], ['back-after-last', 'all nodes are back on the old configuration'],
+    ...['round-too-early', 'round-skipped'].map((fault) => [fault, 'the change took effect on all nodes']), ['node-left-out', 'the change took effect on all nodes except n1, which the restarts left out'],
   ]);
   t.deepEqual(report.rounds.map(({ events }) => events.find(({ what: one }) => one.startsWith('the restarts are over'))?.what.replace(/^.*?: /, '')), [
     'n1 and n2 run the original configuration', 'n1 and n2 run the original configuration', 'n1 and n2 run round 2', 'n1 and n2 run round 2',
@@ -76,15 +76,15 @@ test('with downtime all nodes stop before the first one starts, and only a limit
   const slow = { ...file, write: `test $(cat {home}/n[0-9]/config | wc -l) = 2 && { ${TOY.write}; }`, restart: `sleep 3; ${configured('new')}` };
   const [works, limited] = await Promise.all([start('down', file).ran, start('limited', { ...slow, longest_gap: 2 }).ran]);
   t.is(works.code, 0, works.output);
-  t.regex(works.output, /n1, n2 are ended, and started with the new configuration/);
-  t.regex(what(limited, 'longest-gap'), /^(failed|undecided): no write was confirmed for [3-9]/);
+  t.regex(works.output, /n1, n2 are restarted with the new configuration/);
+  t.regex(what(limited, 'longest-gap'), /^(failed|undecided): no write was acknowledged for [3-9]/);
 });
 
 test('clients that are locked out after the change are a failure, with the answer that they got', async (t) => {
   const closed = (command: string): string => `grep -q new {home}/n1/config && { echo status 401; exit 1; }; ${command}`;
   const run = await start('locked', { ...NODES, restart: configured('new'), write: closed(TOY.write), read: closed(TOY.read) }).ran;
   t.is(run.code, 1, run.output);
-  t.regex(what(run, 'clients-served'), /^failed: after the change all calls of the clients failed for 3\d\.\d s; the last answer: exit code 1: status 401$/);
+  t.regex(what(run, 'clients-served'), /^failed: after the change all client calls failed for 3\d\.\d s; the last answer: exit code 1: status 401$/);
 });
 
 test('a node that refuses what the others answer is found, though clients never see it', async (t) => {
@@ -95,9 +95,9 @@ test('a node that refuses what the others answer is found, though clients never 
   });
   const [sound, faulty] = await Promise.all([start('applies', store('')).ran, start('refuses', store('faulty')).ran]);
   t.is(sound.code, 0, sound.output);
-  t.regex(what(sound, 'each-node-answers'), /^passed: asked alone, each node has all values, and so has n\d, which had missed some writes$/);
+  t.regex(what(sound, 'each-node-answers'), /^passed: queried directly, each node has all values, including n\d, which had missed some writes$/);
   t.is(faulty.code, 1, faulty.output);
-  t.regex(what(faulty, 'each-node-answers'), /^failed: n\d, asked alone, refuses \d+ of \d+ keys, and says: permission denied$/);
+  t.regex(what(faulty, 'each-node-answers'), /^failed: n\d, queried directly, refuses \d+ of \d+ keys, and says: permission denied$/);
   t.regex(what(faulty, 'history'), /^passed/);
 });
 
@@ -105,7 +105,7 @@ test('a store that takes no writes ends the command, also where nobody tells who
   const { leader: _leader, lead: _lead, ...file } = TOY;
   const { code, output, report } = await start('refuses-writes', { ...file, write: 'echo disk is full; exit 1' }).ran;
   t.is(code, 4, output);
-  t.regex(report.problem ?? '', /^only 0 of 20 writes were confirmed before the cutover; most calls failed with: exit code 1: disk is full$/);
+  t.regex(report.problem ?? '', /^only 0 of 20 writes were acknowledged before the cutover; most calls failed with: exit code 1: disk is full$/);
 });
 
 test('an error that a node repeats for half a minute is a reason, unless nodes print it when all is well', (t) => {

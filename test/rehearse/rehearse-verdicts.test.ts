@@ -21,7 +21,7 @@ test('a sound store passes, one that loses writes or leaks plaintext after the c
   t.deepEqual([loses.code, failed(loses)], [1, ['history']], loses.output);
   t.deepEqual([leaks.code, failed(leaks)], [1, ['no-plaintext']], leaks.output);
   t.deepEqual([ends.code, failed(ends)], [1, ['nodes-run']], ends.output);
-  t.regex(ends.output, /n1 ended by itself: exit code 3: poisoned/);
+  t.regex(ends.output, /n1 exited unexpectedly: exit code 3: poisoned/);
 });
 
 test('a cutover that deletes old keys fails, and so does one that changes nothing, as far as anything shows it', async (t) => {
@@ -51,7 +51,7 @@ test('a cutover may be a restart of each node, and a node that a fault ends late
   }, 'all-restarted,cutover-twice');
   const { code, output, report } = await run.ran;
   t.is(code, 0, output);
-  t.deepEqual(report.rounds[0]?.events.flatMap(({ what }) => /^(n1 is ended|all nodes killed|over)/.exec(what)?.[0] ?? []), ['n1 is ended', 'all nodes killed', 'over']);
+  t.deepEqual(report.rounds[0]?.events.flatMap(({ what }) => /^(n1 is restarted|all nodes killed|over)/.exec(what)?.[0] ?? []), ['n1 is restarted', 'all nodes killed', 'over']);
   t.deepEqual(report.not_tested, ['cutover-twice: the cluster file has no "cutover"']);
   t.is(readFileSync(join(run.out, 'nodes/1-all-restarted/n1.log'), 'utf8').split('ready').length, 4);
 });
@@ -64,7 +64,7 @@ test('a failure is run again, and without the cutover; the data of the first one
   const { code, output, report: { rounds: [round] } } = await run.ran;
   t.is(code, 1, output);
   t.deepEqual([round?.repeats, round?.without_cutover], [true, { runs: 3, failed: 3 }]);
-  t.regex(output, /Without the cutover 3 of 3 runs failed: it does not take the cutover/);
+  t.regex(output, /Without the cutover 3 of 3 runs failed, so the failure also occurs without it/);
   t.regex(output, /\d+ times +a call failed: exit code 1: disk 7 is full/);
   t.true(existsSync(join(run.out, 'data-of-seed-1/n1/log')));
 });
@@ -79,8 +79,8 @@ test('what the file does not declare is named as not tested, and a cluster that 
   t.is(alone.code, 5, alone.output);
   t.regex(alone.output, /0 of 1 rehearsals passed, not tested: key-rotated-around, isolation/);
   const refuses = await start('refuses', { ...TOY, cutover: 'false' }, 'slow-links', ['--for', '1h']).ran;
-  t.deepEqual([refuses.code, refuses.report.not_tested], [5, ['slow-links: a cutover on such links is not confirmed without a fault either']], refuses.output);
+  t.deepEqual([refuses.code, refuses.report.not_tested], [5, ['slow-links: even without this fault, no cutover was confirmed at this link latency']], refuses.output);
   const never = await start('never', { ...TOY, start: 'echo no disk {port} {dir}; exit 1' }).ran;
   t.deepEqual([never.code, never.report.verdict], [4, 'not-driven']);
-  t.regex(never.output, /the cluster could not be run: n1 has ended with 1: no disk/);
+  t.regex(never.output, /the cluster could not be run: n1 exited with 1: no disk/);
 });

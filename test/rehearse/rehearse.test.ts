@@ -24,7 +24,7 @@ for (const [signal, exitCode] of [['SIGINT', 130], ['SIGQUIT', 131]] as const) {
     const { code, output, report } = await run.ran;
     t.is(code, exitCode, output);
     t.notThrows(() => rehearsal.parse(report));
-    t.deepEqual([report.verdict, report.problem], ['undecided', `${signal} has ended it`]);
+    t.deepEqual([report.verdict, report.problem], ['undecided', `interrupted by ${signal}`]);
     t.deepEqual([alive(run.temporary), readdirSync(run.temporary)], [[], ['runs']]);
   });
 }
@@ -83,9 +83,9 @@ test('a placeholder is filled in, or refused before the start', (t) => {
     writeFileSync(path, JSON.stringify({ ...TOY, ...more }));
     return t.throws(() => readClusterFile(path))?.message.replace(/^.*?, line \d+: /, '') ?? '';
   };
-  t.is(said({ cutover: 'echo {address}' }), 'cutover: {address} is that of one node, and this command is for all of them; use {n1} for the address of one node, or {addresses} for all, with commas');
-  t.is(said({ leader: 'echo {port2}' }), 'leader: {port2} is that of one node, and this command is for all of them; use {n1_2} for the address of one node, or {addresses2} for all, with commas');
-  t.is(said({ before: 'ls {dir}' }), 'before: {dir} is that of one node, and this command is for all of them');
+  t.is(said({ cutover: 'echo {address}' }), 'cutover: {address} refers to one node, but this command runs once for the whole cluster; use {n1} for the address of one node, or {addresses} for all, with commas');
+  t.is(said({ leader: 'echo {port2}' }), 'leader: {port2} refers to one node, but this command runs once for the whole cluster; use {n1_2} for the address of one node, or {addresses2} for all, with commas');
+  t.is(said({ before: 'ls {dir}' }), 'before: {dir} refers to one node, but this command runs once for the whole cluster');
   t.is(said({ cutover: 'echo {key}' }), 'cutover: {key} belongs to "write" and "read", and is not known here');
   t.is(said({ cutover: 'echo {n2}' }), 'cutover: there is no node for {n2}: the cluster has 1');
   t.is(said({ peer: '{addresses}' }), 'peer: {addresses} is not known here: this text is for one other node, with {id} and {address}');
@@ -114,10 +114,10 @@ test('"write" and "read" know the node whose turn it is', async (t) => {
 test('an entry that another one makes useless is named', (t) => {
   const file: ClusterFile = { ...TOY, absent: 'none' };
   t.deepEqual(unusedEntries(file), []);
-  t.deepEqual(unusedEntries({ ...file, client: 'redis://{address}' }), ['not used: write, read, absent; "client" does this']);
-  t.deepEqual(unusedEntries({ ...file, client: 'mine', client_for: ['write', 'cutover'] }), ['not used: write, cutover; "client" does this']);
+  t.deepEqual(unusedEntries({ ...file, client: 'redis://{address}' }), ['not used: write, read, absent; "client" makes these calls']);
+  t.deepEqual(unusedEntries({ ...file, client: 'mine', client_for: ['write', 'cutover'] }), ['not used: write, cutover; "client" makes these calls']);
   t.deepEqual(unusedEntries({ ...file, client: 'mine', ready_command: 'true', peer: 'x', add: 'y' }), [
-    'not used: write, read, absent; "client" does this', 'not used: ready_command; the file has "ready_text"', 'not used: peer; no command has {peers}', 'not used: add; the file has no "join"',
+    'not used: write, read, absent; "client" makes these calls', 'not used: ready_command; the file has "ready_text"', 'not used: peer; no command has {peers}', 'not used: add; the file has no "join"',
   ]);
 });
 
@@ -144,7 +144,7 @@ test.serial('an example is written into a new directory only', async (t) => {
   };
   t.is(await write('nats', 'my nats'), "0 cutcheck: wrote the example nats. Try it: cutcheck rehearse 'my nats/cluster.json' --faults none");
   t.is(readClusterFile(join(home, 'my nats/cluster.json')).name, 'NATS JetStream');
-  t.regex(await write('etcd', 'my nats'), /^2 .*my nats: expected a new or an empty directory, and there are files; name another/);
+  t.regex(await write('etcd', 'my nats'), /^2 .*my nats: expected a new or an empty directory, got existing files; name another/);
   t.regex(await write('consul'), /^2 .*there is no example "consul"; there are: nats, etcd, zookeeper/);
 });
 

@@ -16,9 +16,9 @@ test('a sharded store survives its cutover, and the report names the index of ea
   const { code, output, report } = await start('sharded', SHARDED).ran;
   t.is(code, 0, output);
   const of = (name: string): string => report.rounds[0]?.checks.find(({ check }) => check === name)?.what ?? '';
-  t.regex(of('one-cutover'), /^group a: it is at \d+ in all logs that go back so far; group b: it is at \d+ in all logs that go back so far$/);
-  t.regex(of('encrypted-after'), /^group a: all \d+ entries of clients after \d+ are; group b: all \d+ entries of clients after \d+ are$/);
-  t.regex(of('no-nonce-twice'), /^group a: \d+ nonces, and none twice; group b: /);
+  t.regex(of('one-cutover'), /^group a: the cutover entry is at index \d+ in all logs that cover that index; group b: the cutover entry is at index \d+ in all logs that cover that index$/);
+  t.regex(of('encrypted-after'), /^group a: all \d+ client entries after index \d+ are encrypted; group b: all \d+ client entries after index \d+ are encrypted$/);
+  t.regex(of('no-nonce-twice'), /^group a: \d+ nonces, none of them reused; group b: /);
 });
 
 test('a sharded store of which one group is not cut over fails, and the report names that group', async (t) => {

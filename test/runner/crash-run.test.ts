@@ -29,10 +29,10 @@ test('every passage of every point is gone through, on both disks, and what hold
 test('a third state behind a crash, a store ahead of the sidecar, and a point that is reached for ever', async (t) => {
   const third = await run('third-state', [one], { crash: 'fsm', run: ['invariants/i10*'], skip: ['invariants/i8*'] });
   t.like(third.report.failures[0], { check: 'invariants/i10-replay-total', kind: 'answer' });
-  t.regex(third.report.failures[0]?.expected ?? '', /a store as before or after an entry of the step: applied/);
+  t.regex(third.report.failures[0]?.expected ?? '', /a store that matches the state before or after one of the step's entries: applied/);
   t.true(third.report.crashes.survived < third.report.crashes.run);
   const ahead = await run('store-before-sidecar', [one], { crash: 'fsm', run: ['invariants/i10*'], skip: ['invariants/i8*'] });
-  t.regex(ahead.report.failures[0]?.expected ?? '', /as far as the sidecar/);
+  t.regex(ahead.report.failures[0]?.expected ?? '', /level with the sidecar/);
   const forever = await run('dies-at-first-passage', [one], { declared: DISKS.virtual, crash: 'sidecar', run: ['invariants/i10*'] });
   t.regex(forever.report.failures.map(({ got }) => got).join(), /reached again and again/);
 });
@@ -61,7 +61,7 @@ test('what a crash leaves is judged under proposal too, by a check of its own, a
   const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
   t.regex(text, /FAIL crashes\/before-or-after {3}base\/applied-index\n/);
   t.regex(text.replace(/\s+/g, ' '), /In this case, n1 is made to crash at "fsm" during step 4, and restarts\. 1/);
-  t.regex(text, /fails on n1 in extra\/toy\/one@(virtual:)?fsm#1, at step 4\n {7}expected a store as before or after/);
+  t.regex(text, /fails on n1 in extra\/toy\/one@(virtual:)?fsm#1, at step 4\n {7}expected a store that matches the state before or after/);
   t.is(report.causes?.[0]?.step?.number, 4);
   t.regex(text, /crashes at 1 point: 0 of 10 survived .*\nnot survived: extra\/toy\/one@.*fsm#1, .* and 7 more\n/);
 });

@@ -303,6 +303,6 @@ test('a log that a crash leaves longer than it ever was is no state before or af
     if (right().ok?.['crashed'] !== undefined && head !== undefined) node.write('log', [...node.log, { ...head, index: `${node.last + 1}` }, { ...head, index: `${node.last + 2}` }]);
   };
   const { report } = await run({ append }, [{ ...deposed, crashable: true }], { crash: 'log', run: ['crashes/*'] });
-  t.regex(report.failures[0]?.expected ?? '', /a log as before or after the step, with its last entry at/);
+  t.regex(report.failures[0]?.expected ?? '', /the log from before or after the step, which ends at index/);
   t.true(report.crashes.survived < report.crashes.run);
 });

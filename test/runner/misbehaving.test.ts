@@ -78,13 +78,13 @@ test.serial('what cannot be driven is told in a sentence, in time, and with the 
     [[orphaned], /could not be started: the file exists, but not the interpreter in its first line \(ENOENT\)\.$/],
     [[join(plain, 'below')], /could not be started: part of its path is not a directory \(ENOTDIR\)\.$/],
     [[plain], /could not be started: it is not executable \(EACCES\)\.$/],
-    [node("console.error('no config'); process.exit(3)"), /exited with code 3, before it answered hello; last on stderr: no config; the same at each of 3 starts; see \/.+\/docs\/adapter-guide\.md/],
+    [node("console.error('no config'); process.exit(3)"), /exited with code 3, before it answered hello; last on stderr: no config; gave up after 3 failed starts; see \/.+\/docs\/adapter-guide\.md/],
     [node("console.log('Listening on 80'); setInterval(() => {}, 1e5)"), /printed this line, which is not JSON: Listening on 80.*only the protocol may write to stdout/],
     [node('process.exit(0)'), /exited with code 0, before it answered hello; nothing was written to stderr/],
     [['/bin/cat'], /printed a reply|printed a line|answered hello/],
     [puppet('hello-twice'), /answered id 0 a second time/],
     [puppet('hello-refused'), /answered hello with "refused"/],
-    [puppet('declares-its-pid'), /declares something else after a restart/],
+    [puppet('declares-its-pid'), /changed its reply to hello after a restart/],
   ];
   for (const [command, sentence] of table) {
     const { report } = await judged(command, troubled());
@@ -98,7 +98,7 @@ test('an adapter that never answers ends the run after three starts', async (t) 
   const mark = marker();
   const { report } = await judged([process.execPath, '-e', "process.on('SIGTERM', () => {}); setInterval(() => {}, 1e5)", mark], troubled());
   t.is(report.verdict, 'not-driven');
-  t.regex(report.problem ?? '', /did not answer hello within \d+(\.\d)? s; .*the same at each of 3 starts; see \/.+\/docs\/adapter-guide\.md/);
+  t.regex(report.problem ?? '', /did not answer hello within \d+(\.\d)? s; .*gave up after 3 failed starts; see \/.+\/docs\/adapter-guide\.md/);
   t.deepEqual(alive(mark), []);
 });
 

@@ -58,7 +58,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['the last by name', member(3, 'entry', 'last'), /^step 4: entry: expected another name than "last"/],
   ['more proposals than a node remembers', (steps) => { for (let at = 0; at < 100; at += 1) steps.push({ on: 'n1', op: 'propose', source: 'client-write', payload: { text: 'x' }, ticket: `many-${at}` }); }, /^expected at most 100 steps "propose" on n1, since a node may forget older ones, got 102$/],
   ['a condition of no name', member(8, 'if', 't-two'), /^step 9: if: expected the name of a ticket, call, entry or snapshot from an earlier step \(term-1, t-boot, boot, t-one\), got "t-two"$/],
-  ['a check on a condition', member(8, 'checks', says({ ok: { form: 'plain' } })), /^step 9: if: expected checks that also accept the refusal for which "t-one" does not exist, got "x"$/],
+  ['a check on a condition', member(8, 'checks', says({ ok: { form: 'plain' } })), /^step 9: if: the store may refuse "t-one", so the check "x" must also accept a refusal$/],
   ['an unknown phase', member(10, 'until', 'closed'), /^step 11: until: expected "idle" or "gated" or .*, got "closed"$/],
   ['an unknown caller', member(7, 'source', 'user'), /^step 8: source: expected .*"client-write" or .*, got "user"$/],
   ['a key of no name in a proposal', (steps) => { steps[2] = { on: 'n1', op: 'propose', source: 'registration', payload: { registration: { key: 'raff', node: 'n1', epoch: 1 } }, ticket: 't-boot' }; }, /^step 3: payload: expected a key of this scenario \(storage, raft\), got "raff"$/],

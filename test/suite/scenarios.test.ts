@@ -108,7 +108,7 @@ const BAD: readonly (readonly [what: string, change: Change, message: RegExp])[]
   ['a step of a closed node', before(6, { on: 'n1', op: 'state' }), /^step 7 \(n1 state\): expected n1 to be open, got a closed node$/],
   ['a second open', before(1, { on: 'n1', op: 'open' }), /^step 2 \(n1 open\): expected n1 to be closed, got an open node$/],
   ['an append after a halt', (steps) => { checkOf(steps[3])['expect'] = { halted: { reasons: 'any' } }; steps.splice(4, 0, { on: 'n1', op: 'append', entries: ['write'] }); }, /^step 5 \(n1 append\): expected n1 to run, got a node that has halted/],
-  ['two checks of a name', (steps) => { checkOf(steps[4])['check'] = 'all'; }, /^step 5 \(n1 state\): expected a check of its own name, got "all", which step 4 \(n1 apply\) has$/],
+  ['two checks of a name', (steps) => { checkOf(steps[4])['check'] = 'all'; }, /^step 5 \(n1 state\): duplicate check name "all", first used at step 4 \(n1 apply\)$/],
   ['a check of nothing', checked((check) => { delete check['expect']; }), /^step 4 \(n1 apply\), check all: expected expect, any_of or never, got none of them$/],
   ['two kinds of expectation', checked((check) => { check['any_of'] = [{ ok: {} }, { refused: 'any' }]; }), /check all: expected expect or any_of, got both$/],
   ['a check that all answers fit', checked((check) => { delete check['expect']; check['any_of'] = [{ ok: {} }, { refused: 'any' }, { halted: { reasons: 'any' } }]; }), /check all: expected a check that can fail/],
@@ -346,7 +346,7 @@ test('show prints scenarios, their checks and invariants so that they can be rea
   const crashes = shownScenario('snapshot/dies-on-the-way', suite);
   t.is(crashes?.run, 'cutcheck replay snapshot/dies-on-the-way -- COMMAND', 'it has no check that a run could be told to make');
   const item = shownScenario('TestQuiescenceBarrier_DrainsInFlightProposals', suite);
-  t.regex(item === null ? '' : scenarioPage(item).join('\n'), /^verification item TestQuiescenceBarrier_.*\n.*2 scenarios answer it:\n\n {2}barrier\/drains-all-that-is-in-flight {2}\w.*\n {2}barrier\/six-steps {2}.*\n\nRun it: cutcheck run --run 'barrier\/drains-all-that-is-in-flight\/\*' --run 'barrier\/six-steps\/\*' -- COMMAND$/);
+  t.regex(item === null ? '' : scenarioPage(item).join('\n'), /^verification item TestQuiescenceBarrier_.*\n.*2 scenarios cover it:\n\n {2}barrier\/drains-all-that-is-in-flight {2}\w.*\n {2}barrier\/six-steps {2}.*\n\nRun it: cutcheck run --run 'barrier\/drains-all-that-is-in-flight\/\*' --run 'barrier\/six-steps\/\*' -- COMMAND$/);
   t.throws(() => shown('a/goof', undefined, scenarioIds(mine)), { instanceOf: UsageError, message: /nearest: a\/good/ });
   for (const id of scenarioIds(suite)) t.truthy(shownScenario(id, suite), id);
 });

@@ -29,7 +29,7 @@ Exit codes:
   1    refused, and nothing has changed; for "get": there is no such key; for "health": the group is not healthy
   2    usage or input error
   4    the node could not be reached, or did not answer; nothing has changed
-  6    the result is indeterminate: the call may still take effect, or some groups are left. Check with "status" before you retry: "rotate-dek" is not idempotent
+  6    the result is indeterminate: the call may still take effect, or it failed for some groups. Check with "status" before you retry: "rotate-dek" is not idempotent
   70   an internal error of cutcheck`;
 
 /** What a subcommand has of its node. */
@@ -40,7 +40,7 @@ export interface Session {
 
 /** Makes a subcommand with the options that all of them have. */
 export const callsOf = (admin: Command) => (name: string, description: string): Command => tlsOptions(admin.command(name).description(description))
-  .addOption(addressOption('--endpoint', 'address of the node, or of several members of its group, with commas between them'))
+  .addOption(addressOption('--endpoint', 'address of the node, or a comma-separated list of members of its group'))
   .option('--group <name>', 'the group, where the node has several (default: a for "put", "get" and "client"; for other calls each of them, one after the other)', groupOf)
   .option('--timeout <ms>', 'deadline of the whole call', millisOf, 10_000)
   .option('--json', 'print the answer as JSON')
@@ -96,7 +96,7 @@ async function askEach(groups: readonly string[], clientOf: (group: string) => G
   if (failed.size === 0) return;
   const [code, ...codes] = new Set(failed.values());
   process.exitCode = failed.size === groups.length && codes.length === 0 ? code : UNKNOWN;
-  if (failed.size < groups.length) tell(`done for ${groups.filter((group) => !failed.has(group)).join(', ')}; left: ${[...failed.keys()].join(', ')}. The same call continues with these`);
+  if (failed.size < groups.length) tell(`succeeded for ${groups.filter((group) => !failed.has(group)).join(', ')}; failed for ${[...failed.keys()].join(', ')}. Repeat the command to retry the failed groups`);
 }
 
 /** What a call comes to: its answer, or the exit code of a failure, which is told. */

@@ -5,7 +5,7 @@ import { printJson, printLines } from '../../shared/print.js';
 import type { Audited } from '../../rehearse/audit.js';
 
 const HELP = `
-Each file is one of these, in JSON or as lines of JSON. Of a directory, the .json, .jsonl and .ndjson files are read; other files are named.
+Each file is one of these, in JSON or as lines of JSON. Of a directory, the .json, .jsonl and .ndjson files are read; other files are listed as not read.
 
   the log of a node      {"index": "7", "term": "2", "form": "cutover"}
                          {"index": "8", "term": "2", "form": "sealed", "keyId": 2, "nonce": "d4c0…"}
@@ -15,9 +15,9 @@ Each file is one of these, in JSON or as lines of JSON. Of a directory, the .jso
   a store with several   {"index": "7", "term": "2", "form": "cutover", "group": "b"}
   Raft groups            "group" names the group of an entry, and also that of a sidecar. Each group is checked separately: it has its own indexes, cutover and keys.
                          One file may have the entries of all groups of a node.
-  calls of clients       {"key": "k1", "does": "write", "value": "a", "start": 12, "end": 15}
-                         "does" is "write" or "read". Each write has a value of its own. "end" is null when the result of the write is indeterminate;
-                         "value" is null when a read found nothing. Leave out calls that were refused, and all calls of keys that were deleted. All files have the same clock.
+  a client history       {"key": "k1", "does": "write", "value": "a", "start": 12, "end": 15}
+                         "does" is "write" or "read". Each write must have a unique value. "end" is null when the result of the write is indeterminate;
+                         "value" is null when a read found nothing. Leave out calls that were refused, and all calls of keys that were deleted. All files must use the same clock.
   the sidecar of a node  {"raft_envelope_cutover_index": 7}
 
 Letter case, "_" and "-" in the name of a field do not matter. A "term", "keyId" or "nonce" that is null or "" is absent.
@@ -29,7 +29,7 @@ Exit codes:
   0    conformant: all that could be tested has passed
   1    nonconformant: a check has failed
   2    usage or input error
-  3    undecided: the files do not show the cutover, nothing after it, or not the key of a repeated nonce
+  3    undecided: the files lack the cutover entry, any entry after it, or the key id of a repeated nonce
   5    there was nothing to check
   70   an internal error of cutcheck`;
 
@@ -50,4 +50,4 @@ export function register(program: Command): void {
 }
 
 const judgedText = ({ logs, sidecars, calls }: Audited['judged']): string =>
-  `judged: ${[count(logs, 'log'), ...sidecars === 0 ? [] : [count(sidecars, 'sidecar')], ...calls === 0 ? [] : [count(calls, 'call of a client', 'calls of clients')]].join(', ')}`;
+  `judged: ${[count(logs, 'log'), ...sidecars === 0 ? [] : [count(sidecars, 'sidecar')], ...calls === 0 ? [] : [count(calls, 'client call')]].join(', ')}`;

@@ -24,7 +24,7 @@ export const addressSource = (flag: '--endpoint' | '--listen', command: Command)
 
 /** How many groups a node has. */
 export const groupsOption = (): Option =>
-  new Option('--groups <n>', 'number of Raft groups per node, named a, b, c and so on; new ones begin empty (default: those that it has; one in a new directory)').argParser(groupCountOf);
+  new Option('--groups <n>', 'number of Raft groups per node, named a, b, c and so on; new ones begin empty (default: the groups in its directory, or 1 for a new directory)').argParser(groupCountOf);
 
 /** By which rules a node goes: only the repaired design is sound. */
 export const compositionOption = (): Option =>
@@ -53,7 +53,7 @@ export const tlsOptions = (command: Command): Command => command
 export function tlsOf({ tlsCert, tlsKey, tlsCa }: TlsFlags): TlsMaterial | null {
   if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return null;
   if (tlsCert === undefined || tlsKey === undefined || tlsCa === undefined) {
-    throw new UsageError('--tls-cert, --tls-key and --tls-ca: expected all three, since both sides show a certificate');
+    throw new UsageError('--tls-cert, --tls-key and --tls-ca: expected all three, since TLS is mutual');
   }
   const [certificate, key, authority] = [
     pemOf('--tls-cert', tlsCert, 'a certificate', (cert) => createSecureContext({ cert })),

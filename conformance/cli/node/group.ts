@@ -42,12 +42,12 @@ export function register(program: Command): void {
 async function serve(directory: string, { listen, composition, groups }: { readonly listen: string; readonly composition: string; readonly groups?: number }, command: Command): Promise<void> {
   const first = addressOf(addressSource('--listen', command), listen);
   checkListen(first, { tls: false, insecure: false });
-  if (first.port > 65_533) throw new UsageError(`--listen: a port up to 65533 was expected, and ${first.port} came: the other nodes take the next two`);
+  if (first.port > 65_533) throw new UsageError(`--listen: expected a port up to 65533, got ${first.port}: the other nodes use the next two`);
   const ports = first.port === 0 ? await freePorts(NAMES.length, first.host) : NAMES.map((_, at) => first.port + at);
   const addresses = ports.map((port) => ({ ...first, port }));
   makeOwnDirectory(directory);
   const kek = join(directory, 'kek');
-  if (!existsSync(kek) && makeKekFile(kek)) tell(`made a KEK file for all three, ${kek}: whoever has it can read the data`);
+  if (!existsSync(kek) && makeKekFile(kek)) tell(`created the KEK file ${kek} for all three nodes: anyone who has it can read the data`);
   const commands = NAMES.map((name, at) => [
     'node', '--data', join(directory, name), '--kek', kek, '--id', name, '--listen', addressText(addresses[at] ?? first),
     ...NAMES.flatMap((other, of) => other === name ? [] : ['--peer', `${other}=${addressText(addresses[of] ?? first)}`]),
@@ -76,7 +76,7 @@ async function serve(directory: string, { listen, composition, groups }: { reado
       node.on('close', (code, signal) => {
         resolve();
         if (stops) return;
-        tell(`${name} has ended (${signal ?? code}). To start it again: ${shellWords(['cutcheck', ...command])}`);
+        tell(`${name} exited (${signal ?? code}). To start it again: ${shellWords(['cutcheck', ...command])}`);
         if (ready) return;
         process.exitCode = NOT_STARTED;
         stop();

@@ -29,7 +29,7 @@ export function registerMembers(admin: Command): void {
     return { lines: members.map(({ id, address, role, leads }) => `id=${id} address=${address} role=${leads ? 'leader' : role}`), json: { members: members.map(({ id, address, role, leads }) => ({ id, address, role, leads })) } };
   }));
 
-  call('health', 'tell whether the group is healthy: who leads, who answers, who lags, and what to do').action(askedOfEach(async ({ client }) => {
+  call('health', 'report the health of the group: the leader, unreachable and lagging members, and what to do').action(askedOfEach(async ({ client }) => {
     const { leader, members, problems } = healthOf(await askAll(client.addresses, (address) => client.node(address)));
     if (problems.length > 0) process.exitCode = REFUSED;
     const outcome = problems.length === 0 ? 'healthy' : 'unhealthy';
@@ -86,7 +86,7 @@ async function promoted(client: GroupClient, name: string, timeout: number, prom
       last = now;
       if (performance.now() + AGAIN_MS > deadline) throw error;
       if (performance.now() > begun + silentMs && (installs || has > 0n)) {
-        tell(`after ${Math.round((performance.now() - begun) / 1_000)} s ${name} ${installs ? 'is getting a snapshot' : `has the log up to ${has} of ${applied}`}`);
+        tell(`after ${Math.round((performance.now() - begun) / 1_000)} s ${name} ${installs ? 'is receiving a snapshot' : `has replicated up to index ${has} of ${applied}`}`);
         silentMs *= 2;
       }
       await after(AGAIN_MS);

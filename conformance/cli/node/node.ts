@@ -49,8 +49,8 @@ export function register(program: Command): void {
     .addOption(addressOption('--listen', 'gRPC address; with port 0 the system chooses one'))
     .addOption(new Option('--insecure-listen', 'serve without TLS on an address that others can reach'))
     .addOption(groupsOption())
-    .option('--peer <id=host:port>', 'another member of its group, which listens there; repeatable. An address learned later takes precedence, until this option changes', (text: string, before: readonly Peer[] = []) => [...before, ...peersOf('--peer', text)])
-    .option('--join', 'the group runs already, and "admin add-member" brings this node in; any member is enough as --peer')
+    .option('--peer <id=host:port>', 'id and address of another member of the group; repeatable. An address learned later takes precedence, until this option changes', (text: string, before: readonly Peer[] = []) => [...before, ...peersOf('--peer', text)])
+    .option('--join', 'join a running group, once "admin add-member" adds this node; one --peer is enough')
     .addOption(compositionOption())
     .addHelpText('after', HELP)
     .action(serve);
@@ -98,7 +98,7 @@ function whyOf(error: unknown, data: string): string {
     return `${error.message}. Try again when "cutcheck admin health" says healthy. `
       + `Until then, start it with the groups that it has: ${commandWithoutGroups()}`;
   }
-  if (error instanceof CallFailed) return `no member of the group has told who belongs to it: ${error.message}`;
+  if (error instanceof CallFailed) return `could not get the membership from any peer: ${error.message}`;
   if (error instanceof ListenFailed || (error instanceof Error && systemCode(error) !== null)) return error.message;
   throw error;
 }

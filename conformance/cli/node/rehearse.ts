@@ -9,31 +9,31 @@ interface Flags {
 }
 
 const HELP = `
-It starts the cluster that the file describes, writes and reads all the time, requests the cutover or restarts one node after the other, and checks the client history. It stops all processes that it started.
+It starts the cluster that the file describes, writes and reads continuously, requests the cutover or performs a rolling restart, and checks the client history. It stops all processes that it started.
 
 Exit codes:
   0    conformant: all that could be tested has passed
   1    nonconformant: a check has failed
   2    usage or input error
-  3    undecided: the machine was too busy to tell; run it again
+  3    undecided: the machine was too busy for a verdict; run it again
   4    the cluster could not be run, or your client program or a command has crashed
-  5    nothing was tested: the file allows none of the faults, or no fault had its effect
+  5    nothing was tested: the file allows none of the faults, or no fault took effect
   70   an internal error of cutcheck
   129, 130, 131, 143  ended by SIGHUP, SIGINT, SIGQUIT, SIGTERM`;
 
 export function register(program: Command): void {
   program.command('rehearse').argument('[file]', 'the cluster file', 'cluster.json')
     .description('test a cutover or another rolling change on a real cluster, with fault injection')
-    .option('--init', 'write the file, for the group that comes with cutcheck, with comments on what to change')
+    .option('--init', 'write a cluster file for the bundled reference server, with comments on what to change')
     .option('--example <name>', 'write the files of an example into a directory: nats, etcd or zookeeper')
     .option('--list', 'list the faults')
-    .option('--faults <names>', 'only these, with commas (default: each once, without those that --list marks)')
+    .option('--faults <names>', 'comma-separated faults to inject (default: each once, without those that --list marks)')
     .addOption(new Option('--seed <n>', 'seed of the fault schedule (default: random)').argParser(seedOf))
     .addOption(new Option('--for <time>', 'run for this long, such as 10m or 90s').argParser(timeOf))
     .addOption(new Option('--cutover-takes <ms>', 'how long a cutover takes without a fault (default: measured first)').argParser(millisecondsOf))
     .option('--no-repeat', 'do not rerun a failed rehearsal to shrink its faults and to see whether it needs the cutover')
-    .option('--out <dir>', 'directory for report.html, report.json, junit.xml, and what the nodes print', './cutcheck-rehearsal')
-    .option('--keep', 'keep the data of the first rehearsal that fails there too')
+    .option('--out <dir>', 'directory for report.html, report.json, junit.xml, and the output of the nodes', './cutcheck-rehearsal')
+    .option('--keep', "also keep the nodes' data of the first failed rehearsal in that directory")
     .addOption(new Option('--jobs <n>', 'number of clusters to run in parallel (default: by the number of CPUs)').argParser(jobsOf))
     .option('--any-address', 'allow commands that name addresses of other machines')
     .addHelpText('after', HELP)

@@ -118,7 +118,7 @@ export class Sessions {
       this.#first ??= session.hello;
       if (!sameDeclaration(this.#first, session.hello)) {
         await this.end();
-        throw new HandshakeError('declares something else after a restart than before', true);
+        throw new HandshakeError('changed its reply to hello after a restart', true);
       }
     } catch (error) {
       this.throwIfInterrupted();
@@ -127,7 +127,7 @@ export class Sessions {
       this.#options.onEvent({ type: 'failed-start', process: number, detail: error.message });
       this.#failedStarts += 1;
       if (error.final) throw new NotDriven(`the adapter ${error.message}; ${HELP}.`);
-      if (this.#failedStarts === FAILED_STARTS) throw new NotDriven(`the adapter ${error.message}; the same at each of ${count(FAILED_STARTS, 'start')}; ${HELP}.`);
+      if (this.#failedStarts === FAILED_STARTS) throw new NotDriven(`the adapter ${error.message}; gave up after ${count(FAILED_STARTS, 'failed start')}; ${HELP}.`);
     }
   }
 }

@@ -23,16 +23,16 @@ const endOf = ({ end }: ClientCall): number => end ?? Infinity;
 /** @param time prints a moment of the calls */
 export function told(calls: readonly ClientCall[], { key, why, calls: contradict }: Unexplained, time: (at: number) => string): Told {
   const old = [...grouped(calls, (call) => call.key).values()].flatMap(oldReads);
-  const sentence = ({ read, newer, since }: OldRead): string => `${read.key} had ${shown(read.value)} at ${time(endOf(read))}, though ${shown(newer)} was there at ${time(since)}`;
+  const sentence = ({ read, newer, since }: OldRead): string => `${read.key} had ${shown(read.value)} at ${time(endOf(read))}, though ${shown(newer)} was already stored at ${time(since)}`;
   const gone = old.find(({ stayed, again }) => stayed && again === null);
   if (gone !== undefined) return gone.read.value === null ? { kind: 'lost', what: `a value is lost: ${sentence(gone)}, and it did not come back` } : { kind: 'older', what: `an older value came back, and stayed: ${sentence(gone)}` };
   const stale = old.find(({ again }) => again !== null);
   if (stale !== undefined) return { kind: 'stale', what: `${count(old.length, 'stale read')}: ${sentence(stale)}, and was read again at ${time(stale.again ?? 0)}` };
   const [first] = old;
-  if (first !== undefined) return { kind: 'other', what: `an older value came back: ${sentence(first)}; nobody read the newer one again` };
+  if (first !== undefined) return { kind: 'other', what: `an older value came back: ${sentence(first)}; no later read returned the newer value` };
   const turns = backAndForth(contradict);
   if (turns !== null) return { kind: 'stale', what: `a stale read: ${key} had ${turns.map((call) => `${shown(call.value)} at ${time(endOf(call))}`).join(', then ')}` };
-  return { kind: 'other', what: `no order of the calls explains the answers for ${key}: ${why}` };
+  return { kind: 'other', what: `the history of ${key} is inconsistent: ${why}` };
 }
 
 /** The old reads of one key, by their times. */

@@ -20,7 +20,7 @@ export async function notReplaced(leader: Member, { cluster: { members }, client
     for (const deadline = clients.now + patient(ELECTION_MS); clients.now < deadline; await after(LOOK_MS)) {
       const next = await witness.ask();
       if (next === null || next === leader.id || members.every(({ id }) => id !== next)) continue;
-      happened(`${names} say that ${next} leads now`);
+      happened(`${names} report ${next} as the new leader`);
       return null;
     }
   } finally {
@@ -28,5 +28,5 @@ export async function notReplaced(leader: Member, { cluster: { members }, client
   }
   // Only a leader can confirm a write. If one was confirmed, the others have a leader, even though they name none.
   if (clients.since(from + UNDER_WAY_MS, 'write').length > 0) return null;
-  return `${names} elected no other leader within ${((clients.now - from) / 1000).toFixed(0)} s, and confirmed no write`;
+  return `${names} elected no other leader within ${((clients.now - from) / 1000).toFixed(0)} s, and acknowledged no write`;
 }

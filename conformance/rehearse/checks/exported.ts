@@ -64,7 +64,7 @@ export function* valuesIn(path: string, name = path): Generator<Exported> {
     [text, at, start] = [text.slice(done), at - done, Math.min(start, 0)];
   }
   if (start >= 0) yield valueOf(text.slice(start), begun);
-  if (inList) throw new InputError(`${name}: line ${line}: expected "]" behind the last entry, got the end: is the file whole?`);
+  if (inList) throw new InputError(`${name}: line ${line}: expected "]" after the last entry, got the end of the file: is it truncated?`);
 }
 
 /** @throws InputError that names the line and the member with a mistake */

@@ -47,7 +47,7 @@ export const missedItsFault = (checks: readonly Check[]): boolean => checks.some
 /** What tells something without a cutover too. */
 export const WITHOUT_CUTOVER: readonly string[] = ['history', 'old-keys', 'nodes-run', 'writes-return', 'longest-gap', 'new-leader', 'each-node-leads', 'each-node-answers', 'all-catch-up'];
 
-/** The calls of the clients, as far as the file does not excuse them. */
+/** The client calls, as far as the file does not excuse them. */
 export const judgedCalls = ({ stale_reads: stale }: Pick<ClusterFile, 'stale_reads'>, { calls, settled }: Pick<Seen['clients'], 'calls' | 'settled'>): readonly ClientCall[] => stale === true ? forgiven(calls, settled) : calls;
 
 type Told = Omit<Check, 'check'>;
@@ -73,17 +73,17 @@ function oldKeys({ stale_reads: excused }: ClusterFile, { old: { values, answers
     return { verdict: 'failed', what: `${gone.length} of ${all} from before the cutover ${gone.length === 1 ? 'has' : 'have'} ${first.got === null ? 'no value any more' : 'another value'}${under(wrong.leader)}, ${first.key} among them` };
   }
   const stale = answers.find((one) => one.stale > 0);
-  if (stale !== undefined && excused !== true) return { verdict: 'failed', what: `${stale.stale} of ${all} from before the cutover had a wrong answer${under(stale.leader)}, and the right one later: stale reads` };
-  if (answers.length === 0) return { verdict: 'undecided', what: brokenOff ?? 'nobody answered for them' };
+  if (stale !== undefined && excused !== true) return { verdict: 'failed', what: `${stale.stale} of ${all} from before the cutover returned a wrong value${under(stale.leader)}, and the right one later: stale reads` };
+  if (answers.length === 0) return { verdict: 'undecided', what: brokenOff ?? 'the keys from before the cutover were not read' };
   return { verdict: 'passed', what: `all ${all} from before the cutover have their values${answers.length > 1 ? ` under each of ${answers.length} leaders` : under(answers[0]?.leader ?? null)}` };
 }
 
 function nodesRun({ ended }: Seen): Told {
   const own = ended.filter(({ foreign }) => !foreign);
   const [first] = ended;
-  if (first === undefined) return { verdict: 'passed', what: 'no node ended by itself' };
+  if (first === undefined) return { verdict: 'passed', what: 'no node exited unexpectedly' };
   // If memory runs out, the system kills a process with SIGKILL. So a node that was killed is not a failure of the store for certain.
-  return own.length === 0 ? { verdict: 'undecided', what: `${first.id} was killed, and not by the rehearsal` } : { verdict: 'failed', what: own.map(({ id, why }) => `${id} ended by itself: ${why}`).join('; ') };
+  return own.length === 0 ? { verdict: 'undecided', what: `${first.id} was killed from outside the rehearsal` } : { verdict: 'failed', what: own.map(({ id, why }) => `${id} exited unexpectedly: ${why}`).join('; ') };
 }
 
 /** Reads were answered all the time, and no write was: that is not for want of a processor. */
@@ -95,26 +95,26 @@ function writesReturn({ longest_gap: limit = RECOVERY_MS / 1000 }: ClusterFile, 
   const since = seen.faulted ? 'after the last fault' : 'after the change began';
   if (recovered === null) {
     if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };
-    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was confirmed ${since}, ${clients.since(lastFault, 'read').length} reads were` };
+    return { verdict: refusesWrites(seen, lastFault) || !heldUp(seen, lastFault, clients.now) ? 'failed' : 'undecided', what: `no write was acknowledged ${since}; ${clients.since(lastFault, 'read').length} reads were answered` };
   }
   const took = recovered - lastFault;
-  if (took <= limit * 1000) return { verdict: 'passed', what: `a write was confirmed ${seconds(took)} ${since}` };
-  return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was confirmed ${seconds(took)} ${since}; ${seconds(limit * 1000)} are allowed` };
+  if (took <= limit * 1000) return { verdict: 'passed', what: `a write was acknowledged ${seconds(took)} ${since}` };
+  return { verdict: took - lost(lastFault, recovered) > limit * 1000 ? 'failed' : 'undecided', what: `the first write was acknowledged ${seconds(took)} ${since}; the limit is ${seconds(limit * 1000)}` };
 }
 
 /** Every second counts in which clients could not write, but for those in which a fault lasted. */
 function longestGap({ longest_gap: given, downtime }: ClusterFile, { gap, lost }: Seen): Told {
   if (gap === null) return { verdict: 'undecided', what: 'the run ended too early' };
-  const what = `no write was confirmed for ${seconds(gap.ms)}${gap.what === '' ? '' : `, from this moment on: ${gap.what}`}`;
+  const what = `no write was acknowledged for ${seconds(gap.ms)}${gap.what === '' ? '' : `, starting with this event: ${gap.what}`}`;
   if (given === undefined && downtime === true) return { verdict: 'passed', what: `${what}; "downtime" allows it` };
   const limit = (given ?? LONGEST_GAP_S) * 1000;
-  if (gap.ms <= limit) return { verdict: 'passed', what: `clients could write again after ${seconds(gap.ms)} at the latest` };
+  if (gap.ms <= limit) return { verdict: 'passed', what: `the longest time without an acknowledged write was ${seconds(gap.ms)}` };
   const slow = lost(gap.from, gap.until);
-  return { verdict: gap.ms - slow > limit ? 'failed' : 'undecided', what: `${what}; ${seconds(limit)} are allowed, and the machine took ${seconds(slow)}` };
+  return { verdict: gap.ms - slow > limit ? 'failed' : 'undecided', what: `${what}; the limit is ${seconds(limit)}, and load on this machine explains ${seconds(slow)}` };
 }
 
-const clientsServed = ({ lockedOut }: Seen): Told => lockedOut === null ? { verdict: 'passed', what: 'calls of the clients succeeded after the change' }
-  : { verdict: 'failed', what: `after the change all calls of the clients failed for ${seconds(lockedOut.ms)}; the last answer: ${lockedOut.said}` };
+const clientsServed = ({ lockedOut }: Seen): Told => lockedOut === null ? { verdict: 'passed', what: 'client calls succeeded after the change' }
+  : { verdict: 'failed', what: `after the change all client calls failed for ${seconds(lockedOut.ms)}; the last answer: ${lockedOut.said}` };
 
 /** Who has ended, or repeats an error, does not come back on a faster machine either. */
 function nodesReturn(seen: Seen): Told {
@@ -122,7 +122,7 @@ function nodesReturn(seen: Seen): Told {
   if (halt === null) return answers.some(({ done }) => done) ? { verdict: 'passed', what: `each restarted node came back: ${seen.configurations}` } : { verdict: 'undecided', what: 'not all nodes were restarted' };
   const { nodes, round, why, certain, others } = halt;
   const when = round === 0 ? 'in the rollback' : `in round ${round}`;
-  const who = nodes.length === 0 ? `the cluster was not well before a restart ${when}` : `${nodes.join(', ')} did not come back from ${nodes.length === 1 ? 'its' : 'their'} restart ${when}`;
+  const who = nodes.length === 0 ? `the cluster was not healthy before a restart ${when}` : `${nodes.join(', ')} did not come back from ${nodes.length === 1 ? 'its' : 'their'} restart ${when}`;
   const [last] = answers;
   return { verdict: certain || !heldUp(seen, last?.start ?? 0, last?.end ?? clients.now) ? 'failed' : 'undecided', what: `${who}: ${why}${others === '' ? '' : `. The change stopped there: ${others}`}` };
 }
@@ -134,15 +134,15 @@ function cutoverAnswer(seen: Seen): Told {
   const last = answers.at(-1);
   if (last === undefined) return { verdict: 'undecided', what: 'the cutover was not requested' };
   if (done === undefined) return { verdict: brokenOff !== null || (heldUp(seen, last.start, last.end) && !refusesWrites(seen, last.start)) ? 'undecided' : 'failed', what: `${count(answers.length, 'request')}, and none was confirmed; the last answer: ${last.said}` };
-  if (clients.since(done.end, 'write').length > 0) return { verdict: 'passed', what: `confirmed after ${seconds(done.end - done.start)}, and writes went on` };
-  return { verdict: brokenOff === null && refusesWrites(seen, done.end) ? 'failed' : 'undecided', what: 'it was confirmed, and no write after it was' };
+  if (clients.since(done.end, 'write').length > 0) return { verdict: 'passed', what: `confirmed after ${seconds(done.end - done.start)}, and writes continued` };
+  return { verdict: brokenOff === null && refusesWrites(seen, done.end) ? 'failed' : 'undecided', what: 'the cutover was confirmed, but no later write was acknowledged' };
 }
 
 /** Passes only if something shows that the nodes work in another way than before. */
 function cutoverEffect({ unchanged, answers, back, leftOut }: Seen, shown: readonly Check[]): Told {
   if (!answers.some(({ done }) => done)) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
-  if (back && unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: 'all nodes work in the old way again' } : { verdict: 'failed', what: `still in the new way: ${unchanged.join(', ')}` };
-  if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `all nodes work in the new way${leftOut.length === 0 ? '' : `, but for ${leftOut.join(' and ')}, which had no restart`}` } : { verdict: 'failed', what: `"took_effect" fails for ${unchanged.join(', ')}` };
+  if (back && unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: 'all nodes are back on the old configuration' } : { verdict: 'failed', what: `the new configuration is still in effect on ${unchanged.join(', ')}` };
+  if (unchanged !== null) return unchanged.length === 0 ? { verdict: 'passed', what: `the change took effect on all nodes${leftOut.length === 0 ? '' : ` except ${leftOut.join(' and ')}, which the restarts left out`}` } : { verdict: 'failed', what: `"took_effect" fails for ${unchanged.join(', ')}` };
   const by = shown.find(({ check, verdict }) => verdict === 'passed' && (check === 'no-plaintext' || check === 'encrypted-after'));
   if (by !== undefined) return { verdict: 'passed', what: `${by.check} shows it` };
   return { verdict: 'not-tested', what: 'nothing shows whether the cutover took effect: the cluster file has no "took_effect", and no "log" or "log_files" with readable values' };
@@ -152,18 +152,18 @@ function eachLeads({ lead, leader }: ClusterFile, seen: Seen): Told {
   const { nodes, led: { of, why, refuses = false, from = 0 }, brokenOff, clients } = seen;
   if (lead === undefined || leader === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "leader" or no "lead"' };
   if (of.length === nodes) return { verdict: 'passed', what: `each of ${nodes} nodes has led, and reads and a write succeeded while it led` };
-  return { verdict: (heldUp(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not all have led' };
+  return { verdict: (heldUp(seen, from, clients.now) && !refuses) || brokenOff !== null ? 'undecided' : 'failed', what: why ?? 'not every node became leader' };
 }
 
 /** A node that refuses what the others answer has failed, on a busy machine too: it was asked again and again. */
 function eachAnswers(seen: Seen): Told {
   const { own, brokenOff, led, nodes, clients } = seen;
-  if (own === null) return { verdict: 'undecided', what: brokenOff ?? 'nobody asked' };
+  if (own === null) return { verdict: 'undecided', what: brokenOff ?? 'the nodes were not queried one by one' };
   const slow = heldUp(seen, led.from ?? 0, clients.now);
   if (own.away !== null) return { verdict: slow ? 'undecided' : 'failed', what: `${own.missed} was killed after the change, and did not come back: ${own.away}` };
   if (own.wrong.length > 0) return { verdict: slow && own.wrong.every(({ late }) => late) ? 'undecided' : 'failed', what: own.wrong.map(({ what }) => what).join('; ') };
-  if (!own.leading) return { verdict: 'passed', what: `asked alone, each node has all values${own.missed === null ? '' : `, and so has ${own.missed}, which had missed some writes`}` };
-  return led.of.length === nodes ? { verdict: 'passed', what: 'asked alone, each node has all values while it leads; the others leave answers to it' } : { verdict: 'not-tested', what: 'not all nodes answer by themselves, and not all have led' };
+  if (!own.leading) return { verdict: 'passed', what: `queried directly, each node has all values${own.missed === null ? '' : `, including ${own.missed}, which had missed some writes`}` };
+  return led.of.length === nodes ? { verdict: 'passed', what: 'queried directly, each node has all values while it is the leader; followers do not serve reads' } : { verdict: 'not-tested', what: 'some followers do not serve reads, and not every node became leader' };
 }
 
 function logChecks({ log }: ClusterFile, { logs, answers, ended, confirmedAt, back }: Seen): readonly Check[] {
@@ -185,16 +185,16 @@ function noPlaintext({ log_files: files }: ClusterFile, { searched, back }: Seen
   if (searched === null) return { verdict: 'undecided', what: 'the cutover was not confirmed' };
   const { before, beforeFound, left, after, leaks: [leak] } = searched;
   if (leak !== undefined) return { verdict: 'failed', what: `${leak.file} has ${leak.values} of ${after} values that were written after the cutover, in plaintext` };
-  if (beforeFound * 2 < before) return { verdict: 'not-tested', what: `only ${beforeFound} of ${before} values from before the cutover were found then: the files are compressed, encoded, or no log` };
+  if (beforeFound * 2 < before) return { verdict: 'not-tested', what: `only ${beforeFound} of ${before} values from before the cutover were found in the files, so these are compressed, encoded, or not the log` };
   return after === 0 ? { verdict: 'undecided', what: 'nothing was written after the cutover' }
-    : { verdict: 'passed', what: `none of ${after} values from after the cutover is in the log files; of ${before} from before ${beforeFound} were there before it, and ${left} are there now` };
+    : { verdict: 'passed', what: `none of ${after} values from after the cutover is in the log files; of ${before} earlier values, ${beforeFound} were found before the cutover, and ${left} remain` };
 }
 
 function allCatchUp({ applied }: ClusterFile, seen: Seen): Told {
   const { nodes, led, lags, brokenOff, clients } = seen;
   if (applied === undefined && led.of.length === nodes) {
     return (seen.own?.wrong.length ?? 0) === 0 ? { verdict: 'passed', what: 'each node has led, and a write succeeded while it led' }
-      : { verdict: 'undecided', what: 'each node has led, but not each has all values when it is asked alone' };
+      : { verdict: 'undecided', what: 'each node has led, but some lack values when queried directly' };
   }
   if (applied === undefined) return { verdict: 'not-tested', what: 'the cluster file has no "applied", and not all nodes have led' };
   if (brokenOff !== null) return { verdict: 'undecided', what: brokenOff };

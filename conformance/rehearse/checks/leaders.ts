@@ -26,10 +26,10 @@ export async function leadInTurn(cluster: Cluster, store: Store, clients: Client
   if (lead === undefined || leader === undefined) return { of: [], why: null };
   const of: string[] = [];
   for (const member of cluster.members) {
-    const what = (): string => `${member.id} has to become the leader, and to serve reads and a write`;
+    const what = (): string => `${member.id} must become the leader, and serve reads and a write`;
     const failure = await withProgress(cluster.tell, what, leadOnce(member, store, clients, ended));
     if (failure !== null) return { of, ...failure };
-    await withProgress(cluster.tell, () => `the old keys are read while ${member.id} leads`, old.read(member.id));
+    await withProgress(cluster.tell, () => `reading the keys from before the cutover while ${member.id} leads`, old.read(member.id));
     await ask(member);
     of.push(member.id);
   }
@@ -42,7 +42,7 @@ async function leadOnce({ id }: Member, store: Store, clients: Clients, ended: (
   let why = '';
   for (;;) {
     if (await store.leader() === id) break;
-    if (clients.now > deadline || ended()) return { why: `${id} did not take the leadership over${why}` };
+    if (clients.now > deadline || ended()) return { why: `${id} did not become the leader${why}` };
     const { done, said } = await store.lead(id);
     if (done) continue;
     why = `: ${said}`;
@@ -61,7 +61,7 @@ async function leadOnce({ id }: Member, store: Store, clients: Clients, ended: (
   if (answered.includes(false)) return { why: `under ${id} as the leader ${answered.filter((one) => !one).length} of ${answered.length} keys could not be read` };
   if (await insist(() => clients.write(clients.keys[0] ?? ''))) return null;
   const refuses = await read(clients.keys[0] ?? '');
-  return { why: `under ${id} as the leader no write was confirmed${refuses ? ', and reads were answered' : ''}`, refuses };
+  return { why: `under ${id} as the leader no write was acknowledged${refuses ? ', though reads were answered' : ''}`, refuses };
 }
 
 /** Reads all keys after the clients have stopped writing. It reads each key as often as there are nodes, since clients ask one node after the other. */
@@ -82,7 +82,7 @@ export async function lagging(cluster: Cluster): Promise<string | null> {
     for (const deadline = performance.now() + patient(LEAD_MS); ; await after(AGAIN_MS)) {
       const index = await indexOf(member);
       if (index >= goal) return null;
-      if (performance.now() > deadline) return `${member.id} has applied its log up to ${index}, and another node had ${goal} before`;
+      if (performance.now() > deadline) return `${member.id} has applied its log only up to index ${index}, while another node had reached ${goal}`;
     }
   }));
   return late.find((one) => one !== null) ?? null;

@@ -19,6 +19,6 @@ export async function linksFail({ links, members }: Cluster, clients: Clients): 
   await after(Math.max(CUT_MS - (performance.now() - begun), 0));
   const confirmed = clients.since(from, 'write').length;
   links.each(ids, (way) => way.mend());
-  if (around.length > 0) return `${around.join(', ')}, and not through the proxies`;
-  return confirmed === 0 ? null : `writes were confirmed while all links were cut: ${given}`;
+  if (around.length > 0) return `${around.join(', ')}, bypassing the proxies`;
+  return confirmed === 0 ? null : `writes were acknowledged while all links were cut: ${given}`;
 }

@@ -97,16 +97,16 @@ function judgeGroup(exported: Logs, known: bigint | null, confirmedAt: bigint | 
     const late = held(logs, (entry) => entry.form === 'plain' && entry.index > cutover && isOfClients(entry));
     const after = countOf(logs, ({ form, index }) => form === 'sealed' && index > cutover);
     checks.push(
-      { check: 'plaintext-before', ...early === null ? passed(`no entry before ${cutover} is encrypted`) : failed(`${early.node} has an encrypted entry at ${early.entry.index}, before the cutover at ${cutover}`) },
+      { check: 'plaintext-before', ...early === null ? passed(`no entry before index ${cutover} is encrypted`) : failed(`${early.node} has an encrypted entry at ${early.entry.index}, before the cutover at ${cutover}`) },
       { check: 'encrypted-after', ...late !== null ? failed(`${late.node} has a plaintext entry at ${late.entry.index}, after the cutover at ${cutover}`)
-        : after === 0 ? { verdict: 'undecided', what: `no log has an entry of a client after ${cutover}` } : passed(`all ${after} entries of clients after ${cutover} are`) },
+        : after === 0 ? { verdict: 'undecided', what: `no log has a client entry after index ${cutover}` } : passed(`all ${after} client entries after index ${cutover} are encrypted`) },
     );
   }
   if (cutover === null && confirmedAt !== null) {
     const isLater = (entry: Entry): boolean => entry.index > confirmedAt && isOfClients(entry);
     const [later, late] = [countOf(logs, isLater), held(logs, (entry) => isLater(entry) && entry.form === 'plain')];
     checks.push({ check: 'encrypted-after', ...late !== null ? failed(`${late.node} has a plaintext entry at ${late.entry.index}, and the cutover was confirmed when the logs ended at ${confirmedAt}`)
-      : later === 0 ? { verdict: 'undecided', what: 'no log has an entry from after the answer' } : passed(`all ${later} entries from after the answer are`) });
+      : later === 0 ? { verdict: 'undecided', what: 'no log has a client entry from after the cutover was confirmed' } : passed(`all ${later} client entries from after the cutover was confirmed are encrypted`) });
   }
   // Entries that were never committed count too: an attacker who has the disks can read them.
   return [...checks, { check: 'no-nonce-twice', ...judgeNonces(exported) }];
@@ -117,7 +117,7 @@ export async function exportLogs(cluster: Cluster): Promise<Logs | string> {
   const printed = await Promise.all((cluster.file.log === undefined ? [] : cluster.members).map(async (member) => {
     const [path, name] = [join(cluster.home, `log-of-${member.id}`), `the log of ${member.id}`];
     const { code, output } = await cluster.run(`(\n${cluster.file.log}\n) > ${shellQuote(path)}`, member);
-    if (code !== 0) return `"log" ended with ${code ?? 'a signal'} for ${member.id}: ${tellingLine(output)}`;
+    if (code !== 0) return `"log" exited with ${code ?? 'a signal'} for ${member.id}: ${tellingLine(output)}`;
     try {
       return [member.id, Array.from(valuesIn(path, name), (one) => parsed(name, logEntry, one))] as const;
     } catch (error) {
@@ -145,8 +145,8 @@ function oneCutover(logs: Logs, cutover: bigint | null): Told {
     const own = new Set(entries.filter(({ form }) => form === 'cutover').map(({ index }) => index));
     const [first] = own;
     if (own.size > 1) return failed(`${node} has ${own.size} cutover entries: at ${[...own].join(', ')}`);
-    if (first !== undefined && first !== cutover) return failed(`${node} has the cutover entry at ${first}, and another has it at ${cutover}`);
-    if (first === undefined && entries.some(({ index }) => index === cutover)) return failed(`${node} has another entry at ${cutover}, where the cutover is`);
+    if (first !== undefined && first !== cutover) return failed(`${node} has the cutover entry at ${first}, but another node has it at ${cutover}`);
+    if (first === undefined && entries.some(({ index }) => index === cutover)) return failed(`${node} has a different entry at the cutover index ${cutover}`);
   }
-  return passed(`it is at ${cutover} in all logs that go back so far`);
+  return passed(`the cutover entry is at index ${cutover} in all logs that cover that index`);
 }

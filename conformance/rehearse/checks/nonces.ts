@@ -35,7 +35,7 @@ export function judgeNonces(logs: Logs): Told {
         }
         const other = used.get(nonce);
         if (other !== undefined && !isSame(other, entry)) {
-          return { verdict: 'failed', what: `${both(other, entry)}: who has both can decrypt them` };
+          return { verdict: 'failed', what: `${both(other, entry)}: reusing a nonce under one key leaks plaintext` };
         }
         if (other === undefined || (other.term === undefined && entry.term !== undefined)) used.set(nonce, entry);
       }
@@ -44,5 +44,5 @@ export function judgeNonces(logs: Logs): Told {
   if (doubt !== null) return { verdict: 'undecided', what: `${doubt}, and only the first names its key: add "keyId"` };
   const all = [...byKey.values()].reduce((sum, { size }) => sum + size, unnamed.size);
   return all === 0 ? { verdict: 'not-tested', what: 'no entry has a nonce' }
-    : { verdict: 'passed', what: `${all} nonces, and none twice` };
+    : { verdict: 'passed', what: `${all} nonces, none of them reused` };
 }

@@ -42,10 +42,10 @@ async function askAlone(cluster: Cluster, member: Member, values: ReadonlyMap<st
     return lost;
   };
   try {
-    const what = (): string => `${member.id} is asked alone for ${count(values.size, 'key')}; its last error: ${said}`;
+    const what = (): string => `querying ${member.id} directly for ${count(values.size, 'key')}; its last error: ${said}`;
     const lost = await withProgress(cluster.tell, what, read());
     const [refused, other] = [lost.filter(({ got }) => got === undefined).length, lost.find(({ got }) => got !== undefined)];
-    const [who, of] = [`${member.id}, asked alone,`, `of ${count(values.size, 'key')}`];
+    const [who, of] = [`${member.id}, queried directly,`, `of ${count(values.size, 'key')}`];
     if (other !== undefined) return { what: `${who} has ${other.got === null ? 'no' : 'another'} value for ${lost.length - refused} ${of}, ${other.key} among them`, late: false };
     return refused === 0 ? null : { what: `${who} refuses ${refused} ${of}, and says: ${said}`, late: /no answer|timeout/.test(said) };
   } finally {
@@ -78,14 +78,14 @@ export async function ownAnswers(cluster: Cluster, clients: Clients, old: OldKey
   if (away !== null) {
     happened(`${away.id} is killed, and misses some writes`);
     await cluster.kill(away);
-    const more = (): Promise<boolean> => withProgress(cluster.tell, () => `${MISSED} more keys are written`, old.more(MISSED));
+    const more = (): Promise<boolean> => withProgress(cluster.tell, () => `writing ${MISSED} more keys`, old.more(MISSED));
     const written = await more();
     // Without these entries in their logs the others have to send a snapshot.
     const { compact } = file;
     if (compact !== undefined && written) await Promise.all(members.filter((member) => member !== away).map((member) => cluster.run(compact, member)));
     const late = await cluster.ready(away) ?? await cluster.healthy();
     if (late !== null) return { wrong: [], leading: false, missed: away.id, away: late.why };
-    happened(`${away.id} is back${written ? '' : '; the others confirmed no write without it'}`);
+    happened(`${away.id} is back${written ? '' : '; the others acknowledged no write without it'}`);
     // A node may have taken a snapshot, and not apply what comes after it.
     await more();
   }

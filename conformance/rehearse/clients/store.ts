@@ -69,7 +69,7 @@ export function storeOf(cluster: Cluster, refused: (said: string) => void = () =
           const { code } = await running.ended;
           return { done: code === 0, said: `exit code ${code}: ${tellingLine(running.output)}` };
         };
-        const left = after(leaves === 0 ? ms : leaves, { done: false, said: leaves === 0 ? 'no answer in time' : 'nothing, since the client has gone' }, { ref: false });
+        const left = after(leaves === 0 ? ms : leaves, { done: false, said: leaves === 0 ? 'no answer in time' : 'no answer, since the client was killed' }, { ref: false });
         const answer = await Promise.race([(async () => await told ?? await byCommand())(), left]);
         own?.running?.signal('SIGKILL');
         return answer;

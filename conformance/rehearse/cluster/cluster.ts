@@ -94,7 +94,7 @@ export class Cluster {
     if (file.before !== undefined) {
       const { code, output } = await this.run(file.before);
       const lastLines = [{ of: '"before"', lines: lastWordsOf(output).lines }];
-      if (code !== 0) throw new NotDriven(`"before" ended with ${code ?? 'a signal'}: ${this.reason(output)}`, lastLines);
+      if (code !== 0) throw new NotDriven(`"before" exited with ${code ?? 'a signal'}: ${this.reason(output)}`, lastLines);
       await this.#ports.leaveToDaemons();
     }
     const late = await Promise.all(this.members.map((member) => this.ready(member, { broken: () => this.exited() })));
@@ -115,7 +115,7 @@ export class Cluster {
   exited(members: readonly Member[] = this.members): string | null {
     const { id, running } = members.find((one) => one.running?.exit != null && !one.running.told) ?? {};
     if (running?.exit == null) return null;
-    return `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${this.named(running.lastWords.cause)}`;
+    return `${id} exited with ${running.exit.signal ?? running.exit.code}: ${this.named(running.lastWords.cause)}`;
   }
 
   /** Waits until all nodes are there and have caught up, as far as the file says how to ask. @param broken why that cannot be any more @returns null: they are */
@@ -197,7 +197,7 @@ export class Cluster {
   async #until(member: Member, holds: (member: Member) => Promise<boolean>, broken: () => string | null = () => null): Promise<Unanswered | null> {
     const { id, running } = member;
     const said = (): string => this.named(running?.lastWords.cause ?? '');
-    const ended = (): string | null => running?.exit == null ? null : `${id} has ended with ${running.exit.signal ?? running.exit.code}: ${said()}`;
+    const ended = (): string | null => running?.exit == null ? null : `${id} exited with ${running.exit.signal ?? running.exit.code}: ${said()}`;
     const ask = async (): Promise<string | null> =>
       running?.exit === null && await holds(member) ? null : `${this.#notReady.get(member) ?? ''}${said()}`;
     return await waitFor({

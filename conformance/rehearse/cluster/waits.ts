@@ -39,7 +39,7 @@ export async function waitFor({ what, ms, ask, broken = () => null, overdue = ()
   const begun = performance.now();
   const waited = (): number => Math.round((performance.now() - begun) / 1000);
   let said = 'nothing yet';
-  const timers = [setInterval(() => { tell(`waiting for ${what} for ${waited()} s, of at most ${Math.round(ms / 1000)}; the last answer: ${said}`); }, TELL_MS)];
+  const timers = [setInterval(() => { tell(`waiting for ${what} for ${waited()} s (timeout ${Math.round(ms / 1000)} s); the last answer: ${said}`); }, TELL_MS)];
   // An answer may take long when all is lost already.
   const lost = new Promise<Unanswered>((resolve) => {
     timers.push(setInterval(() => {
@@ -57,7 +57,7 @@ export async function waitFor({ what, ms, ask, broken = () => null, overdue = ()
       if (why !== null) return { why, broken: true };
       const waitedMs = performance.now() - begun;
       const late = overdue(waitedMs);
-      if (late || waitedMs > ms) return { why: `waited ${waited()} s in vain for ${what}: ${said}`, broken: late };
+      if (late || waitedMs > ms) return { why: `timed out after ${waited()} s waiting for ${what}: ${said}`, broken: late };
       await after(Math.min(Math.max(AGAIN_MS, PAUSES * (performance.now() - asked)), LONGEST_PAUSE_MS));
     }
   } finally {

@@ -9,7 +9,7 @@ import { shellWords } from '../../../spec/common/text.js';
 
 /** Writes the file of the group. @throws InputError where there is a file already */
 export function writeExample(path: string): void {
-  if (existsSync(path)) throw new InputError(`${path}: expected no such file, and there is one; delete it, or name another`);
+  if (existsSync(path)) throw new InputError(`${path}: the file already exists; delete it, or name another`);
   writeFileSync(path, EXAMPLE);
   tell(`wrote ${path}, for the group that comes with cutcheck. Try it: ${shellWords(['cutcheck', 'rehearse', path])}`);
 }
@@ -19,7 +19,7 @@ const KNOWN = ['nats', 'etcd', 'zookeeper'];
 /** Writes the files of another store. @throws InputError where the directory has files already */
 export function writeExampleOf(name: string, directory: string): void {
   if (!KNOWN.includes(name)) throw new UsageError(`--example: there is no example "${name}"; there are: ${KNOWN.join(', ')}${didYouMean(name, KNOWN)}`);
-  if (existsSync(directory) && (!statSync(directory).isDirectory() || readdirSync(directory).length > 0)) throw new InputError(`${directory}: expected a new or an empty directory, and there are files; name another`);
+  if (existsSync(directory) && (!statSync(directory).isDirectory() || readdirSync(directory).length > 0)) throw new InputError(`${directory}: expected a new or an empty directory, got existing files; name another`);
   cpSync(join(packageRoot(), 'conformance/rehearse/examples', name), directory, { recursive: true });
   tell(`wrote the example ${name}. Try it: ${shellWords(['cutcheck', 'rehearse', join(directory, 'cluster.json'), '--faults', 'none'])}`);
 }

@@ -65,7 +65,7 @@ function wrongPlaceholder(nodes: number, entry: string, word: string): string | 
   if (name === 'key' || name === 'value') return `{${word}} belongs to "write"${name === 'key' ? ' and "read"' : ''}, and is not known here`;
   if (entry === 'peer') return `{${word}} is not known here: this text is for one other node, with {id} and {address}`;
   const hint = `; use {n1${port === '' ? '' : `_${port}`}} for the address of one node, or {addresses${port}} for all, with commas`;
-  return `{${word}} is that of one node, and this command is for all of them${/^(address|port|announced)$/.test(name) ? hint : ''}`;
+  return `{${word}} refers to one node, but this command runs once for the whole cluster${/^(address|port|announced)$/.test(name) ? hint : ''}`;
 }
 
 const urlOf = (client: string): boolean => /^[a-z]+:\/\//.test(client);

@@ -8,7 +8,7 @@ export function unusedEntries(file: ClusterFile): readonly string[] {
   const byUrl = /^[a-z]+:\/\//.test(file.client ?? '');
   const clients: readonly Call[] = file.client === undefined ? [] : byUrl ? ['write', 'read'] : file.client_for ?? ['write', 'read'];
   const rows: readonly (readonly [entries: readonly string[], why: string])[] = [
-    [[...there(clients), ...clients.includes('read') ? there(['absent']) : []], '"client" does this'],
+    [[...there(clients), ...clients.includes('read') ? there(['absent']) : []], '"client" makes these calls'],
     [file.ready_text === undefined ? [] : there(['ready_command']), 'the file has "ready_text"'],
     [[file.start, file.restart, file.join].some((text) => text?.includes('{peers}')) ? [] : there(['peer']), 'no command has {peers}'],
     [file.join === undefined ? there(['add', 'join_ready']) : [], 'the file has no "join"'],

@@ -11,5 +11,5 @@ export function adviceOn({ nodes, round, others }: Halt, again: Pick<Round, 'che
   }
   if (again.halt !== null) return null;
   return `With all nodes stopped and then started, no check failed. In the rolling restart, ${nodes.join(' and ')} failed in `
-    + `round ${round}${others === '' ? '' : ` (${others})`}. Stop all nodes, or look for a mode that takes both configurations.`;
+    + `round ${round}${others === '' ? '' : ` (${others})`}. Stop all nodes, or look for a mode that accepts both configurations.`;
 }

@@ -11,10 +11,11 @@ import { storeOf } from '../clients/store.js';
 import { Steps } from './take-steps.js';
 
 const [WRITES, WRITTEN_MS, LOOK_MS] = [20, 60_000, 50];
+const NAMES: Readonly<Record<LinksThen, string>> = { whole: 'normal', slow: 'slow' };
 
 /** One cutover of a fresh cluster, under writes, in milliseconds; null: it was not confirmed. @throws NotDriven when the cluster takes no writes */
 export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, processes, seed, tell, printed }: Omit<RoundOptions, 'instead'>): Promise<number | null> {
-  tell(`first it is measured how long a cutover takes on ${links} links without a fault`);
+  tell(`measuring how long a cutover takes on ${NAMES[links]} links without a fault`);
   const cluster = await Cluster.start(file, home, processes, printed, tell);
   const store = storeOf(cluster);
   const clients = new Clients(store, new Draws(seed, 'clients'));
@@ -23,7 +24,7 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
     for (const deadline = clients.now + patient(WRITTEN_MS); clients.since(0, 'write').length < WRITES; await after(LOOK_MS)) {
       const { fatal } = cluster.crashes;
       if (fatal !== null) throw fatal;
-      if (clients.now > deadline) throw cluster.notDriven(`fewer than ${WRITES} writes were confirmed before the cutover`);
+      if (clients.now > deadline) throw cluster.notDriven(`fewer than ${WRITES} writes were acknowledged before the cutover`);
     }
     if (links === 'slow') cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = SLOW_MS / 2; });
     const from = clients.now;
@@ -32,7 +33,7 @@ export async function cutoverTime(file: ClusterFile, links: LinksThen, { home, p
     if (cluster.portConflict !== null) throw cluster.portConflict;
     const took = Math.round(clients.now - from);
     cluster.links.each(cluster.members.map(({ id }) => id), (way) => { way.delayMs = 0; });
-    tell(done ? `a cutover takes ${took} ms on ${links} links` : `a cutover on ${links} links was not confirmed within ${took} ms`);
+    tell(done ? `a cutover takes ${took} ms on ${NAMES[links]} links` : `a cutover on ${NAMES[links]} links was not confirmed within ${took} ms`);
     return done ? took : null;
   } finally {
     // The clients and the links do not end by themselves.

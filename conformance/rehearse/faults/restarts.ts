@@ -97,7 +97,7 @@ export class Restarts {
     if (!begins) cluster.printed.allIsWell();
     const configuration = round === 0 ? 'old configuration'
       : roundsOf(cluster.file).length === 1 ? 'new configuration' : `configuration of round ${round}`;
-    happened(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} ended, and started with the ${configuration}`);
+    happened(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} restarted with the ${configuration}`);
     const from = performance.now();
     await Promise.all(members.map((member) => cluster.stop(member)));
     const broken = (): string | null => {

@@ -28,12 +28,12 @@ interface Ways {
 export async function restore(member: Member, copy: string, ways: Ways): Promise<string | null> {
   const { cluster, clients, store, happened, fault } = ways;
   const notBack = (why: string): string => {
-    happened(`the copy of ${member.id} is not put back, since ${why}`);
-    return `the copy of ${member.id} was not put back, since ${why}`;
+    happened(`the copy of ${member.id} is not restored, since ${why}`);
+    return `the copy of ${member.id} was not restored, since ${why}`;
   };
   let missed: string | null = null;
   for (const deadline = clients.now + patient(RECOVERY_MS); await store.leader() !== member.id; await after(LOOK_MS)) {
-    if (clients.now > deadline) return notBack('it does not lead');
+    if (clients.now > deadline) return notBack('the node did not become the leader');
     await store.lead(member.id);
   }
   const written = async (count: number): Promise<boolean> => {
@@ -43,10 +43,10 @@ export async function restore(member: Member, copy: string, ways: Ways): Promise
   };
   // What it writes after the copy, it may write otherwise when it goes on from there.
   await written(WRITES);
-  await fault(`${member.id} killed, to put its copy back`, async () => {
+  await fault(`${member.id} killed, to restore its copy`, async () => {
     await cluster.kill(member);
     if (!await written(1)) {
-      missed = notBack('the others confirm no write');
+      missed = notBack('the other nodes acknowledged no write');
       return;
     }
     cluster.printed.forget(member.id);

@@ -30,17 +30,17 @@ interface Kind {
 }
 
 export const KINDS: Readonly<Record<Does, Kind>> = {
-  'cutover': { text: ({ to, lasts }) => `request the cutover${to === '' ? '' : ` at the ${to}`}${lasts === 0 ? '' : `, and end the client ${lasts} ms later`}` },
+  'cutover': { text: ({ to, lasts }) => `request the cutover${to === '' ? '' : ` at the ${to}`}${lasts === 0 ? '' : `, and kill the client ${lasts} ms later`}` },
   'kill': { text: ({ to, lasts }) => `kill ${who(to)}, and start it again ${lasts} ms later${to === 'leader' ? ', once another node leads' : ''}` },
   'freeze': { text: ({ to, lasts }) => `stop the process of ${who(to)} with SIGSTOP for ${lasts} ms${replaced(to)}` },
   'isolate': { text: ({ to, lasts }) => `cut the links between ${who(to)} and the other nodes for ${lasts} ms${replaced(to)}` },
-  'slow': { text: ({ by = 0, lasts }) => `delay all that nodes send to each other by ${by / 2} ms, for ${lasts} ms at most` },
+  'slow': { text: ({ by = 0, lasts }) => `delay all messages between nodes by ${by / 2} ms, for ${lasts} ms at most` },
   'rotate': { text: () => 'rotate a key', needs: 'rotate' },
   'encrypt-storage': { text: () => 'enable the encryption of the storage', needs: 'encrypt_storage' },
-  'compact': { text: () => 'remove what the nodes have applied from their logs', needs: 'compact', inTurn: true },
+  'compact': { text: () => 'compact the logs of all nodes', needs: 'compact', inTurn: true },
   'join': { text: () => 'start a new node, and add it to the cluster', needs: 'join', inTurn: true },
   'copy': { text: ({ to }) => `copy the directory of ${who(to)} while its process is stopped` },
-  'restore': { text: () => 'let the node that was copied lead and write, kill it, wait for a write, put the copy back, and start it', inTurn: true },
+  'restore': { text: () => 'let the node that was copied lead and write, kill it, wait for a write, restore the copy, and start it', inTurn: true },
 };
 
 const who = (to: string): string => to === 'all' ? 'all nodes' : /^n\d$/.test(to) ? to : `the ${to}`;
@@ -51,14 +51,14 @@ export type Restarted = Pick<ClusterFile, 'restart' | 'downtime' | 'nodes'>;
 const HOW_TEXTS: Readonly<Record<How, string>> = {
   'back-after-first': 'restart the first node with the new configuration, and then with the old one again',
   'back-after-last': 'restart all nodes with the new configuration, and then, round by round, with the old one again',
-  'round-too-early': 'restart the nodes round by round, and begin a round before the last node has had the one before it',
+  'round-too-early': 'restart the nodes round by round, and begin a round before the last node has finished the previous round',
   'round-skipped': 'restart the nodes round by round, and leave one round out',
   'node-left-out': 'restart all nodes but one with the new configuration',
 };
 
 /** The timetable for people. @param seed that of the run: it has decided which node or round was left out */
 export const stepsText = (steps: readonly Step[], file: Restarted = {}, seed?: number): readonly string[] => steps.map((step) =>
-  `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the answer: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file, seed) : KINDS[step.does].text(step)}`);
+  `${(step.at / 1000).toFixed(3).padStart(8)} s  ${step.after === undefined ? '' : step.round === undefined ? 'after the cutover: ' : `after round ${step.round}: `}${step.does === 'cutover' && file.restart !== undefined ? restartText(step, file, seed) : KINDS[step.does].text(step)}`);
 
 function restartText({ how }: Step, file: Restarted, seed?: number): string {
   const rounds = roundsOf(file).length;

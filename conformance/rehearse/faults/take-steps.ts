@@ -130,10 +130,10 @@ export class Steps {
     const named = this.#membersOf(step);
     // Who is down because of another fault comes back with that one. Its links can have faults all the same.
     const members = needsLinks(step) ? named : named.filter(({ running }) => running !== null);
-    const nobody = named.length === 0 ? 'nobody knew who leads' : `${named.map(({ id }) => id).join(', ')} is down`;
+    const nobody = named.length === 0 ? 'the leader was unknown' : `${named.map(({ id }) => id).join(', ')} is down`;
     if (step.to !== '' && members.length === 0) {
-      this.#effect(step, `passed over, since ${nobody}: ${KINDS[step.does].text(step)}`);
-      return happened(`passed over, since ${nobody}: ${KINDS[step.does].text(step)}`);
+      this.#effect(step, `skipped, since ${nobody}: ${KINDS[step.does].text(step)}`);
+      return happened(`skipped, since ${nobody}: ${KINDS[step.does].text(step)}`);
     }
     const ids = members.map(({ id }) => id);
     const links = (change: Parameters<typeof cluster.links.each>[1]): void => cluster.links.each(ids, change);
@@ -186,19 +186,19 @@ export class Steps {
     const { cluster: { file }, clients, answers, happened } = this.#ways;
     const lone = step && this.#clients.get(step);
     const before = answers.find((answer) => answer.done);
-    happened(this.#ways.instead !== null ? 'now the cutover would come' : file.restart !== undefined ? `the nodes are restarted, ${file.downtime === true ? 'all at once' : 'one after the other'}` : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
+    happened(this.#ways.instead !== null ? 'this run skips the cutover here' : file.restart !== undefined ? `the nodes are restarted, ${file.downtime === true ? 'all at once' : 'one after the other'}` : `the cutover is requested${lone?.at == null ? '' : ` at ${lone.at.id}`}`);
     const start = clients.now;
     const { done, said } = await this.#cutOver(step);
     answers.push({ start, end: clients.now, done, said });
     happened(`${file.restart !== undefined && file.cutover === undefined ? 'the restarts are over' : 'the request is answered'}: ${said}`);
-    if (step !== undefined && step.lasts > 0) this.#effect(step, done ? 'each client had its answer before it left' : null);
+    if (step !== undefined && step.lasts > 0) this.#effect(step, done ? 'each client got its answer before it was killed' : null);
     else if (step !== undefined && step !== this.#first) this.#effect(step, before === undefined ? null : 'the cutover was over before it was requested again');
     return done;
   }
 
   async #cutOver(step?: Step): Promise<Told> {
     const { cluster: { file, members }, store, instead, seed = 0 } = this.#ways;
-    if (instead !== null) return await after(instead, { done: true, said: 'there is none in this run' });
+    if (instead !== null) return await after(instead, { done: true, said: 'this run has no cutover' });
     const rounds = roundsOf(file).length;
     const late = rounds === 0 ? null : await this.#restarts.all(step?.how && stagesOf(step.how, rounds, members.map(({ id }) => id), new Draws(seed, step.how)));
     if (late !== null) return { done: false, said: late };
@@ -233,7 +233,7 @@ export class Steps {
     if (unled !== null && this.#restarts.faults === 1 && !this.#slow && !this.#heldUp(from)) this.unled.push(`${what}: ${unled}`);
     else if (unled !== null) return `${what}: ${unled}`;
     const within = step.after === undefined && this.#first !== undefined && step.at >= this.#first.at;
-    return within && done !== undefined && instead === null ? `${what} ${((from - done.end) / 1000).toFixed(2)} s after the cutover was done, and not while it ran` : null;
+    return within && done !== undefined && instead === null ? `${what} ${((from - done.end) / 1000).toFixed(2)} s after the cutover had finished, not during it` : null;
   }
 
   async #overSoon(deadline: number): Promise<void> {

@@ -23,7 +23,7 @@ function headlineOf({ verdict, rounds }: Rehearsal): string {
   const suspects = rounds.filter((round) => round.verdict === 'nonconformant' && round.repeats !== false);
   if (suspects.length === 0) return 'failed, but the failure did not repeat';
   const failsAnyway = suspects.every((round) => (round.without_cutover?.failed ?? 0) > 0);
-  return failsAnyway ? 'fails, and not only with its cutover' : WORDS[verdict];
+  return failsAnyway ? 'fails even without its cutover' : WORDS[verdict];
 }
 
 export function rehearsalPage(report: Rehearsal, timelines: readonly Timeline[]): string {
@@ -69,7 +69,7 @@ const failureOf = (round: Round): readonly string[] => [
   ...decisive(round).slice(0, 1).map(checkOf),
   ...round.advice === undefined ? [] : [`<p class="problem">${shown(round.advice)}</p>`],
   ...lastLinesOf(round),
-  ...round.quotes === undefined ? [] : ['<p>What the nodes printed, and do not print when all is well:</p>', list(round.quotes)],
+  ...round.quotes === undefined ? [] : ['<p>Output that the nodes do not print in normal operation:</p>', list(round.quotes)],
 ];
 
 /** What else is known of a run that has not passed. */

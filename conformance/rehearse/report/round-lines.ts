@@ -7,7 +7,7 @@ type Round = Rehearsal['rounds'][number];
 export function linesOf(round: Round, file: Restarted = {}): readonly string[] {
   const { fault, verdict, checks, longest_gap_ms: gap, refusals = [], quotes = [], finding, slowness, configurations } = round;
   return [
-    `${fault}: ${verdict === 'nothing-ran' ? 'not tested' : verdict}${gap === null ? '' : `; longest time without a confirmed write around the cutover: ${(gap / 1000).toFixed(1)} s`}`,
+    `${fault}: ${verdict === 'nothing-ran' ? 'not tested' : verdict}${gap === null ? '' : `; longest time without an acknowledged write around the cutover: ${(gap / 1000).toFixed(1)} s`}`,
     ...checks.filter((check) => verdict !== 'conformant' || check.verdict !== 'passed').map((check) => `  ${check.verdict.padEnd(11)}${check.check}: ${check.what}`),
     ...lastLinesText(round.last_lines).map((line) => `  ${line}`),
     ...quotes.map((line) => `  ${'printed'.padEnd(11)}${line}`),
@@ -26,11 +26,11 @@ export const lastLinesText = (all: Round['last_lines'] = []): readonly string[] 
   all.flatMap(({ of, lines }) => lines.length === 0 ? [] : [`The last lines of ${of}:`, ...lines.map((line) => `  | ${line}`)]);
 
 export const slownessText = ({ proxies_late_ms: late, nodes_waited_ms: waited }: NonNullable<Round['slowness']>): string =>
-  `The machine: proxies were up to ${late} ms late, and all threads of the nodes together waited ${(waited / 1000).toFixed(1)} s for a processor.`;
+  `Load on this machine: proxies were up to ${late} ms late, and all threads of the nodes together waited ${(waited / 1000).toFixed(1)} s for a processor.`;
 
 /** Is it the cutover, and what does it take? */
 const lastLines = ({ steps, fewest, repeats, without_cutover: without, again, advice, seed }: Round, file: Restarted): readonly string[] => [
-  ...without === undefined ? [] : [`  Without the cutover ${without.failed} of ${without.runs} runs failed${without.failed === 0 ? ': it takes the cutover.' : ': it does not take the cutover.'}`],
-  ...advice !== undefined ? [`  ${advice}`] : [repeats === true ? '  It failed again. These steps reproduce it:' : repeats === false ? '  It did not fail again, so the cause is unknown. What was done:' : '  What was done:', ...stepsText((fewest ?? steps) as readonly Step[], file, seed)],
+  ...without === undefined ? [] : [`  Without the cutover ${without.failed} of ${without.runs} runs failed${without.failed === 0 ? ', so the cutover is probably the cause.' : ', so the failure also occurs without it.'}`],
+  ...advice !== undefined ? [`  ${advice}`] : [repeats === true ? '  It failed again. These steps reproduce it:' : repeats === false ? '  It did not fail again, so the cause is unknown. The steps were:' : '  The steps were:', ...stepsText((fewest ?? steps) as readonly Step[], file, seed)],
   `  again: ${again}`,
 ];

@@ -5,12 +5,12 @@ export const rehearsalVerdict = z.enum(['conformant', 'nonconformant', 'undecide
 
 export type RehearsalVerdict = z.infer<typeof rehearsalVerdict>;
 
-const step = z.object({ at: z.number().describe('Milliseconds after the first step may come.'), does: z.string(), to: z.string(), lasts: z.number(), by: z.number().optional().describe('Milliseconds that a slow link adds, there and back.'), after: z.string().optional().describe('"cutover": its time begins when the request was answered.'),
-  how: z.string().optional().describe('The order in which the nodes were restarted, where it was not round by round.'), round: z.number().optional().describe('With "after": its time begins after this round of restarts.'),
+const step = z.object({ at: z.number().describe('Milliseconds from the start of the fault schedule.'), does: z.string(), to: z.string(), lasts: z.number(), by: z.number().optional().describe('The round-trip latency that a slow link adds, in milliseconds.'), after: z.string().optional().describe('"cutover": "at" counts from when the request was answered.'),
+  how: z.string().optional().describe('The order in which the nodes were restarted, where it was not round by round.'), round: z.number().optional().describe('With "after": "at" counts from the end of this round of restarts.'),
 });
 
 const lastLines = z.array(z.object({ of: z.string(), lines: z.array(z.string()).readonly() })).optional()
-  .describe('The last lines of each node that exited by itself, and of the stderr of each client program or command that crashed.');
+  .describe('The last lines of each node that exited unexpectedly, and of the stderr of each client program or command that crashed.');
 
 export const rehearsal = z.object({
   schema: z.literal(1),
@@ -27,7 +27,7 @@ export const rehearsal = z.object({
     fault: z.string(), seed: z.number(), steps: z.array(step), verdict: rehearsalVerdict,
     checks: z.array(z.object({ check: z.string(), verdict: z.enum(['passed', 'failed', 'undecided', 'not-tested']), what: z.string() })),
     events: z.array(z.object({ at: z.number(), what: z.string() })),
-    longest_gap_ms: z.number().nullable().describe('The longest time without a confirmed write around the cutover.'),
+    longest_gap_ms: z.number().nullable().describe('The longest time without an acknowledged write around the cutover.'),
     duration_ms: z.number().optional(),
     last_lines: lastLines,
     configurations: z.string().optional().describe('Which round of "restart" each node runs in the end.'),
@@ -36,11 +36,11 @@ export const rehearsal = z.object({
     fewest: z.array(step).optional().describe('The fewest steps that still fail.'),
     without_cutover: z.object({ runs: z.number(), failed: z.number() }).optional().describe('The same faults without the cutover: how many runs of how many failed.'),
     refusals: z.array(z.object({ what: z.string(), times: z.number() })).optional().describe('The most frequent errors of writes and reads.'),
-    quotes: z.array(z.string()).optional().describe('What the nodes printed where a check failed, without the lines that they print when all is well.'),
-    advice: z.string().optional().describe('What a restart that failed means for the change.'),
+    quotes: z.array(z.string()).optional().describe('What the nodes printed where a check failed, without the lines that they print in normal operation.'),
+    advice: z.string().optional().describe('Advice after a failed restart.'),
     slowness: z.object({ proxies_late_ms: z.number(), nodes_waited_ms: z.number() }).optional().describe('How late the proxies were at most, and how long all threads of the nodes waited for a processor.'),
     finding: z.string().optional().describe('The page of the finding that the fault is made for.'),
-    cutover_takes_ms: z.number().optional().describe('So long a cutover takes without a fault: the moments of the steps are shares of it.'),
+    cutover_takes_ms: z.number().optional().describe('The duration of a cutover without a fault. The steps are scheduled at fractions of it.'),
   })),
 });
 

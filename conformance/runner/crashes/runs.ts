@@ -280,7 +280,7 @@ class Enumeration {
     if (recovery.at === null) {
       const got = played.stopped?.got ?? ('got' in answered ? answered.got : `it reports that "${point}" was reached, and the node still runs`);
       const kind = played.stopped?.kind ?? ('kind' in answered ? answered.kind : 'answer');
-      verdicts.push(...this.#onReplay({ failure: { kind, expected: `a crash when "${point}" is reached for the ${nth}. time, or the answer that it was not reached`, got, answer: { result: 'broken', reasons: [] } } }));
+      verdicts.push(...this.#onReplay({ failure: { kind, expected: `a crash on hit ${nth} of the crash point "${point}", or the answer that it was not reached`, got, answer: { result: 'broken', reasons: [] } } }));
     } else if (isRefusedAfterCut(this.#ready.followed, played)) {
       this.#excuseRefusal(id, played.stopped?.got ?? '');
     } else {

@@ -94,7 +94,7 @@ export function grouped<Name>(calls: readonly ClientCall[], nameOf: (call: Clien
 /** Two clusters of which each would have to come before the other. */
 function overlap(clusters: readonly Cluster[]): Omit<Unexplained, 'key'> | null {
   const broken = (one: Cluster, other: Cluster): Omit<Unexplained, 'key'> =>
-    ({ why: `${one.value ?? 'nothing'} and ${other.value ?? 'nothing'} were each current before and after the other`, calls: [...one.calls, ...other.calls] });
+    ({ why: `${one.value ?? 'nothing'} and ${other.value ?? 'nothing'} cannot be linearized: each would have to precede the other`, calls: [...one.calls, ...other.calls] });
   // Forward zones: the value was there from the first end to the last start. No two of them may meet.
   const forward = clusters.filter(({ firstEnd, lastStart }) => firstEnd < lastStart).sort((left, right) => left.firstEnd - right.firstEnd);
   for (const [at, zone] of forward.entries()) {

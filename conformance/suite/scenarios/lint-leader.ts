@@ -35,7 +35,7 @@ function stepShape(step: WrittenStep): string[] {
   // A check of one profile may forbid a refusal that the other profile allows.
   const strict = 'if' in step && step.if !== undefined && step.if === subjectOf(step) && 'checks' in step ? (step.checks ?? []).filter((check) => check.if === undefined)
     .find(({ profile, expect, any_of: anyOf = [] }) => profile === undefined && ![expect ?? {}, ...anyOf].some((one) => 'refused' in one)) : undefined;
-  if (strict !== undefined) found.push(`if: expected checks that also accept the refusal for which "${'if' in step ? step.if ?? '' : ''}" does not exist, got "${strict.check}"`);
+  if (strict !== undefined) found.push(`if: the store may refuse "${'if' in step ? step.if ?? '' : ''}", so the check "${strict.check}" must also accept a refusal`);
   if (step.op === 'role' && step.is === 'leader' && step.entry === undefined) found.push('entry: expected a name for the empty entry of the new leader, got none');
   if (step.op === 'role' && step.is === 'follower' && step.entry !== undefined) found.push(`entry: expected none, since a follower appends nothing, got "${step.entry}"`);
   if (step.op === 'propose' && step.payload === undefined && step.source !== 'registration') found.push(`payload: expected one, since a node makes only a registration by itself, got none for "${step.source}"`);

@@ -121,7 +121,7 @@ function repeatedChecks(steps: readonly WrittenStep[]): string[] {
     if (continues === true) {
       return earlier === undefined ? [`${where(one)}: continues: expected an earlier check "${check}", got none`] : [];
     }
-    return earlier === undefined ? [] : [`${where(one)}: expected a check of its own name, got "${check}", which ${where(earlier)} has`];
+    return earlier === undefined ? [] : [`${where(one)}: duplicate check name "${check}", first used at ${where(earlier)}`];
   }));
 }
 

@@ -125,7 +125,7 @@ export function importDirectory(directory: string): ImportedFile[] {
 export function importFile(source: SourceFile): VectorFile {
   const value = jsonOf(source);
   if (typeof value === 'object' && value !== null && '$schema' in value) {
-    throw new InputError(`${source.name}: expected a golden file, a recording before it is sorted, got a file that is published already ("cutcheck book scenarios" shows both forms)`);
+    throw new InputError(`${source.name}: expected a golden file (a raw recording), got a vector file that has already been imported ("cutcheck book scenarios" shows both forms)`);
   }
   const golden = shaped(source.name, goldenFile, value);
   const groups = Object.hasOwn(sorting, golden.format) ? sorting[golden.format] : undefined;

@@ -140,7 +140,7 @@ test('what a start did about a damaged state is told, and nothing is thrown away
   const node = await start(directory, {}, said);
   t.deepEqual(missing(node, values), []);
   await node.close();
-  t.deepEqual(said, [`${directory}/fsm/${table}: expected the bytes that were written, got others in the block at 0. All of fsm is made again from the log; the damaged one is kept as ${directory}/fsm.damaged`]);
+  t.deepEqual(said, [`${directory}/fsm/${table}: expected the bytes that were written, got corrupt data in the block at 0. All of fsm is made again from the log; the damaged one is kept as ${directory}/fsm.damaged`]);
   t.deepEqual(readFileSync(join(directory, 'fsm.damaged', table)), damaged);
 });
 

@@ -50,11 +50,11 @@ test('an address is tried before it is taken', async (t) => {
   const before = await listed();
   const [dead, other] = [addressText(members.at('dead')), addressText(members.at('n1'))];
   for (const [id, address, why] of [
-    ['n2', dead, `n2 does not answer at ${dead}: nobody listens there. Nothing has changed`],
+    ['n2', dead, `n2 does not answer at ${dead}: connection refused. Nothing has changed`],
     ['n2', other, `n2 does not answer at ${other}: this is n1, and the message is for n2: the addresses of the members are mixed up. Nothing has changed`],
     // Before the first keys, no other step asks a new member anything.
-    ['n9', dead, `n9 does not answer at ${dead}: nobody listens there. Nothing has changed`],
-    ['n9', '', 'nobody knows where n9 is: expected its address'],
+    ['n9', dead, `n9 does not answer at ${dead}: connection refused. Nothing has changed`],
+    ['n9', '', 'the address of n9 is unknown: pass it as ID=HOST:PORT'],
   ] as const) {
     const refused = await t.throwsAsync(change(client, 'add', id, address), { instanceOf: CallFailed });
     t.deepEqual([refused?.message, refused?.outcome], [why, 'not-appended']);
@@ -169,8 +169,8 @@ test('what members say of their group has one answer, with what to do', (t) => {
   t.regex(problems(view('n1', 'n1', {}, { n3: { has: 5_000n } }), view('n2', 'n1'), view('n3', 'n1')), /^n3 lacks 4000 entries\. Wait/);
   t.regex(problems(view('n1', 'n1', {}, { n3: { installs: true } }), view('n2', 'n1'), view('n3', 'n1')), /^n3 is getting a snapshot\. Wait/);
   t.regex(problems(view('n1', '')), /^there is no leader: 1 of 3 voters answer, and 2 are needed\./);
-  t.regex(problems(view('n1', '', {}, { n2: { reach: 'unreached', why: 'nobody listens there' } }), view('n2', ''), view('n3', '')),
-    /^there is no leader: n1 does not reach n2 at n2:1 \(nobody listens there\)\. .*add-member ID=HOST:PORT/);
+  t.regex(problems(view('n1', '', {}, { n2: { reach: 'unreached', why: 'connection refused' } }), view('n2', ''), view('n3', '')),
+    /^there is no leader: n1 does not reach n2 at n2:1 \(connection refused\)\. .*add-member ID=HOST:PORT/);
   // One that was cut off still names itself, in an older term.
   t.is(healthOf([view('n1', 'n1', { term: 1n }), view('n2', 'n2'), view('n3', 'n2')].map((one) => ({ address: '', view: one }))).leader, 'n2');
   t.regex(problems(view('n1', 'n1'), view('n2', 'n1'), view('n3', 'n1'), view('n4', '', { standing: 'joining' })), /^n4 does not belong to the group yet\. Add it/);

@@ -27,11 +27,11 @@ test('members that knew only the first one find each other without it, also wher
   const client = members.client('n2', 'elsewhere');
   await put(client, 'without the first one');
   await until('the log says that n3 has moved', () => members.logged.includes(`info n2: n3 is at ${addressText(members.at('elsewhere'))} now`));
-  await until('the log says that n1 is missing', () => members.logged.some((line) => line.startsWith(`warning n2: n1 at ${addressText(members.at('n1'))} does not answer: nobody listens there`)));
+  await until('the log says that n1 is missing', () => members.logged.some((line) => line.startsWith(`warning n2: n1 at ${addressText(members.at('n1'))} does not answer: connection refused`)));
   const { leader, problems } = await members.health('n2');
   t.true(leader === 'n2' || leader === 'n3');
   t.is(problems.length, 1);
-  t.regex(problems[0] ?? '', /^n1 at \S+ does not answer \(nobody listens there\)\. Start its node again/);
+  t.regex(problems[0] ?? '', /^n1 at \S+ does not answer \(connection refused\)\. Start its node again/);
 
   await change(client, 'remove', 'n1');
   await until('n2 has forgotten n1', () => !readFileSync(members.file('n2'), 'utf8').includes('"id": "n1"'));
@@ -54,7 +54,7 @@ test('a member that cannot tell its address is found when the operator tells it,
   await members.close('n2');
   // The system chooses its port, which the next start would not have.
   const { address } = await members.start('n2', ['n1'], { port: 'any' });
-  await until('the log says that n2 is missing', () => members.logged.includes(`warning n1: n2 at ${addressText(members.at('n2'))} does not answer: nobody listens there`));
+  await until('the log says that n2 is missing', () => members.logged.includes(`warning n1: n2 at ${addressText(members.at('n2'))} does not answer: connection refused`));
   t.regex((await members.health('n1')).problems[0] ?? '', /^there is no leader: /);
   await change(client, 'add', 'n2', addressText(address));
   await put(client, 'found');

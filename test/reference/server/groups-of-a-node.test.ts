@@ -70,7 +70,7 @@ test('an operator calls for all groups, or for one, and is told which are left',
     [0, 'bootstrapped storage_dek_id=1 raft_dek_id=2 writers=1 applied_index=3\n'],
     [6, 'group=b enabled applied_index=4\n'
       + 'cutcheck: group a: EnableRaftEnvelope: FAILED_PRECONDITION: not-bootstrapped: active.raft: expected a key, got none (6E-1/not-bootstrapped)\n'
-      + 'cutcheck: done for b; left: a. The same call continues with these\n'],
+      + 'cutcheck: succeeded for b; failed for a. Repeat the command to retry the failed groups\n'],
     [0, 'already-active applied_index=4\n'],
     [0, 'group=a bootstrapped storage_dek_id=1 raft_dek_id=2 writers=1 applied_index=2\ngroup=b already-bootstrapped storage_dek_id=1 raft_dek_id=2 writers=1 applied_index=4\n'],
     [0, said[7]?.[1] ?? ''],
@@ -127,7 +127,7 @@ test('a cutover is not done as long as a group is left that only another member 
     ['health']);
   t.regex(keys?.[1] ?? '', /^bootstrapped /);
   t.is(cutover?.[0], 6);
-  t.regex(cutover?.[1] ?? '', /^group=a already-active applied_index=\d+\ncutcheck: group b: .*\ncutcheck: done for a; left: b\. /);
+  t.regex(cutover?.[1] ?? '', /^group=a already-active applied_index=\d+\ncutcheck: group b: .*\ncutcheck: succeeded for a; failed for b\. /);
   t.is(health?.[0], 1);
   t.regex(health?.[1] ?? '', /\np1 has fewer groups than other members\. Start its node again with --groups 2\n/);
 });

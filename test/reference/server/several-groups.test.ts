@@ -51,7 +51,7 @@ test('each of three groups is cut over once, while clients write and a leader di
   t.is(await dying.ended, 'SIGKILL');
   t.is(first.code, 6, first.stderr);
   t.regex(first.stdout, /^group=a enabled applied_index=\d+\n$/);
-  t.regex(first.stderr, /^cutcheck: group b: EnableRaftEnvelope: .*\n(.*\n)*cutcheck: done for a; left: b, c\. The same call continues with these\n$/);
+  t.regex(first.stderr, /^cutcheck: group b: EnableRaftEnvelope: .*\n(.*\n)*cutcheck: succeeded for a; failed for b, c\. Repeat the command to retry the failed groups\n$/);
   const cutover = async (group: string): Promise<bigint> => BigInt(/raft_envelope_cutover_index=(\d+)/.exec(await done(members, ['status', '--group', group]))?.[1] ?? -1);
   t.true(await cutover('a') > 0n);
   t.is(await cutover('c'), 0n);

@@ -110,7 +110,7 @@ func TestErrorsOfAStore(t *testing.T) {
 		{fatal, `"reasons":["raft-unwrap-failed"]`},
 		{fmt.Errorf("%w", errMarked), `"reasons":["key-not-loaded"]`},
 		{errors.New("unheard of"), `"fault":{"message":"apply: entry 1: unheard of (if this is a refusal`},
-		{fmt.Errorf("%w: the queue was full", cutcheck.ErrUnknown), `{"unknown":{"detail":"entry 1: it is not known whether it was done: the queue was full"}}`},
+		{fmt.Errorf("%w: the queue was full", cutcheck.ErrUnknown), `{"unknown":{"detail":"entry 1: the outcome of the proposal is unknown: the queue was full"}}`},
 	} {
 		adapter := cutcheck.Adapter{
 			Open: func(start cutcheck.Start) (cutcheck.Store, error) {
