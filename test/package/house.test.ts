@@ -1,5 +1,5 @@
 /**
- * The house: who may import whom, how large a room may be, that every exported operation names its clauses, and that
+ * The house: who may import whom, that every exported operation names its clauses, and that
  * what is generated is fresh.
  */
 import { existsSync, readFileSync, readdirSync } from 'node:fs';

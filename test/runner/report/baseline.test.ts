@@ -95,6 +95,11 @@ test('the page of the report sets known failures aside, with the remarks as text
   t.regex(junitOf(tallied), /known failure: <b>later<\/b>/);
 });
 
+test('junit.xml does not call a listed check that passes a known failure', (t) => {
+  t.regex(junitOf(ran('a/b/one', [['a/b/one', '1', 'answer']])), /<skipped.*known failure/s);
+  t.notRegex(junitOf(ran('a/b/one', [['a/b/one', '1']])), /<skipped|known failure/);
+});
+
 test('the page shows the title of a scenario that a user has added as text, and ours as Markdown', (t) => {
   const tallied = ran('', [['a/b/one', '1', 'answer']]);
   const titled = (id: string, title: string): string => reportPage(tallied, reportOf(tallied), new Map(), new Map([[id, { title, checks: new Map(), isPlayable: true }]]));
