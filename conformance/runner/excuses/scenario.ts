@@ -15,8 +15,9 @@ import { checksOf } from '../../suite/scenarios/lint.js';
 import { lastStepFor } from '../../suite/scenarios/twins.js';
 import { wholeScenario, type ScenarioBatch } from '../plan/plan.js';
 import { isDeath } from '../../driver/process/deaths.js';
+import { ERRORS_SINCE } from '../../driver/check-versions.js';
 import {
-  DEATHS_CHECK, ERRORS_SINCE, STEPS_CHECK, type Excuse, type Excused, type Failure, type PlannedCheck,
+  DEATHS_CHECK, STEPS_CHECK, type Excuse, type Excused, type Failure, type PlannedCheck,
 } from '../../driver/events.js';
 import { isGuarded, type KnownList } from '../report/guarded.js';
 import type { Stop } from '../cluster/nodes.js';

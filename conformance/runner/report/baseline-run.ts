@@ -7,10 +7,10 @@ import {
   withLinesOfCases, withNotRun, withPreemptions, withProblems, withRepairs, writeBaselineText, type BaselineFile,
 } from '../../driver/baseline-file.js';
 import type { ListedCause } from '../../driver/cause-groups.js';
+import { UNSTAMPED } from '../../driver/check-versions.js';
 import type { PlannedCheck } from '../../driver/events.js';
 import type { Report } from '../../driver/report-schema.js';
 import { isOlder } from '../../shared/versions.js';
-import { UNSTAMPED } from './failure-age.js';
 
 /** A run that records judges everything that the recorded list will cover. */
 export function listForRun(file: BaselineFile, records: boolean): NonNullable<KnownList> {

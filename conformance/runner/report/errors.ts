@@ -1,6 +1,7 @@
 /** Turns the errors that no check reports into failures of the adapter's own checks. Pure. */
+import { ERRORS_SINCE } from '../../driver/check-versions.js';
 import { counts, type RunError } from '../../driver/errors.js';
-import { DEATHS_CHECK, ERRORS_SINCE, type Failure, type FailureKind } from '../../driver/events.js';
+import { DEATHS_CHECK, type Failure, type FailureKind } from '../../driver/events.js';
 import { isDeath } from '../../driver/process/deaths.js';
 
 interface Case { readonly id: string; readonly failure: Failure | undefined }

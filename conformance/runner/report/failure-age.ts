@@ -1,19 +1,16 @@
 /** Which failures the version that recorded a list could not have found. Pure. */
 import { isAdapterCheck, type Failure, type PlannedCheck } from '../../driver/events.js';
-import { compareVersions, isOlder } from '../../shared/versions.js';
+import { compareVersions } from '../../shared/versions.js';
 import { scenarioOf } from '../plan/rerun.js';
 import { filePointSince } from './file-points.js';
-import type { KnownList } from './guarded.js';
+import { predates, type KnownList } from './guarded.js';
 import { listedRaces, PROBLEMS_SINCE, unknownProblems } from './known-races.js';
 import { stricterSince } from './revised-scenarios.js';
 import type { Tally, TalliedCase } from './tally.js';
 
-/** The last version that recorded lists without naming itself. */
-export const UNSTAMPED = '0.8.0';
-
 /** The version that added a check, if the list is older. */
 export const newSince = ({ since }: Pick<PlannedCheck, 'since'>, list: KnownList): string | undefined =>
-  since !== undefined && isOlder(list?.version ?? UNSTAMPED, since) ? since : undefined;
+  since !== undefined && predates(list, since) ? since : undefined;
 
 /** The version that could first find the failure of a case, if the list is older. */
 type FailureAge = (check: PlannedCheck, failed: TalliedCase) => string | undefined;

@@ -1,6 +1,5 @@
 /** The Go kit's yield points at file operations. What fails only there is new to an older list. Pure. */
-
-export const FILE_POINTS_SINCE = '0.15.0';
+import { FILE_POINTS_SINCE } from '../../driver/check-versions.js';
 
 /** How `overlay.go` begins the name of such a yield point. */
 const FILE_POINT = 'the file operation ';

@@ -1,14 +1,11 @@
 /** Which data races a list of known failures covers. Pure. */
+import { NAMED_DATA_RACES_SINCE } from '../../driver/check-versions.js';
 import { DEATHS_CHECK, type Failure } from '../../driver/events.js';
 import { listedCase, raceKey } from '../../driver/known-failures.js';
-import type { KnownList } from './guarded.js';
+import { predates, type KnownList } from './guarded.js';
 import type { TalliedCase, TalliedCheck } from './tally.js';
-import { isOlder } from '../../shared/versions.js';
 
 type DataRace = NonNullable<Failure['data_race']>;
-
-/** Older lists have a data race under the cases in which it showed. */
-const NAMED_SINCE = '0.12.0';
 
 export const isDataRace = ({ failure }: TalliedCase): boolean => failure?.data_race !== undefined;
 
@@ -30,7 +27,7 @@ function hasOlderLine({ cases }: DataRace, each: TalliedCheck, list: KnownList):
   const line = list?.known.find(({ check }) => check === DEATHS_CHECK);
   if (line === undefined) return false;
   if (line.cases === undefined) return acceptsFault(line.fails);
-  const isOlderList = list?.version === undefined || isOlder(list.version, NAMED_SINCE);
+  const isOlderList = predates(list, NAMED_DATA_RACES_SINCE);
   const panics = withoutDataRaces(each).cases.map(({ id }) => listedCase(id));
   return line.cases.some(({ case: id, fails }) => cases.map(listedCase).includes(id)
     && (isOlderList || (acceptsFault(fails) && !panics.includes(id))));

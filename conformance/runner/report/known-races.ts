@@ -4,6 +4,7 @@
  * One bug loses another round of the races in each run. So a listed race stands for all races of its clause, but only
  * with the problems that the list names for it. The cells of the table share one clause, so each stands only for itself.
  */
+import { UNNAMED_PROBLEMS, WRONG_STATE_SINCE } from '../../driver/check-versions.js';
 import type { Failure, KnownFailure, PlannedCheck, RaceProblemName } from '../../driver/events.js';
 import { isRaceCell } from '../../suite/tables/race-scenarios.js';
 import { isOlder } from '../../shared/versions.js';
@@ -11,17 +12,16 @@ import { isOlder } from '../../shared/versions.js';
 /** A line of the list, with the check that it names. */
 export interface ListedRace { readonly check: PlannedCheck; readonly line: KnownFailure }
 
-/** Version 0.9.0 had races, but no names for their problems. It could find these. */
-const UNNAMED_VERSION = '0.9.0';
+/** The problems that races could find before problems had names. */
 const FOUND_WITHOUT_NAMES: readonly RaceProblemName[] = [
   'plaintext', 'early-ciphertext', 'second-cutover', 'undecryptable', 'repeated-nonce', 'lost-write', 'halt',
   'shared-proposal-id', 'closed-gate',
 ];
 
 /** The problems that a race could not show when it was added, with the version that first looked for them. */
-export const PROBLEMS_SINCE: Partial<Record<RaceProblemName, string>> = { 'wrong-state': '0.13.0' };
+export const PROBLEMS_SINCE: Partial<Record<RaceProblemName, string>> = { 'wrong-state': WRONG_STATE_SINCE };
 
-const isNewer = ({ since = UNNAMED_VERSION }: PlannedCheck): boolean => isOlder(UNNAMED_VERSION, since);
+const isNewer = ({ since = UNNAMED_PROBLEMS }: PlannedCheck): boolean => isOlder(UNNAMED_PROBLEMS, since);
 
 /** The lines that can cover a failure of this race. */
 export function listedRaces(

@@ -4,5 +4,3 @@ export const CHAIN_REMEDY = 'keep the chain in your state machine, and return it
   + 'an older kit also needs cutcheck init --update';
 
 export const UNVERIFIED_RESTORE = `a kit's chain cannot show the content of a restored state; ${CHAIN_REMEDY}`;
-
-export const UNVERIFIED_RESTORE_SINCE = '0.15.0';

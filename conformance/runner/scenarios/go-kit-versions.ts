@@ -1,12 +1,11 @@
 /** What only a newer Go kit exposes. Such a failure is marked as new against an older list of known failures. Pure. */
+import { KEPT_CALLERS_SINCE } from '../../driver/check-versions.js';
 import type { Failure } from '../../driver/events.js';
 import type { StateMessage } from '../../protocol/operations.js';
 import type { Invariant } from '../../suite/scenarios/schema.js';
 import type { Played } from '../cluster/played.js';
 import type { Broken } from '../cluster/violation.js';
 import { filePointSince } from '../report/file-points.js';
-
-const KEPT_CALLERS_SINCE = '0.15.0';
 
 /** A check's failure is new if the adapter broke at a file operation, or if it is about callers and one was kept. */
 export function withKitVersion(failure: Failure, played: Played): Failure {
