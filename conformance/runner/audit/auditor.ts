@@ -19,6 +19,8 @@ import type { Violation } from '../cluster/violation.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { outcomeText, type Stop, type Told } from '../cluster/nodes.js';
 import type { Moment, Performed } from '../cluster/played.js';
+import type { NoVerdict } from '../cluster/no-verdict.js';
+import { noVerdict } from '../excuses/no-verdict.js';
 import {
   differenceIn, headerDifference, NO_LEEWAY, stateDifference, type Difference, type Twin,
 } from './differences.js';
@@ -38,7 +40,7 @@ interface Expectation extends Twin {
 
 type Ending =
   | { readonly difference: Difference; readonly violation?: Violation }
-  | { readonly skipped: string }
+  | { readonly noVerdict: NoVerdict<'step'> }
   | { readonly stop: Stop };
 
 /** Ends a step at its first difference, or when it cannot go on. */
@@ -236,7 +238,7 @@ const keysIn = (keys: NonNullable<StateMessage['keys']>): KeyHistory => ({
 // ── The ways in which a step ends early ─────────────────────────────────────────────────────────────────────
 
 function skip(why: string): never {
-  throw new StepEnded({ skipped: `its situation did not arise: ${why}` });
+  throw new StepEnded({ noVerdict: noVerdict('no-audit', why) });
 }
 
 function expectNone(subject: Subject, found: Difference | null, invariant?: Violation['invariant']): void {

@@ -14,8 +14,8 @@ export interface Stop {
   readonly reasons?: readonly string[];
   /** The adapter has marked its fault as one that would end a real process. */
   readonly panic?: true;
-  /** The adapter cannot go on from here, and need not. The remaining checks are not run. */
-  readonly isPermitted?: true;
+  /** The adapter cannot go on from here, and need not, for this reason of `excuses/no-verdict.ts`. */
+  readonly permittedBy?: 'no-resync' | 'old-kit';
   /** The counts of the search for a race that it has ended. */
   readonly schedules?: ScheduleCounts;
   /** The schedule of that race which got no answer, in words. */

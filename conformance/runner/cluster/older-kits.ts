@@ -110,7 +110,7 @@ export class OlderKit {
     if (start.isReplayOver || !this.#isNameless) return told;
     if (op === 'apply' && start.unreplayed > 0n && failsUpTo(told, start.unreplayed)) {
       this.#port.excuse('stop' in told ? told.stop : { kind: 'halted', got: REPLAY_OF_REMOVED_ENTRIES });
-      return { stop: { kind: 'not-run', isPermitted: true, got: REPLAY_OF_REMOVED_ENTRIES } };
+      return { stop: { kind: 'not-run', permittedBy: 'old-kit', got: REPLAY_OF_REMOVED_ENTRIES } };
     }
     if (okOf(told) !== undefined) await this.#followReplay(op, args, told, node, start);
     return told;

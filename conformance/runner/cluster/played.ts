@@ -5,6 +5,7 @@ import type { Outcome } from '../../suite/scenarios/match.js';
 import type { Profile } from '../../protocol/messages.js';
 import type { Invariant, Step } from '../../suite/scenarios/schema.js';
 import type { Standing } from '../../suite/scenarios/standing.js';
+import type { NoVerdict } from './no-verdict.js';
 import type { Stop, Told } from './nodes.js';
 import type { Broken, Searched, Violation } from './violation.js';
 
@@ -46,13 +47,12 @@ export type Done = Omit<Moment, 'step' | 'node' | 'states'> & { readonly states?
 
 /** What a step can say about the verdicts on its checks. */
 export interface StepRemarks {
-  /** Why a check that would pass is not run instead. Failures stand. */
+  readonly noVerdict?: NoVerdict<'pass' | 'check'> | undefined;
   readonly inconclusive?: string;
   /** What went wrong in a race, in place of the difference that a failing check would print. */
   readonly race?: NonNullable<Failure['race']> & { readonly expected: string; readonly got: string };
   /** Of a forced race: the remarks for a check of its restarts, in place of these. */
   readonly afterRestart?: StepRemarks;
-  /** Why its checks are not run, whether they would pass or fail. */
   readonly unjudged?: string;
   /** Of an audit: the field that differs, in place of the same. */
   readonly difference?: { readonly member: string; readonly expected: string; readonly got: string };
@@ -61,10 +61,8 @@ export interface StepRemarks {
 /** The result of a step: the outcome that the checks see, and its parts. */
 export type Performed = Exclude<Told, { readonly outcome: Outcome }>
   | StepRemarks & { readonly outcome: Outcome; readonly parts: readonly Done[] }
-  /** Why this store cannot be brought into the situation. The play ends, and its remaining checks are not run. */
   | { readonly impossible: string }
-  /** Why this step is left out. Its checks are not run, and the play goes on. */
-  | { readonly skipped: string };
+  | { readonly noVerdict: NoVerdict<'step' | 'play'> };
 
 /** How a scenario went. */
 export interface Played {
@@ -72,7 +70,7 @@ export interface Played {
   /** The verdict on each check, by its slug; null: passed. */
   readonly verdicts: ReadonlyMap<string, Failure | null>;
   /** The checks without a verdict, each with the cause: its situation did not arise, or its twin did not start. */
-  readonly notRun?: ReadonlyMap<string, string>;
+  readonly notRun?: ReadonlyMap<string, NoVerdict>;
   /** What ended it early, and at which step. */
   readonly stopped: (Stop & { readonly step: number; readonly node?: string }) | null;
   /** What went wrong at the `reset` after it. */

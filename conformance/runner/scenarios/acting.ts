@@ -17,6 +17,7 @@ import { Leading } from './leading.js';
 import { outcomeText, type Told } from '../cluster/nodes.js';
 import { opOf, type Moment, type Performed } from '../cluster/played.js';
 import { ScenarioFiles } from '../cluster/files.js';
+import { noVerdict } from '../excuses/no-verdict.js';
 
 export class Acting {
   readonly #cluster: Cluster;
@@ -37,7 +38,7 @@ export class Acting {
   async perform(followed: Followed): Promise<Performed> {
     const { step } = followed;
     const lacking = this.#lackingOption(step);
-    if (lacking !== undefined) return { skipped: `the adapter lacks the capability "${lacking}"` };
+    if (lacking !== undefined) return { noVerdict: noVerdict('optional-capability', lacking) };
     if ('op' in step && isAuditOp(step.op) && this.#cluster.running.has(step.on)) {
       return this.#auditor.perform(step.op, step.on);
     }

@@ -16,6 +16,7 @@ import { neverCame, type Cluster } from '../cluster/cluster.js';
 import type { Names } from './leading.js';
 import type { Stop, Told } from '../cluster/nodes.js';
 import type { Performed } from '../cluster/played.js';
+import { noVerdict } from '../excuses/no-verdict.js';
 import { withZeroValues } from './response-fields.js';
 
 export type AdminStep<Op extends AdminOp = AdminOp> = Extract<Step, { op: Op }>;
@@ -36,8 +37,6 @@ export function refusalOfCall(outcome: Outcome): Outcome | null {
 
 /** A call of the service, as far as it has come. */
 interface Call { readonly id: string; readonly node: string; asked: readonly string[]; response: AdminResponseMessage | null }
-
-const OUTLIVES_ITS_CALLER = 'its situation did not arise: a cancellation does not end the wait for another cutover';
 
 export class Administering {
   readonly #cluster: Cluster;
@@ -68,7 +67,7 @@ export class Administering {
     const filled = next && rpc && withZeroValues(next, rpc, step.checks);
     const outcome = filled ? { ok: { ...okOf(told), next: filled } } : told.outcome;
     const parts = [this.#cluster.part(step.on, step.op, outcome, before)];
-    return { outcome, parts, ...isUnanswered && { unjudged: OUTLIVES_ITS_CALLER } };
+    return { outcome, parts, ...isUnanswered && { noVerdict: noVerdict('uncancelled-wait') } };
   }
 
   async #do(step: AdminStep): Promise<Told> {

@@ -1,15 +1,15 @@
 /** Turns a finished play into verdicts on the selected checks and invariants. Pure. */
+import { printable } from '../../../spec/common/text.js';
 import type { Failure } from '../../driver/events.js';
 import { isAuditOp } from '../../suite/scenarios/audit-steps.js';
 import { requiredSince } from '../../suite/scenarios/library.js';
 import type { Scenario } from '../../suite/scenarios/schema.js';
-import { NO_RESYNC } from '../report/no-resync.js';
 import type { Played } from '../cluster/played.js';
-import { isFalseSuccess, SEARCHED_INVARIANTS, type Broken } from '../cluster/violation.js';
+import { isFalseSuccess, type Broken } from '../cluster/violation.js';
+import { isUntested, whyNotRun } from '../excuses/no-verdict.js';
 import { brokenIn, isEarlyAnswer } from '../excuses/published-design.js';
 import type { ScenarioVerdict } from '../excuses/scenario.js';
 import { chainExplanation } from '../invariants/chain.js';
-import { UNVERIFIED_RESTORE } from '../report/unverified-restore.js';
 import { goKitSince, withKitVersion } from './go-kit-versions.js';
 import { explainedViolation, harmAtCheck, harmOfViolation, ownFindings } from './harm.js';
 import type { Prepared } from './play-once.js';
@@ -57,10 +57,7 @@ export function verdictsOn(
       const failure = { ...brokenFailure(violation, scenario), ...harmOfViolation(invariant, violation) };
       return [{ check: id, failure }];
     }
-    // A scenario that was cut short says nothing of what has to hold to its end, and disks that were not searched say nothing.
-    const isUnsearched = SEARCHED_INVARIANTS.includes(invariant) && !played.searched?.[invariant];
-    const isUnverified = invariant === 'I13' && [...played.notRun?.values() ?? []].includes(UNVERIFIED_RESTORE);
-    return played.stopped === null && !isUnsearched && !isUnverified ? [{ check: id, failure: null }] : [];
+    return isUntested(invariant, played) ? [] : [{ check: id, failure: null }];
   });
   return [...ofChecks, ...ofInvariants];
 }
@@ -78,13 +75,11 @@ const withHoles = (failure: Failure, scenario: Scenario): Failure => {
 };
 
 /** The selected checks that a play could not judge. They get no verdict. */
-export function checksNotRun({ batch }: Prepared, { notRun, whyOver }: Played): { check: string; why: string }[] {
-  const ofSteps = batch.checks.flatMap(({ id, spec }) => {
-    const why = notRun?.get(spec.check);
-    return why === undefined ? [] : [{ check: id, why }];
-  });
-  const ofResync = whyOver === NO_RESYNC ? batch.invariants.filter(({ invariant }) => invariant === 'I17') : [];
-  return [...ofSteps, ...ofResync.map(({ id }) => ({ check: id, why: NO_RESYNC }))];
+export function checksNotRun({ batch }: Prepared, played: Played): { check: string; why: string }[] {
+  return [
+    ...batch.checks.map(({ id, spec }) => ({ check: id, why: played.notRun?.get(spec.check)?.why })),
+    ...batch.invariants.map(({ id, invariant }) => ({ check: id, why: whyNotRun(invariant, played) })),
+  ].flatMap(({ check, why }) => why === undefined ? [] : { check, why: printable(why, 400) });
 }
 
 export const isAboutChain = (failure: Failure | null): boolean =>

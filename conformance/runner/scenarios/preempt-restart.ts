@@ -3,14 +3,16 @@ import type { StateMessage } from '../../protocol/operations.js';
 import type { PreemptPair, PreemptReply } from '../../protocol/preempt-operations.js';
 import { cutoverIn, type Standing } from '../../suite/scenarios/standing.js';
 import type { Nodes } from '../cluster/nodes.js';
+import type { NoVerdict } from '../cluster/no-verdict.js';
+import { noVerdict } from '../excuses/no-verdict.js';
 import { hasLaggingSidecar } from '../excuses/lagging-sidecar.js';
 import { findingOfRefusedRestart } from '../excuses/published-design.js';
 import { isAppliedAsWritten, problemsOfRestart, stateOf, wrongRowsOrKeys } from './preempt-state.js';
 import type { RaceProblem } from './race-problems.js';
 
 export class Restarts {
-  /** Null once a restart has been judged. */
-  whyNone: string | null = 'its situation did not arise: no schedule left a node that could restart';
+  /** Undefined once a restart has been judged. */
+  noPass: NoVerdict<'pass'> | undefined = noVerdict('no-restart', 'no schedule left a node that could restart');
   readonly #nodes: Nodes;
   readonly #pair: PreemptPair;
   #hasExcused = false;
@@ -36,12 +38,12 @@ export class Restarts {
     const refused = restart.refused?.map((name) => ownNames.get(name) ?? name);
     const finding = findingOfRefusedRestart({ ...restart, refused }, cutoverIn(log), profile);
     if (finding === null) {
-      this.whyNone = null;
+      this.noPass = undefined;
       if (lags) this.#excuse('an install has left the sidecar behind the log, as in the published design');
       return [...wrongRowsOrKeys(before, log), ...problemsOfRestart({ ...restart, before, after }, log)];
     }
     const got = `the node refuses to restart with a compacted log, as the published design does (finding ${finding})`;
-    if (this.whyNone !== null) this.whyNone = `its situation did not arise: ${got}`;
+    if (this.noPass !== undefined) this.noPass = noVerdict('no-restart', got);
     this.#excuse(got);
     return wrongRowsOrKeys(before, log);
   }

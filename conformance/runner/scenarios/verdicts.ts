@@ -1,15 +1,16 @@
 /** Collects the verdicts on the checks of one play, and the checks that it could not judge. */
-import { printable } from '../../../spec/common/text.js';
 import type { Outcome } from '../../suite/scenarios/match.js';
 import type { ScenarioCheckSpec } from '../../suite/scenarios/schema.js';
 import type { Failure } from '../../driver/events.js';
 import { outcomeText } from '../cluster/nodes.js';
+import type { NoVerdict } from '../cluster/no-verdict.js';
+import { noVerdict } from '../excuses/no-verdict.js';
 
 export class Verdicts {
   /** By the name of a check; null: passed. */
   readonly judged = new Map<string, Failure | null>();
   /** By the name of a check, why it has no verdict. */
-  readonly notRun = new Map<string, string>();
+  readonly notRun = new Map<string, NoVerdict>();
   /** The outcomes of the starts that can be twins, by their names. */
   readonly #starts = new Map<string, Outcome>();
   /** The verdicts on refusals that wait for their twin, by the name of the check. */
@@ -26,15 +27,10 @@ export class Verdicts {
     this.#resolve();
   }
 
-  skip(check: string, why: string): void {
-    if (this.judged.get(check)) return;
-    this.judged.delete(check);
-    this.notRun.set(check, printable(why, 400));
-  }
-
-  /** Skips one part of a check. That changes nothing if an earlier part has a verdict. */
-  skipPart({ check, continues }: ScenarioCheckSpec, why: string): void {
-    if (continues !== true || !this.has(check)) this.skip(check, why);
+  /** Leaves a check without a verdict, unless it has already failed. */
+  skip({ check, continues }: ScenarioCheckSpec, why: NoVerdict): void {
+    const hasEarlierPart = continues === true && this.has(check);
+    if (why.scope !== 'step' || !hasEarlierPart) this.#skip(check, why);
   }
 
   isStart(name: string): boolean {
@@ -49,7 +45,7 @@ export class Verdicts {
   /** Ends the play. A twin that was never tried confirms no pass, and excuses no failure. */
   close(): void {
     for (const [check, { failure }] of this.#pending) {
-      if (failure === null) this.skip(check, 'the scenario ended before the start of the twin without damage');
+      if (failure === null) this.#skip(check, noVerdict('twin-not-tried'));
       else this.#record(check, failure);
     }
     this.#pending.clear();
@@ -61,8 +57,14 @@ export class Verdicts {
       if (start === undefined) continue;
       this.#pending.delete(check);
       if ('ok' in start) this.#record(check, failure);
-      else this.skip(check, `the twin without damage did not start either: ${outcomeText(start)}`);
+      else this.#skip(check, noVerdict('twin-refused', outcomeText(start)));
     }
+  }
+
+  #skip(check: string, why: NoVerdict): void {
+    if (this.judged.get(check)) return;
+    this.judged.delete(check);
+    this.notRun.set(check, why);
   }
 
   /** If a step runs on several nodes, the first failure stands. */
