@@ -146,7 +146,6 @@ const MISTAKES: readonly (readonly [step: number, Mistake[], keyof typeof HISTOR
   [6, ['rotate during a rollback'], 'only keys', 'n1 silently loses a write'],
   [7, ['keep a stale member'], 'a missed rotation', 'n3 refuses an old snapshot'],
   [7, ['keep a stale member'], 'a missed cutover', 'n3 refuses an old snapshot'],
-  [10, ['roll back an unregistered member'], 'both cutovers and rotations', 'n3 refuses open: local-epoch-rollback'],
   [11, ['take no new snapshots'], 'a cutover', 'n4 refuses snapshot.install: snapshot-body'],
   [11, ['take no new snapshots'], 'a missed rotation', 'n4 refuses an old snapshot'],
 ];
@@ -156,6 +155,12 @@ for (const [step, mistakes, history, harm] of MISTAKES) {
     t.is(await playUpgrade('upstream', HISTORIES[history], mistakes), harm);
   });
 }
+
+test.serial('a rollback needs a member that is registered under the active storage key', async (t) => {
+  const history = HISTORIES['both cutovers and rotations'];
+  const harm = await playUpgrade('upstream', history, ['roll back an unregistered member']);
+  t.is(harm, 'n3 refuses open: local-epoch-rollback');
+});
 
 test.serial('the rolling upgrade needs step 9 only in the published design', async (t) => {
   const mistakes = ['let an old member lead'] as const;

@@ -63,7 +63,7 @@ async function deployStages1To4(
   const isStale = !isDeepStrictEqual(await keysOf(n3), await keysOf(n1)) && !makes('keep a stale member');
   if (isStale) await n3.stop();
 
-  // Steps 8 and 9.
+  // Steps 8 to 10.
   await cluster.write();
   await restart(n2, release);
   if (makes('let an old member lead')) {
@@ -74,19 +74,20 @@ async function deployStages1To4(
   if (!isStale) await restart(n3, release);
   await restart(n1, release);
 
-  // Steps 10 and 6. n1 has proposed every rotation, so it is registered under the active storage key.
+  // A rollback, under the freeze of step 6. n1 has proposed every rotation, so it is registered under the
+  // active storage key.
   const rolledBack = makes('roll back an unregistered member') ? n3 : n1;
   await restart(rolledBack, { base, stage: 0 });
   if (makes('rotate during a rollback')) await cluster.rotate('raft');
   await cluster.write();
   await restart(rolledBack, release);
 
-  // Step 11.
+  // Steps 11 and 12.
   if (!makes('take no new snapshots')) await cluster.compact();
   if (isStale) await cluster.replace(n3, release);
 }
 
-/** These releases have no migration. From stage 5, key entries are judged by the fields that it has written. */
+/** Steps 13 to 15. These releases have no migration: from stage 5, key entries are judged by the fields it wrote. */
 async function deployStages5To7(cluster: Cluster, base: Release['base']): Promise<void> {
   const restartInto = (stage: number) => async (member: Member): Promise<Member> => {
     await cluster.restart(member, { base, stage, early: ['trustsKeyIndex'] });
