@@ -16,8 +16,8 @@ export interface FindingSymptom {
 }
 
 /** Both halves of `repair/append-rule`. Either alone lets a replica halt. */
-export const APPEND_RULE = 'Atomically with the append, a leader refuses every proposal while its log has an unapplied '
-  + 'cutover entry, and plaintext once one has taken effect';
+export const APPEND_RULE = 'A leader makes two checks, atomically with each append. While its log has an unapplied '
+  + 'cutover entry, it refuses every proposal. After the cutover has taken effect, it refuses plaintext';
 
 /** The repair in one sentence, without the formats of Stage 6E. The page of a finding has the rule. */
 export const REPAIRS = {
