@@ -4,7 +4,6 @@ export const DIFFERENCES: readonly string[] = [
   '**The drain may end once the writes are appended (§2.2, §6.2),** which already puts them before the cutover entry '
   + '(`6E-2/barrier-2-drain`). The document waits until they are applied.',
   '**A write may wait at the closed gate (§2.2, §6.2),** as `6E-2/barrier-1-block` says. The document refuses it.',
-  '**The milestones have 4, 9 and 3 tests (§6),** as the document lists them. Its pull request announces 8, 8 and 3.',
   '**The epoch test (§6.3).** There, `GetCapability` fails below a minimum epoch that is defined nowhere. '
   + "In our reading, the cutover RPC fails if a member's epoch is below its registry row.",
   '**The guard on `GetSidecarState` (§3.3)** has no clause. The reference cannot report an epoch out of range: '
