@@ -18,10 +18,8 @@ import { isUser } from '../cluster/callers.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { reasonsOf, type Told } from '../cluster/nodes.js';
 import { opOf, type Delay, type Done, type Performed } from '../cluster/played.js';
-import { IN_ORDER, isQueued } from './waits.js';
-
-const NO_OP_STAYS_UNCOMMITTED = 'its situation did not arise: the store waits for a no-op that is never committed';
-const ONE_AT_A_TIME = 'its situation did not arise: the store serves one admin RPC at a time';
+import { noVerdict } from '../excuses/no-verdict.js';
+import { isQueued } from './waits.js';
 
 type Answered = Extract<Performed, { readonly outcome: Outcome }>;
 
@@ -42,7 +40,7 @@ export class Delays {
   async perform(followed: Followed): Promise<Performed> {
     const performed = await this.#acting.perform(followed);
     if (!('outcome' in performed)) return performed;
-    if (this.#cannotOvertake(followed, performed)) return { impossible: ONE_AT_A_TIME };
+    if (this.#cannotOvertake(followed, performed)) return { noVerdict: noVerdict('one-rpc-at-a-time') };
     this.#lastOutcomes.set(followed.step.on, performed.outcome);
     // A kit takes a caller that hangs for a queued one.
     if (performed.parts.some(({ violation }) => violation !== undefined)) return performed;
@@ -67,7 +65,7 @@ export class Delays {
     const noOp = unapplied.find(({ data, term }) => data === '' && term === unapplied.at(-1)?.term);
     if (noOp === undefined) return refused;
     if (!this.#isSetUp(followed)) return delayed('no-op', refused);
-    if (!mayCommitEarly(on, this.#after(followed))) return { impossible: NO_OP_STAYS_UNCOMMITTED };
+    if (!mayCommitEarly(on, this.#after(followed))) return { noVerdict: noVerdict('uncommitted-no-op') };
 
     // ReadIndex needs only the commit, and the later checks see more if the earlier entries stay unapplied.
     const commit = (): Promise<Performed> => this.#commit(on, noOp.index);
@@ -102,7 +100,9 @@ export class Delays {
 
   async #afterEarlierWrite(followed: Followed, queued: Answered): Promise<Performed> {
     // An admin's proposal keeps its ticket. Whether the store has accepted it shows only later.
-    if (opOf(followed.step) === 'propose' && 'ok' in queued.outcome) return { ...queued, inconclusive: IN_ORDER };
+    if (opOf(followed.step) === 'propose' && 'ok' in queued.outcome) {
+      return { ...queued, noVerdict: noVerdict('queued-admin') };
+    }
     const { on } = followed.step;
     const unapplied = await this.#unappliedOf(on);
     const last = unapplied.at(-1);
@@ -124,16 +124,16 @@ export class Delays {
     const { step, kinds } = followed;
     const proposal = this.proposalOf(followed)?.step;
     const isWrite = proposal !== undefined && 'source' in proposal && isUser(proposal.source);
-    if (!isWrite || !kinds.has('refused')) return { impossible: IN_ORDER };
+    if (!isWrite || !kinds.has('refused')) return { noVerdict: noVerdict('proposes-in-order') };
     const ticket = opOf(step) === 'admit' ? this.#cluster.book.tickets.get(proposal.ticket) : undefined;
     if (ticket !== undefined) {
       const told = await this.#cluster.answered(step.on, 'cancel', { ticket: ticket.id });
       if (!('outcome' in told)) return told;
     } else if (waitOf(queued.outcome) === undefined) {
       // The adapter has given no ticket, so nothing can take the write out of the store's queue.
-      return { impossible: IN_ORDER };
+      return { noVerdict: noVerdict('proposes-in-order') };
     }
-    return delayed('queue', { ...queued, unjudged: IN_ORDER });
+    return delayed('queue', { ...queued, noVerdict: noVerdict('queued-write') });
   }
 
   // ── What the suite does in between ────────────────────────────────────────────────────────────────────────
