@@ -3,7 +3,7 @@
  * Several workers run side by side; each has the ledgers of its own pieces.
  */
 import type { HelloReply } from '../protocol/messages.js';
-import type { EventOf, RunEvent } from '../driver/events.js';
+import type { EventOf } from '../driver/events.js';
 import type { Directories } from '../driver/directories.js';
 import { runGroup } from './vectors/group.js';
 import { Ledger } from './vectors/ledger.js';
@@ -11,8 +11,8 @@ import type { Batch, Item, ScenarioBatch } from './plan/plan.js';
 import type { Asked } from '../driver/process/current-case.js';
 import { ScenarioAsked, ScenarioLedger } from './scenarios/ledger.js';
 import { runScenario, type Recorder, type ScenarioContext } from './scenarios/run.js';
-import { Sessions, type SessionsOptions } from '../driver/process/sessions.js';
-import type { Telling, Worker } from './side-by-side.js';
+import type { Connection } from './connections.js';
+import type { Worker } from './side-by-side.js';
 
 /** A group of vectors, or a scenario. */
 export type Piece = { readonly group: Batch } | { readonly scenario: ScenarioBatch };
@@ -30,38 +30,33 @@ export interface Work {
 }
 
 export class AdapterWorker implements Worker {
-  readonly sessions: Sessions;
-  readonly #stopping = new AbortController();
+  readonly #connection: Connection;
   readonly #ledger: Ledger;
   readonly #scenarios: ScenarioLedger;
   readonly #work: Work;
-  readonly #emit: (event: RunEvent) => void;
   readonly #probation = { on: false };
-  #at: number;
   /** The verdicts of the last piece, if that was a scenario. */
   #ofScenario: EventOf<'verdict'>[] | null = null;
 
-  /** `first`: its first piece. */
-  constructor(work: Work, first: number, sessions: SessionsOf, tell: Telling) {
+  constructor(work: Work, connection: Connection) {
+    const { sessions, emit } = connection;
     this.#work = work;
-    this.#at = first;
-    this.#emit = (event) => tell(event, this.#at);
+    this.#connection = connection;
     this.#scenarios = new ScenarioLedger((event) => {
       if (event.type === 'verdict') this.#ofScenario?.push(event);
-      this.#emit(event);
+      emit(event);
     });
-    this.sessions = sessions(this.#emit, this.#stopping.signal);
-    this.#ledger = new Ledger(work.hello, this.sessions.profile, this.#emit);
-    this.sessions.onAnsweredTwice = (asked: Asked) => asked instanceof ScenarioAsked ? this.#scenarios.answeredTwice(asked) : this.#ledger.answeredTwice(asked as Item);
+    this.#ledger = new Ledger(work.hello, sessions.profile, emit);
+    sessions.onAnsweredTwice = (asked: Asked) => asked instanceof ScenarioAsked ? this.#scenarios.answeredTwice(asked) : this.#ledger.answeredTwice(asked as Item);
   }
 
   async run(at: number): Promise<void> {
-    this.#at = at;
+    this.#connection.at = at;
     const piece = this.#work.pieces[at];
     if (piece === undefined) throw new Error(`no piece ${at}`);
     this.#ofScenario = 'group' in piece ? null : [];
-    const { sessions } = this;
-    const common = { sessions, emit: this.#emit, probation: this.#probation };
+    const { sessions, emit } = this.#connection;
+    const common = { sessions, emit, probation: this.#probation };
     const { directories, kek, brief, syncs, record, rule } = this.#work;
     if ('group' in piece) {
       await runGroup(piece.group, { ...common, ledger: this.#ledger });
@@ -74,9 +69,10 @@ export class AdapterWorker implements Worker {
   }
 
   async leave(at: number): Promise<void> {
-    this.#at = at;
-    const late = await this.sessions.close();
-    this.sessions.throwIfInterrupted();
+    this.#connection.at = at;
+    const { sessions, emit } = this.#connection;
+    const late = await sessions.close();
+    sessions.throwIfInterrupted();
     if (late === null) return;
     if (this.#ofScenario === null) return this.#ledger.blameLast(late);
     // What ran last is blamed: the last of the scenario's own checks that passed.
@@ -84,13 +80,10 @@ export class AdapterWorker implements Worker {
     if (last === undefined) return;
     const got = `the adapter ${late.detail}, at the bye after this scenario`;
     const failure = { kind: late.kind, expected: 'an adapter that still works', got };
-    this.#emit({ ...last, verdict: 'failed', failure });
+    emit({ ...last, verdict: 'failed', failure });
   }
 
   stop(): void {
-    this.#stopping.abort();
+    this.#connection.stop();
   }
 }
-
-/** Makes the sessions of a worker, which tell `onEvent`, and end on the signal. */
-export type SessionsOf = (onEvent: SessionsOptions['onEvent'], signal: AbortSignal) => Sessions;
