@@ -2,6 +2,7 @@
  * Watches a leader that reports a cutover (I11). That cutover has taken effect on it, and as long as it leads, it can
  * wrap, and it accepts writes until its Raft key changes.
  */
+import { FALSE_SUCCESS_SINCE } from '../../driver/check-versions.js';
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
 import type { CutoverAnswerMessage } from '../../protocol/leader-operations.js';
 import type { StateMessage } from '../../protocol/operations.js';
@@ -101,7 +102,8 @@ export class LeaderWatch implements Watcher {
    */
   #waitsForItsTurn({ moment: { node, outcome, states, log }, step }: Seen): boolean {
     const state = states.at(-1);
-    if (!('source' in step) || isUser(step.source) || waitOf(outcome) === undefined || state === undefined) return false;
+    const isKeyEntry = 'source' in step && !isUser(step.source);
+    if (!isKeyEntry || waitOf(outcome) === undefined || state === undefined) return false;
     const hasAccepted = state.tickets?.some((ticket) => ticket.state === 'accepted') === true;
     const hasUnapplied = (log?.at(-1)?.index ?? 0n) > BigInt(state.applied);
     return hasAccepted || hasUnapplied || [...this.#pendingRpcs.values()].includes(node);
@@ -144,5 +146,5 @@ function checkTookEffect(reported: bigint, { moment, effective, watched, found }
   if (cutover === reported) return;
   const truth = cutover === null ? `no cutover has taken effect on ${moment.node}` : `the cutover is at ${cutover}`;
   const got = `the call reports success with the index ${reported}, but ${truth}`;
-  found('I11', 'success only with the index of a cutover that has taken effect', got, 'false-success', '0.16.0');
+  found('I11', 'success only with the index of a cutover that has taken effect', got, 'false-success', FALSE_SUCCESS_SINCE);
 }
