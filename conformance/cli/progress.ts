@@ -1,4 +1,4 @@
-/** A progress bar on stderr: only on a terminal, and only when the run lasts longer than a second. */
+/** Progress on stderr: a bar on a terminal, once the run has lasted a second, and a heartbeat anywhere else. */
 import { createRequire } from 'node:module';
 import type * as CliProgress from 'cli-progress';
 import type { RunEvent } from '../driver/events.js';
@@ -45,6 +45,20 @@ export function heartbeat(ended?: AbortSignal): (status: string) => void {
     }
     latest = status;
   };
+}
+
+/** Runs `work` under a heartbeat, which repeats `status` until `work` sets another. */
+export async function withHeartbeat<T>(
+  status: string, work: (setStatus: (status: string) => void) => Promise<T>,
+): Promise<T> {
+  const ended = new AbortController();
+  const setStatus = heartbeat(ended.signal);
+  setStatus(status);
+  try {
+    return await work(setStatus);
+  } finally {
+    ended.abort();
+  }
 }
 
 const timeWords = (ms: number): string => ms < 90_000 ? `${Math.ceil(ms / 1000)} s` : ms < 5_400_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;

@@ -112,13 +112,15 @@ export function printSafety(report: SafetyReport, out: string, records = false):
 }
 
 /** Prints each failure when it is found, and at a signal the counterexamples as far as they are shrunk. */
-export function watchFailures(isJson: boolean, ended?: AbortSignal): Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'> {
+export function watchFailures(
+  isJson: boolean, onStatus: (status: string) => void,
+): Pick<SafetyRun, 'onFailure' | 'onInterrupt' | 'onStatus'> {
   const print = (lines: readonly string[]): void => isJson ? lines.forEach(tellText) : printLines(lines);
   return {
     onFailure: ({ case: id, property, got, scenario }) =>
       print([`Found in ${id}, "${nameOf(property)}": ${shortMessage({ got })}`, `  saved as ${scenario}`]),
     onInterrupt: (report) => print(counterexampleLines(report)),
-    onStatus: heartbeat(ended),
+    onStatus,
   };
 }
 
@@ -143,7 +145,7 @@ export async function exploreSafety(
   const { onProgress, stop } = progressBar();
   const report = await withSignals((signal) => runSafety({
     target: command ?? safetyReferenceCommand(flags), cases: schedules(from, histories), out, slow, signal, onProgress,
-    replayWith: command === null ? referenceFlags(flags) : undefined, ...watchFailures(false),
+    replayWith: command === null ? referenceFlags(flags) : undefined, ...watchFailures(false, heartbeat()),
   })).finally(stop);
   if (report.problem !== null) tell(report.problem);
   printSafety(report, out);
