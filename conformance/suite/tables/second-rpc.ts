@@ -14,6 +14,8 @@ interface Ending {
   readonly begin: Action;
   readonly end: (cell: Script, first: Caller) => Script;
   readonly cutsOver?: true;
+  /** A store that appends anyway fails holes/h15, and its cutover then says nothing about the second RPC. */
+  readonly mustNotAppend?: true;
 }
 
 const drained: Action = (cell) => cell.rpc('EnableRaftEnvelope').until('drained');
@@ -35,11 +37,12 @@ const ENDINGS: Readonly<Record<string, Ending>> = {
   'cancelled': { title: 'is cancelled before its append', begin: drained, end: (cell, first) => cell.cancel(first) },
   'expired': {
     title: 'reaches the time limit of its block', begin: drained,
-    end: (cell) => cell.unspecified().do('tick', { ms: 10_000 }),
+    // A store without that limit fails gate/bounded-hold. Here the cancellation ends its call.
+    end: (cell, first) => cell.unspecified().do('tick', { ms: 10_000 }).cancel(first),
   },
   'refused': {
-    title: 'is refused at its append', begin: drained,
-    end: (cell, first) => cell.unspecified().until('proposed', first),
+    title: 'must be refused at its append', begin: drained, mustNotAppend: true,
+    end: (cell, first) => finish(cell.unspecified().until('proposed', first), first),
   },
   'deposed': { title: 'loses its term before its append', begin: drained, end: (cell) => cell.elect().sync() },
   'applied': { title: 'succeeds', begin: appended, end: finish, cutsOver: true },
@@ -74,7 +77,7 @@ export function* secondRpcCells(): Generator<Cell> {
   }
 }
 
-function meet({ begin, end, cutsOver }: Ending, join: 'before' | 'after'): Script {
+function meet({ begin, end, cutsOver, mustNotAppend }: Ending, join: 'before' | 'after'): Script {
   const cell = new Script().start().elect().sync().do('members', { voters: ['n1'] });
   const first = begin(cell).caller;
   const state = cutsOver ? { cutover: { $index: cell.lastEntry }, wrap: true } : { cutover: '0', wrap: false };
@@ -85,11 +88,12 @@ function meet({ begin, end, cutsOver }: Ending, join: 'before' | 'after'): Scrip
 
   // A store may poll for the gate, so it gets a second.
   end(cell.interrupt(), first).do('admin.poll', { call }).do('tick', { ms: 1000 }).do('admin.poll', { call });
+  const unlessAppended = mustNotAppend && { unless: cell.lastEntry };
   cell.do('capability', { call, says: { full_node_id: { $node: 'n4' }, encryption_capable: false } });
   // The published design does not look at the members again (finding H15).
   if (join === 'after') cell.unspecified();
   cell.until('proposed').sync().until('idle');
-  cell.do('state').check({
+  cell.do('state', unlessAppended).check({
     check: 'members', clause: join === 'before' ? '6E-1/capability-check' : 'repair/bound-evidence',
     says: 'An RPC that has waited for another does not cut over without a yes from every current member.',
     expect: { ok: { cutover: state.cutover } },
@@ -98,7 +102,7 @@ function meet({ begin, end, cutsOver }: Ending, join: 'before' | 'after'): Scrip
     check: 'answered', clause: 'repair/gate', says: 'The second RPC returns once the first has ended.',
     expect: { ok: { next: { is: 'answer' } } },
   });
-  return cell.do('state').check({
+  return cell.do('state', unlessAppended).check({
     check: 'settled', clause: 'repair/gate',
     says: 'After both calls, the gate is open, and the wrap switch is on only if a cutover entry has taken effect.',
     expect: { ok: { ...state, gate: { users: 'open', admins: 'open' } } },
