@@ -43,7 +43,7 @@ export function actionOf(went: Went): string {
     case 'cutover.drop': return 'Raft drops the cutover entry';
     case 'race': return `Writes race with the cutover on ${on}`;
     case 'preempt': return `Calls on ${on} are preempted at one point after another`;
-    case 'tick': return `${step.ms / 1000} seconds pass on ${on}`;
+    case 'tick': return `${step.ms === 1000 ? '1 second passes' : `${step.ms / 1000} seconds pass`} on ${on}`;
     case 'snapshot.take': return `${on} takes a snapshot`;
     case 'snapshot.install': return `${on} installs ${snapshotWords(went)}`;
     case 'members': {
@@ -55,7 +55,10 @@ export function actionOf(went: Went): string {
       const sends = step.forwarded === true ? 'Another node forwards' : 'The operator sends';
       return `${sends} ${name(step.call)} to ${on}${requestWords(on, step.request)}`;
     }
-    case 'members.add': return `The operator asks ${on} to admit ${step.member} (${name(step.call)})`;
+    case 'members.add': {
+      const role = step.learner === true ? ' as a learner' : '';
+      return `The operator asks ${on} to admit ${step.member}${role} (${name(step.call)})`;
+    }
     case 'capability': return `${on} probes ${step.of ?? 'the members'}`;
     case 'admin.poll': return `${capital(name(step.call))} continues`;
     case 'admin.expire': case 'cutover.expire': return `The operator cancels ${name(step.call)}`;
@@ -81,4 +84,4 @@ export const memberWords = ({ voters, learners = [] }: Op<'members'>): string =>
 export const listed = (names: readonly string[]): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -15,12 +15,13 @@ const LONGEST_STEP = 600;
 
 /**
  * The steps as the console, the report and the findings tell them. The set-up is one, and so is each run of
- * replication steps.
+ * replication steps. Steps on calls that have returned are left out.
  *
- * @param failing a step of the scenario that is told by itself, even if it belongs to the set-up
+ * @param failing a step of the scenario that is told by itself, even if it would be folded or left out
  */
 export function storySteps(run: Run, failing?: number): StoryStep[] {
-  const beats = beatsOf(run).filter(({ says }) => says.trim() !== '');
+  const told = run.steps.filter(({ followed, hasReturned }) => !hasReturned || followed.number === failing);
+  const beats = beatsOf({ steps: told }).filter(({ says }) => says.trim() !== '');
   const alone = beats.findLast(({ from }) => from <= (failing ?? 0));
   const setUpEnd = Math.min(setUp(run), (alone?.from ?? Infinity) - 1);
   const folded = setUpEnd > 2 ? setUpEnd : 0;

@@ -1,5 +1,6 @@
 /** Each step of a played scenario, with its outcome and what its narration needs of earlier steps. Pure. */
 import type { AdminNextMessage } from '../../protocol/admin-operations.js';
+import type { CutoverAnswerMessage, Phase } from '../../protocol/leader-operations.js';
 import type { Followed } from '../../suite/scenarios/follow.js';
 import { labelWords, type LabelWords } from '../../suite/scenarios/label-words.js';
 import { groupOf, type Payload } from '../../suite/scenarios/payloads.js';
@@ -22,6 +23,8 @@ export interface Went {
   readonly isRunning: (node: string) => boolean;
   /** The members whose capabilities the step's call was waiting for. */
   readonly asked: readonly string[];
+  /** The step's call had returned before, and only repeats its result. */
+  readonly hasReturned: boolean;
   /** The step that made the snapshot or the copy that this one uses. */
   readonly origin: Moment | undefined;
   /** The node of that step. */
@@ -55,6 +58,7 @@ export function wentBy(steps: readonly Followed[], { moments, stopped }: Pick<Pl
       const change = last(node, 'open', 'close', 'crash.now');
       return change?.op === 'open' && 'ok' in change.outcome;
     };
+    const ofCall = momentsOfCall(followed.step, steps, earlier);
     return {
       followed, moments: own, nonceOf, name, isRunning,
       isUnanswered: stopped?.step === followed.number && stopped.node === followed.step.on && lacksValidAnswer(stopped),
@@ -62,17 +66,37 @@ export function wentBy(steps: readonly Followed[], { moments, stopped }: Pick<Pl
       origin: moments.find(({ step }) => step === source?.number),
       acceptedIn: (log) => effectiveLog(followed.step.on, log)
         .flatMap((entry) => payloadOf(entry) ?? proposed.get(entry.by ?? '') ?? []),
-      asked: askedBefore(followed.step, steps, earlier),
+      asked: askedIn(ofCall),
+      hasReturned: repeatsResult(own, ofCall),
     };
   });
 }
 
-function askedBefore(step: Step, steps: readonly Followed[], earlier: readonly Moment[]): readonly string[] {
+function momentsOfCall(step: Step, steps: readonly Followed[], moments: readonly Moment[]): Moment[] {
   if (!('call' in step)) return [];
   const ofCall = steps.filter((one) => 'call' in one.step && one.step.call === step.call).map(({ number }) => number);
-  const { ok = {} } = earlier.findLast((moment) => ofCall.includes(moment.step))?.outcome ?? {};
-  const { next } = ok as { readonly next?: AdminNextMessage };
+  return moments.filter((moment) => ofCall.includes(moment.step));
+}
+
+interface CallReply { readonly next?: AdminNextMessage; readonly phase?: Phase; readonly answer?: CutoverAnswerMessage }
+
+const replyOf = ({ outcome }: Moment): CallReply => outcome['ok'] ?? {};
+
+function askedIn(ofCall: readonly Moment[]): readonly string[] {
+  const next = ofCall.flatMap((moment) => replyOf(moment).next ?? []).at(-1);
   return next?.is === 'probes' ? next.members : [];
+}
+
+/** The result of an RPC or of a barrier that has ended, as JSON. A barrier can go on after its caller's answer. */
+function resultOf(moment: Moment): string | undefined {
+  const { next, phase, answer } = replyOf(moment);
+  if (next?.is === 'answer') return JSON.stringify(next);
+  return phase === 'idle' && answer !== undefined ? JSON.stringify(answer) : undefined;
+}
+
+function repeatsResult(own: readonly Moment[], ofCall: readonly Moment[]): boolean {
+  const results = new Set(ofCall.flatMap((moment) => resultOf(moment) ?? []));
+  return own.length > 0 && own.every((moment) => moment.made === null && results.has(resultOf(moment) ?? ''));
 }
 
 function provides(earlier: Step, step: Step): boolean {

@@ -30,15 +30,22 @@ function labelsOf(step: Step | WrittenStep): [label: string, noun: string][] {
   }
 }
 
-/** "the client write" if the scenario has one, and "client write B" for the second of several. */
+/**
+ * "the client write" if the scenario has one, and "client write B" for the second of several. Calls of all kinds share
+ * one sequence of letters, so that only one is "call B".
+ */
 export type LabelWords = (label: string, article?: 'a' | 'the') => string;
 
 export function labelWords(steps: readonly (Step | WrittenStep)[]): LabelWords {
   const nouns = new Map(steps.flatMap(labelsOf));
+  const all = [...nouns.values()];
+  const lettered = [...nouns].filter(([, noun]) => all.indexOf(noun) !== all.lastIndexOf(noun));
   return (label, article = 'the') => {
     const noun = nouns.get(label) ?? 'proposal';
-    const alike = [...nouns.keys()].filter((other) => nouns.get(other) === noun);
-    const position = alike.indexOf(label);
-    return alike.length > 1 ? `${noun} ${LETTERS[position] ?? position + 1}` : `${article} ${noun}`;
+    const position = lettered.filter(([, other]) => sequenceOf(other) === sequenceOf(noun))
+      .findIndex(([other]) => other === label);
+    return position < 0 ? `${article} ${noun}` : `${noun} ${LETTERS[position] ?? position + 1}`;
   };
 }
+
+const sequenceOf = (noun: string): string => noun.endsWith(' call') ? 'call' : noun;
