@@ -118,10 +118,10 @@ ${rule.join('\n')}
 
 nonconformant: toy (profile repaired), only a selection, no node was tested
 2 checks selected: 1 passed, 1 failed.
-Fix the cause above, then run the command after "again:".
+Fix the cause above, rebuild, and run the command after "again:".
 
 declared: toy 9, level L0, profile repaired, 3 of 4 formats: a, b, d
-3 required checks: 1 passed, 1 failed, 1 deselected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
+3 required checks: 1 passed, 1 failed, 1 not selected · clauses 1/2 exercised · vectors 1/3 · not judged yet: 4 cases in 1 group
 1 check that this profile does not require: 0 passed, 1 failed
 findings exposed: none looked for
 note: a note

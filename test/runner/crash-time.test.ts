@@ -22,7 +22,7 @@ const options = (more: Partial<RunOptions>): RunOptions =>
 test('when the time for crashes is over, the report says what is left', async (t) => {
   const report = await run(options({ crashMs: 1 }));
   t.regex(report.headline, /with a part of the crashes$/);
-  t.regex(report.notes.join('\n'), /^the time for crashes was over before \d+ scenarios had all crashes \(--crash-time\)$/);
+  t.regex(report.notes.join('\n'), /^--crash-time ran out, leaving crash points untested in \d+ scenarios$/);
 });
 
 test('a run that is interrupted among its crashes leaves a report of what was judged', async (t) => {

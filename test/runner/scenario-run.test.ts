@@ -27,7 +27,7 @@ test('a scenario is played step by step, judged, watched, and reported', async (
   t.true(reportSchema.safeParse(report).success);
   const text = consoleOf(tally(events), report, null, pc.createColors(false), { figures: true });
   t.regex(text, /scenarios 2\/2/);
-  t.regex(text, /syncs asked for in 0 of 2 scenarios · crash points: not run/);
+  t.regex(text, /fsyncs requested in 0 of 2 scenarios · crash points: not run/);
 });
 
 test('an omitted field of an admin response is zero, and $absent still sees that it was omitted', async (t) => {

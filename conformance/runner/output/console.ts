@@ -36,9 +36,10 @@ function absentParts(causes: readonly Cause[], absent: readonly string[]): strin
   const checks = causes.filter((one) => one.isOfAbsent).reduce((sum, one) => sum + one.checks.length, 0);
   // A store may report a gate that it never closes.
   const parts = absent.map((field) => field === 'gate' ? 'closed "gate"' : `"${field}"`);
+  const order = causes.every((one) => one.isOfAbsent) ? '' : ', listed last';
   return checks === 0 ? [] : [[
     `The store shows no ${parts.join(', ')} in its state. `
-      + `That probably fails ${count(checks, 'check')}, listed last.`,
-    'This profile demands the design of Stage 6E. To test another design, use the profile safety.',
+      + `That probably fails ${count(checks, 'check')}${order}.`,
+    'Stage 6E requires what is missing. If your store has another design, use the profile safety.',
   ].join('\n')];
 }

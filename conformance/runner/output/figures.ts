@@ -5,6 +5,7 @@ import { hasBasicBug } from '../report/basic-bug.js';
 import { failedFindings } from '../report/findings.js';
 import { gapsOf } from '../report/gaps.js';
 import { declarationLine } from '../report/headline.js';
+import { skippedWords } from '../report/milestones.js';
 import type { Report } from '../../driver/report-schema.js';
 import { isFailing, type Tally } from '../report/tally.js';
 import { labelled } from './wrap.js';
@@ -21,7 +22,7 @@ export function figureLines(tallied: Tally, report: Report): string[] {
     ...undeclared.length === 0 ? [] : labelled('not declared: ', undeclared.join(', ')),
     ...overlapLines(tallied),
     ...raceDetectorLines(tallied),
-    requiredLine(report),
+    requiredLine(tallied, report),
     ...missingClauses(tallied, report),
     ...unrequiredLines(tallied, report),
     ...scenarioLines(report, tallied),
@@ -46,9 +47,10 @@ function raceDetectorLines({ hello }: Tally): string[] {
   return labelled('data races: ', `${state}. Build with -race too, and run 'race/**', 'preempt/**' and 'barrier/**'`);
 }
 
-function requiredLine({ summary, clauses, vectors, scenarios, unjudged }: Report): string {
+function requiredLine({ end }: Tally, { summary, clauses, vectors, scenarios, unjudged }: Report): string {
   const verdicts = (['passed', 'failed', 'unsupported', 'deselected'] as const)
-    .filter((each) => each === 'passed' || summary[each] > 0).map((each) => `${summary[each]} ${each}`);
+    .filter((each) => each === 'passed' || summary[each] > 0)
+    .map((each) => `${summary[each]} ${each === 'deselected' ? skippedWords(end) : each}`);
   return [
     `${count(summary.total, 'required check')}: ${verdicts.join(', ')}`,
     `clauses ${clauses.exercised}/${clauses.required} exercised`,
@@ -81,12 +83,12 @@ function unrequiredLines(tallied: Tally, { notRequired }: Report): string[] {
   ];
 }
 
-/** What was done about the disk: how often it was asked to sync, and the crashes. Nothing of a run without scenarios. */
+/** The number of scenarios that requested fsyncs, and the crashes. Empty if the run has played no scenario. */
 function scenarioLines({ scenarios, crashes }: Report, { run, crashes: made }: Tally): string[] {
   if (scenarios.run + crashes.run === 0) return [];
-  const syncs = scenarios.run === 0 ? '' : `syncs asked for in ${scenarios.synced} of ${count(scenarios.run, 'scenario')} · `;
+  const syncs = scenarios.run === 0 ? '' : `fsyncs requested in ${scenarios.synced} of ${count(scenarios.run, 'scenario')} · `;
   // --last-failed refuses another value of --crash.
-  const advice = run.repeats === undefined ? ' (--crash all runs them)' : '';
+  const advice = run.repeats === undefined ? ' (--crash all runs them in crashable scenarios)' : '';
   if (crashes.asked === 'none') return [`${syncs}crash points: not run${advice}`];
   if (crashes.run === 0) return [`${syncs}no crash was tested`];
   const points = new Set(crashes.points.map(({ point }) => point));

@@ -38,7 +38,7 @@ function basicBugSentence(tallied: Tally): string {
   const happened = harmsIn(tallied).flatMap(({ harm, scenarios }) => harmInCases(harm, scenarios));
   if (happened.length === 0) return '';
   return `This store fails a cutover without faults (${scenarioOfBasicBug(tallied)}). `
-    + `In other scenarios, ${happened.join(', ')}.`;
+    + `In the scenarios of known flaws, ${happened.join(', ')}.`;
 }
 
 function raceSentence(tallied: Tally): string {

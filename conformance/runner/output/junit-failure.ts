@@ -53,7 +53,7 @@ function scenarioLines(cause: Cause, { check, failure }: FailedCheck, tallied: T
   const steps = story.map(([range, sentence]) => `${range.padStart(5)}. ${sentence}`);
   const isExplained = own !== undefined || cause.symptom === undefined || cause.shown.exception !== undefined;
   return [
-    ...withStory && title !== undefined ? [title, ...steps] : [],
+    ...withStory && title !== undefined ? [`scenario: ${title}`, ...steps] : [],
     place,
     ...rule === undefined || !withStory ? [] : [differenceLine([ruleLabel, rule])],
     ...difference.map(differenceLine),

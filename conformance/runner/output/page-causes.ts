@@ -16,12 +16,12 @@ import type { Tally } from '../report/tally.js';
 const OPEN_CAUSES = 3;
 const SHOWN_VECTORS = 5;
 
-export function milestoneHtml(rows: readonly MilestoneRow[], run: Tally['run']): string[] {
+export function milestoneHtml(rows: readonly MilestoneRow[], tallied: Tally): string[] {
   if (rows.length === 0) return [];
   const heads = ['Milestone', 'Passed', 'Failed', 'Not run'].map((head) => `<th scope="col">${head}</th>`);
   const body = rows.flatMap((row) => {
     const failed = row.failed > 0 && row.required ? `<b>${row.failed}</b>` : row.failed;
-    const remarks = remarksOn(row, run).join('; ');
+    const remarks = remarksOn(row, tallied).join('; ');
     return [
       `<tbody><tr><th scope="row">${row.name}</th><td>${row.passed}</td><td>${failed}</td><td>${row.not_run}</td></tr>`,
       remarks === '' ? '</tbody>' : `<tr><td colspan="4" class="facts">${text(remarks)}</td></tr></tbody>`,
@@ -73,7 +73,7 @@ function caseArticle(cause: Cause, tallied: Tally, ruleAbove: string | undefined
   const failures = failuresOf(cause.shown, tallied, isVector);
   return [
     `<article${player}${step === undefined ? '' : ` data-step="${step.number}"`}>`,
-    `<header><h3>${text(title ?? id)}</h3>`,
+    `<header><h3>${text(title === undefined ? id : `Scenario: ${title}`)}</h3>`,
     isVector ? '' : `<p class="facts">It ${text(place)}</p>`,
     '</header><div>',
     isVector && exception === undefined ? '' : differenceHtml(check, expected, got),

@@ -79,7 +79,7 @@ export function reportPage(tallied: Tally, report: Report, recordings: ReadonlyM
     ...notRepeatedLines(report.not_repeated ?? []).map((line) => `<p class="problem">${text(line)}</p>`),
     ...news,
     ...flaws === '' ? [] : [`<p class="problem">${text(flaws)}</p>`],
-    ...tallied.run.selection.run.length > 0 ? [] : milestoneHtml(report.milestones ?? [], tallied.run),
+    ...tallied.run.selection.run.length > 0 ? [] : milestoneHtml(report.milestones ?? [], tallied),
     ...gapsHtml(tallied),
     ...remarks.filter((remark) => remark !== '').map((remark) => `<p>${text(remark)}</p>`),
     ...report.notes.map((note) => `<p class="facts">Note: ${text(note)}</p>`),

@@ -96,7 +96,7 @@ const totals = ({ clauses: { exercised, required }, vectors, scenarios, crashes 
 
 /** `--last-failed` refuses another value of `--crash`. */
 const noCrashes = ({ repeats }: Tally['run']): string =>
-  repeats === undefined ? 'no crashes (<code>--crash all</code> adds them)' : 'no crashes';
+  repeats === undefined ? 'no crashes (<code>--crash all</code> adds them to crashable scenarios)' : 'no crashes';
 
 function untested(checks: readonly TalliedCheck[]): string[] {
   const counts = new Map<string, number>();
@@ -120,11 +120,12 @@ const clauseHtml = ({ id, text: says }: Clause, checks: readonly TalliedCheck[],
     : `<details><summary><code>${text(id)}</code> ${sum(checks)}</summary><ul>${checks.map((each) => checkHtml(each, scenarios, link)).join('')}</ul></details>`}</article>`;
 
 function checkHtml(each: TalliedCheck, scenarios: Scenarios, link: Link): string {
-  const { check } = each;
+  const { check, cases } = each;
   const outcome = outcomeOf(each);
   const known = scenarios.get(check.scenario ?? '')?.checks.get(check.id);
+  const judged = cases.length === 0 ? '' : `: ${count(cases.length, check.kind === undefined ? 'vector' : 'case')}`;
   const what = check.scenario !== undefined && known !== undefined ? link(wordsIn(check.scenario, known.says), check.scenario, known.step)
-    : `<code>${text(check.id)}</code>: ${count(check.cases, check.kind === undefined ? 'vector' : 'scenario')}`;
+    : `<code>${text(check.id)}</code>${judged}`;
   const reason = each.why ?? check.lacks?.join(', ');
   const why = reason === undefined ? '' : `: ${text(reason)}`;
   const byKit = check.kit === true && outcome === 'passed' ? ' <i>answered by the kit</i>' : '';

@@ -64,7 +64,7 @@ export function partlyTested(rows: readonly MilestoneRow[]): string {
 }
 
 /** What a row says beside its numbers. */
-export function remarksOn(row: MilestoneRow, { milestone }: Tally['run']): string[] {
+export function remarksOn(row: MilestoneRow, { run: { milestone }, end }: Tally): string[] {
   const isEmpty = row.passed + row.failed + row.not_run === 0;
   if (isEmpty) return [milestone === undefined ? 'no checks' : `not required at milestone ${milestone}`];
   const remarks = isUntested(row) ? ['not tested'] : [];
@@ -73,10 +73,14 @@ export function remarksOn(row: MilestoneRow, { milestone }: Tally['run']): strin
   const { unjudged = 0 } = row;
   const deselected = row.not_run - row.undeclared - unjudged;
   if (unjudged > 0) remarks.push(`the situation of ${unjudged} did not arise`);
-  if (deselected > 0) remarks.push(`${deselected} not selected`);
+  if (deselected > 0) remarks.push(`${deselected} ${skippedWords(end)}`);
   if (row.by_kit > 0) remarks.push(`the kit answered ${row.by_kit}`);
   return remarks;
 }
+
+/** A check that a run has not reached before it stopped has the same verdict as one that was not selected. */
+export const skippedWords = ({ stopped }: Tally['end']): string =>
+  stopped === null ? 'not selected' : 'not selected or not reached';
 
 /** More than two formats are given as a number; report.json has their names. */
 function withFoldedFormats(needs: readonly string[]): readonly string[] {

@@ -47,6 +47,12 @@ test('a clause that fails in several scenarios comes before one that fails once 
   t.is(causes(failed('a/one/x', 3, 'off'), ...late)[0]?.symptom?.clause, 'base/start');
 });
 
+test('a hang comes first, but an invalid answer comes after the wrong state that may have led to it', (t) => {
+  const firstBeside = (kind: Failure['kind']) =>
+    causes(failed('a/one/x', 3, 'no entry', { kind, answer: undefined }), failed('b/two/x', 4, 'off'))[0]?.shown.id;
+  t.deepEqual([firstBeside('timed-out'), firstBeside('malformed')], ['a/one', 'b/two']);
+});
+
 test('three checks of one wrong step count less than two scenarios', (t) => {
   const ofOneStep = ['a/one/x', 'a/one/y', 'a/one/z'].map((id) => failed(id, 4, 'off'));
   const ofTwoScenarios = ['b/one/x', 'b/two/x'].map((id) => ofClause('base/start', failed(id, 4, 'on')));

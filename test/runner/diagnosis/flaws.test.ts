@@ -46,7 +46,7 @@ test.serial('a store with a basic bug is told of its harm, and of no known flaw 
   for (const [mutant = '', ...run] of runs) {
     for (const text of await outputsOf(['--mutant', mutant], run)) {
       t.notRegex(text, /known flaw|\b[HN]\d+[a-z]?\b|repair:/, mutant);
-      t.regex(text, /fails a cutover without faults \(\S+\)\. In other scenarios, a replica halted \(holes\//, mutant);
+      t.regex(text, /fails a cutover without faults \(\S+\)\. In the scenarios of known flaws, a replica halted \(holes\//, mutant);
     }
   }
 });
