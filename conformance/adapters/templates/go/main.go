@@ -7,7 +7,7 @@ func main() {
 	cutcheck.Main(cutcheck.Adapter{
 		Name: "my-store",
 		Open: open,
-		// Your errors, and what cutcheck calls them: `cutcheck explain REASON`, docs/reasons.md.
+		// Map your errors to cutcheck's reasons: see `cutcheck explain REASON` and docs/reasons.md.
 		Reasons: cutcheck.Reasons{
 			// mystore.ErrDecrypt: "authentication-failed",
 		},

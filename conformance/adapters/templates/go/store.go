@@ -32,7 +32,7 @@ func open(start cutcheck.Start) (cutcheck.Store, error) {
 	return s, json.Unmarshal(text, s)
 }
 
-// Append puts the entries into your log, durably, in the place of all from the index of the first one on.
+// Append truncates your log from the index of the first entry, and appends the entries durably.
 func (s *store) Append(entries []cutcheck.LogEntry) error {
 	s.Log = append(s.Log[:entries[0].Index-1], entries...)
 	return s.save()
@@ -42,7 +42,7 @@ func (s *store) Append(entries []cutcheck.LogEntry) error {
 // for an entry without one. If the replica has to halt, it returns an error.
 func (s *store) Apply(index uint64, give cutcheck.Give) error {
 	entry := s.Log[index-1]
-	// The payload stands behind a version and an id of eight bytes. Above the cutover it is encrypted.
+	// The payload follows a version byte and an 8-byte proposal id. After the cutover it is encrypted.
 	if entry.Type == "normal" && bytes.HasPrefix(entry.Data, []byte{1}) && len(entry.Data) >= 9 {
 		give(entry.Data[9:])
 	}
@@ -50,7 +50,7 @@ func (s *store) Apply(index uint64, give cutcheck.Give) error {
 	return s.save()
 }
 
-// State says where your store is: its applied index, and the first and the last index of its log. StateReply has more members.
+// State reports the applied index, and the first and last index of the log. StateReply has more fields.
 func (s *store) State() cutcheck.StateReply {
 	return cutcheck.StateAt(s.Applied, 1, uint64(len(s.Log)))
 }

@@ -37,7 +37,7 @@ export class MyStore implements Store {
    */
   async apply(index: bigint, give: Give): Promise<void> {
     const { type, data } = this.#kept.log[Number(index) - 1] ?? { type: 'normal', data: '' };
-    // The payload stands behind a version and an id of eight bytes. Above the cutover it is encrypted.
+    // The payload follows a version byte and an 8-byte proposal id. After the cutover it is encrypted.
     if (type === 'normal' && data.startsWith('01') && data.length >= 18) give(Buffer.from(data.slice(18), 'hex'));
     this.#kept.applied = Number(index);
     this.#save();

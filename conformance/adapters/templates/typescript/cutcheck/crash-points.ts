@@ -1,13 +1,15 @@
-/** Points at which the process ends when cutcheck asks for it. Needs the capability `crash.points`. */
+/**
+ * Injects crashes: the process exits at the crash point that cutcheck has armed. Needs the capability `crash.points`.
+ */
 import type { Handler } from './serve.ts';
 
-/** Says to cutcheck that the process ended as planned. */
+/** The exit status that tells cutcheck that the crash was injected. */
 const STATUS = 86;
 
 export class CrashPoints {
   #armed: { readonly node: string; readonly point: string; left: number } | null = null;
 
-  /** A node has done what the point is named after. */
+  /** Counts a hit of a crash point, and exits if this is the armed hit. */
   passed(node: string, point: string): void {
     if (this.#armed?.node !== node || this.#armed.point !== point) return;
     this.#armed.left -= 1;
@@ -21,7 +23,7 @@ export class CrashPoints {
     },
     'crash.disarm': () => {
       this.#armed = null;
-      // A process that reached it is gone.
+      // Had the process reached the point, it would have exited.
       return { reached: false };
     },
     'crash.now': () => process.exit(STATUS),

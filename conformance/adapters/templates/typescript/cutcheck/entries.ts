@@ -1,6 +1,6 @@
 /**
- * For a store whose log entries have another layout: what stands in an entry of cutcheck, and the same in the layout of the store.
- * docs/adapter-guide.md explains it. You write `write`, and `read` too from level L2 on.
+ * Translates log entries between cutcheck's layout and the store's own, as docs/adapter-guide.md explains. You
+ * implement `OwnFormat.write`, and from level L2 on also `read`.
  */
 import { createCipheriv, createDecipheriv, createHash } from 'node:crypto';
 import { appendFileSync, readFileSync, statSync } from 'node:fs';
@@ -9,33 +9,33 @@ import { keysIn } from './key-entries.ts';
 
 /** What an entry holds, whatever its layout. */
 export interface Content {
-  /** By this a leader finds the caller of a proposal. */
+  /** The proposal id, by which a leader finds the waiting caller. */
   readonly id: bigint;
-  /** As your state machine gets it. */
+  /** The decrypted payload, as your state machine gets it. */
   readonly payload: Uint8Array;
-  /** How the payload is encrypted in the log; null: it is plaintext there. */
+  /** How the log encrypts the payload; null for a plaintext entry. */
   readonly sealed: { readonly keyId: number; readonly key: Uint8Array; readonly nonce: Uint8Array } | null;
 }
 
-/** The keys that the log has brought so far under an id. Nearly always there is one. */
+/** Returns the data keys that the log has introduced under an id. An id nearly always has one key. */
 export type KeysOf = (id: number) => readonly Uint8Array[];
 
 export interface OwnFormat {
-  /** The data of a log entry of yours, as your leader would have made it at this index. */
+  /** Encodes content in your layout, as your leader would have done at this index. */
   write(index: bigint, content: Content): Uint8Array;
-  /** What such data hold, null if they are no proposal. Only needed for entries that your node appends as a leader. */
+  /** Decodes an entry that your node appends as leader. Returns null if the data are not a proposal. */
   read?(index: bigint, data: Uint8Array, keysOf: KeysOf): Content | null;
 }
 
-const NONCE = 12;
-const TAG = 16;
-/** Version, flag, key id, nonce. */
-const HEAD = 6 + NONCE;
+const NONCE_LENGTH = 12;
+const TAG_LENGTH = 16;
+/** The length of an envelope's header: version, flag, key id and nonce. */
+const HEADER_LENGTH = 6 + NONCE_LENGTH;
 
 export class Translator {
   readonly #format: OwnFormat;
   readonly #kek: Uint8Array;
-  /** The wrapped keys stand in a file too: a process that follows one that ended has not seen the entries. */
+  /** Persists the wrapped keys, since a process that restarts after a crash has not seen the key entries. */
   readonly #file: string;
   readonly #keys = new Map<number, Map<string, Uint8Array>>();
 
@@ -50,16 +50,16 @@ export class Translator {
 
   readonly keysOf: KeysOf = (id) => [...this.#keys.get(id)?.values() ?? []];
 
-  /** An entry of cutcheck in the layout of the store. Data that are no proposal stay as they are. */
+  /** Translates an entry of cutcheck into the store's layout. Data that are not a proposal stay as they are. */
   toStore(index: bigint, data: Uint8Array): Uint8Array {
     if (data.length < 9 || data[0] !== 0x01) return data;
     const bytes = Buffer.from(data);
-    const content = { id: bytes.readBigUInt64BE(1), ...this.#opened(bytes.subarray(9)) };
+    const content = { id: bytes.readBigUInt64BE(1), ...this.#decrypt(bytes.subarray(9)) };
     this.#learnFrom(content.payload);
     return this.#format.write(index, content);
   }
 
-  /** An entry that the store has made, as cutcheck writes it. */
+  /** Translates an entry that the store has proposed into cutcheck's layout. */
   toSuite(index: bigint, data: Uint8Array): Uint8Array {
     if (data.length === 0) return data;
     if (this.#format.read === undefined) throw new Error('the format has no "read", which entries of a leader need');
@@ -71,13 +71,13 @@ export class Translator {
     return Buffer.concat([head, content.sealed === null ? content.payload : sealed(content.payload, content.sealed)]);
   }
 
-  /** An envelope that does not open stays as it is, in a plaintext entry: the store cannot open it either. */
-  #opened(payload: Buffer): Omit<Content, 'id'> {
-    if (payload.length >= HEAD + TAG && payload[0] === 0x01) {
+  /** Decrypts an envelope. If no known key fits, the bytes count as plaintext: the store cannot decrypt them either. */
+  #decrypt(payload: Buffer): Omit<Content, 'id'> {
+    if (payload.length >= HEADER_LENGTH + TAG_LENGTH && payload[0] === 0x01) {
       const keyId = payload.readUInt32BE(2);
-      const nonce = payload.subarray(6, HEAD);
+      const nonce = payload.subarray(6, HEADER_LENGTH);
       for (const key of this.keysOf(keyId)) {
-        const plain = decrypted(key, nonce, payload.subarray(HEAD), additional(keyId));
+        const plain = decrypt(key, nonce, payload.subarray(HEADER_LENGTH), aadOf(keyId));
         if (plain !== null) return { payload: plain, sealed: { keyId, key, nonce } };
       }
     }
@@ -90,9 +90,9 @@ export class Translator {
     }
   }
 
-  /** True: the key is a new one. */
+  /** Unwraps and remembers a key. Returns whether it was new. */
   #learn(id: number, wrapped: Uint8Array): boolean {
-    const key = wrapped.length < NONCE + TAG ? null : decrypted(this.#kek, wrapped.subarray(0, NONCE), wrapped.subarray(NONCE), null);
+    const key = wrapped.length < NONCE_LENGTH + TAG_LENGTH ? null : decrypt(this.#kek, wrapped.subarray(0, NONCE_LENGTH), wrapped.subarray(NONCE_LENGTH), null);
     const known = this.#keys.get(id) ?? new Map<string, Uint8Array>();
     if (key === null || id === 0 || known.has(key.toString('hex'))) return false;
     this.#keys.set(id, known.set(key.toString('hex'), key));
@@ -100,26 +100,29 @@ export class Translator {
   }
 }
 
-const additional = (keyId: number): Buffer => {
+const aadOf = (keyId: number): Buffer => {
   const bytes = Buffer.from([0x52, 0x01, 0, 0, 0, 0]);
   bytes.writeUInt32BE(keyId, 2);
   return bytes;
 };
 
-/** The payload in the envelope of cutcheck. A nonce of another length is represented by its digest. */
+/**
+ * Encrypts a payload into cutcheck's envelope. A nonce that does not have 12 bytes is replaced by its truncated
+ * SHA-256.
+ */
 function sealed(payload: Uint8Array, { keyId, key, nonce }: NonNullable<Content['sealed']>): Buffer {
-  const used = nonce.length === NONCE ? nonce : createHash('sha256').update(nonce).digest().subarray(0, NONCE);
-  const aad = additional(keyId);
+  const used = nonce.length === NONCE_LENGTH ? nonce : createHash('sha256').update(nonce).digest().subarray(0, NONCE_LENGTH);
+  const aad = aadOf(keyId);
   const cipher = createCipheriv('aes-256-gcm', key, used).setAAD(aad);
   return Buffer.concat([Uint8Array.of(0x01, 0x00), aad.subarray(2), used, cipher.update(payload), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Null: another key, or changed bytes. */
-function decrypted(key: Uint8Array, nonce: Uint8Array, body: Uint8Array, aad: Uint8Array | null): Buffer | null {
-  const cipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: TAG }).setAuthTag(body.subarray(-TAG));
+/** Decrypts with AES-256-GCM. Returns null if authentication fails. */
+function decrypt(key: Uint8Array, nonce: Uint8Array, body: Uint8Array, aad: Uint8Array | null): Buffer | null {
+  const cipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: TAG_LENGTH }).setAuthTag(body.subarray(-TAG_LENGTH));
   if (aad !== null) cipher.setAAD(aad);
   try {
-    return Buffer.concat([cipher.update(body.subarray(0, -TAG)), cipher.final()]);
+    return Buffer.concat([cipher.update(body.subarray(0, -TAG_LENGTH)), cipher.final()]);
   } catch {
     return null;
   }

@@ -1,29 +1,30 @@
 /**
- * The entries that bring keys and writers, taken apart. If your store has entries of its own for them, make those from these.
- * spec/base/fsm-entries.md has the bytes, and spec/base/apply-entries.md what each of them does.
+ * Decodes key entries: the payloads that introduce keys and register writers. If your store has its own entries for
+ * these, build them from a `KeyEntry`. spec/base/fsm-entries.md has the bytes, and spec/base/apply-entries.md the
+ * effects.
  */
 
-/** A node that may write with a key, from this epoch on. */
+/** Registers a node to encrypt with a key, from the given epoch on. */
 export interface Writer { readonly keyId: number; readonly node: bigint; readonly epoch: number }
-/** A data key under the KEK of the run. */
+/** A data key, wrapped under the key-encryption key (KEK) of the run. */
 export interface WrappedKey { readonly id: number; readonly wrapped: Uint8Array }
 
 export type KeyEntry =
   | { readonly is: 'registration'; readonly writer: Writer }
-  /** The first keys. */
+  /** Introduces the first two keys. */
   | { readonly is: 'bootstrap'; readonly storage: WrappedKey; readonly raft: WrappedKey; readonly writers: readonly Writer[] }
-  /** The cutover of the log is `cutover`. The key of a cutover has no bytes: it is known already. */
+  /** `cutover` is the cutover of the log. Both cutovers name an existing key, so their `key.wrapped` is empty. */
   | { readonly is: 'rotation' | 'storage-cutover' | 'cutover'; readonly purpose: 'storage' | 'raft'; readonly key: WrappedKey; readonly writer: Writer };
 
 const ROTATIONS = new Map([[0x01, 'rotation'], [0x04, 'storage-cutover'], [0x05, 'cutover']] as const);
 
-/** Null for every other payload, and for one that is cut short or too long. */
+/** Decodes a key entry. Returns null for any other payload, and for a truncated or overlong key entry. */
 export function keyEntry(payload: Uint8Array): KeyEntry | null {
   const bytes = Buffer.from(payload);
   let at = 2;
   const integer = (size: number): number => bytes.readUIntBE((at += size) - size, size);
-  const wide = (): bigint => bytes.readBigUInt64BE((at += 8) - 8);
-  const writer = (): Writer => ({ keyId: integer(4), node: wide(), epoch: integer(2) });
+  const u64 = (): bigint => bytes.readBigUInt64BE((at += 8) - 8);
+  const writer = (): Writer => ({ keyId: integer(4), node: u64(), epoch: integer(2) });
   const key = (id: number): WrappedKey => {
     const size = integer(4);
     if (at + size > bytes.length) throw new RangeError('cut short');
@@ -48,13 +49,13 @@ export function keyEntry(payload: Uint8Array): KeyEntry | null {
     const entry = bytes[1] === 0x01 ? read() : null;
     return at === bytes.length ? entry : null;
   } catch (error) {
-    // Node's error for a place outside of the bytes is one too.
+    // A RangeError means that the entry is truncated: Buffer throws one for a read past its end.
     if (error instanceof RangeError) return null;
     throw error;
   }
 }
 
-/** The keys that a payload brings. */
+/** Returns the wrapped keys in a payload. */
 export function keysIn(payload: Uint8Array): readonly WrappedKey[] {
   const entry = keyEntry(payload);
   return entry?.is === 'bootstrap' ? [entry.storage, entry.raft] : entry !== null && 'key' in entry ? [entry.key] : [];

@@ -1,6 +1,6 @@
 /**
- * Level L1 from five functions of your store. What is the same for every store is here: how far to apply, the results, which
- * appends a log refuses, the halted node, the chain, and the reasons of your errors.
+ * Implements level L1 on top of five functions of your store. The kit does what is the same for every store: it
+ * validates appends, tracks the commit index and halts, computes the chain, and maps your errors to reasons.
  */
 import { CrashPoints } from './crash-points.ts';
 import { DiskErrors, type WrittenRole } from './disk-errors.ts';
@@ -15,25 +15,25 @@ export type { State };
 export interface Entry {
   readonly index: bigint;
   readonly term: bigint;
-  /** `conf-change`: a change of members, in the form of etcd. You may keep its bytes and pass over it. */
+  /** `conf-change` is a membership change, in etcd's encoding. You may store its bytes and skip it when you apply. */
   readonly type: 'normal' | 'conf-change';
-  /** Empty for the first entry of a new leader. */
+  /** Empty for the no-op of a new leader. */
   readonly data: Uint8Array;
 }
 
-/** Where a node starts, and with what. */
+/** The parameters of `Adapter.open`. */
 export interface Place {
-  /** It exists, and is for this node alone. */
+  /** The node's own data directory, which exists. */
   readonly directory: string;
   /** The Raft id of the node. */
   readonly node: string;
-  /** The key under which the keys in the log are wrapped. */
+  /** The key-encryption key, which wraps the data keys in the log. */
   readonly kek: Uint8Array;
-  /** False: the store may leave out its syncs. */
+  /** If false, the store may skip its fsyncs. */
   readonly sync: boolean;
-  /** Other start options than the usual ones. They only come if you declare `start.options`. */
+  /** Start options that differ from the defaults. They are sent only if you declare `start.options`. */
   readonly as: Members;
-  /** Call it behind each durable effect, if you declare `crash.points`. The process may end there. */
+  /** If you declare `crash.points`, call it after each durable effect. The process may exit there. */
   readonly passed: (point: string) => void;
   /**
    * Call it before each write, if you declare `disk.failures`. It throws `ENOSPC` if that write is to fail.
@@ -42,24 +42,24 @@ export interface Place {
   readonly writing?: (role: WrittenRole) => void;
 }
 
-/** Takes the payload that your state machine is about to get. */
+/** Reports to the kit the payload that your state machine is about to get. */
 export type Give = (payload: Uint8Array) => void;
 
 export interface Store {
   /** Stops cleanly. */
   close(): void | Promise<void>;
-  /** Puts entries into the log, durably, in the place of all from the first given index on. */
+  /** Truncates the log from the index of the first entry, and appends the entries durably. */
   append(entries: readonly Entry[]): void | Promise<void>;
   /**
-   * Applies the entry at this index, which comes from the log of the store. Call `give` with the payload, decrypted, just before
-   * the state machine gets it; do not call it for an entry that you pass over. If the state machine refuses the payload and the log goes
-   * on, return the error. If the replica has to halt, throw it.
+   * Reads the entry at this index from the store's log, and applies it. Call `give` with the decrypted payload just
+   * before the state machine gets it; do not call it for an entry that you skip. If the state machine refuses the
+   * payload and the log continues, return the error. If the replica has to halt, throw it.
    */
   apply(index: bigint, give: Give): Error | void | Promise<Error | void>;
   state(): State | Promise<State>;
   /**
-   * You may leave this out. After a start it gets the entries that were applied before it, in their order: give the state machine again what
-   * it holds in memory only. Throw if such an entry can no longer be decrypted.
+   * For a store that keeps part of its state only in memory. After a start, the kit calls it in order for each entry
+   * that was applied before, so that you can rebuild that state. Throw if the entry can no longer be decrypted.
    */
   again?(index: bigint, give: Give): Error | void | Promise<Error | void>;
   /** Only with `decides`. Takes the commit index: refuses one beyond the log, and ignores a lower one. */
@@ -77,23 +77,23 @@ export interface Decisions {
 export interface Adapter<Of extends Store = Store> {
   /** What your store is called in reports. */
   readonly name: string;
-  /** Starts a store, which applies nothing yet. */
+  /** Starts a store. It must not apply any entry yet. */
   readonly open: (place: Place) => Of | Promise<Of>;
   readonly reasons: Reasons;
-  /** The state machine is only in memory, so that each start applies the log again. */
+  /** The state machine is only in memory, so each start replays the log. */
   readonly inMemory?: boolean;
   readonly decides?: Decisions;
-  /** More for the answer to `hello`, such as `caps` and `files`: docs/protocol.md. */
+  /** Further fields of the reply to `hello`, such as `caps` and `files`: see docs/protocol.md. */
   readonly declare?: Members;
-  /** Only if the entries of your log have another layout than those of cutcheck. */
+  /** Needed only if your log entries have a different layout than cutcheck's. */
   readonly format?: OwnFormat;
-  /** Operations of your capabilities, such as `compact`, and of a leader. One that throws `Halted` halts the node. */
+  /** Handlers for further operations, such as `compact`. A handler that throws `Halted` halts the node. */
   readonly operations?: Readonly<Record<string, (store: Of, args: Members) => object | Promise<object>>>;
 }
 
 interface Kit { readonly name: string; readonly reasons: readonly string[]; readonly clauses: readonly string[] }
 
-/** What the kit answers in place of the store. */
+/** Lists the reasons and clauses that the kit decides in place of the store, so that the report can mark them. */
 export function kitOf({ log = false, halts = false }: Decisions): Kit {
   return {
     name: 'TypeScript kit',
@@ -102,7 +102,7 @@ export function kitOf({ log = false, halts = false }: Decisions): Kit {
   };
 }
 
-/** Those of `operations` that a halted replica refuses. */
+/** The `operations` that a halted replica refuses. */
 const REFUSED_WHEN_HALTED = ['compact', 'snapshot.header', 'snapshot.take', 'snapshot.install'];
 
 /** Answers all operations of level L1. */
@@ -177,7 +177,7 @@ export function host<Of extends Store>(adapter: Adapter<Of>): Host<Of> {
   return { handlers, replica };
 }
 
-/** What became of an entry. */
+/** The outcome of applying one entry. */
 interface Result { readonly index: bigint; readonly outcome: 'apply' | 'skip' | 'reapply'; readonly refused?: readonly string[] }
 
 /** One open node. */
@@ -187,26 +187,26 @@ export class Replica<Of extends Store> {
   readonly #reasons: Reasons;
   readonly #translator: Translator | undefined;
   readonly #decides: Decisions;
-  /** Up to here everything was applied before this start. */
-  readonly #before: bigint;
+  /** The applied index when the node was opened. */
+  readonly #appliedAtOpen: bigint;
   #next: bigint;
   #commit = 0n;
   #halted: readonly string[] | null = null;
-  /** The start applied the log again, and had to halt: the next request to apply says so. */
-  #waits: Halted | null = null;
+  /** A halt during the replay at start-up, which the next `apply` reports. */
+  #pendingHalt: Halted | null = null;
 
   constructor(
     store: Of, { applied, first = 1n }: State, past: Past, reasons: Reasons, translator: Translator | undefined,
     decides: Decisions,
   ) {
     this.#decides = decides;
-    [this.store, this.#past, this.#reasons, this.#translator, this.#before] = [store, past, reasons, translator, applied];
+    [this.store, this.#past, this.#reasons, this.#translator, this.#appliedAtOpen] = [store, past, reasons, translator, applied];
     this.#next = store.again === undefined ? applied + 1n : first;
   }
 
   async append(entries: readonly Entry[]): Promise<object> {
     this.refuseIfHalted();
-    const { fresh, refusal } = await this.#fresh(entries);
+    const { fresh, refusal } = await this.#unstoredEntries(entries);
     const byStore = this.#decides.log === true;
     if (refusal !== undefined && !byStore) throw new Refused([refusal]);
     await this.#write(fresh, (byStore ? entries : fresh).map((entry) => this.#translated(entry)));
@@ -214,7 +214,7 @@ export class Replica<Of extends Store> {
     return { last };
   }
 
-  /** Appends an entry that this node has made as leader. Returns it in the layout of cutcheck. */
+  /** Appends an entry that this node has proposed as leader. Returns it in cutcheck's layout. */
   async appendOwn(own: Entry): Promise<Entry> {
     const entry = { ...own, data: this.#translator?.toSuite(own.index, own.data) ?? own.data };
     await this.#write([entry], [own]);
@@ -226,7 +226,7 @@ export class Replica<Of extends Store> {
     try {
       if (inTheLog.length > 0) await refusing(this.#reasons, () => this.store.append(inTheLog));
     } catch (error) {
-      // Nobody knows what the log has now.
+      // The write may or may not have reached the log, so the replica halts.
       if (error instanceof Refused && error.reasons.includes('store-failure')) this.#halted = error.reasons;
       throw error;
     }
@@ -246,8 +246,8 @@ export class Replica<Of extends Store> {
     return this.#halted !== null;
   }
 
-  /** Follows base/log-append: the entries that the log does not have yet, or the reason to refuse them all. */
-  async #fresh(entries: readonly Entry[]): Promise<{ readonly fresh: readonly Entry[]; readonly refusal?: string }> {
+  /** Returns the entries above the commit index, which must be written, or the refusal of base/log-append. */
+  async #unstoredEntries(entries: readonly Entry[]): Promise<{ readonly fresh: readonly Entry[]; readonly refusal?: string }> {
     const { applied, first = 1n, last } = await this.store.state();
     const kept = applied > this.#commit ? applied : this.#commit;
     const fresh: Entry[] = [];
@@ -296,24 +296,24 @@ export class Replica<Of extends Store> {
     }
     if (name === 'snapshot.take') this.#past.taken(...positionOf(reply));
     if (name === 'snapshot.install') {
-      // What a snapshot stands for is committed.
+      // Everything that a snapshot covers is committed.
       const { applied } = await this.store.state();
       if (applied > this.#commit) this.#commit = applied;
     }
     return reply;
   }
 
-  /** Up to an index, or to the commit index; with `step` until there is a result. */
+  /** Applies committed entries: all of them, those up to `to`, or with `step` until there is one result. */
   async apply(to: bigint | null, step: boolean): Promise<{ applied: bigint; results: readonly Result[] }> {
     this.refuseIfHalted();
     if (this.#halted !== null && this.#next > this.#commit) throw new Refused(['replica-halted']);
     const until = to === null || to > this.#commit ? this.#commit : to;
     const results: Result[] = [];
     try {
-      if (this.#halted === null && this.#waits !== null) throw this.#waits;
-      await this.#passSnapshot();
+      if (this.#halted === null && this.#pendingHalt !== null) throw this.#pendingHalt;
+      await this.#skipCovered();
       while (this.#next <= until && !(step && results.length > 0)) {
-        const result = await this.#one(results);
+        const result = await this.#applyNext(results);
         if (result !== null) results.push(result);
       }
     } catch (error) {
@@ -325,34 +325,37 @@ export class Replica<Of extends Store> {
     return { applied: (await this.store.state()).applied, results };
   }
 
-  /** What a snapshot stands for is not applied. */
-  async #passSnapshot(): Promise<void> {
+  /** Skips the entries that an installed snapshot covers, or that a compaction has removed. */
+  async #skipCovered(): Promise<void> {
     const { applied, first = 1n } = await this.store.state();
-    if (applied > this.#before && applied >= this.#next) this.#next = applied + 1n;
+    if (applied > this.#appliedAtOpen && applied >= this.#next) this.#next = applied + 1n;
     if (this.#next < first) this.#next = first;
   }
 
-  /** Applies again what was applied before this start. */
+  /** Replays the entries that were applied before this start. */
   async replay(): Promise<readonly Result[]> {
     const { last } = await this.store.state();
     const { highest } = this.#past;
     const results: Result[] = [];
     try {
       while (this.#next <= highest && this.#next <= last) {
-        const result = await this.#one();
+        const result = await this.#applyNext();
         if (result?.outcome === 'apply') results.push({ ...result, outcome: 'reapply' });
       }
     } catch (error) {
       if (!(error instanceof Halted)) throw error;
-      this.#waits = error;
+      this.#pendingHalt = error;
     }
     return results;
   }
 
-  /** The next entry. Null if it was applied before and has nothing to give again. @throws Halted with the results before it */
-  async #one(results: readonly Result[] = []): Promise<Result | null> {
+  /**
+   * Applies or replays the next entry. Returns null if a replay gave the state machine nothing.
+   * @throws Halted, carrying `results`
+   */
+  async #applyNext(results: readonly Result[] = []): Promise<Result | null> {
     const index = this.#next;
-    const again = index <= this.#before;
+    const again = index <= this.#appliedAtOpen;
     let given = false;
     const give = (payload: Uint8Array): void => {
       given = true;
@@ -371,7 +374,7 @@ export class Replica<Of extends Store> {
     this.#past.applied(index);
     if (again && !given) return null;
     const outcome = again ? 'reapply' : given ? 'apply' : 'skip';
-    return refused === undefined ? { index, outcome } : { index, outcome, refused: this.#named(refused) };
+    return refused === undefined ? { index, outcome } : { index, outcome, refused: this.#reasonsOfRefusal(refused) };
   }
 
   async state(): Promise<object> {
@@ -386,7 +389,7 @@ export class Replica<Of extends Store> {
     if (this.#halted !== null && this.#decides.halts !== true) throw new Refused(['replica-halted']);
   }
 
-  #named(refused: Error): readonly string[] {
+  #reasonsOfRefusal(refused: Error): readonly string[] {
     const found = reasonsOf(refused, this.#reasons);
     if (found.length === 0) throw new Error(`the state machine refused a payload with ${refused.name}, for which "reasons" has nothing`, { cause: refused });
     return found;

@@ -1,19 +1,19 @@
 /**
- * The loop of the adapter: requests of cutcheck on stdin, replies on stdout, one JSON object on each line.
+ * The adapter's main loop: it reads requests from stdin and writes replies to stdout, one JSON object per line.
  *
- * A handler returns the members of `ok`. What it throws becomes another outcome: `Refused`, `Halted` and `Unsupported` those of their
- * names, and everything else a `fault`, which always fails the check.
+ * A handler returns the fields of an `ok` reply. If it throws `Refused`, `Halted`, `Unknown` or `Unsupported`, the
+ * reply is the outcome of that name. Any other error becomes a `fault`, which always fails the check.
  */
 import { AssertionError } from 'node:assert';
 import { createInterface } from 'node:readline';
 import { traceOf } from './stack.ts';
 
-/** The members of a message. */
+/** The fields of a message. */
 export type Members = Readonly<Record<string, unknown>>;
-/** Answers one operation. `node` is the node that it is about. */
+/** Answers one operation. `node` is the id of the node that the request addresses. */
 export type Handler = (args: Members, node: string) => object | Promise<object>;
 
-/** The node says no, and nothing happened: a correct answer. The cause comes first, then the errors around it. */
+/** The node refused the request, which had no effect. `reasons` begins with the innermost cause. */
 export class Refused extends Error {
   readonly reasons: readonly string[];
   constructor(reasons: readonly string[], options?: ErrorOptions) {
@@ -25,7 +25,7 @@ export class Refused extends Error {
 /** The kit refuses, because the store lacks the optional method that would decide. */
 export class RefusedByKit extends Refused {}
 
-/** The node stopped before the entry at this index. `results` are those of the entries before it. */
+/** The node halted before the entry at this index. `results` are those of the earlier entries. */
 export class Halted extends Refused {
   readonly index: bigint;
   readonly results: readonly object[];
@@ -36,7 +36,7 @@ export class Halted extends Refused {
   }
 }
 
-/** The store does not do this. */
+/** The store does not implement this operation. */
 export class Unsupported extends Error {}
 
 /**
@@ -55,7 +55,7 @@ export class AdapterFault extends Error {}
  */
 export type Reasons = Readonly<Record<string, string>> | ((error: Error) => readonly string[]);
 
-/** The reasons of an error and of its causes, the innermost first; none when the table has none of them. A `Refused` names its own. */
+/** Returns the reasons of an error and its causes, the innermost first. A `Refused` carries its own reasons. */
 export function reasonsOf(error: unknown, reasons: Reasons): string[] {
   const found: string[] = [];
   for (let at = error; at instanceof Error; at = at.cause) found.unshift(...ownReasons(at, reasons));
@@ -79,8 +79,8 @@ export async function refusing<T>(reasons: Reasons, work: () => T | Promise<T>):
   }
 }
 
-/** As the protocol writes it: bytes as hex, integers of 64 bits as text. */
-function written(this: Members, name: string): unknown {
+/** A replacer for `JSON.stringify`: the protocol writes bytes as hex, and 64-bit integers as decimal text. */
+function toWire(this: Members, name: string): unknown {
   const value = this[name];
   return typeof value === 'bigint' ? `${value}` : value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }
@@ -146,7 +146,7 @@ export async function serve(handlers: Readonly<Record<string, Handler>>): Promis
   for await (const line of createInterface({ input: process.stdin })) {
     const { id, op, node = '', args } = JSON.parse(line) as { readonly id: number; readonly op: string; readonly node?: string; readonly args: Members };
     const outcome = await outcomeOf(Object.hasOwn(all, op) ? all[op] : undefined, op, args, node);
-    reply(`${JSON.stringify({ id, ...outcome }, written)}\n`);
+    reply(`${JSON.stringify({ id, ...outcome }, toWire)}\n`);
     if (op === 'bye') break;
   }
   setTimeout(() => process.exit(), EXIT_MS).unref();
