@@ -1,8 +1,8 @@
 /**
- * Formats: how a store writes its log entries, its values and its wrapped keys, and reads them again.
+ * The formats in which a store encodes its log entries, its values and its wrapped keys.
  *
- * The functions are in the files of their formats. This object has them together, because a store can have its own forms of entries and values. Then
- * it passes another object, and the node uses that one everywhere.
+ * Each function is defined in the file of its format. This object bundles them, so that a store with its own formats
+ * can pass another object, which the node then uses everywhere.
  */
 import { Kek, type GivenKek } from './kek.js';
 import { NonceFactory, type NoncePin } from './nonce.js';
@@ -19,9 +19,9 @@ export interface Formats {
   readonly raftUnwrap: typeof raftUnwrap;
   readonly writeValue: typeof writeValue;
   readonly readValue: typeof readValue;
-  /** @param consumed the count that was used last */
+  /** @param consumed the last write count that was used */
   readonly nonceFactory: (pin: NoncePin, consumed: WriteCount) => Pick<NonceFactory, 'next'>;
-  /** The KEK that opens the data keys of a node. A store that wraps its keys in another form returns one of its own. */
+  /** Returns the KEK that unwraps a node's data keys. A store with another key-wrapping format returns its own. */
   readonly loadKek: (given: GivenKek) => Kek;
 }
 
@@ -31,7 +31,7 @@ function loadKek(given: GivenKek): Kek {
 }
 
 /**
- * Those of the spec.
+ * The formats that the spec defines.
  *
  * @clause base/proposal-layout base/proposal-decode base/raft-wrap base/raft-unwrap base/write-decision base/read-sealed base/nonce-counter
  */

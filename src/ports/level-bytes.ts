@@ -1,10 +1,8 @@
-/**
- * How LevelDB writes numbers and checksums.
- */
+/** LevelDB's encodings of integers and checksums. */
 const VARINT_LENGTH = 10;
 
 /**
- * Bytes that are read one after the other.
+ * A sequential reader of bytes.
  *
  * @clause base/start
  */
@@ -20,7 +18,9 @@ export class LevelBytes {
     return this.#at >= this.#bytes.length;
   }
 
-  /** A number, seven bits a byte, the lowest first. Those in these files are places, lengths and counts, which a double holds exactly. */
+  /**
+   * Reads a little-endian base-128 integer. These files have only offsets, lengths and counts, which fit in a double.
+   */
   varint(): number {
     let number = 0;
     for (let digit = 0; digit < VARINT_LENGTH; digit += 1) {
@@ -37,8 +37,7 @@ export class LevelBytes {
 }
 
 /**
- * The CRC-32C that a stored checksum stands for. LevelDB changes it before it stores it, because the checksum of bytes that contain their
- * own checksum is weak.
+ * Unmasks a stored CRC-32C. LevelDB masks checksums, because a CRC over data that contain their own CRC is weak.
  *
  * @clause base/start
  */

@@ -1,9 +1,9 @@
 /**
- * Checks whether the files of a LevelDB store are as they were written. They have checksums, but LevelDB does not verify them when it reads
- * a row. It skips what it cannot read, and if CURRENT is missing, it begins an empty store. So rows could be missing or changed unnoticed.
+ * Verifies the checksums of a LevelDB store's files. LevelDB does not verify them when it reads a row. It skips what it
+ * cannot read, and if CURRENT is missing, it creates an empty store. So rows could be lost or corrupt unnoticed.
  *
- * Call it for a closed store, or for a copy. If a file is damaged while the store is open, the next check finds that. But it finds nothing
- * if LevelDB has already merged the damaged table into another one: LevelDB has no option to verify the table then.
+ * Call it on a closed store, or on a copy. Corruption while the store is open is found by the next check, unless
+ * LevelDB has already compacted the corrupt table into another: it has no option to verify a table then.
  */
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,10 +19,10 @@ const CURRENT = 'CURRENT';
 const FIRST_MANIFEST = 'MANIFEST-000001';
 
 /**
- * Reads every file that a store is made of, and changes nothing.
+ * Verifies every live file of a store, and changes nothing.
  *
  * @clause base/start
- * @throws DamagedStore; the system's errors
+ * @throws DamagedStore; system errors
  */
 export async function checkLevelFiles(store: string): Promise<void> {
   const names = await namesIn(store);
@@ -39,9 +39,9 @@ export async function checkLevelFiles(store: string): Promise<void> {
   }
   const logs = logsAmong(names).filter((name) => parseInt(name, 10) >= files.log);
   const synced = readSyncedEnd(store, names);
-  // A log goes when all of it is in a table, and the MANIFEST names a later one.
-  const due = [files.log, synced !== null && synced.length > 0 ? synced.log : 0].filter((log) => log > 0 && log >= files.log);
-  const missing = due.map((log) => nameOf(log, 'log')).find((name) => !logs.includes(name));
+  // LevelDB deletes a log file only after the MANIFEST names a later one, so these files must exist.
+  const required = [files.log, synced !== null && synced.length > 0 ? synced.log : 0].filter((log) => log > 0 && log >= files.log);
+  const missing = required.map((log) => nameOf(log, 'log')).find((name) => !logs.includes(name));
   if (missing !== undefined) throw new DamagedStore({ file: missing, got: 'no file' });
   await checkBatches(store, logs, synced);
 }
@@ -61,10 +61,10 @@ export async function discardUnfinishedCreation(store: string): Promise<void> {
 }
 
 /**
- * Does the directory list no CURRENT?
+ * Is there no store in the directory yet, that is, no file CURRENT?
  *
  * @clause base/start
- * @throws the system's errors
+ * @throws system errors
  */
 export const isNewStore = async (store: string): Promise<boolean> => !(await namesIn(store)).includes(CURRENT);
 
@@ -87,7 +87,7 @@ async function namesIn(store: string): Promise<readonly string[]> {
   }
 }
 
-/** The MANIFEST that counts; null where nothing was ever written, or the store was only being made. @throws DamagedStore; the system's errors */
+/** Returns the name of the current MANIFEST, or null if no row was ever written. @throws DamagedStore; system errors */
 async function manifestOf(store: string, names: readonly string[]): Promise<string | null> {
   if (names.includes(CURRENT)) {
     const name = /^(MANIFEST-\d+)\n$/.exec(await readFile(join(store, CURRENT), 'latin1'))?.[1];

@@ -1,6 +1,4 @@
-/**
- * A file of a LevelDB store, read through one buffer, mostly from its beginning to its end. So a long file needs no more memory than a short one.
- */
+/** Reads a file of a LevelDB store through one fixed buffer, so that memory does not grow with the size of the file. */
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32c } from '@node-rs/crc32';
@@ -8,11 +6,11 @@ import { DamagedStore } from './store.js';
 
 const WINDOW = 1 << 20;
 
-/** What the system says of a file that is gone, and of one that its disk does not give out any more. */
+/** The error codes that mean lost data, and how a `DamagedStore` describes them. */
 const LOST = { ENOENT: 'no file', EIO: 'an error of the disk' } as const;
 
 /**
- * One file.
+ * An open file. It is fastest when read sequentially.
  *
  * @clause base/start
  */
@@ -20,7 +18,7 @@ export class LevelFile {
   readonly size: number;
   readonly #handle: FileHandle;
   readonly #buffer = Buffer.allocUnsafe(WINDOW);
-  /** What of the file is in the buffer. */
+  /** The range of file offsets that the buffer holds. */
   #from = 0;
   #to = 0;
 
@@ -29,7 +27,7 @@ export class LevelFile {
     this.size = size;
   }
 
-  /** Does something with a file of a store, and closes it. @throws DamagedStore where it cannot be read; the system's other errors */
+  /** Opens a file, passes it to `use`, and closes it. @throws DamagedStore for ENOENT and EIO; other system errors */
   static async read<T>(store: string, name: string, use: (file: LevelFile) => Promise<T>): Promise<T> {
     try {
       const handle = await open(join(store, name));
@@ -44,7 +42,7 @@ export class LevelFile {
     }
   }
 
-  /** Up to 1 MiB: fewer only at the end. The next call overwrites it. @throws the system's errors */
+  /** Returns up to 1 MiB, and less than `length` only at the end of the file. The next call overwrites the result. */
   async bytes(at: number, length: number): Promise<Buffer> {
     if (at < this.#from || at + length > this.#to) {
       [this.#from, this.#to] = [at, at];
@@ -57,14 +55,14 @@ export class LevelFile {
     return this.#buffer.subarray(at - this.#from, Math.min(at + length, this.#to) - this.#from);
   }
 
-  /** A part of any length, to be kept. @throws the system's errors */
+  /** Returns a copy of a range of any length. */
   async copy(at: number, length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     for (let done = 0; done < length; done += WINDOW) parts.push(Buffer.from(await this.bytes(at + done, Math.min(WINDOW, length - done))));
     return Buffer.concat(parts);
   }
 
-  /** The CRC-32C of a part of any length. @throws the system's errors */
+  /** Returns the CRC-32C of a range of any length. */
   async checksum(at: number, length: number): Promise<number> {
     let sum = 0;
     for (let done = 0; done < length; done += WINDOW) sum = crc32c(await this.bytes(at + done, Math.min(WINDOW, length - done)), sum);

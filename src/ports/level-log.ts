@@ -1,15 +1,15 @@
 /**
- * The log of an open LevelDB store: the file that alone has the latest batches. LevelDB syncs it on request. This file solves three problems.
+ * Makes the write-ahead log of an open LevelDB store durable. LevelDB fsyncs it on request, which leaves three gaps:
  *
- * 1. When LevelDB begins the next log file, it syncs neither the file before, where batches may wait for a sync, nor the directory with the
- *    new name. So this file syncs both.
- * 2. On macOS, the sync of LevelDB ends in the cache of the drive. That of Node goes through the cache, so it is used instead.
- * 3. If a log file ends in half a record or in zeros, either a write was interrupted, or synced data is lost. So another file next to it has
- *    the end of the synced part. It is written after each sync, and not synced itself. After a loss of power it may name an earlier end than
- *    the true one, but never a later one.
+ * 1. When LevelDB starts a new log file, it fsyncs neither the previous file, which may have unsynced batches, nor the
+ *    directory. This module fsyncs both.
+ * 2. On macOS, LevelDB's fsync stops at the drive's cache. Node's flushes that cache, so it is used as well.
+ * 3. A log file that ends in half a record or in zeros may have a torn write, or may have lost synced data. To tell
+ *    these apart, `LOG.synced` records the end of the synced part after each fsync. That file is not fsynced itself, so
+ *    after a power loss it may name an earlier end than the true one, but never a later one.
  *
- * One thing is left to the file system. A LevelDB that opens a store renames CURRENT and then removes the files that it no longer needs,
- * without a sync between them. ext4, xfs and btrfs keep that order; POSIX does not promise it.
+ * One gap is left to the file system. When LevelDB opens a store, it renames CURRENT and then removes obsolete files,
+ * without an fsync in between. ext4, xfs and btrfs keep that order; POSIX does not promise it.
  */
 import { closeSync, constants, fstatSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -17,22 +17,22 @@ import { join } from 'node:path';
 import { crc32c } from '@node-rs/crc32';
 
 /**
- * The name of that file. LevelDB knows none of this name, and leaves it alone.
+ * The file that records the synced end of the log. LevelDB ignores this name.
  *
  * @clause base/start
  */
 export const SYNCED = 'LOG.synced';
-const SYNCED_LENGTH = 16; // number of the log file u64, its length u64; after them their checksum u32
+const SYNCED_LENGTH = 16; // log number u64, length u64; their checksum u32 follows
 
 /** The point up to which the log of a store was synced. */
 export interface SyncedEnd {
-  /** The number of the file. */
+  /** The number of the log file. */
   readonly log: number;
   readonly length: number;
 }
 
 /**
- * The log files among the names in a store, the latest last.
+ * Selects the log files from a directory listing, the oldest first.
  *
  * @clause base/start
  */
@@ -40,10 +40,10 @@ export const logsAmong = (names: readonly string[]): readonly string[] =>
   names.filter((name) => /^\d+\.log$/.test(name)).sort((left, right) => parseInt(left, 10) - parseInt(right, 10));
 
 /**
- * Up to where a store was synced, as far as that is known; null: it is not.
+ * Reads the synced end of the log. Returns null if `LOG.synced` is missing or corrupt.
  *
  * @clause base/start
- * @throws the system's errors
+ * @throws system errors
  */
 export function readSyncedEnd(store: string, names: readonly string[]): SyncedEnd | null {
   if (!names.includes(SYNCED)) return null;
@@ -53,7 +53,7 @@ export function readSyncedEnd(store: string, names: readonly string[]): SyncedEn
 }
 
 /**
- * Follows the log of a store that is open.
+ * Tracks the current log file of an open store.
  *
  * @clause base/log-append base/applied-index
  */
@@ -62,7 +62,7 @@ export class LevelLog {
   readonly #synced: number;
   #file = -1;
   #end: SyncedEnd = { log: 0, length: 0 };
-  /** The names, and the files before this one, are still to be synced. */
+  /** The directory and the earlier log files have not been fsynced since the current file was started. */
   #isNew = true;
   #closed = false;
 
@@ -70,29 +70,29 @@ export class LevelLog {
   constructor(store: string) {
     this.#store = store;
     this.#synced = openSync(join(store, SYNCED), constants.O_WRONLY | constants.O_CREAT);
-    this.#follow();
+    this.#openNewest();
   }
 
   /**
-   * A batch was written.
+   * Call this after each batch.
    *
-   * @param alone no other one was being written at the same time, which may not be synced
-   * @throws the system's errors
+   * @param alone no other batch was in flight. Only then is the whole file known to be synced
+   * @throws system errors
    */
   async written(sync: boolean, alone: boolean): Promise<void> {
-    // Another file may have the descriptors by now.
+    // After `close`, the descriptors may belong to other files.
     if (this.#closed) return;
     const length = fstatSync(this.#file).size;
-    // A batch makes its file longer. Where this one has not grown, there is a next one.
+    // Every batch grows the log. If this file has not grown, LevelDB has started a new one.
     if (length > this.#end.length) this.#end = { ...this.#end, length };
-    else this.#follow();
+    else this.#openNewest();
     if (!sync) return;
     const end = this.#end;
     if (this.#isNew || process.platform === 'darwin') await this.#syncAll();
-    if (alone && !this.#closed) this.#keep(end);
+    if (alone && !this.#closed) this.#recordSyncedEnd(end);
   }
 
-  /** Also while a batch waits for its sync, and more than once. */
+  /** Idempotent, and safe while a batch waits for its fsync. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -100,8 +100,8 @@ export class LevelLog {
     closeSync(this.#synced);
   }
 
-  /** Goes on to the latest file. */
-  #follow(): void {
+  /** Switches to the newest log file. */
+  #openNewest(): void {
     const name = logsAmong(readdirSync(this.#store)).at(-1) ?? '';
     const file = openSync(join(this.#store, name), 'r');
     if (this.#file !== -1) closeSync(this.#file);
@@ -117,7 +117,7 @@ export class LevelLog {
     if (log === this.#end.log) this.#isNew = false;
   }
 
-  #keep({ log, length }: SyncedEnd): void {
+  #recordSyncedEnd({ log, length }: SyncedEnd): void {
     const bytes = Buffer.alloc(SYNCED_LENGTH + 4);
     bytes.writeBigUInt64BE(BigInt(log));
     bytes.writeBigUInt64BE(BigInt(length), 8);
@@ -127,16 +127,16 @@ export class LevelLog {
 }
 
 /**
- * Syncs the names in a store. Windows cannot sync a directory.
+ * Fsyncs a store's directory, except on Windows, which cannot.
  *
  * @clause base/start
- * @throws the system's errors
+ * @throws system errors
  */
 export async function syncDirectory(store: string): Promise<void> {
   if (process.platform !== 'win32') await syncFile(store);
 }
 
-/** A file that is gone by now has all its batches in a table. */
+/** Ignores a missing file: LevelDB deletes a log file only when all its batches are in a table. */
 async function syncFile(path: string): Promise<void> {
   try {
     const file = await open(path, process.platform === 'win32' ? 'r+' : 'r');

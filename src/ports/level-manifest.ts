@@ -1,30 +1,28 @@
-/**
- * LevelDB's MANIFEST: which files make up a store. Each record changes what the ones before it say.
- */
+/** Reads LevelDB's MANIFEST, which lists the files of a store. Each record is an edit to that list. */
 import type { LevelFile } from './level-file.js';
 import { LevelBytes } from './level-bytes.js';
 import { readRecords } from './level-records.js';
 
-/** What stands in a record: its tag, and then its fields. */
+/** The tags of the fields in a record. */
 const TAG = { comparator: 1, log: 2, compactFrom: 5, tableGone: 6, table: 7 } as const;
 
 /** The files of a store. */
 export interface LevelFiles {
   /** Length of each table, by its number. */
   readonly tables: ReadonlyMap<number, number>;
-  /** The batches that are in no table stand in the log file of this number, and in those of higher ones; 0: there was none yet. */
+  /** The oldest log file that has batches outside the tables; 0 if there is none yet. */
   readonly log: number;
 }
 
 /**
- * Reads a MANIFEST.
+ * Replays the edits of a MANIFEST.
  *
  * @clause base/start
- * @returns what is not as it was written, where something is not
- * @throws the system's errors
+ * @returns the files, or a description of the corruption
+ * @throws system errors
  */
 export async function readManifest(file: LevelFile): Promise<LevelFiles | string> {
-  // A table that changes its level has the same number in both.
+  // Keyed by level and number: a table that moves to another level is deleted and added under the same number.
   const tables = new Map<string, readonly [number: number, length: number]>();
   let log: number | null = null;
   const broken = await readRecords(file, Infinity, (record) => {
@@ -37,18 +35,18 @@ export async function readManifest(file: LevelFile): Promise<LevelFiles | string
         case TAG.tableGone: tables.delete(`${level} ${number}`); break;
         case TAG.table: {
           tables.set(`${level} ${number}`, [number, bytes.varint()]);
-          // Its first and its last key.
+          // Skip the table's smallest and largest key.
           bytes.skip(bytes.varint());
           bytes.skip(bytes.varint());
           break;
         }
         case TAG.log: log = number; break;
-        // Other counts.
+        // The other tags have one number, which is already read.
         default:
       }
     }
   });
-  // If the process died while it wrote the last record, that record does not count.
+  // A torn last record is ignored: the process died while writing it.
   if (broken !== null && !broken.torn) return `corrupt data from offset ${broken.at} on`;
   return log === null ? 'a truncated file' : { tables: new Map(tables.values()), log };
 }

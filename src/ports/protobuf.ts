@@ -1,18 +1,19 @@
 /**
- * Protobuf messages of the raft core, field by field. The library `protobufjs` reads whole messages; here most of a message, its data above all, is passed over.
+ * Reads the Raft core's protobuf messages field by field. `protobufjs` decodes whole messages, while the callers here
+ * need only a few fields, and skip the entries' data.
  *
  * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the messages to the core.
  */
 
 const [VARINT, FIXED_64, LENGTH, FIXED_32] = [0, 1, 2, 5];
 
-/** A field: a number, or the bytes of anything longer. */
+/** A field with its value: a bigint for a varint, bytes for a length-delimited field. */
 export interface Field {
   readonly number: number;
   readonly value: bigint | Uint8Array;
 }
 
-/** The numbers that stand one after the other. @clause base/leader-role */
+/** Decodes a packed list of varints. @clause base/leader-role */
 export function* varints(bytes: Uint8Array): Generator<bigint> {
   for (let at = 0; at < bytes.length;) {
     const read = varintAt(bytes, at);
@@ -21,18 +22,23 @@ export function* varints(bytes: Uint8Array): Generator<bigint> {
   }
 }
 
-/** The fields of a message, in their order. Those of a kind that the core does not write end it. @clause base/leader-role */
+/**
+ * Yields the fields of a message in order. It skips fixed-width fields, and stops at any other wire type, which the
+ * core never writes.
+ *
+ * @clause base/leader-role
+ */
 export function* fieldsOf(bytes: Uint8Array): Generator<Field> {
   for (let at = 0; at < bytes.length;) {
     const tag = varintAt(bytes, at);
-    const [number, kind] = [Number(tag.value >> 3n), Number(tag.value & 7n)];
+    const [number, wireType] = [Number(tag.value >> 3n), Number(tag.value & 7n)];
     at = tag.end;
-    if (kind === VARINT || kind === LENGTH) {
+    if (wireType === VARINT || wireType === LENGTH) {
       const { value, end } = varintAt(bytes, at);
-      at = kind === VARINT ? end : end + Number(value);
-      yield { number, value: kind === VARINT ? value : bytes.subarray(end, at) };
-    } else if (kind === FIXED_64 || kind === FIXED_32) {
-      at += kind === FIXED_64 ? 8 : 4;
+      at = wireType === VARINT ? end : end + Number(value);
+      yield { number, value: wireType === VARINT ? value : bytes.subarray(end, at) };
+    } else if (wireType === FIXED_64 || wireType === FIXED_32) {
+      at += wireType === FIXED_64 ? 8 : 4;
     } else {
       return;
     }

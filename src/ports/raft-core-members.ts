@@ -1,21 +1,21 @@
 /**
- * The members of a group as the raft core encodes them: its conf state, a protobuf message with lists of ids.
+ * Encodes and decodes the Raft core's `ConfState`, a protobuf message that lists the ids of a group's members.
  *
  * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the members to the core.
  */
 import { fieldsOf, varints } from './protobuf.js';
 
-/** Those who vote, and those who only take entries. While a change of several members is under way, voters of both sides vote. */
+/** During joint consensus, `voters` has the voters of both configurations. */
 export interface CoreMembers {
   readonly voters: readonly bigint[];
   readonly learners: readonly bigint[];
 }
 
-/** Voters, learners; and of a change that is under way the voters that go, and those that become learners. */
-const [VOTERS, LEARNERS, LEAVING, TURNING] = [1, 2, 3, 4];
+/** The field numbers of `ConfState`. The last two are set only during joint consensus. */
+const [VOTERS, LEARNERS, VOTERS_OUTGOING, LEARNERS_NEXT] = [1, 2, 3, 4];
 
 /**
- * Members as the core takes them.
+ * Encodes a configuration that is not joint.
  *
  * @clause base/leader-role
  */
@@ -36,7 +36,7 @@ export function encodeMembers({ voters, learners }: CoreMembers): Uint8Array {
 }
 
 /**
- * The members that the core has told.
+ * Decodes a configuration. A voter that is being demoted still counts as a voter.
  *
  * @clause base/leader-role
  */
@@ -44,6 +44,6 @@ export function decodeMembers(bytes: Uint8Array): CoreMembers {
   const found = new Map<number, bigint[]>();
   for (const { number, value } of fieldsOf(bytes)) found.set(number, [...found.get(number) ?? [], ...typeof value === 'bigint' ? [value] : varints(value)]);
   const of = (...fields: readonly number[]): readonly bigint[] => [...new Set(fields.flatMap((field) => found.get(field) ?? []))];
-  const voters = of(VOTERS, LEAVING);
-  return { voters, learners: of(LEARNERS, TURNING).filter((id) => !voters.includes(id)) };
+  const voters = of(VOTERS, VOTERS_OUTGOING);
+  return { voters, learners: of(LEARNERS, LEARNERS_NEXT).filter((id) => !voters.includes(id)) };
 }

@@ -1,24 +1,25 @@
 /**
- * What a message of the raft core says about the log of its sender. The core encodes its messages in protobuf (`eraftpb.proto` of raft-rs).
+ * Reads from a message of the Raft core what it reveals about its sender's log. The messages are protobuf
+ * (`eraftpb.proto` of raft-rs).
  *
  * Implements nothing by itself; base/leader-role (spec/base/leader.md) leaves the messages to the core.
  */
 import { fieldsOf } from './protobuf.js';
 
-/** An entry, without what it holds. */
+/** The position of an entry. */
 export interface LogPoint {
   readonly index: bigint;
   readonly term: bigint;
 }
 
-/** A message in which a leader names entries of its log: it brings entries or a snapshot, or answers a read. */
+/** A message that names entries of the leader's log: an append, a snapshot, or a ReadIndex response. */
 export interface LeaderMessage {
   readonly from: bigint;
-  /** The term that the sender leads. */
+  /** The leader's term. */
   readonly term: bigint;
-  /** The entry after which the new ones come, the last one of the snapshot, or the one that the read must see. */
+  /** The entry before the appended ones, the last entry of the snapshot, or the entry at the read index. */
   readonly after: LogPoint;
-  /** The new ones. */
+  /** The appended entries. */
   readonly entries: () => readonly LogPoint[];
 }
 
@@ -35,22 +36,23 @@ export function leaderMessage(message: Uint8Array): LeaderMessage | null {
   if (type !== APPEND && type !== READ_ANSWER && type !== SNAPSHOT) return null;
   const head = { from: numberIn(message, MESSAGE.from), term: numberIn(message, MESSAGE.term) };
   if (type === APPEND) return { ...head, after: pointIn(message, { index: MESSAGE.index, term: MESSAGE.logTerm }), entries: () => partsOf(message, MESSAGE.entries).map((entry) => pointIn(entry, ENTRY)) };
-  // A leader answers reads only when the last committed entry is of its own term.
+  // A leader serves ReadIndex only after it has committed an entry of its own term.
   if (type === READ_ANSWER) return { ...head, after: pointIn(message, { index: MESSAGE.index, term: MESSAGE.term }), entries: () => [] };
   const [metadata] = partsOf(message, MESSAGE.snapshot).flatMap((snapshot) => partsOf(snapshot, SNAPSHOT_METADATA));
   return metadata === undefined ? null : { ...head, after: pointIn(metadata, METADATA), entries: () => [] };
 }
 
 /**
- * The term in which the receiver has confirmed entries, according to a heartbeat. A leader names a commit index only up to what the receiver has confirmed to it.
+ * Returns the term of a heartbeat that shows that its receiver has acknowledged entries: a leader sends a commit index
+ * only up to what the receiver has acknowledged.
  *
  * @clause base/leader-role
- * @returns 0 for another message, and for a heartbeat that names no commit index
+ * @returns 0 for any other message, including a heartbeat without a commit index
  */
 export const termOfConfirmation = (message: Uint8Array): bigint =>
   typeOf(message) === HEARTBEAT && numberIn(message, MESSAGE.commit) > 0n ? numberIn(message, MESSAGE.term) : 0n;
 
-/** Who has sent a message, and as what. `other` is the role in an election, a transfer or a read. */
+/** The sender of a message, and its role. `other` stands for messages of elections, transfers and reads. */
 export interface Sender {
   readonly id: bigint;
   readonly role: 'leader' | 'follower' | 'other';
@@ -86,13 +88,13 @@ export function acknowledgedIndex(message: Uint8Array): bigint {
 
 const pointIn = (bytes: Uint8Array, { index, term }: { readonly index: number; readonly term: number }): LogPoint => ({ index: numberIn(bytes, index), term: numberIn(bytes, term) });
 
-/** Each message is asked for its type several times. The core writes that field first, in two bytes. */
+/** Has a fast path, since it runs several times per message: the core writes the type first, in two bytes. */
 function typeOf(message: Uint8Array): bigint {
   const type = message[1] ?? 0x80;
   return message[0] === MESSAGE.type << 3 && type < 0x80 ? BigInt(type) : numberIn(message, MESSAGE.type);
 }
 
-/** A number that is 0 is left out. */
+/** Protobuf omits a field whose value is 0, so 0 is the default. */
 function numberIn(bytes: Uint8Array, field: number): bigint {
   for (const { number, value } of fieldsOf(bytes)) if (number === field && typeof value === 'bigint') return value;
   return 0n;

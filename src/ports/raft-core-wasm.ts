@@ -1,8 +1,8 @@
 /**
- * The port to the raft core over the crate `raft` (tikv/raft-rs) as WebAssembly: each core is an instance of one module, whose source is in
+ * Implements the port `RaftCore` with tikv/raft-rs, compiled to WebAssembly. Each core is one instance of the module in
  * `raft-core/`.
  *
- * Implements nothing by itself; the layout of all that crosses the border is that of `raft-core/src/lib.rs`.
+ * Implements no clause; `raft-core/src/lib.rs` defines the layout of all data that cross the boundary.
  */
 import type {
   CoreEntry, CoreEntryKind, CoreHost, CoreProgress, CoreRole, CoreSnapshot, CoreStart, CoreStatus, CoreWork, MemberChange, RaftCore, StartCore,
@@ -28,11 +28,11 @@ const FLAGS = 0b0011;
 /** `max_size_per_msg`. The default, 0, sends one entry in each message, also to a member that is far behind. */
 const MESSAGE_BYTES = 512 * 1024;
 /** `max_inflight_msgs`, as by default; and how much of the end of the log the module keeps in memory. */
-const [MESSAGES_AT_ONCE, CACHE_BYTES] = [256, 4 * 1024 * 1024];
-/** The code in front of what is said before a panic and on an error. */
-const WORST = 2;
+const [MAX_INFLIGHT, CACHE_BYTES] = [256, 4 * 1024 * 1024];
+/** The module's log level for errors. Only errors and panics are passed on. */
+const ERROR_LEVEL = 2;
 
-/** A `WebAssembly.Module`. Neither it nor the global below are in the types of Node. */
+/** A `WebAssembly.Module`. Node's types declare neither it nor the global below. */
 export type CompiledModule = object;
 
 declare const WebAssembly: {
@@ -69,7 +69,7 @@ interface Calls {
 /** @clause base/leader-role */
 export const compiled = (bytes: Uint8Array): CompiledModule => new WebAssembly.Module(bytes);
 
-/** Cores over a compiled module, which all nodes of a process share. @clause base/leader-role */
+/** Returns a function that starts cores from one compiled module. @clause base/leader-role */
 export const wasmCores = (module: CompiledModule): StartCore => (start, host) => new WasmCore(module, start, host);
 
 class WasmCore implements RaftCore {
@@ -79,12 +79,12 @@ class WasmCore implements RaftCore {
     const bytes = (at: number, length: number): Uint8Array => new Uint8Array(this.#calls.memory.buffer, at, length);
     const { exports } = new WebAssembly.Instance(module, { host: {
       random: (at: number, length: number) => { bytes(at, length).set(random(length)); },
-      log: (level: number, at: number, length: number) => { if (level <= WORST) tell(new TextDecoder().decode(bytes(at, length))); },
+      log: (level: number, at: number, length: number) => { if (level <= ERROR_LEVEL) tell(new TextDecoder().decode(bytes(at, length))); },
     } });
     this.#calls = exports as Calls;
     const { hard } = start;
-    const code = this.#give('create', new Writer()
-      .u64(start.id).u32(start.electionTicks).u32(start.heartbeatTicks).u32(FLAGS).u32(MESSAGE_BYTES).u32(MESSAGES_AT_ONCE).u32(CACHE_BYTES)
+    const code = this.#callWith('create', new Writer()
+      .u64(start.id).u32(start.electionTicks).u32(start.heartbeatTicks).u32(FLAGS).u32(MESSAGE_BYTES).u32(MAX_INFLIGHT).u32(CACHE_BYTES)
       .u64(start.applied).u64(hard.term).u64(hard.vote).u64(hard.commit).snapshot(start.snapshot).u64(start.last)
       .many(start.terms, (to, { index, term }) => to.u64(index).u64(term))
       .many(start.changes, (to, { index, kind }) => to.u64(index).u32(KINDS.indexOf(kind))));
@@ -94,7 +94,7 @@ class WasmCore implements RaftCore {
   get status(): CoreStatus {
     const read = this.#output(this.#calls.status());
     const [term, leader, commit] = [read.u64(), read.u64(), read.u64()];
-    read.u64(); // applied, as the core was told
+    read.u64(); // the applied index
     const [last, role] = [read.u64(), ROLES[read.u32()] ?? 'follower'];
     read.u32(); // the election timeout
     return { term, leader, commit, last, role, handsTo: read.u64() };
@@ -121,7 +121,7 @@ class WasmCore implements RaftCore {
   proposeChange(changes: readonly MemberChange[]): bigint | null {
     const asked = new Writer().u8(0);
     for (const { id, becomes } of changes) asked.u8(CHANGES.indexOf(becomes)).u64(id);
-    return indexOf(this.#give('propose_change', asked));
+    return indexOf(this.#callWith('propose_change', asked));
   }
 
   applyChange({ kind, data }: CoreEntry): Uint8Array {
@@ -179,15 +179,15 @@ class WasmCore implements RaftCore {
   }
 
   fetched(entries: readonly CoreEntry[]): void {
-    this.#give('fetched', new Writer().many(entries, (to, { index, term, kind, data }) => to.u64(index).u64(term).u32(KINDS.indexOf(kind)).bytes(data)));
+    this.#callWith('fetched', new Writer().many(entries, (to, { index, term, kind, data }) => to.u64(index).u64(term).u32(KINDS.indexOf(kind)).bytes(data)));
   }
 
   compacted(snapshot: CoreSnapshot): void {
-    this.#give('compact', new Writer().snapshot(snapshot));
+    this.#callWith('compact', new Writer().snapshot(snapshot));
   }
 
   offer(snapshot: CoreSnapshot): void {
-    this.#give('offer', new Writer().snapshot(snapshot));
+    this.#callWith('offer', new Writer().snapshot(snapshot));
   }
 
   progress(): readonly CoreProgress[] {
@@ -208,7 +208,7 @@ class WasmCore implements RaftCore {
     return new Reader(this.#calls.memory.buffer, this.#calls.output_at(), length);
   }
 
-  #give<Name extends 'create' | 'propose_change' | 'fetched' | 'compact' | 'offer'>(call: Name, written: Writer): ReturnType<Calls[Name]> {
+  #callWith<Name extends 'create' | 'propose_change' | 'fetched' | 'compact' | 'offer'>(call: Name, written: Writer): ReturnType<Calls[Name]> {
     const bytes = written.written();
     this.#input(bytes);
     return this.#calls[call](bytes.length) as ReturnType<Calls[Name]>;
@@ -217,32 +217,32 @@ class WasmCore implements RaftCore {
 
 const indexOf = (answer: bigint): bigint | null => answer < 0n ? null : answer;
 
-/** Writes numbers with the lowest byte first. Before bytes and lists, it writes their length. */
+/** Writes little-endian integers. Byte strings and lists get a length prefix. */
 class Writer {
   #bytes = new Uint8Array(256);
   #view = new DataView(this.#bytes.buffer);
   #at = 0;
 
   u8(value: number): this {
-    const at = this.#take(1);
+    const at = this.#reserve(1);
     this.#view.setUint8(at, value);
     return this;
   }
 
   u32(value: number): this {
-    const at = this.#take(4);
+    const at = this.#reserve(4);
     this.#view.setUint32(at, value, true);
     return this;
   }
 
   u64(value: bigint): this {
-    const at = this.#take(8);
+    const at = this.#reserve(8);
     this.#view.setBigUint64(at, value, true);
     return this;
   }
 
   raw(bytes: Uint8Array): this {
-    const at = this.#take(bytes.length);
+    const at = this.#reserve(bytes.length);
     this.#bytes.set(bytes, at);
     return this;
   }
@@ -265,8 +265,10 @@ class Writer {
     return this.#bytes.subarray(0, this.#at);
   }
 
-  /** Makes room, which may be elsewhere than before, and answers where it begins. */
-  #take(length: number): number {
+  /**
+   * Reserves space, and returns its offset. It may replace the buffer, so call it before reading `#view` or `#bytes`.
+   */
+  #reserve(length: number): number {
     const at = this.#at;
     this.#at += length;
     if (this.#at > this.#bytes.length) {
@@ -279,7 +281,7 @@ class Writer {
   }
 }
 
-/** Reads what the module has written. Bytes are copied: its memory is its own. */
+/** Reads the module's output. Byte strings are copied, since the module reuses its memory. */
 class Reader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
@@ -312,7 +314,7 @@ class Reader {
     return this.#bytes.slice(this.#at);
   }
 
-  /** Answers where it was. */
+  /** Advances, and returns the previous offset. */
   skip(length: number): number {
     this.#at += length;
     return this.#at - length;

@@ -5,7 +5,7 @@
  * This file implements no clause. base/leader-role (spec/base/leader.md) says what the core decides.
  */
 
-/** The state that the node must store for the core, and returns at the next start. */
+/** The state that the node must persist for the core, and pass back at the next start. */
 export interface HardState {
   readonly term: bigint;
   /** The member that got the vote of this node in the term; 0 if there is none. */
@@ -13,7 +13,7 @@ export interface HardState {
   readonly commit: bigint;
 }
 
-/** `normal`: an entry of the replica. `change`, `joint-change`: a change of members, for the core. */
+/** `normal` is an entry for the replica. `change` and `joint-change` are membership changes, for the core. */
 export type CoreEntryKind = 'normal' | 'change' | 'joint-change';
 
 /** An entry of the log, as the core returns it. */
@@ -36,7 +36,7 @@ export interface CoreSnapshot {
 /** The log and the votes of a node when it starts. */
 export interface CoreStart {
   readonly id: bigint;
-  /** If the node hears no leader for at least this many ticks, it begins an election. */
+  /** The minimum election timeout. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly hard: HardState;
@@ -58,18 +58,18 @@ export interface CoreStatus {
   readonly commit: bigint;
   readonly last: bigint;
   readonly role: CoreRole;
-  /** The member that is getting the leadership of this node; 0 or missing if there is none. */
+  /** The target of a leadership transfer in progress; 0 or missing if there is none. */
   readonly handsTo?: bigint;
 }
 
 /** What the leader knows about a member. */
 export interface CoreProgress {
   readonly id: bigint;
-  /** The index up to which the member has the log, or will have it after its snapshot. */
+  /** The member's match index, or the index of the snapshot that it is receiving. */
   readonly has: bigint;
-  /** True if the member has answered since the last check of the leader. The leader checks once in each election timeout. */
+  /** The member has answered since the last quorum check, which runs once per election timeout. */
   readonly active: boolean;
-  /** True while the member is getting a snapshot. */
+  /** The member is receiving a snapshot. */
   readonly installs: boolean;
 }
 
@@ -80,16 +80,16 @@ export interface CoreMessage {
   readonly isSnapshot: boolean;
   /** The index of that snapshot. If it is missing, it is the newest snapshot that the core knows. */
   readonly snapshot?: bigint;
-  /** True if the message only shows that the member hears its leader. Such a message need not wait until anything is durable. */
+  /** A heartbeat response. It promises nothing durable, so it need not wait for an fsync. */
   readonly isSign?: boolean;
   readonly data: Uint8Array;
 }
 
-/** The work that the node must do now, in the order of these members. */
+/** A `Ready` of raft-rs: the work that the node must do now, in the order of these fields. */
 export interface CoreWork {
   /** When `hard`, `snapshot` and `entries` are durable, call `persisted` with this number. */
   readonly number: bigint;
-  /** True if the messages may be sent before that. */
+  /** The messages may be sent before that fsync. */
   readonly sendFirst: boolean;
   readonly hard: HardState | null;
   readonly snapshot: CoreSnapshot | null;
@@ -118,14 +118,16 @@ export interface RaftCore {
   tick(): void;
   /** Begins an election at once. */
   campaign(): void;
-  /** Takes a message of another member. Returns false if it is no message, or its sender does not belong to the group. */
+  /** Delivers a message of another member. Returns false if it is malformed, or its sender is not a member. */
   step(message: Uint8Array): boolean;
   /**
    * Appends an entry to the log of a leader at once, and returns its index. Returns null if this node does not lead, or is transferring its
    * leadership.
    */
   propose(data: Uint8Array): bigint | null;
-  /** The same for a change of members. If an earlier change is not applied, the core appends an empty entry instead. */
+  /**
+   * Like `propose`, for a membership change. While an earlier change is unapplied, the core appends a no-op instead.
+   */
   proposeChange(changes: readonly MemberChange[]): bigint | null;
   /** Applies a membership entry, and returns the new members. */
   applyChange(entry: CoreEntry): Uint8Array;
@@ -142,11 +144,11 @@ export interface RaftCore {
   compacted(snapshot: CoreSnapshot): void;
   /** Passes a snapshot for the member that needs one. The log stays as it is. */
   offer?(snapshot: CoreSnapshot): void;
-  /** How far the members are, also this one. Empty if this node does not lead. */
+  /** The replication progress of all members, including this one. Empty if this node does not lead. */
   progress?(): readonly CoreProgress[];
 }
 
-/** What a core needs from its host: random bytes for its election timeouts, and a function that gets the reason if the core fails. */
+/** The host provides randomness for election timeouts, and receives the core's error messages. */
 export interface CoreHost {
   readonly random: (length: number) => Uint8Array;
   readonly tell: (text: string) => void;

@@ -5,13 +5,13 @@ import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/
 import type { Address } from './listen.js';
 import type { TlsMaterial } from './server.js';
 
-/** TLS sends the name of the server, and an IP address is not allowed there. So this name is sent, which no server has. */
+/** A placeholder for the TLS server name (SNI), which must not be an IP address. */
 const NO_NAME = 'address.invalid';
 const LONGEST_ANSWER_MS = 5_000;
 
 /**
- * While a call waits, the client checks with pings whether the server is still there. Nodes of this project accept any number of pings. A
- * server in Go closes the connection if a client sends more than one in five minutes.
+ * Keepalive pings, which detect a dead server while a call waits. Only this project's nodes accept so many: a Go server
+ * closes the connection after more than one ping in five minutes.
  */
 const PINGS = { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 20_000 } as const;
 
@@ -32,7 +32,7 @@ export function connectionTo({ host, name = host }: Address, tls: TlsMaterial | 
   return [credentials.createSsl(tls.authority, tls.key, tls.certificate, checked), { ...options, 'grpc.ssl_target_name_override': isIP(name) === 0 ? name : NO_NAME }];
 }
 
-/** Errors of the transport that waiting cannot help, and what each of them means. */
+/** The transport errors that a retry cannot fix, each with its explanation. */
 const REASONS: readonly (readonly [said: RegExp, means: (name: string) => string])[] = [
   [/ERR_TLS_CERT_ALTNAME_INVALID/, (name) => `its certificate is not for ${name}`],
   [/certificate has expired/, () => 'its certificate has expired'],
@@ -46,7 +46,7 @@ const REASONS: readonly (readonly [said: RegExp, means: (name: string) => string
 /** The error of the transport when the server closes an open connection. */
 const ENDED = /Failed to connect/;
 
-/** Why a connection fails; null if it may succeed in a moment. @param said the error message of the transport */
+/** Explains a failed connection. Returns null if a retry may succeed. @param said the transport's error message */
 export async function whyFailed(address: Address, tls: boolean, said: string): Promise<string | null> {
   const known = REASONS.find(([pattern]) => pattern.test(said));
   if (known !== undefined) return known[1](address.name ?? address.host);

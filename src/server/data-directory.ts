@@ -1,4 +1,4 @@
-/** The directory of a node as its operator finds or leaves it: made for the owner alone, empty or not, and who else may look into it. */
+/** File system helpers for a node's data directory: creating it, checking its permissions, and durable writes. */
 import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { systemCode } from '../base/errors.js';
@@ -6,7 +6,7 @@ import { systemCode } from '../base/errors.js';
 const OWNER_ONLY = 0o700;
 const OTHERS = 0o077;
 
-/** Unlike `existsSync`, it does not take a failed test for a missing file. @throws the system's errors */
+/** Unlike `existsSync`, it does not mistake an I/O or permission error for a missing file. @throws system errors */
 export function exists(path: string): boolean {
   try {
     statSync(path);
@@ -17,7 +17,7 @@ export function exists(path: string): boolean {
   }
 }
 
-/** Makes a directory and those above it where they are missing; their names are durable then. @throws the system's errors */
+/** Durably creates a directory and its missing parents, accessible only to the owner. @throws system errors */
 export function makeOwnDirectory(path: string): void {
   if (exists(path)) return;
   const above = dirname(resolve(path));
@@ -26,7 +26,7 @@ export function makeOwnDirectory(path: string): void {
   syncDirectory(above);
 }
 
-/** The names in it are durable when this returns. @throws the system's errors */
+/** Fsyncs a directory, which makes its entries durable. @throws system errors */
 export function syncDirectory(path: string): void {
   const directory = openSync(path, 'r');
   try {
@@ -36,19 +36,16 @@ export function syncDirectory(path: string): void {
   }
 }
 
-/** Is nothing in it? What a file system puts there itself does not count. @throws the system's errors */
+/** Is the directory empty, apart from `lost+found`? @throws system errors */
 export const isEmpty = (path: string): boolean => readdirSync(path).every((name) => name === 'lost+found');
 
-/**
- * The permissions of a directory that others than its owner may enter or list, as `chmod` writes them; null: there are none, or the system
- * has none.
- */
+/** Returns the octal mode of a directory that others than its owner can access. Otherwise, and on Windows, null. */
 export function openToOthers(path: string): string | null {
   const mode = statSync(path).mode & 0o777;
   return process.platform === 'win32' || (mode & OTHERS) === 0 ? null : mode.toString(8).padStart(4, '0');
 }
 
-/** Puts a text in the place of a file, or of none: after a crash there is the old one or the new one. @throws the system's errors */
+/** Replaces a file atomically: after a crash it has either the old or the new text. @throws system errors */
 export function writeDurably(path: string, text: string): void {
   const temporary = `${path}.tmp`;
   writeFileSync(temporary, text, { mode: 0o600, flush: true });

@@ -1,4 +1,4 @@
-/** The messages about a node that fails. Its callers and its operator get the same ones. */
+/** Turns a node's failures into messages for its operator, and into gRPC errors for its callers. */
 import { status } from '@grpc/grpc-js';
 import type { Reason } from '../../spec/reasons.js';
 import { Refusal } from '../base/errors.js';
@@ -10,8 +10,8 @@ import { whyNotHere, type Whereabouts } from './standing.js';
 
 const NO_ACCESS = 'this process may not access one of its files. Check their owner and permissions';
 
-/** Errors that are no fault of the data. For them, the remedy in a refusal would not help. */
-const NOT_THE_DATA: Readonly<Record<string, string>> = {
+/** Errors of the environment. The data are intact, so the remedy of the refusal would mislead. */
+const ENVIRONMENT_ERRORS: Readonly<Record<string, string>> = {
   LEVEL_LOCKED: 'another process has it open', ENOSPC: 'no space is left on its disk', EMFILE: 'this process may not open so many files',
   EROFS: 'its file system is read-only', EDQUOT: 'its disk quota is used up', ENOMEM: 'the system is out of memory',
   ENFILE: 'the system has too many open files', EFBIG: 'this process may not write so large a file',
@@ -20,14 +20,17 @@ const NOT_THE_DATA: Readonly<Record<string, string>> = {
   EIO: 'its disk reports an I/O error (EIO). Check the disk and the kernel log before you start the node again',
 };
 
-/** Why a node does not start, or has halted. */
+/** Explains why a node has halted or does not start. */
 export function whyHalted({ clause, got, message }: Refusal, directory: string): string {
   // The KEK file is not in the directory.
-  const isAboutDisk = Object.hasOwn(NOT_THE_DATA, got) && clause !== 'base/kek-file-checks';
-  return isAboutDisk ? `${directory}: ${NOT_THE_DATA[got]}` : message;
+  const isAboutDisk = Object.hasOwn(ENVIRONMENT_ERRORS, got) && clause !== 'base/kek-file-checks';
+  return isAboutDisk ? `${directory}: ${ENVIRONMENT_ERRORS[got]}` : message;
 }
 
-/** Does a step, and returns its result. @throws CallError if the node fails or stops during the step; every other error of the step */
+/**
+ * Runs a step.
+ * @throws CallError with an unknown outcome if the node fails or stops meanwhile; other errors unchanged
+ */
 export async function unlessItFails<T>(step: () => Promise<T>): Promise<T> {
   try {
     return await step();
@@ -39,15 +42,15 @@ export async function unlessItFails<T>(step: () => Promise<T>): Promise<T> {
   }
 }
 
-/** The codes for reasons of a refused put or get. Every other reason means that the node cannot serve the call in its present state. */
+/** The gRPC codes of some refusals. All others are FAILED_PRECONDITION. */
 const CODES: Readonly<Partial<Record<Reason, status>>> = {
   'replica-halted': status.UNAVAILABLE,
   'stored-value-integrity': status.DATA_LOSS,
 };
 
 /**
- * Does a step, and turns a refusal of the node into the error for the caller. If only the leader can do the step, the error names its
- * address. @throws CallError
+ * Runs a step, and turns a refusal into a gRPC error. For `not-leader`, the error carries the leader's address.
+ * @throws CallError
  */
 export async function withCallErrors<T>(node: GroupNode, members: Whereabouts, step: () => Promise<T>): Promise<T> {
   try {

@@ -1,4 +1,4 @@
-/** What tools expect of any gRPC server: that it says whether it is healthy, and which services it has. */
+/** The standard gRPC health and reflection services, which probes and tools such as `grpcurl` expect. */
 import type { Server, ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { PackageDefinition } from '@grpc/proto-loader';
 import { ReflectionService } from '@grpc/reflection';
@@ -7,30 +7,30 @@ import descriptors from 'protobufjs/ext/descriptor/index.js';
 
 type Services = Pick<Server, 'addService'>;
 
-/** What the health service answers. The empty name stands for the node as a whole. */
+/** Updates the health service. The empty service name stands for the whole node. */
 export interface Health {
   says(service: string, serves: boolean): void;
-  /** The node stops. */
+  /** Marks all services as not serving. */
   end(): void;
 }
 
-/** Adds `grpc.health.v1` and server reflection. @param described the proto files of all services */
+/** Adds `grpc.health.v1` and server reflection. @param described the definitions of all services */
 export function addForTools(server: Services, described: PackageDefinition): Health {
   const services = ['', ...Object.entries(described).flatMap(([name, { format }]) => format === undefined ? [name] : [])];
-  const told = new Map(services.map((name) => [name, true]));
+  const serving = new Map(services.map((name) => [name, true]));
   const health = new HealthImplementation(Object.fromEntries(services.map((name) => [name, 'SERVING'])));
   health.addToServer(server);
   const says: Health['says'] = (name, serves) => {
-    if (told.get(name) === serves) return;
-    told.set(name, serves);
+    if (serving.get(name) === serves) return;
+    serving.set(name, serves);
     health.setStatus(name, serves ? 'SERVING' : 'NOT_SERVING');
   };
-  const readable = Object.entries(described).map(([name, one]) => [name, 'fileDescriptorProtos' in one ? { ...one, fileDescriptorProtos: (one.fileDescriptorProtos as Buffer[]).map(withEntries) } : one]);
-  new ReflectionService(Object.fromEntries(readable) as PackageDefinition).addToServer(namingAsProtobuf(server, described));
+  const readable = Object.entries(described).map(([name, one]) => [name, 'fileDescriptorProtos' in one ? { ...one, fileDescriptorProtos: (one.fileDescriptorProtos as Buffer[]).map(withMapEntryNames) } : one]);
+  new ReflectionService(Object.fromEntries(readable) as PackageDefinition).addToServer(withStandardNames(server, described));
   return { says, end: () => { for (const name of services) says(name, false); } };
 }
 
-/** As much of a described file as is about maps: each is a field of messages that hold one entry. */
+/** The part of a `FileDescriptorProto` that describes maps. A map is a repeated field of a nested entry type. */
 interface DescribedFile {
   readonly messageType: readonly {
     readonly field: readonly { typeName?: string }[];
@@ -38,8 +38,8 @@ interface DescribedFile {
   }[];
 }
 
-/** The library describes the entries of a map under the name of the field alone, and tools read no file in which it does not end in `Entry`. */
-function withEntries(file: Buffer): Buffer {
+/** Renames the entry type of each map to `NameEntry`. The library omits that suffix, and tools reject such a file. */
+function withMapEntryNames(file: Buffer): Buffer {
   const read = descriptors.FileDescriptorProto.decode(file) as unknown as DescribedFile;
   for (const { field, nestedType } of read.messageType) {
     for (const entry of nestedType.filter(({ options }) => options?.mapEntry === true)) {
@@ -51,25 +51,28 @@ function withEntries(file: Buffer): Buffer {
   return Buffer.from(descriptors.FileDescriptorProto.encode(read).finish());
 }
 
-/** As much of the messages as is about names. */
-interface Question { readonly fileContainingSymbol?: string }
-interface Reply { readonly listServicesResponse?: { readonly service: readonly { readonly name: string }[] } }
+/** The fields of reflection's requests and responses that carry service names. */
+interface ReflectionRequest { readonly fileContainingSymbol?: string }
+interface ReflectionResponse { readonly listServicesResponse?: { readonly service: readonly { readonly name: string }[] } }
 
-/** The library knows what has no package by a name with a dot in front. Tools do not, and the admin service has none. */
-function namingAsProtobuf(server: Services, described: PackageDefinition): Services {
-  const asked = (question: Question): Question => {
-    const { fileContainingSymbol: symbol = '' } = question;
-    return Object.hasOwn(described, symbol.split('.')[0] ?? '') ? { ...question, fileContainingSymbol: `.${symbol}` } : question;
+/**
+ * Wraps the reflection service to translate the names of services without a package, such as the admin service. The
+ * library gives these a leading dot, which tools neither send nor expect.
+ */
+function withStandardNames(server: Services, described: PackageDefinition): Services {
+  const toLibrary = (request: ReflectionRequest): ReflectionRequest => {
+    const { fileContainingSymbol: symbol = '' } = request;
+    return Object.hasOwn(described, symbol.split('.')[0] ?? '') ? { ...request, fileContainingSymbol: `.${symbol}` } : request;
   };
-  const told = ({ listServicesResponse: list, ...reply }: Reply): Reply =>
+  const toStandard = ({ listServicesResponse: list, ...reply }: ReflectionResponse): ReflectionResponse =>
     list === undefined ? reply : { ...reply, listServicesResponse: { service: list.service.map(({ name }) => ({ name: name.replace(/^\./, '') })) } };
-  const naming = (stream: ServerDuplexStream<Question, Reply>): object => ({
-    on: (event: string, listener: (message?: Question) => void) => stream.on(event, (message?: Question) => listener(message && asked(message))),
-    write: (reply: Reply) => stream.write(told(reply)),
+  const naming = (stream: ServerDuplexStream<ReflectionRequest, ReflectionResponse>): object => ({
+    on: (event: string, listener: (message?: ReflectionRequest) => void) => stream.on(event, (message?: ReflectionRequest) => listener(message && toLibrary(message))),
+    write: (reply: ReflectionResponse) => stream.write(toStandard(reply)),
     end: () => stream.end(),
   });
   return {
     addService: (definition: ServiceDefinition, { ServerReflectionInfo: answer }: UntypedServiceImplementation) =>
-      server.addService(definition, { ServerReflectionInfo: (stream: ServerDuplexStream<Question, Reply>) => (answer as (stream: object) => void)(naming(stream)) }),
+      server.addService(definition, { ServerReflectionInfo: (stream: ServerDuplexStream<ReflectionRequest, ReflectionResponse>) => (answer as (stream: object) => void)(naming(stream)) }),
   };
 }

@@ -1,37 +1,39 @@
-/** A client of a group. It sends calls to the leader. Every other member names the leader in its answer. */
+/** A client of a group. It sends each call to the leader, and follows the redirects of the other members. */
 import { setTimeout as after } from 'node:timers/promises';
 import { CallFailed, NodeClient, type ClientOptions } from './client.js';
 import { addressOf, addressText, type Address } from './listen.js';
 import type { Answered } from './server.js';
 import type { Calls, Service } from './services.js';
 
-/** Something that makes calls: the client of a node, or that of a group. */
+/** A `NodeClient` or a `GroupClient`. */
 export type Caller = Pick<NodeClient, 'call'>;
 
-const AGAIN_MS = 50;
+const RETRY_MS = 50;
 
-/** A client with several addresses. It finds the leader from any of them, also if the leader has another address. */
+/** It finds the leader from any of its addresses, even if the leader's own is not among them. */
 export class GroupClient implements Caller {
-  /** The addresses that its caller has given. */
+  /** The addresses that it was given. */
   readonly addresses: readonly Address[];
   readonly #clients = new Map<string, NodeClient>();
   readonly #options: ClientOptions;
-  #at: Address;
+  #target: Address;
 
-  /** @param addresses one at least */
   constructor(addresses: readonly [Address, ...Address[]], options: ClientOptions) {
     this.addresses = addresses;
-    // An operator may also use the tool with other servers than those of this project.
+    // The server may be another implementation, which may not accept frequent pings.
     this.#options = { pings: false, ...options };
-    this.#at = addresses[0];
+    this.#target = addresses[0];
   }
 
-  /** The same addresses, beginning with that of the node that it calls now. */
+  /** The same addresses, with the current target first. */
   get nearest(): readonly [Address, ...Address[]] {
-    return [this.#at, ...this.addresses.filter((address) => address !== this.#at)];
+    return [this.#target, ...this.addresses.filter((address) => address !== this.#target)];
   }
 
-  /** Waits until a node answers. @returns null if one does; otherwise the reason of the first one, or an empty text if no server was reached */
+  /**
+   * Waits until any node answers.
+   * @returns null on success; otherwise the first node's reason, which is empty if no server was reached
+   */
   async unreached(): Promise<string | null> {
     const asked = this.addresses.map(async (address) => {
       const why = await this.node(address).unreached();
@@ -39,7 +41,7 @@ export class GroupClient implements Caller {
       return address;
     });
     try {
-      this.#at = await Promise.any(asked);
+      this.#target = await Promise.any(asked);
       return null;
     } catch (error) {
       return ((error as AggregateError).errors[0] as Error).message;
@@ -54,7 +56,7 @@ export class GroupClient implements Caller {
     /** The nodes that do not have the group. Another member may have it. */
     const lacking = new Set<Address>();
     for (;;) {
-      const at = this.#at;
+      const at = this.#target;
       try {
         return await this.node(at).call(service, name, request, gone);
       } catch (error) {
@@ -64,15 +66,15 @@ export class GroupClient implements Caller {
           lacking.add(at);
           const other = this.addresses.find((address) => !lacking.has(address));
           if (other === undefined) throw error;
-          this.#at = other;
+          this.#target = other;
           continue;
         }
-        if (error.leader) this.#at = addressOf('address of the leader', error.leader);
-        // The node knows no leader, or does not answer. The next call goes to another node, also if this call may not be repeated.
-        else if (this.#at === at && (error.leader === '' || !error.told)) this.#at = this.addresses[(this.addresses.indexOf(at) + 1) % this.addresses.length] ?? at;
-        const again = error.leader !== null || (error.unsent && (others.length > 0 || at !== first));
-        if (!again || performance.now() >= deadline) throw error;
-        if (!error.leader) await after(AGAIN_MS);
+        if (error.leader) this.#target = addressOf('address of the leader', error.leader);
+        // The node knows no leader, or does not answer. Move on to the next node, even if this call cannot be retried.
+        else if (this.#target === at && (error.leader === '' || !error.told)) this.#target = this.addresses[(this.addresses.indexOf(at) + 1) % this.addresses.length] ?? at;
+        const canRetry = error.leader !== null || (error.unsent && (others.length > 0 || at !== first));
+        if (!canRetry || performance.now() >= deadline) throw error;
+        if (!error.leader) await after(RETRY_MS);
       }
     }
   }

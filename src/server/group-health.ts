@@ -1,6 +1,6 @@
 /**
- * Is a group healthy? The program asks the nodes at the given addresses, and every member that they name. It joins the answers into one,
- * and says for each problem what to do.
+ * The health check of a group. It queries the given nodes and every member that they name, merges their views, and
+ * gives a remedy for each problem.
  */
 import { status } from '@grpc/grpc-js';
 import { RESTORE_BACKUP } from '../../spec/reasons.js';
@@ -10,22 +10,22 @@ import { CallFailed, type NodeClient } from './client.js';
 import { addressOf, addressText, type Address } from './listen.js';
 import { adminService, groupService, type GroupView, type MemberLine } from './services.js';
 
-/** If a node does not answer within this time, it counts as not reached. */
-const PATIENCE_MS = 3_000;
-/** If a member lacks more entries than this, it is behind. Under load, every member lacks some. */
-const NEAR = 1_000n;
+/** A node that does not answer within this timeout counts as unreachable. */
+const TIMEOUT_MS = 3_000;
+/** A member that lacks more entries than this is reported as lagging. Under load, every member lacks a few. */
+const MAX_LAG = 1_000n;
 
-/** A node and its answer. `view` is null if there was none, or not of this kind. */
+/** A node's answer. `view` is null if the node was unreachable, or has no group service. */
 export interface Asked {
   readonly address: string;
   readonly view: GroupView | null;
-  /** Set only for a node of an earlier version without groups: the index up to which it has applied. */
+  /** The applied index of a node from a version without groups. */
   readonly alone?: bigint;
   /** True if the node does not have the group. */
   readonly lacksGroup?: boolean;
 }
 
-/** The state of a member, from all answers together. */
+/** The state of a member, merged from all answers. */
 export interface MemberHealth {
   readonly id: string;
   readonly address: string;
@@ -43,13 +43,13 @@ export interface GroupHealth {
   readonly problems: readonly string[];
 }
 
-/** Asks the nodes at some addresses, and all members that they name. @param at makes the client of a node */
+/** Queries the nodes at some addresses, and all members that they name. @param at makes the client of a node */
 export async function askAll(addresses: readonly Address[], at: (address: Address) => NodeClient): Promise<readonly Asked[]> {
   const asked = new Map<string, Promise<Asked>>();
   const ask = async (address: Address): Promise<Asked> => {
-    const said = await sayingOf(at(address));
-    await Promise.all((said.view?.members ?? []).map((member) => member.address === '' ? null : once(addressOf('address of a member', member.address))));
-    return { address: addressText(address), ...said };
+    const reply = await query(at(address));
+    await Promise.all((reply.view?.members ?? []).map((member) => member.address === '' ? null : once(addressOf('address of a member', member.address))));
+    return { address: addressText(address), ...reply };
   };
   const once = (address: Address): Promise<unknown> | null => {
     const text = addressText(address);
@@ -62,8 +62,8 @@ export async function askAll(addresses: readonly Address[], at: (address: Addres
   return await Promise.all(asked.values());
 }
 
-async function sayingOf(client: NodeClient): Promise<Omit<Asked, 'address'>> {
-  const gone = AbortSignal.timeout(PATIENCE_MS);
+async function query(client: NodeClient): Promise<Omit<Asked, 'address'>> {
+  const gone = AbortSignal.timeout(TIMEOUT_MS);
   const capability = async (): Promise<AdminMessage<'CapabilityReport'>> => (await client.call(adminService, 'GetCapability', adminMessage('Empty'), gone)).response;
   try {
     const view = await client.call(groupService, 'Members', {}, gone).then(({ response }) => response, (error: unknown) => {
@@ -98,7 +98,7 @@ export function healthOf(asked: readonly Asked[]): GroupHealth {
     const has = member.has > 0n ? member.has : own?.applied;
     return {
       id: member.id, address: member.address, role: leading?.self === member.id ? 'leader' : member.role,
-      // The report of the leader counts first. This program may run on another network than the members.
+      // Prefer the leader's view: this command may run on a different network than the members.
       reached: leading !== null && member.reach !== '' ? member.reach === 'reached' : own !== undefined,
       behind: leading === null || has === undefined ? null : has > leading.applied ? 0n : leading.applied - has,
     };
@@ -155,7 +155,7 @@ function withoutLeader(members: readonly MemberHealth[], views: readonly GroupVi
   return [`there is no leader: ${why.join('; ')}. If a member is at another address, tell it: "cutcheck admin add-member ID=HOST:PORT --endpoint" with the address of the node that does not reach it`];
 }
 
-/** Without a quorum of sound members, those that have stopped may have the only copies of acknowledged writes. */
+/** Without a quorum of healthy members, a stopped member may have the only copy of acknowledged writes. */
 const KEEP = 'Keep its directory: without a quorum of running members, it may have the only copy of acknowledged '
   + `writes. Check that the running members have their own directories, or ${RESTORE_BACKUP}`;
 
@@ -178,7 +178,7 @@ function problemOf(
   if (seen?.stalled === true) {
     return `${id} lacks entries and makes no progress. Check its log and its disk before you stop another member`;
   }
-  return behind !== null && behind > NEAR ? `${id} lacks ${behind} entries. Wait until it has caught up before you stop another member` : null;
+  return behind !== null && behind > MAX_LAG ? `${id} lacks ${behind} entries. Wait until it has caught up before you stop another member` : null;
 }
 
 /** Reports members that were started with fewer groups than others. */

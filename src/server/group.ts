@@ -1,4 +1,4 @@
-/** The group service over a node: what the other members send, and what the operator asks about them. */
+/** The gRPC group service: Raft messages and snapshots from other members, and the operator's membership calls. */
 import { status } from '@grpc/grpc-js';
 import { ADMIN_RPCS, type AdminRequest, type AdminRpc } from '../6E-1/admin-messages.js';
 import { deriveNodeId, type RaftIndex } from '../base/ids.js';
@@ -11,59 +11,63 @@ import { adminService, CHANGE, type GroupCalls } from './services.js';
 import { standingOf } from './standing.js';
 import { StoppedMembers } from './stopped-member.js';
 
-/** @param groups what the node says of all its groups; empty: it has one, or this is not the first */
+/** @param groups lists the node's groups; empty if it has only one, or if this is not its first */
 export function groupHandlers(
   node: GroupNode, network: PeerNetwork, groups: () => readonly string[] = () => [],
 ): Handlers<GroupCalls> {
-  /** By sender: the beginning of a message, and the number of the call that may continue it. */
-  const begun = new Map<string, { readonly whole: readonly Uint8Array[]; readonly next: bigint }>();
+  /** A large message spans several calls. By sender: its parts so far, and the number of the call that continues it. */
+  const partial = new Map<string, { readonly whole: readonly Uint8Array[]; readonly next: bigint }>();
   const stopped = new StoppedMembers();
-  const checkTo = (to: string): void => {
+  const checkRecipient = (to: string): void => {
     if (to !== network.self) throw new CallError(status.FAILED_PRECONDITION, `this is ${network.self}, and the message is for ${to}: the addresses of the members are mixed up`);
   };
-  /** Takes an address if the member answers there. One that comes in has to answer in any case. @throws CallError */
-  const checkAddress = async (id: string, given: string, comesIn: boolean): Promise<void> => {
+  /**
+   * Adopts a member's address after probing it. A joining member is probed even at a known address.
+   * @throws CallError
+   */
+  const checkAddress = async (id: string, given: string, isJoining: boolean): Promise<void> => {
     const known = network.addressOf(id);
-    if (!comesIn && (given === '' || given === known)) return;
+    if (!isJoining && (given === '' || given === known)) return;
     const text = given === '' ? known : given;
     if (text === null) throw new CallError(status.FAILED_PRECONDITION, `the address of ${id} is unknown: pass it as ID=HOST:PORT`, outcome('not-appended'));
     const why = await network.take({ name: id, address: addressOf('address', text) });
     if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `${id} does not answer at ${text}: ${why}. Nothing has changed`, outcome('not-appended'));
   };
-  const belongs = (name: string): boolean => {
+  const isMember = (name: string): boolean => {
     const id = deriveNodeId(name);
     return node.members.members.some(({ fullNodeId }) => fullNodeId === id);
   };
   return {
     Send: async ({ from, to, addresses, parts, continues, unfinished, digestIndex, digest, number, groupId = '' }) => {
-      checkTo(to);
+      checkRecipient(to);
       const isForeign = groupId !== '' && node.groupId !== null && groupId !== node.groupId;
-      // The node checks each message itself. Here the addresses and digests of another cluster are kept out.
+      // The node validates Raft messages itself. Here, only keep out the addresses and digests of another cluster.
       if (!isForeign) {
         network.heard(from, addresses);
         stopped.heard(from);
         if (digestIndex > 0n) node.compare(from, { index: digestIndex as RaftIndex, digest });
       }
-      const first = begun.get(from);
-      // A call of an earlier connection may come late. Its part belongs to another message.
+      const first = partial.get(from);
+      // A call from an earlier connection may arrive late. Its first part continues a different message, so it is
+      // dropped.
       const before = !continues ? [] : first?.next === number ? first.whole : undefined;
-      if (parts.length > 0) begun.delete(from);
+      if (parts.length > 0) partial.delete(from);
       parts.forEach((part, at) => {
         const whole = at > 0 ? [part] : before && [...before, part];
         if (whole === undefined) return;
-        if (unfinished && at === parts.length - 1) begun.set(from, { whole, next: number === 0n ? 0n : number + 1n });
+        if (unfinished && at === parts.length - 1) partial.set(from, { whole, next: number === 0n ? 0n : number + 1n });
         else if (whole.some(({ length }) => length > 0)) node.receive(Buffer.concat(whole));
       });
       if (isForeign) {
         const why = `it has a directory of another cluster: expected group ${groupId}, got ${node.groupId}`;
         throw new CallError(status.FAILED_PRECONDITION, why);
       }
-      // Without a leader it may not know the newest members.
-      return { response: { taken: true, outsider: node.standing.leader !== null && !belongs(from) } };
+      // Without a leader, this node's membership may be stale, so it calls no sender an outsider.
+      return { response: { taken: true, outsider: node.standing.leader !== null && !isMember(from) } };
     },
 
     Snapshot: async ({ to, message, ...part }) => {
-      checkTo(to);
+      checkRecipient(to);
       return { response: { taken: await node.receivePart(part, message.length > 0 ? message : null), outsider: false } };
     },
 
@@ -79,9 +83,9 @@ export function groupHandlers(
     },
 
     Stops: async ({ from, to, why }) => {
-      checkTo(to);
+      checkRecipient(to);
       stopped.stops(from, why);
-      return { response: { taken: true, outsider: !belongs(from) } };
+      return { response: { taken: true, outsider: !isMember(from) } };
     },
 
     Members: async () => {
@@ -91,14 +95,14 @@ export function groupHandlers(
       return { response: {
         index, kept, self: node.name, applied, term, standing: standingOf(node, network), groups: groups(), groupId: node.groupId ?? '',
         members: members.map(({ raftId, learner }) => {
-          const [reach, far] = [network.reach(raftId), progress.get(raftId)];
-          // A call that fails says so at once; the raft core waits for a while.
-          const answers = reach?.answers === false ? false : far?.reached ?? reach?.answers ?? null;
+          const [reach, replication] = [network.reach(raftId), progress.get(raftId)];
+          // A failed call shows at once that a member is down, while the Raft core notices only after a timeout.
+          const answers = reach?.answers === false ? false : replication?.reached ?? reach?.answers ?? null;
           return {
             id: raftId, address: network.addressOf(raftId) ?? '', role: learner ? 'learner' : 'voter', leads: raftId === leader,
             reach: raftId === node.name || answers === true ? 'reached' : answers === false ? 'unreached' : '',
-            has: far?.has ?? 0n, installs: far?.installs ?? false, why: reach?.why ?? '', stopped: stopped.why(raftId),
-            stalled: far?.stalled ?? false,
+            has: replication?.has ?? 0n, installs: replication?.installs ?? false, why: reach?.why ?? '', stopped: stopped.why(raftId),
+            stalled: replication?.stalled ?? false,
           };
         }),
       } };
@@ -107,7 +111,7 @@ export function groupHandlers(
     ChangeMembers: ({ change, id, address }, gone) => withCallErrors(node, network, async () => {
       const name = (Object.keys(CHANGE) as (keyof typeof CHANGE)[]).find((one) => CHANGE[one] === change);
       if (name === undefined || id === '') throw new CallError(status.INVALID_ARGUMENT, 'expected a change and the id of a member', outcome('not-appended'));
-      await checkAddress(id, address, name === 'add' && !belongs(id));
+      await checkAddress(id, address, name === 'add' && !isMember(id));
       return { response: { appliedIndex: await node.changeMember(name, id, gone) }, trailers: outcome('applied') };
     }),
   };

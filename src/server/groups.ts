@@ -26,33 +26,33 @@ export function groupCountOf(text: string): number {
   return count;
 }
 
-/** The directory of a group, in that of its member. */
+/** The directory of a group, inside the member's data directory. */
 export const groupDirectory = (data: string, group: string): string => group === FIRST_GROUP ? data : join(data, 'groups', group);
 
 /** The groups that have data in the directory of a member. The first group always counts. */
 export const storedGroups = (data: string): readonly string[] => NAMES.filter((name) => name === FIRST_GROUP || exists(replicaPaths(groupDirectory(data, name)).log));
 
 /**
- * The groups that a member starts with.
+ * Returns the groups that a member starts with.
  *
- * @param asked their number; null for those that the member has
+ * @param asked the value of `--groups`, or null for the groups in the directory
  * @throws UsageError if a group with data would be left out; InputError if a group between the others is missing
  */
 export function groupsToStart(data: string, asked: number | null): readonly string[] {
   const stored = storedGroups(data);
   const has = NAMES.indexOf(stored.at(-1) ?? FIRST_GROUP) + 1;
   const missing = NAMES.slice(0, has).find((name) => !stored.includes(name));
-  // A missing group must not be created again: it would not know for which candidate it has voted.
+  // A missing group must not be recreated: it would have forgotten its vote.
   if (missing !== undefined) throw new InputError(`${groupDirectory(data, missing)}: expected the data of group ${missing}, as ${groupDirectory(data, stored.at(-1) ?? '')} has that of a later one, got none. Put the whole directory back from a copy`);
   if (asked !== null && asked < has) throw new UsageError(`--groups: expected at least ${has}, since ${groupDirectory(data, stored.at(-1) ?? '')} has the data of group ${stored.at(-1)}, got ${asked}`);
   return NAMES.slice(0, asked ?? has);
 }
 
-/** The name of a service that is about a group. */
+/** The name of a service in a group. */
 export const serviceIn = (group: string, service: string): string => group === FIRST_GROUP ? service : `${group}.${service}`;
 
 /**
- * The path of a call that is about a group: each further group has all services, in a package of its own name. So a node that lacks the
- * group, also one of an earlier version, refuses the call, and never takes it for one about its first group.
+ * The gRPC path of a call to a group. Every group but the first has its services in a package of the group's name. So a
+ * node without that group, even of an earlier version, refuses the call and never applies it to its first group.
  */
 export const pathIn = (group: string, path: string): string => `/${serviceIn(group, path.slice(1))}`;

@@ -1,6 +1,6 @@
 /**
- * Lines of JSON from a program. They end at `\n` alone: `node:readline` of Node 24 also ends one at U+2028 and U+2029, which JSON allows in
- * a text.
+ * Splits JSON Lines input at `\n` only. In Node 24, `node:readline` also splits at U+2028 and U+2029, which JSON allows
+ * inside a string.
  */
 import type { Readable } from 'node:stream';
 

@@ -1,6 +1,6 @@
 /**
- * The file in which a member stores the last addresses of the other members. So it finds them after a restart, also if their addresses in
- * its own command are out of date.
+ * `members.json`, in which a member stores the last known addresses of its peers. So it finds them after a restart,
+ * even if its `--peer` options are out of date.
  */
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -18,7 +18,7 @@ export interface Peer {
   readonly address: Address;
 }
 
-/** The same, with the address that the member reports for itself; null before it does. If a relay is between the nodes, the two always differ. */
+/** A peer with `told`, the address that it advertises; null until it does. Behind a relay, the two addresses differ. */
 export interface KnownPeer extends Peer {
   readonly told: string | null;
 }
@@ -33,7 +33,7 @@ export function peerOf(flag: string, text: string): Peer {
 export const peersOf = (flag: string, text: string): readonly Peer[] => listed(text).map((each) => peerOf(flag, each));
 
 /**
- * The list without this node, so that all members can use the same list.
+ * Removes this node from a list of peers, so that all members can be given the same list.
  *
  * @throws UsageError if the list has another address for this node: the id may belong to another node
  */
@@ -44,7 +44,7 @@ export function othersOf(id: string, listen: Address, peers: readonly Peer[]): r
   return peers.filter(({ name }) => name !== id);
 }
 
-/** An address as other nodes need it: with the name in the certificate. */
+/** The address to advertise to other nodes. It uses the host name, which the certificate must match. */
 export const toldAddress = (address: Address): string => addressText({ ...address, host: address.name ?? address.host });
 export const peerText = ({ name, address }: Peer): string => `${name}=${toldAddress(address)}`;
 
@@ -61,11 +61,11 @@ export class KnownMembers {
   readonly #given: readonly Peer[];
   /** The text of the file; null if the file is missing or damaged. */
   #text: string | null = null;
-  /** The members and addresses that this start begins with. */
+  /** The peers at start-up: the stored ones, merged with the `--peer` options. */
   readonly atStart: readonly KnownPeer[];
   /** The ids in the file. They are the peers of the member that wrote it. */
   readonly #storedIds: readonly string[];
-  /** What is wrong with the file, in a sentence; null if nothing is. */
+  /** A warning if the file is unreadable, or else null. */
   readonly damage: string | null;
 
   /** @param given the `--peer` options of this start. If the last start had the same option, the stored address wins */
@@ -95,7 +95,7 @@ export class KnownMembers {
     });
   }
 
-  /** Stores the addresses of the members, if they have changed. @throws the errors of the system */
+  /** Stores the addresses of the members, if they have changed. @throws system errors */
   store(members: readonly KnownPeer[]): void {
     const content: Content = { peers: this.#given.map(peerText), members: members.map(({ name, address: at, told }) => ({ id: name, address: toldAddress(at), told })) };
     const text = `${JSON.stringify(content, null, 2)}\n`;

@@ -1,8 +1,8 @@
 /**
- * The link to one member. It sends messages in their order. If the member does not answer, the messages are lost.
+ * The link to one member. It sends messages in order, and drops them while the member is unreachable.
  *
- * A member may have moved to another address. While it answers, the link keeps its address. When it does not answer, the link tries an
- * address that another member has reported, and takes it if this member answers there.
+ * A member may move to another address. While it answers, the link keeps its address. Once it does not, the link probes
+ * an address that another member has reported, and switches to it if the member answers there.
  */
 import { randomInt } from 'node:crypto';
 import { status } from '@grpc/grpc-js';
@@ -13,15 +13,15 @@ import { addressText, type Address } from './listen.js';
 import { MESSAGE_LIMIT, type TlsMaterial } from './server.js';
 import { groupService, type GroupCalls } from './services.js';
 
-/** How many bytes of messages one call carries. */
+/** The maximum bytes of messages in one call. */
 const PART = MESSAGE_LIMIT / 2;
-/** How many bytes may wait for a member. Later messages are lost, and the raft core sends them again. */
-const MOST_WAITING = 64 * MESSAGE_LIMIT;
+/** The maximum bytes queued for a member. Further messages are dropped, and the Raft core resends them. */
+const MAX_QUEUED_BYTES = 64 * MESSAGE_LIMIT;
 /** A running member answers at once. */
 const TIMEOUT_MS = 3_000;
-/** Other members report an address with each message. The link tries one at most once in this time. */
-const AGAIN_MS = 1_000;
-/** If a member does not answer for this time, it counts as missing. A restart is faster. */
+/** The minimum interval between probes of a reported address, since peers repeat it with every message. */
+const PROBE_INTERVAL_MS = 1_000;
+/** A member that has been unreachable for this long counts as missing. A restart takes less. */
 export const MISSING_MS = 5_000;
 
 const NOTHING = new Uint8Array();
@@ -38,15 +38,15 @@ export interface LinkWays {
   readonly lost: () => void;
   /** Called when the member has another address. */
   readonly moved: (to: Address) => void;
-  /** Takes the reason why the member is not reached, if waiting cannot help. */
+  /** Reports why the member is unreachable, if a retry cannot fix it. */
   readonly tell: (line: string) => void;
 }
 
-/** Does a member answer? */
+/** The reachability of a member. */
 export interface Reach {
   /** Null before the first call. */
   readonly answers: boolean | null;
-  /** The time of the last change, as `performance.now()` has it: that clock never goes back. */
+  /** The time of the last change, on the monotonic clock of `performance.now()`. */
   readonly since: number;
   /** Why it does not answer; empty while it does. */
   readonly why: string;
@@ -61,16 +61,19 @@ export class Link {
   #peer: KnownPeer;
   #client: NodeClient;
   #reach: Reach = { answers: null, since: performance.now(), why: '', disowns: false };
-  #waiting: Uint8Array[] = [];
+  #queue: Uint8Array[] = [];
   #bytes = 0;
   #sending = false;
-  /** Of the last call. It begins anywhere, so that no call of an earlier start has the number before. */
+  /**
+   * The sequence number of the last call. It starts at random, so that it cannot continue the calls of an earlier
+   * process.
+   */
   #number = BigInt(randomInt(1, 2 ** 47));
   #digest: AppliedDigest | null = null;
-  /** True after the reason was reported why this member is not reached, until it answers again. */
-  #told = false;
+  /** The reason why this member is unreachable has been reported. Reset when it answers again. */
+  #isReported = false;
   /** Another address that a member has reported. `byItself`: the member itself reported it. */
-  #other: { readonly address: Address; readonly byItself: boolean } | null = null;
+  #candidate: { readonly address: Address; readonly byItself: boolean } | null = null;
   #tried = -Infinity;
 
   constructor(peer: KnownPeer, ways: LinkWays) {
@@ -92,8 +95,8 @@ export class Link {
   }
 
   send(message: Uint8Array): void {
-    if (this.#bytes > MOST_WAITING) return;
-    this.#waiting.push(message);
+    if (this.#bytes > MAX_QUEUED_BYTES) return;
+    this.#queue.push(message);
     this.#bytes += message.length;
     if (!this.#sending) void this.#sendAll();
   }
@@ -104,8 +107,8 @@ export class Link {
   }
 
   /**
-   * Takes a reported address of the member. If the member itself reports it, it counts if it is new. If another one does, it counts while
-   * the member is missing.
+   * Notes a reported address, to probe it if the current one fails. The member's own report counts if it is new. A
+   * third party's counts only while the member is missing.
    */
   heard(address: Address, byItself: boolean): void {
     const text = toldAddress(address);
@@ -114,13 +117,13 @@ export class Link {
       if (byItself) this.#peer = { ...this.#peer, told: text };
       return;
     }
-    if (performance.now() < this.#tried + AGAIN_MS) return;
+    if (performance.now() < this.#tried + PROBE_INTERVAL_MS) return;
     this.#tried = performance.now();
-    this.#other = { address, byItself };
+    this.#candidate = { address, byItself };
     this.send(NOTHING);
   }
 
-  /** Takes a new address. The caller has checked that the member answers there. */
+  /** Switches to a new address. The caller has checked that the member answers there. */
   move(address: Address, told: string | null = null): void {
     this.#client.close();
     this.#peer = { ...this.#peer, address, told };
@@ -140,16 +143,16 @@ export class Link {
   async #sendAll(): Promise<void> {
     this.#sending = true;
     try {
-      for (let rest: Uint8Array | null = null; rest !== null || this.#waiting.length > 0;) {
+      for (let rest: Uint8Array | null = null; rest !== null || this.#queue.length > 0;) {
         const continues: boolean = rest !== null;
         const parts: Uint8Array[] = [];
-        for (let room = PART; room > 0 && (rest !== null || this.#waiting.length > 0);) {
+        for (let room = PART; room > 0 && (rest !== null || this.#queue.length > 0);) {
           const message: Uint8Array = rest ?? this.#next();
           parts.push(message.subarray(0, room));
           rest = message.length > room ? message.subarray(room) : null;
           room -= message.length;
         }
-        const [other, digest] = [this.#other, this.#digest];
+        const [other, digest] = [this.#candidate, this.#digest];
         this.#digest = null;
         const { response } = await this.#client.call(groupService, 'Send', {
           ...messageTo(this.#peer.name, this.#ways), addresses: this.#ways.addresses(), parts, continues, unfinished: rest !== null, number: this.#number += 1n,
@@ -157,13 +160,13 @@ export class Link {
         });
         this.#answered(response.outsider);
         // The member answers here, although another address was reported. So this address stays.
-        if (other !== null && other === this.#other) {
+        if (other !== null && other === this.#candidate) {
           if (other.byItself) this.#peer = { ...this.#peer, told: toldAddress(other.address) };
-          this.#other = null;
+          this.#candidate = null;
         }
       }
     } catch (error) {
-      [this.#waiting, this.#bytes] = [[], 0];
+      [this.#queue, this.#bytes] = [[], 0];
       this.#ways.lost();
       // Any other error means that this node stops.
       if (error instanceof CallFailed) await this.#failed(error);
@@ -173,37 +176,37 @@ export class Link {
   }
 
   #answered(disowns: boolean): void {
-    this.#told = false;
+    this.#isReported = false;
     if (this.#reach.answers !== true || this.#reach.disowns !== disowns) this.#reach = { answers: true, since: performance.now(), why: '', disowns };
   }
 
   async #failed(error: CallFailed): Promise<void> {
     const since = this.#reach.answers === false ? this.#reach.since : performance.now();
     this.#reach = { answers: false, since, why: reasonOf(error), disowns: false };
-    const other = this.#other;
-    this.#other = null;
+    const other = this.#candidate;
+    this.#candidate = null;
     if (other !== null && await whyNotAt({ name: this.#peer.name, address: other.address }, this.#ways) === null) {
       this.move(other.address, other.byItself ? toldAddress(other.address) : null);
-    } else if (!this.#told) {
+    } else if (!this.#isReported) {
       void this.#tellWhy(error);
     }
   }
 
   async #tellWhy(error: CallFailed): Promise<void> {
-    this.#told = true;
+    this.#isReported = true;
     const why = await this.#client.whyNot(error);
-    if (why === null) this.#told = false;
+    if (why === null) this.#isReported = false;
     else this.#ways.tell(`the member ${this.#peer.name} at ${addressText(this.#peer.address)} was not reached: ${why}`);
   }
 
   #next(): Uint8Array {
-    const message = this.#waiting.shift() ?? NOTHING;
+    const message = this.#queue.shift() ?? NOTHING;
     this.#bytes -= message.length;
     return message;
   }
 }
 
-/** A call without messages. Only the member that it names accepts it, so it shows who answers at an address. */
+/** A call without messages. Only the named member accepts it, so it serves as a probe. */
 const messageTo = (to: string, { self: from, groupId }: Pick<LinkWays, 'self' | 'groupId'>): GroupCalls['Send']['request'] =>
   ({ from, to, addresses: [], parts: [], continues: false, unfinished: false, digestIndex: 0n, digest: NOTHING, number: 0n, groupId: groupId() });
 

@@ -26,7 +26,7 @@ export interface NetworkWay {
 
 /** Where the network reports problems and events. */
 export interface NetworkWords {
-  /** Takes the reason why a member is not reached, if waiting cannot help. Each reason comes once. */
+  /** Reports once why a member is unreachable, if a retry cannot fix it. */
   readonly tell: (line: string) => void;
   readonly log: NonNullable<GroupPorts['log']>;
 }
@@ -41,13 +41,13 @@ export class PeerNetwork implements Network, Peers {
   readonly #words: NetworkWords;
   readonly #links = new Map<string, Link>();
   readonly #names = new Map<bigint, string>();
-  /** The members whose silence is already logged. */
+  /** The members that are already logged as unreachable. */
   readonly #silent = new Set<string>();
-  /** The members that the operator is adding. The other members get their addresses before they belong to the group. */
-  readonly #coming = new Set<string>();
+  /** The members that the operator is adding. Their addresses are advertised before they belong to the group. */
+  readonly #joining = new Set<string>();
   #address: Address | null = null;
-  /** May the other members store the address of this node? */
-  #lasting = false;
+  /** This node's address survives a restart, so it may be advertised. */
+  #isAddressStable = false;
   /** Null while the node is opening. */
   #node: OwnNode | null = null;
   readonly #groupId = (): string => this.#node?.groupId ?? '';
@@ -56,20 +56,20 @@ export class PeerNetwork implements Network, Peers {
     this.self = self;
     this.#way = way;
     this.#words = words;
-    for (const peer of members) this.#meet(peer);
+    for (const peer of members) this.#addLink(peer);
   }
 
-  /** Connects the open node. It learns the known members, and later which of them do not get its messages. */
+  /** Attaches the opened node, and tells it the known members. Later it is told which of them are unreachable. */
   serve(node: OwnNode): void {
     this.#node = node;
     for (const name of this.#links.keys()) node.knows(name);
   }
 
-  /** Call this when the node listens. It sends the address to the other members. @param asked the address in the options of the operator */
+  /** Call this once the node listens, to advertise its address. @param asked the value of `--listen` */
   begin(address: Address, asked: Address): void {
     this.#address = address;
     // If the system chooses the port, it differs after the next start.
-    this.#lasting = asked.port !== 0 && !isWildcard(asked);
+    this.#isAddressStable = asked.port !== 0 && !isWildcard(asked);
     for (const link of this.#links.values()) link.send(new Uint8Array());
   }
 
@@ -96,27 +96,27 @@ export class PeerNetwork implements Network, Peers {
     return [...this.#links.values()].flatMap(({ peer }) => names.has(peer.name) ? [peer] : []);
   }
 
-  /** Takes the addresses of members that another member reports. */
+  /** Notes the addresses that another member advertises. */
   heard(from: string, addresses: readonly string[]): void {
     for (const text of addresses) {
       const peer = peerOf('address of a member', text);
       const link = this.#links.get(peer.name);
-      if (link === undefined) this.#meet({ ...peer, told: peer.name === from ? toldAddress(peer.address) : null });
+      if (link === undefined) this.#addLink({ ...peer, told: peer.name === from ? toldAddress(peer.address) : null });
       else link.heard(peer.address, peer.name === from);
     }
   }
 
   /**
-   * Takes the address of a member from the operator, if the member answers there.
+   * Adopts an address that the operator gives for a member, after probing it.
    *
-   * @returns null if it does; otherwise the reason, as the end of a sentence
+   * @returns null if the member answers there; otherwise the reason, as the end of a sentence
    */
   async take(peer: Peer): Promise<string | null> {
     const why = await whyNotAt(peer, { self: this.self, ...this.#way, groupId: this.#groupId });
     if (why !== null) return why;
-    this.#coming.add(peer.name);
+    this.#joining.add(peer.name);
     const link = this.#links.get(peer.name);
-    if (link === undefined) this.#meet({ ...peer, told: null });
+    if (link === undefined) this.#addLink({ ...peer, told: null });
     else if (peerText(link.peer) !== peerText(peer)) link.move(peer.address);
     // A replaced member has only just started, so the old connection may still be in its backoff.
     else await link.client.unreached();
@@ -132,7 +132,7 @@ export class PeerNetwork implements Network, Peers {
   look(): void {
     const belongs = this.#node?.members.members.some(({ raftId }) => raftId === this.self) === true;
     for (const { name, address } of this.members) {
-      this.#coming.delete(name);
+      this.#joining.delete(name);
       const reach = this.reach(name);
       // Followers send each other no messages. So an empty message finds out whether a silent member answers again, and whether this node
       // still belongs to the group.
@@ -201,7 +201,7 @@ export class PeerNetwork implements Network, Peers {
     this.#links.clear();
   }
 
-  #meet(peer: KnownPeer): void {
+  #addLink(peer: KnownPeer): void {
     if (peer.name === this.self || peer.name === '') return;
     const id = deriveNodeId(peer.name);
     this.#names.set(id, peer.name);
@@ -213,9 +213,9 @@ export class PeerNetwork implements Network, Peers {
   }
 
   #addresses(): readonly string[] {
-    const self = this.#address !== null && this.#lasting ? [{ name: this.self, address: this.#address }] : [];
-    const coming = [...this.#coming].flatMap((name) => this.#links.get(name)?.peer ?? []);
-    return [...self, ...this.members, ...coming].map(peerText);
+    const self = this.#address !== null && this.#isAddressStable ? [{ name: this.self, address: this.#address }] : [];
+    const joining = [...this.#joining].flatMap((name) => this.#links.get(name)?.peer ?? []);
+    return [...self, ...this.members, ...joining].map(peerText);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * One group of a running member: its replica with the ports of this machine, its network, and its services. A member has one of these for
- * each of its groups. They are independent of each other.
+ * One group of a running member: its replica on real files, its network and its gRPC services. The groups of a member
+ * are independent of each other.
  */
 import { resolve } from 'node:path';
 import { Refusal, systemCode } from '../base/errors.js';
@@ -59,9 +59,9 @@ export interface ServedGroup {
   peers(): readonly KnownPeer[];
   /** @param announced the groups that the node reports to others */
   addTo(server: NodeServer, announced: () => readonly string[]): void;
-  /** From now on, the group updates its health here. */
+  /** Starts reporting the group's status to the health service. */
   watch(health: Health): void;
-  /** Call this when the server listens. @param asked the address in the options of the operator */
+  /** Call this once the server listens. @param asked the value of `--listen` */
   begin(address: Address, asked: Address): void;
   /** Does the work of `Upkeep`, once a second. */
   look(): void;
@@ -84,11 +84,11 @@ export async function openGroup(
   const tell = (line: string): void => parts.tell(named(line));
   const isNew = !exists(replicaPaths(directory).log);
   const asks = firstMembers ?? (joins ? (): Promise<KeptMembers> => membersToJoin(name, parts) : null);
-  // Ask before the directory is made, so that a refused join leaves no files.
+  // Fetch the membership before creating the directory, so that a refused join leaves no files.
   const told = asks && isNew ? await asks() : null;
   makeOwnDirectory(directory);
   let opened: GroupNode | null = null;
-  // A node that is alone logs only warnings and errors.
+  // A single-node group logs only warnings and errors.
   const log: MemberParts['log'] = (level, line) => { if (level !== 'info' || opened?.alone === false) parts.log(level, named(line)); };
   const known = new KnownMembers(directory, peers);
   if (known.damage !== null) parts.tell(known.damage);

@@ -1,13 +1,13 @@
-/** Snapshots on their way from one member to another: in parts, since a call is limited. */
+/** Sends a snapshot to another member in chunks, since the size of a gRPC call is limited. */
 import { NodeClient } from './client.js';
 import type { Peer } from './known-members.js';
 import { MESSAGE_LIMIT, type TlsMaterial } from './server.js';
 import { groupService } from './services.js';
 
-const PART = MESSAGE_LIMIT / 2;
+const CHUNK = MESSAGE_LIMIT / 2;
 const CALL_TIMEOUT_MS = 60_000;
 
-/** Who sends to whom. */
+/** The sender, the receiver and how to connect. */
 export interface SnapshotWay {
   readonly from: string;
   readonly peer: Peer;
@@ -15,7 +15,11 @@ export interface SnapshotWay {
   readonly group: string;
 }
 
-/** Sends a snapshot, and with its last part the message that it belongs to. @returns false: it was not taken @throws CallFailed */
+/**
+ * The last chunk carries the Raft message of the snapshot.
+ * @returns false if the receiver refused a chunk
+ * @throws CallFailed
+ */
 export async function sendSnapshot({ from, peer, tls, group }: SnapshotWay, message: Uint8Array, parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<boolean> {
   const client = new NodeClient(peer.address, { tls, group, timeoutMs: CALL_TIMEOUT_MS });
   let offset = 0n;
@@ -25,14 +29,14 @@ export async function sendSnapshot({ from, peer, tls, group }: SnapshotWay, mess
     return taken;
   };
   try {
-    let before: Uint8Array | null = null;
+    let pending: Uint8Array | null = null;
     for await (const part of parts) {
-      for (let at = 0; at < part.length; at += PART) {
-        if (before !== null && !await send(before, false)) return false;
-        before = part.subarray(at, at + PART);
+      for (let at = 0; at < part.length; at += CHUNK) {
+        if (pending !== null && !await send(pending, false)) return false;
+        pending = part.subarray(at, at + CHUNK);
       }
     }
-    return await send(before ?? new Uint8Array(), true);
+    return await send(pending ?? new Uint8Array(), true);
   } finally {
     client.close();
   }

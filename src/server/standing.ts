@@ -1,7 +1,7 @@
 /** Whether a node belongs to its group, and what it answers to a call that it cannot serve. */
 import type { GroupNode } from '../group/group-node.js';
 
-/** What a node knows about the other members, but not from its log. */
+/** What a node knows about the other members from the network, rather than from its log. */
 export interface Whereabouts {
   /** The address of a member; null if this node does not know it. */
   addressOf(member: string): string | null;
@@ -13,12 +13,12 @@ export interface Whereabouts {
 export type Standing = 'member' | 'joining' | 'removed';
 
 export function standingOf(node: Pick<GroupNode, 'name' | 'members' | 'standing'>, others: Pick<Whereabouts, 'disowned'>): Standing {
-  // If a node was removed while it was down, its own log does not say so. If a node is joining, its log may not yet have the entry that adds it.
+  // The log alone is not enough: it lacks a removal while the node was down, and may lack the entry that adds a joiner.
   if (others.disowned) return node.standing.applied === 0n ? 'joining' : 'removed';
   return node.members.members.some(({ raftId }) => raftId === node.name) ? 'member' : 'joining';
 }
 
-/** Why this node refuses a call for the leader, in a sentence. */
+/** Explains why this node refuses a call that only the leader can serve. */
 export function whyNotHere(node: GroupNode, others: Whereabouts): string {
   const { leader } = node.standing;
   switch (standingOf(node, others)) {
@@ -28,7 +28,7 @@ export function whyNotHere(node: GroupNode, others: Whereabouts): string {
   }
 }
 
-/** The other members of the group that a node was removed from, as far as it knows them. */
+/** Lists the other members, as far as a removed node knows them. */
 export function remaining({ name, members: { members } }: Pick<GroupNode, 'name' | 'members'>): string {
   const others = members.flatMap(({ raftId }) => raftId === name ? [] : [raftId]);
   return others.length === 0 ? 'nobody else is known' : `its other members: ${others.join(', ')}`;

@@ -1,7 +1,7 @@
 /**
- * A member that differs from its leader has stopped for good. A file in its directory says why, and while the file is there, the node does
- * not start: otherwise a service manager would start it again, and it would vote and confirm writes. The other members know it too, for
- * `cutcheck admin health`.
+ * A member whose state has diverged from its leader's stops for good. It writes the reason to `stopped.txt`, and does
+ * not start while that file exists: otherwise a service manager would restart it, and it would vote and acknowledge
+ * writes. It also notifies the other members, for `cutcheck admin health`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,12 +14,12 @@ import type { TlsMaterial } from './server.js';
 import { groupService } from './services.js';
 
 const FILE = 'stopped.txt';
-/** How long the member waits for the others before its process ends. */
-const TELL_MS = 3_000;
-/** How long its process may still send messages after it has stopped. If one comes later, the member was started again. */
-const LAST_WORDS_MS = 10_000;
+/** The timeout for notifying the other members. */
+const NOTIFY_TIMEOUT_MS = 3_000;
+/** Messages of a stopped member may arrive for this long. A later one shows that it was restarted. */
+const LATE_MESSAGE_MS = 10_000;
 
-/** Checks that the member in a directory may start. @throws InputError with the text of the file; the errors of the system */
+/** Refuses the start of a stopped member. @throws InputError with the text of the file; system errors */
 export function refuseStopped(directory: string): void {
   const path = join(directory, FILE);
   let text = '';
@@ -33,13 +33,13 @@ export function refuseStopped(directory: string): void {
   throw new InputError(`the node did not start, because it has stopped for good: ${why}. "cutcheck log" prints its entries. To start it as it is, delete ${path}`);
 }
 
-/** Writes the file. @throws the errors of the system */
+/** Writes `stopped.txt` durably. @throws system errors */
 export const storeStop = (directory: string, why: string): void => { writeDurably(join(directory, FILE), `${why}\n`); };
 
-/** Tells the other members. One of an earlier version does not know the call, and one that is down does not hear it. */
+/** Notifies the other members, as a best effort: one may be down, or of a version without this call. */
 export async function tellStop(why: string, from: string, others: readonly Peer[], way: { readonly tls: TlsMaterial | null; readonly group: string }): Promise<void> {
   await Promise.all(others.map(async ({ name, address }) => {
-    const client = new NodeClient(address, { ...way, timeoutMs: TELL_MS });
+    const client = new NodeClient(address, { ...way, timeoutMs: NOTIFY_TIMEOUT_MS });
     try {
       await client.call(groupService, 'Stops', { from, to: name, why });
     } catch (error) {
@@ -54,15 +54,14 @@ export async function tellStop(why: string, from: string, others: readonly Peer[
 export class StoppedMembers {
   readonly #known = new Map<string, { readonly why: string; readonly since: number }>();
 
-  /** The member has stopped. */
   stops(name: string, why: string): void {
     this.#known.set(name, { why, since: performance.now() });
   }
 
-  /** The member has sent a message. */
+  /** Call this for each message of a member, to notice its restart. */
   heard(name: string): void {
     const known = this.#known.get(name);
-    if (known !== undefined && performance.now() > known.since + LAST_WORDS_MS) this.#known.delete(name);
+    if (known !== undefined && performance.now() > known.since + LATE_MESSAGE_MS) this.#known.delete(name);
   }
 
   /** Why a member has stopped; empty if it has not. */
